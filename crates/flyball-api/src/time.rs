@@ -23,6 +23,9 @@ pub struct ParseTimeError(String);
 /// of the year 9999 is out of range.
 fn parse_millis(text: &str) -> Result<i64, ParseTimeError> {
     let parsed = Parts::split(text).and_then(|parts| {
+        if parts.fraction.is_empty() {
+            return text.parse().ok().map(Timestamp::as_millisecond);
+        }
         let seconds = format!("{}{}", parts.seconds, parts.zone)
             .parse::<Timestamp>()
             .ok()?;

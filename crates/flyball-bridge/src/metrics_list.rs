@@ -39,10 +39,17 @@ pub struct PodMetrics<M> {
     #[serde(deserialize_with = "nullable")]
     pub metadata: M,
     timestamp: Option<Time>,
+    #[serde(deserialize_with = "milliseconds")]
+    window: i64,
     #[serde(deserialize_with = "nullable")]
-    window: String,
-    #[serde(deserialize_with = "nullable")]
-    containers: Vec<ContainerMetrics>,
+    containers: Box<[ContainerMetrics]>,
+}
+
+/// A duration such as `30s`; zero if it cannot be parsed.
+fn milliseconds<'de, D: Deserializer<'de>>(deserializer: D) -> Result<i64, D::Error> {
+    let text = Option::<Borrowed<'_>>::deserialize(deserializer)?;
+    let millis = text.and_then(|text| duration::parse_millis(&text.0).ok());
+    Ok(millis.unwrap_or_default())
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -94,7 +101,9 @@ impl<'de> Deserialize<'de> for Usage {
 
             fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Usage, A::Error> {
                 let mut usage = Vec::with_capacity(2);
-                while let Some((name, value)) = map.next_entry::<Name<'_>, Option<Quantity>>()? {
+                while let Some((name, value)) =
+                    map.next_entry::<Borrowed<'_>, Option<Quantity>>()?
+                {
                     let value = value.map_or(0, |value| value.milli_value());
                     usage.push((Resource::from(&*name.0), value));
                 }
@@ -105,8 +114,9 @@ impl<'de> Deserialize<'de> for Usage {
     }
 }
 
+/// A string that is not copied, if possible.
 #[derive(Deserialize)]
-struct Name<'a>(#[serde(borrow)] Cow<'a, str>);
+struct Borrowed<'a>(#[serde(borrow)] Cow<'a, str>);
 
 /// Only the name of an object.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -120,12 +130,6 @@ impl<M> PodMetricsList<M> {
     /// Whether the API answered with nothing.
     pub fn is_empty(&self) -> bool {
         self.items.is_empty()
-    }
-
-    /// The time of the newest figure.
-    pub fn newest(&self) -> Option<Instant> {
-        let times = self.items.iter().filter_map(|item| item.timestamp);
-        times.max().map(|time| instant(Some(time)))
     }
 }
 
@@ -141,6 +145,11 @@ impl PodMetricsList {
 }
 
 impl<M> PodMetrics<M> {
+    /// When the figures were measured.
+    pub fn measured(&self) -> Option<Instant> {
+        self.timestamp.map(|time| Instant(time.millis()))
+    }
+
     /// The metadata, and the metrics without it.
     pub fn split(self) -> (M, PodMetrics<()>) {
         let Self {
@@ -167,7 +176,7 @@ impl<M> PodMetrics<M> {
         };
         Some(Sample {
             timestamp: instant(self.timestamp),
-            window: Span(duration::parse_millis(&self.window).unwrap_or_default()),
+            window: Span(self.window),
             value: value?,
         })
     }

@@ -189,12 +189,14 @@ impl Actor {
         status: &HorizontalPodAutoscalerStatus,
     ) -> Result<Written, ApiError> {
         let kind = kind_of(hpa);
-        let object = HorizontalPodAutoscaler {
+        let mut object = HorizontalPodAutoscaler {
             api_version: kind.api_version().to_owned(),
             kind: KIND.to_owned(),
             status: status.clone(),
             ..hpa.clone()
         };
+        // The cache has only a part of them. A server keeps its own if a request has none.
+        object.metadata.managed_fields.clear();
         let metadata = &hpa.metadata;
         let resource = "horizontalpodautoscalers";
         let all = path::collection(kind.group(), "v2", &metadata.namespace, resource);

@@ -343,10 +343,16 @@ fn request(call: &Call<'_>) -> Result<Request<Full<Bytes>>, Failure> {
 
 /// Reads a response to its end. If it ends early, whatever the reason, that counts as a lost
 /// connection.
-async fn read(call: &Call<'_>, body: Body) -> Result<Bytes, Failure> {
-    let read = body.collect().await;
-    let read = read.map_err(|error| Failure::new(call, Cause::Lost, error))?;
-    Ok(read.to_bytes())
+async fn read(call: &Call<'_>, mut body: Body) -> Result<Bytes, Failure> {
+    // `collect` would keep all frames and then copy them, so a long list would be in memory twice.
+    let mut read = Vec::new();
+    while let Some(frame) = body.frame().await {
+        let frame = frame.map_err(|error| Failure::new(call, Cause::Lost, error))?;
+        if let Some(data) = frame.data_ref() {
+            read.extend_from_slice(data);
+        }
+    }
+    Ok(read.into())
 }
 
 #[cfg(test)]

@@ -180,10 +180,13 @@ impl Gatherer {
             hpa,
             policy,
             selector,
-            pods: &selector.to_string(),
+            // Only requests need the selector as text.
+            pods: "",
         };
         let container = metric.container().map(AsRef::as_ref);
-        let samples = self.metrics.known(asked.query(resource, ""), container)?;
+        let samples = self
+            .metrics
+            .known((&hpa.metadata.namespace, selector), (resource, container))?;
         let groups = self.groups(asked, metric, &samples);
         (!self.is_outdated(asked, &groups)).then_some(TimedReading {
             gathered: Gathered::PerPod(groups),

@@ -23,9 +23,16 @@ use crate::workqueue::WorkQueue;
 
 impl Watched for HorizontalPodAutoscaler {
     /// Fills in the defaults of a twin once more: the schema has none for a list that is set but
-    /// empty.
+    /// empty. Of `managedFields` only the managers are kept, because their lists of fields take
+    /// more memory than all the rest.
     fn decode(json: &str) -> Result<Self, serde_json::Error> {
-        let mut hpa = serde_json::from_str(json)?;
+        let mut hpa: Self = serde_json::from_str(json)?;
+        for entry in &mut hpa.metadata.managed_fields {
+            entry.fields_v1 = None;
+        }
+        // A list has room for at least four items. Most HPAs have one metric, and its type is large.
+        hpa.spec.metrics.shrink_to_fit();
+        hpa.status.current_metrics.shrink_to_fit();
         if kind_of(&hpa) == Kind::Twin {
             defaults::apply(&mut hpa);
         }

@@ -8,6 +8,10 @@ use flyball_api::selector::Selector;
 /// The labels of an object.
 pub type Labels = BTreeMap<String, String>;
 
+/// So many groups are compared with a selector one by one. Most namespaces have no more, and an
+/// index would take more memory than their pods.
+const UNINDEXED_MAX: usize = 8;
+
 /// Keys by one of their labels.
 #[derive(Clone, Debug)]
 pub(crate) struct ByLabel<K> {
@@ -47,37 +51,52 @@ impl<K: Ord> ByLabel<K> {
     }
 }
 
+impl ByLabel<Arc<Labels>> {
+    fn insert_all(&mut self, labels: &Arc<Labels>) {
+        for (label, value) in &**labels {
+            self.insert((label, value), labels.clone());
+        }
+    }
+}
+
 /// Objects by their labels and name. Those with equal labels, such as the pods of a ReplicaSet, are
 /// one group and share the labels, so a selector is compared once for all of them.
 #[derive(Clone, Debug)]
 pub(crate) struct Labelled<T> {
     groups: BTreeMap<Arc<Labels>, BTreeMap<Arc<str>, T>>,
-    by_label: ByLabel<Arc<Labels>>,
+    /// `None` until there have been [`UNINDEXED_MAX`] groups.
+    by_label: Option<ByLabel<Arc<Labels>>>,
 }
 
 impl<T> Default for Labelled<T> {
     fn default() -> Self {
         Self {
             groups: BTreeMap::new(),
-            by_label: ByLabel::default(),
+            by_label: None,
         }
     }
 }
 
 impl<T> Labelled<T> {
-    /// Adds or replaces an object; returns the labels as its group shares them.
-    pub(crate) fn insert(&mut self, labels: Arc<Labels>, name: Arc<str>, object: T) -> Arc<Labels> {
-        let shared = self.groups.get_key_value(&labels);
-        let shared = shared.map(|(shared, _)| shared.clone());
-        let labels = shared.unwrap_or_else(|| {
-            for (label, value) in &*labels {
-                self.by_label.insert((label, value), labels.clone());
+    /// Adds or replaces an object.
+    pub(crate) fn insert(&mut self, labels: &Arc<Labels>, name: Arc<str>, object: T) {
+        self.group_mut(labels).insert(name, object);
+    }
+
+    /// The objects with these labels, by name, to add some.
+    pub(crate) fn group_mut(&mut self, labels: &Arc<Labels>) -> &mut BTreeMap<Arc<str>, T> {
+        if self.by_label.is_none() && self.groups.len() >= UNINDEXED_MAX {
+            let by_label = self.by_label.insert(ByLabel::default());
+            self.groups
+                .keys()
+                .for_each(|known| by_label.insert_all(known));
+        }
+        self.groups.entry(labels.clone()).or_insert_with(|| {
+            if let Some(by_label) = &mut self.by_label {
+                by_label.insert_all(labels);
             }
-            labels
-        });
-        let group = self.groups.entry(labels.clone()).or_default();
-        group.insert(name, object);
-        labels
+            BTreeMap::new()
+        })
     }
 
     /// Removes an object.
@@ -88,8 +107,10 @@ impl<T> Labelled<T> {
         group.remove(name);
         if group.is_empty() {
             self.groups.remove(labels);
-            for (label, value) in &**labels {
-                self.by_label.remove((label, value), labels);
+            if let Some(by_label) = &mut self.by_label {
+                for (label, value) in &**labels {
+                    by_label.remove((label, value), labels);
+                }
             }
         }
     }
@@ -104,10 +125,12 @@ impl<T> Labelled<T> {
         &'a self,
         selector: &'a Selector,
     ) -> impl Iterator<Item = &'a Arc<Labels>> {
-        let candidates = selector
-            .required_labels()
-            .map(|(label, value)| self.by_label.get(label, value))
-            .min_by_key(|found| found.map_or(0, BTreeSet::len));
+        let candidates = self.by_label.as_ref().and_then(|by_label| {
+            selector
+                .required_labels()
+                .map(|(label, value)| by_label.get(label, value))
+                .min_by_key(|found| found.map_or(0, BTreeSet::len))
+        });
         let all = candidates.is_none().then(|| self.groups.keys());
         let candidates = candidates.into_iter().flatten().flatten();
         candidates
@@ -152,14 +175,28 @@ mod tests {
             ("web-0", "app=web,track=canary"),
             ("bare", ""),
         ] {
-            objects.insert(labels(of), name.into(), ());
+            objects.insert(&labels(of), name.into(), ());
+        }
+        objects
+    }
+
+    /// The same objects, after there were so many others that they have an index.
+    fn indexed() -> Labelled<()> {
+        let mut objects = objects();
+        let others = (0..UNINDEXED_MAX).map(|number| labels(&format!("app=job-{number}")));
+        for other in others.clone() {
+            objects.insert(&other, "job".into(), ());
+        }
+        for other in others {
+            assert_eq!(names(&objects, &format!("app={}", other["app"])), ["job"]);
+            objects.remove(&other, "job");
         }
         objects
     }
 
     #[test]
     fn every_kind_of_selector_finds_its_objects_by_name() {
-        let objects = objects();
+        let (objects, indexed) = (objects(), indexed());
         let all = ["bare", "db-1", "web-0", "web-1", "web-2"];
         for (selector, wanted) in [
             ("app=web", &["web-0", "web-1", "web-2"][..]),
@@ -172,13 +209,14 @@ mod tests {
             ("", &all),
         ] {
             assert_eq!(names(&objects, selector), wanted, "{selector}");
+            assert_eq!(names(&indexed, selector), wanted, "{selector}");
         }
         assert!(objects.select(&Selector::nothing()).is_empty());
     }
 
     #[test]
     fn nothing_remains_of_removed_objects() {
-        let mut objects = objects();
+        let mut objects = indexed();
         objects.remove(&labels("app=web"), "web-2");
         objects.remove(&labels("app=web"), "unknown");
         assert_eq!(names(&objects, "app=web"), ["web-0", "web-1"]);
@@ -190,6 +228,6 @@ mod tests {
         ] {
             objects.remove(&labels(of), name);
         }
-        assert!(objects.groups.is_empty() && objects.by_label.keys.is_empty());
+        assert!(objects.groups.is_empty() && objects.by_label.unwrap().keys.is_empty());
     }
 }

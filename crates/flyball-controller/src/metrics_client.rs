@@ -3,11 +3,13 @@
 //!
 //! Source: pkg/controller/podautoscaler/metrics/client.go, v1.37.2, and the clients of k8s.io/metrics it uses.
 
+mod all_pods;
 mod rhythm;
 mod shared;
 
 use std::sync::{Arc, Mutex, PoisonError};
 
+use flyball_api::selector::Selector;
 use flyball_bridge::metrics_list::{ExternalList, MetricList, PodMetricsList};
 use flyball_clock::Clock;
 use thiserror::Error;
@@ -126,10 +128,14 @@ impl MetricsClient {
             .unwrap_or_else(PoisonError::into_inner) = None;
     }
 
-    /// The answer of [`Self::resource`], if it needs no request.
-    pub fn known(&self, query: Query<'_>, container: Option<&str>) -> Option<Samples> {
-        let shared = self.shared.as_ref()?;
-        shared.known((query.namespace, query.pods), (query.name, container))
+    /// The answer of [`Self::resource`] for a namespace and selector, if it needs no request. `usage`
+    /// is the resource and the container.
+    pub(crate) fn known(
+        &self,
+        pods: (&str, &Selector),
+        usage: (&str, Option<&str>),
+    ) -> Option<Samples> {
+        self.shared.as_ref()?.known(pods, usage)
     }
 
     /// Call this if there are figures of pods that do not exist. Returns whether a new request may have others: a list that many

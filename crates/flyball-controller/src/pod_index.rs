@@ -39,6 +39,18 @@ impl Watched for IndexedPod {
             labels: Arc::new(pod.metadata.labels),
         })
     }
+
+    fn share(&mut self, other: &Self) {
+        share(&mut self.labels, &other.labels);
+        share(&mut self.detail, &other.detail);
+        share(&mut self.facts.requests, &other.facts.requests);
+    }
+}
+
+fn share<T: PartialEq>(own: &mut Arc<T>, other: &Arc<T>) {
+    if own == other {
+        own.clone_from(other);
+    }
 }
 
 /// The index. **Bound:** one entry for each pod of the cluster. Pods with equal labels, as those of a
@@ -67,16 +79,10 @@ impl Namespace {
         }
         let group = self.pods.group(&pod.labels);
         if let Some((_, other)) = group.and_then(BTreeMap::first_key_value) {
-            pod.labels = other.labels.clone();
-            if other.detail == pod.detail {
-                pod.detail = other.detail.clone();
-            }
-            if other.facts.requests == pod.facts.requests {
-                pod.facts.requests = other.facts.requests.clone();
-            }
+            pod.share(other);
         }
         self.labels.insert(name.clone(), pod.labels.clone());
-        self.pods.insert(pod.labels.clone(), name, pod);
+        self.pods.insert(&pod.labels.clone(), name, pod);
     }
 
     fn delete(&mut self, name: &str) {

@@ -40,6 +40,10 @@ const FRAME_MAX: usize = 32 << 20;
 pub trait Watched: Sized + Send + 'static {
     /// Reads the object from its JSON form.
     fn decode(json: &str) -> Result<Self, serde_json::Error>;
+
+    /// Shares memory with the object before it in a list, where both have the same values. A list
+    /// is in memory as a whole, and the process keeps what it has once allocated.
+    fn share(&mut self, _before: &Self) {}
 }
 
 /// A change of a collection. Every change has the resourceVersion after it.
@@ -166,19 +170,20 @@ impl Source {
 
     /// Passes on the whole collection; returns its version.
     async fn list<T: Watched>(&self, sink: &mut impl Sink<T>) -> Result<String, RoundError> {
-        let mut items = Vec::new();
+        let mut items: Vec<T> = Vec::new();
         let mut token = String::new();
         loop {
             let pairs = [("limit", PAGE), ("continue", token.as_str())];
             let path = path::with_query(self.path.clone(), &pairs);
             let body = self.client.call(Call::get(&path, self.asked())).await?;
             let page: Page<'_> = serde_json::from_slice(&body).map_err(RoundError::Frame)?;
-            items.extend(
-                page.items
-                    .iter()
-                    .flatten()
-                    .filter_map(|item| self.decode(item)),
-            );
+            let listed = page.items.iter().flatten();
+            for mut item in listed.filter_map(|item| self.decode::<T>(item)) {
+                if let Some(before) = items.last() {
+                    item.share(before);
+                }
+                items.push(item);
+            }
             token = page.metadata.token.unwrap_or_default().into_owned();
             if token.is_empty() {
                 let version = page.metadata.resource_version.into_owned();

@@ -126,7 +126,7 @@ fn run(command: Command) -> anyhow::Result<()> {
         Command::Up(args) => block_on(cmd::up::run(args)),
         Command::Panel(args) => block_on(cmd::panel::run(*args)),
         Command::Plane(args) => block_on(cmd::plane::run(args)),
-        Command::Controller(args) => block_on(cmd::controller::run(*args)),
+        Command::Controller(args) => on_one_thread(cmd::controller::run(*args)),
         Command::Shadow(args) => block_on(cmd::shadow::run(args)),
         Command::Load(args) => block_on(cmd::load::run(args)),
         Command::MetricsServer(args) => block_on(cmd::metrics_server::run(*args)),
@@ -135,6 +135,14 @@ fn run(command: Command) -> anyhow::Result<()> {
 
 fn block_on(command: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<()> {
     let runtime = tokio::runtime::Builder::new_multi_thread()
+        .enable_all()
+        .build()?;
+    runtime.block_on(command)
+}
+
+/// A sync takes microseconds, which is less than it takes to wake another thread for it.
+fn on_one_thread(command: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<()> {
+    let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
     runtime.block_on(command)

@@ -6,16 +6,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::selector::Selector;
-use flyball_api::wire::nullable;
-use flyball_bridge::metrics_list::{PodMetrics, PodMetricsList, Samples};
+use flyball_bridge::metrics_list::Samples;
 use flyball_clock::Clock;
-use serde::Deserialize;
-use serde_json::value::RawValue;
 use tokio::sync::Mutex;
 
 use crate::api_client::{ApiClient, Call};
 use crate::api_error::Asked;
-use crate::labelled::{Labelled, Labels};
+use crate::metrics_client::all_pods::AllPods;
 use crate::metrics_client::rhythm::Rhythm;
 use crate::path;
 
@@ -58,20 +55,7 @@ struct List {
     /// The metrics server does not measure before this time.
     good_until: Duration,
     used: usize,
-    pods: usize,
-    namespaces: BTreeMap<String, Labelled<PodMetrics<()>>>,
-}
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(default)]
-struct Placed<'a> {
-    #[serde(deserialize_with = "nullable")]
-    namespace: String,
-    #[serde(deserialize_with = "nullable")]
-    name: String,
-    /// metrics-server copies the labels of the pod. They stay text, because many pods have the same.
-    #[serde(borrow)]
-    labels: Option<&'a RawValue>,
+    pods: AllPods,
 }
 
 impl SharedMetrics {
@@ -102,16 +86,16 @@ impl SharedMetrics {
             let list = self.read(scope, &mut state.rhythm).await;
             state.replace(list, self.clock.elapsed());
         }
-        state
-            .list
-            .as_mut()?
-            .select((namespace, pods), (resource, container))
+        state.list.as_mut()?.select(
+            (namespace, &Selector::parse(pods).ok()?),
+            (resource, container),
+        )
     }
 
     /// The same if a list is there already: this sends no request and does not wait.
     pub(super) fn known(
         &self,
-        (namespace, pods): (&str, &str),
+        (namespace, pods): (&str, &Selector),
         usage: (&str, Option<&str>),
     ) -> Option<Samples> {
         let scope = if self.is_cluster_wide { "" } else { namespace };
@@ -156,48 +140,21 @@ impl SharedMetrics {
             name: "",
         };
         let body = self.client.call(Call::get(&path, asked)).await.ok()?;
-        let list: PodMetricsList<Placed<'_>> = serde_json::from_slice(&body).ok()?;
+        let pods = AllPods::parse(&body)?;
         let now = self.clock.elapsed();
-        let mut result = List {
+        Some(List {
             read: now,
-            good_until: rhythm.read(list.newest(), now),
+            good_until: rhythm.read(pods.newest, now),
             used: 0,
-            pods: list.items.len(),
-            namespaces: BTreeMap::new(),
-        };
-        let mut known: BTreeMap<&str, Arc<Labels>> = BTreeMap::new();
-        for item in list.items {
-            let (placed, metrics) = item.split();
-            let text = placed.labels.map_or("{}", RawValue::get);
-            let labels = if let Some(labels) = known.get(text) {
-                labels.clone()
-            } else {
-                let labels: Arc<Labels> = Arc::new(serde_json::from_str(text).ok()?);
-                known.insert(text, labels.clone());
-                labels
-            };
-            let pods = result.namespaces.entry(placed.namespace).or_default();
-            pods.insert(labels, placed.name.into(), metrics);
-        }
-        let has_labels = known.values().any(|labels| !labels.is_empty());
-        has_labels.then_some(result)
+            pods,
+        })
     }
 }
 
 impl List {
-    fn select(
-        &mut self,
-        (namespace, pods): (&str, &str),
-        (resource, container): (&str, Option<&str>),
-    ) -> Option<Samples> {
+    fn select(&mut self, pods: (&str, &Selector), usage: (&str, Option<&str>)) -> Option<Samples> {
         self.used += 1;
-        let selector = Selector::parse(pods).ok()?;
-        let found = self.namespaces.get(namespace)?.select(&selector);
-        let samples = found.into_iter().filter_map(|(name, metrics)| {
-            Some((name.clone(), metrics.sample(resource, container)?))
-        });
-        let samples: Samples = samples.collect();
-        (!samples.is_empty()).then_some(samples)
+        self.pods.samples(pods, usage)
     }
 }
 
@@ -210,7 +167,7 @@ impl State {
     /// Whether it is time for a new list; if not, counts a request that is sent on its own.
     fn wants_list(&mut self, now: Duration) -> bool {
         if let Some(old) = self.list.take() {
-            self.pays = old.used * PODS_FOR_EACH >= old.pods;
+            self.pays = old.used * PODS_FOR_EACH >= old.pods.count;
             if !self.pays {
                 self.paused_until = now + PAUSE;
             }
@@ -294,7 +251,8 @@ mod tests {
         let (server, clock) = (Scripted::default(), Clock::starting_at(0));
         server.serve(ALL, metrics(100, &json!({"app": "web"})));
         let shared = SharedMetrics::new(server.client(&clock), clock.clone(), true);
-        let known = || shared.known(("shop", "app=web"), ("cpu", None));
+        let web = Selector::parse("app=web").unwrap();
+        let known = || shared.known(("shop", &web), ("cpu", None));
         assert!(known().is_none());
         asked(&shared, ALONE + 1).await;
         server.requests();
@@ -319,7 +277,8 @@ mod tests {
             }
         }
         assert_eq!(lists(&server), 6, "three for each measurement");
-        let known = || shared.known(("shop", "app=web"), ("cpu", None));
+        let web = Selector::parse("app=web").unwrap();
+        let known = || shared.known(("shop", &web), ("cpu", None));
         assert!(known().is_some());
         assert!(shared.expire("shop") && known().is_none());
     }
