@@ -49,8 +49,9 @@ KINDS = {
     "apis__batch__v1": ["Job"],
     "apis__coordination.k8s.io__v1": ["Lease"],
     "apis__events.k8s.io__v1": ["Event"],
-    "apis__networking.k8s.io__v1": ["Ingress"],
+    "apis__networking.k8s.io__v1": ["Ingress", "NetworkPolicy"],
     "apis__policy__v1": ["PodDisruptionBudget"],
+    "apis__rbac.authorization.k8s.io__v1": ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"],
 }
 # The body of every patch, and the subresource that is published with the workloads alone.
 EXTRA = ["io.k8s.apimachinery.pkg.apis.meta.v1.Patch", "io.k8s.api.autoscaling.v1.Scale"]
@@ -66,6 +67,7 @@ GROUPS = {
     "events.k8s.io",
     "networking.k8s.io",
     "policy",
+    "rbac.authorization.k8s.io",
 }
 
 

@@ -42,6 +42,11 @@
   - daemonsets.apps
   - jobs.batch
   - ingresses.networking.k8s.io
+  - networkpolicies.networking.k8s.io
+  - clusterrolebindings.rbac.authorization.k8s.io
+  - clusterroles.rbac.authorization.k8s.io
+  - rolebindings.rbac.authorization.k8s.io
+  - roles.rbac.authorization.k8s.io
   - poddisruptionbudgets.policy
   - validatingadmissionpolicies.admissionregistration.k8s.io
   - validatingadmissionpolicybindings.admissionregistration.k8s.io

@@ -10,6 +10,7 @@ mod ingress;
 mod job;
 mod lease;
 mod namespace;
+mod network_policy;
 pub(crate) mod node;
 mod pod;
 mod pod_admission;
@@ -18,6 +19,7 @@ mod pod_update;
 mod replica_set;
 mod replication_controller;
 mod resource_quota;
+mod role;
 mod secret;
 mod service;
 mod service_account;
@@ -49,6 +51,7 @@ pub(crate) fn builtin(gates: Gates, release: Release) -> Kinds {
         job::kind(),
         lease::kind(),
         namespace::kind(),
+        network_policy::kind(),
         node::kind(),
         pod::kind(),
         pod_disruption_budget::kind(),
@@ -63,5 +66,6 @@ pub(crate) fn builtin(gates: Gates, release: Release) -> Kinds {
         validating_admission_policy_binding::kind(),
     ];
     kinds.extend(event::kinds());
+    kinds.extend(role::kinds());
     Kinds::new(kinds)
 }

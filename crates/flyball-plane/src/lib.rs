@@ -69,7 +69,8 @@
 //! OpenAPI v2, protobuf responses except for the metrics APIs, admission webhooks, `exec`, `log`, lists of
 //! versions that are older than the history (410), OpenMetrics format of `/metrics`, compressed or
 //! indented responses, `binding` and `eviction` of pods. DaemonSets, Jobs, PodDisruptionBudgets,
-//! Ingresses and APIServices are stored, but have no effect. ResourceQuotas limit numbers of
+//! Ingresses, NetworkPolicies, RBAC roles and APIServices are stored, but have no effect.
+//! ResourceQuotas limit numbers of
 //! objects, not the resources of pods. Conversion webhooks are stored but not called. The cost of a
 //! CEL rule is known only when it is evaluated, not when its definition is created.
 

@@ -126,15 +126,23 @@ fn helm_ok(cluster: &Cluster, line: &str) -> String {
     out
 }
 
-const CHART: &str = "crates/flyball-e2e/tests/e2e/manifests/chart";
+pub(crate) const CHART: &str = "crates/flyball-e2e/tests/e2e/manifests/chart";
 
 /// The sizes that the Deployment has from the beginning of `write` on. The autoscaler soon corrects a size that a write has set.
 #[track_caller]
 fn sizes(cluster: &Cluster, write: impl FnOnce()) -> Vec<i64> {
     let before = cluster.object("deploy shop");
-    let revision = before["metadata"]["resourceVersion"].as_str().unwrap();
     write();
-    let watch = "/apis/apps/v1/namespaces/default/deployments?watch=true&timeoutSeconds=1";
+    sizes_since(cluster, &before)
+}
+
+/// The sizes in all later versions of a Deployment that is alone in its namespace.
+#[track_caller]
+pub(crate) fn sizes_since(cluster: &Cluster, before: &Value) -> Vec<i64> {
+    let [namespace, revision] =
+        ["namespace", "resourceVersion"].map(|field| before["metadata"][field].as_str().unwrap());
+    let watch =
+        format!("/apis/apps/v1/namespaces/{namespace}/deployments?watch=true&timeoutSeconds=1");
     let events = cluster.ok(&format!("get --raw {watch}&resourceVersion={revision}"));
     let size = |event: &str| {
         let event: Value = serde_json::from_str(event).unwrap();
@@ -204,8 +212,8 @@ fn a_release_of_helm_3_keeps_the_size_once_the_server_applies_a_chart_without_on
 #[test]
 fn helm_installs_upgrades_and_removes_the_projects_own_chart() {
     let cluster = Cluster::plane();
-    let options =
-        "deploy/chart --set image.repository=example/flyball,rbac.create=false,returnTwins=false";
+    // The hook that returns twins is a Job, and the plane runs none.
+    let options = "deploy/chart --set image.repository=example/flyball,networkPolicy.enabled=true,returnTwins=false";
     helm_ok(
         &cluster,
         &format!("install flyball {options} --set mode=twin"),
@@ -216,5 +224,25 @@ fn helm_installs_upgrades_and_removes_the_projects_own_chart() {
     );
     assert_eq!(cluster.object("deploy flyball")["spec"]["replicas"], 3);
     helm_ok(&cluster, "uninstall flyball");
-    assert_eq!(cluster.ok("get deploy,pdb -o name"), "");
+    assert_eq!(
+        cluster.ok("get deploy,pdb,netpol,roles,clusterroles -o name"),
+        ""
+    );
+}
+
+#[test]
+fn helm_installs_upgrades_and_removes_its_own_example_chart() {
+    let cluster = Cluster::autoscaled();
+    let chart = cluster.path("shop").display().to_string();
+    helm_ok(&cluster, &format!("create {chart}"));
+    let options = format!(
+        "shop {chart} --wait --set autoscaling.enabled=true,autoscaling.minReplicas={SIZE}"
+    );
+    helm_ok(&cluster, &format!("install {options}"));
+    until_scaled(&cluster);
+    let upgrade = format!("upgrade {options},image.tag=2,ingress.enabled=true");
+    assert_eq!(sizes(&cluster, || _ = helm_ok(&cluster, &upgrade)), [SIZE]);
+    cluster.ok("get ingress shop");
+    helm_ok(&cluster, "uninstall shop --wait");
+    assert_eq!(cluster.ok("get deploy,hpa,ingress -o name"), "");
 }
