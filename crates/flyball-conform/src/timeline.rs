@@ -7,6 +7,7 @@
 mod answer;
 mod compare;
 mod discovery;
+mod explained;
 pub(crate) mod instant;
 mod journal;
 mod play;

@@ -8,6 +8,7 @@ use flyball_core::policy::Policy;
 use flyball_core::step::{Hold, Measure};
 
 use crate::failure;
+use crate::served::Answer;
 use crate::statement::Statement;
 use crate::view::{MetricView, View};
 use crate::words::{self, amount, count, number, span};
@@ -24,7 +25,10 @@ pub(crate) fn answer(view: &View<'_>) -> Statement {
     } else {
         changes(view)
     };
-    let begin = if from == to {
+    let is_unknown = |metric: &MetricView<'_>| matches!(metric.answer, Answer::Unknown);
+    let begin = if from == to && reason.ids.is_empty() && view.metrics.iter().any(is_unknown) {
+        format!("{name} is at {from}, and its next size is not known")
+    } else if from == to {
         format!("{name} stays at {to}")
     } else {
         format!("{name} goes from {from} to {to}")
@@ -40,6 +44,19 @@ fn unreadable(view: &View<'_>) -> Statement {
     };
     let target = &view.situation.hpa.spec.scale_target_ref;
     let around = &view.situation.around;
+    if around.lacks_targets {
+        let mut conditions = view.situation.hpa.status.conditions.iter();
+        let (name, kind) = (view.name(), &target.kind);
+        let Some(failed) = conditions.find(|one| one.reason == "FailedGetScale") else {
+            let text = format!(
+                "{name} can't be explained: it has no status, and {kind} {} is not in the files.",
+                target.name
+            );
+            return Statement::of(&[], text);
+        };
+        let text = format!("{name} scales nothing: {}.", failed.message);
+        return Statement::new("target-unreadable", text).field("spec.scaleTargetRef");
+    }
     let (hint, field) = match (&around.other_group, &view.situation.scale) {
         (Some(version), _) => {
             let hint = format!("; {version} has {} {}", target.kind, target.name);

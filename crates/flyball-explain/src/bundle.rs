@@ -1,5 +1,7 @@
 //! Objects from files as situations: what `kubectl get -o yaml` prints, and answers of the metrics APIs beside them.
 
+mod answers;
+
 use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::{v1, v2::HorizontalPodAutoscaler};
@@ -8,7 +10,6 @@ use flyball_api::scale::{Scale, ScaleSpec, ScaleStatus};
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_api::time::Time;
 use flyball_api::{defaults, wire::nullable};
-use flyball_bridge::metrics_list::{ExternalList, MetricList, PodMetricsList};
 use flyball_bridge::reading::group_of;
 use flyball_core::failure::ScaleProblem;
 use flyball_core::time::Instant;
@@ -17,7 +18,6 @@ use serde_json::{Value, json};
 use thiserror::Error;
 
 use crate::rescales::Rescales;
-use crate::served::{Absent, Custom, Served};
 use crate::share::COLLECTED;
 use crate::situation::{Around, Controller, Memory, Situation};
 
@@ -56,6 +56,7 @@ pub enum BundleError {
 #[derive(Clone, Debug, Default)]
 pub struct Bundle {
     kinds: BTreeMap<String, Vec<Value>>,
+    lacks_targets: bool,
 }
 
 /// What is read of a workload, whatever its kind.
@@ -122,6 +123,30 @@ impl Bundle {
         } else if !kind.is_empty() {
             self.kinds.entry(kind).or_default().push(object);
         }
+    }
+
+    /// The objects of files. If these have no workloads, that does not mean that the targets don't exist: their sizes are
+    /// then taken from the statuses. Their selectors are not known, so pods and metrics can't be used.
+    pub fn of_files(documents: impl IntoIterator<Item = Value>) -> Self {
+        let mut bundle = Self::new(documents);
+        let is_workload = |one: &Value| {
+            one["spec"]["template"].is_object() || one["spec"]["replicas"].is_number()
+        };
+        bundle.lacks_targets = bundle.subject().is_none() && !bundle.objects().any(is_workload);
+        if bundle.lacks_targets {
+            bundle
+                .kinds
+                .retain(|kind, _| kind == KIND || kind == "Event");
+            let targets: Vec<_> = bundle
+                .hpas()
+                .flatten()
+                .filter_map(|hpa| target_in_status(&hpa))
+                .collect();
+            for target in targets {
+                bundle.add(target);
+            }
+        }
+        bundle
     }
 
     /// All objects, sorted by kind.
@@ -277,70 +302,6 @@ impl Bundle {
         })
     }
 
-    fn served(&self, namespace: &str, selector: Option<&Selector>) -> Result<Served, BundleError> {
-        let mut served = Served::default();
-        let loose = self.of("PodMetrics");
-        let lists = self.of("PodMetricsList").iter();
-        let lists = lists.filter(|list| {
-            let place = text(list, "/metadata/selfLink");
-            place.is_empty() || place.contains(&format!("/namespaces/{namespace}/"))
-        });
-        let mut is_served = !loose.is_empty();
-        let mut items: Vec<&Value> = loose.iter().collect();
-        for list in lists {
-            is_served = true;
-            items.extend(list["items"].as_array().into_iter().flatten());
-        }
-        if is_served {
-            let selected = |item: &&Value| {
-                in_namespace(item, namespace)
-                    && selector.is_none_or(|selector| matches(selector, item))
-            };
-            let items: Vec<_> = items.into_iter().filter(selected).collect();
-            served.resource = Some(read::<PodMetricsList>(&json!({"items": items}))?);
-        }
-        for list in self.of("MetricValueList") {
-            if let Some([resource, object, metric]) = place_of_custom(list, namespace) {
-                served.custom.push(Custom {
-                    resource,
-                    object,
-                    metric,
-                    list: read::<MetricList>(list)?,
-                });
-            }
-        }
-        for list in self.of("ExternalMetricValueList") {
-            let name = last_part(list, namespace)
-                .unwrap_or_else(|| text(list, "/items/0/metricName").to_owned());
-            served.external.push((name, read::<ExternalList>(list)?));
-        }
-        for refusal in self
-            .of("Status")
-            .iter()
-            .filter(|status| status["code"] == 403)
-        {
-            let place = text(refusal, "/metadata/selfLink");
-            let apis = [
-                ("/apis/metrics.", "resource"),
-                ("/apis/custom.", "custom"),
-                ("/apis/external.", "external"),
-            ];
-            let asked = apis
-                .into_iter()
-                .filter(|(begin, _)| place.starts_with(begin));
-            served.forbidden.extend(asked.map(|(_, api)| api));
-        }
-        let is_empty =
-            served.resource.is_none() && served.custom.is_empty() && served.external.is_empty();
-        // Whoever saved one answer saved all there were.
-        served.absent = if is_empty {
-            Absent::NotAsked
-        } else {
-            Absent::Failed
-        };
-        Ok(served)
-    }
-
     fn around(&self, hpa: &HorizontalPodAutoscaler, pods: &[Pod], now: Instant) -> Around {
         let namespace = &hpa.metadata.namespace;
         let target = &hpa.spec.scale_target_ref;
@@ -383,6 +344,7 @@ impl Bundle {
         });
         Around {
             claimants,
+            lacks_targets: self.lacks_targets,
             template: template.map(|template| template.spec),
             verticals: verticals
                 .map(|one| text(one, "/metadata/name").to_owned())
@@ -392,6 +354,29 @@ impl Bundle {
             rescales: Rescales::of(self.of("Event"), (namespace, &hpa.metadata.name), now),
         }
     }
+}
+
+/// The target as the last sync has left it; `None` if there was none, or if it could not read the scale.
+fn target_in_status(hpa: &HorizontalPodAutoscaler) -> Option<Value> {
+    let (status, target) = (&hpa.status, &hpa.spec.scale_target_ref);
+    // After a failed sync nothing is desired; otherwise the last sync has set what it desired.
+    let size = Some(status.desired_replicas)
+        .filter(|size| *size > 0)
+        .unwrap_or(status.current_replicas);
+    let is_synced = size > 0 || !status.conditions.is_empty();
+    let has_failed = status
+        .conditions
+        .iter()
+        .any(|one| one.reason == "FailedGetScale");
+    (is_synced && !has_failed).then(|| {
+        json!({
+            "apiVersion": target.api_version,
+            "kind": target.kind,
+            "metadata": {"name": target.name, "namespace": hpa.metadata.namespace},
+            "spec": {"replicas": size, "selector": {"matchLabels": {"app": target.name}}},
+            "status": {"replicas": size},
+        })
+    })
 }
 
 /// The autoscaler as the API server would store it.
@@ -442,40 +427,6 @@ fn in_namespace(object: &Value, namespace: &str) -> bool {
 
 fn matches(selector: &Selector, object: &Value) -> bool {
     selector.matches_with(|label| object["metadata"]["labels"][label].as_str())
-}
-
-/// Resource, object and metric of a list of the custom metrics API: from the path it was read under, or from its first figure.
-fn place_of_custom(list: &Value, namespace: &str) -> Option<[String; 3]> {
-    let place = text(list, "/metadata/selfLink");
-    if place.is_empty() {
-        let first = list.pointer("/items/0")?;
-        let kind = text(first, "/describedObject/kind");
-        let metric = Some(text(first, "/metric/name")).filter(|one| !one.is_empty());
-        let metric = metric.unwrap_or_else(|| text(first, "/metricName"));
-        let object = if kind == "Pod" {
-            "*"
-        } else {
-            text(first, "/describedObject/name")
-        };
-        return Some([
-            format!("{}s", kind.to_lowercase()),
-            object.to_owned(),
-            metric.to_owned(),
-        ]);
-    }
-    let (_, rest) = place.split_once(&format!("/namespaces/{namespace}/"))?;
-    let mut parts = rest.split('/').map(str::to_owned);
-    match (parts.next(), parts.next(), parts.next()) {
-        (Some(resource), Some(object), Some(metric)) => Some([resource, object, metric]),
-        (Some(resource), Some(metric), None) => Some([resource, String::new(), metric]),
-        _ => None,
-    }
-}
-
-fn last_part(list: &Value, namespace: &str) -> Option<String> {
-    let place = text(list, "/metadata/selfLink");
-    let (_, name) = place.split_once(&format!("/namespaces/{namespace}/"))?;
-    Some(name.to_owned())
 }
 
 fn newest(value: &Value) -> Option<Instant> {

@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 /// The first line of every description.
 const BEGIN: &str = "Name:";
 
-/// The autoscalers and their targets in a pasted text; nothing if it is no such text.
+/// The autoscalers in a pasted text; nothing if it is no such text.
 pub fn objects(text: &str) -> Vec<Value> {
     let lines: Vec<&str> = text.lines().map(str::trim_end).collect();
     // A paste often begins with the command or is indented.
@@ -18,11 +18,10 @@ pub fn objects(text: &str) -> Vec<Value> {
     let parts = starts.iter().copied().zip(ends);
     parts
         .filter_map(|(start, end)| autoscaler(&lines[start..end]))
-        .flatten()
         .collect()
 }
 
-fn autoscaler(lines: &[&str]) -> Option<[Value; 2]> {
+fn autoscaler(lines: &[&str]) -> Option<Value> {
     let (kind, name) = value(lines, "Reference:")?.split_once('/')?;
     let namespace = value(lines, "Namespace:").unwrap_or("default");
     let number = |key| value(lines, key).and_then(|text| text.parse::<i32>().ok());
@@ -63,16 +62,7 @@ fn autoscaler(lines: &[&str]) -> Option<[Value; 2]> {
             "conditions": conditions(lines),
         },
     });
-    // After a failed sync nothing is desired; otherwise the last sync has set what it desired.
-    let size = if desired == 0 { current } else { desired };
-    let target = json!({
-        "apiVersion": api_version,
-        "kind": kind,
-        "metadata": {"name": name, "namespace": namespace},
-        "spec": {"replicas": size, "selector": {"matchLabels": {"app": name}}},
-        "status": {"replicas": size},
-    });
-    Some([hpa, target])
+    Some(hpa)
 }
 
 fn value<'a>(lines: &[&'a str], key: &str) -> Option<&'a str> {
@@ -258,10 +248,8 @@ Events:           <none>
 
     #[test]
     fn a_description_is_read_back() {
-        let [hpa, target] = objects(TEXT)
-            .try_into()
-            .expect("an autoscaler and its target");
-        assert_eq!(target["spec"]["replicas"], 4);
+        let [hpa] = objects(TEXT).try_into().expect("one autoscaler");
+        assert_eq!(hpa["status"]["desiredReplicas"], 4);
         assert_eq!(hpa["metadata"]["namespace"], "shop");
         let types = hpa["spec"]["metrics"]
             .as_array()
@@ -290,7 +278,7 @@ Events:           <none>
             "  \"sessions\" on pods:                                  <unknown> / 100\n",
             "",
         );
-        let bundle = Bundle::new(objects(&text));
+        let bundle = Bundle::of_files(objects(&text));
         let situation = bundle.situation(None, Instant(0), Controller::default(), Memory::Unknown);
         let explanation = Explanation::new(&situation.expect("a situation"));
         let answer = "web stays at 4: cpu is at 83 % of 80 %, and changes below 10 % are ignored.";

@@ -159,7 +159,9 @@ fn missing(view: &View<'_>) -> Vec<String> {
         };
         missing.push(format!("{what}: {raw}"));
     }
-    if situation.scale.is_err() && situation.around.other_group.is_none() {
+    if situation.around.lacks_targets
+        || situation.scale.is_err() && situation.around.other_group.is_none()
+    {
         let target = &hpa.spec.scale_target_ref;
         let kind = target.kind.to_lowercase();
         missing.push(format!(

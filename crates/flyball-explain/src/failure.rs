@@ -60,11 +60,12 @@ fn unserved(view: &View<'_>, metric: &MetricView<'_>, error: &str) -> Statement 
                 .map_or(failed.message.as_str(), |(_, why)| why);
             return Statement::new("metric-failed", format!("the last sync failed: {why}"));
         }
-        return Statement::of(&[], format!("nobody knows what {name} is at"));
+        return Statement::of(&[], format!("there is no figure for {name}"));
     }
     let served = view.served_names(kind);
     let wanted = metric.metric_name();
-    let near = |other: &&&str| strsim::damerau_levenshtein(other, wanted) <= LETTERS_MAX;
+    let near =
+        |other: &&&str| (1..=LETTERS_MAX).contains(&strsim::damerau_levenshtein(other, wanted));
     if let Some(similar) = served.iter().find(near) {
         let text = format!("{wanted} is not served, but {similar} is");
         let path = metric.target_path().replace(".target", ".metric.name");

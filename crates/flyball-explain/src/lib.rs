@@ -18,6 +18,7 @@ mod notes;
 pub mod overview;
 mod owner;
 pub mod pods;
+pub mod question;
 pub mod replay;
 mod rescales;
 pub mod safer;

@@ -17,8 +17,8 @@ pub struct Served {
     pub resource: Option<PodMetricsList>,
     /// Lists of the custom metrics API.
     pub custom: Vec<Custom>,
-    /// Lists of the external metrics API, by the name of the metric.
-    pub external: Vec<(String, ExternalList)>,
+    /// Lists of the external metrics API.
+    pub external: Vec<External>,
     /// What the absence of an answer means.
     pub absent: Absent,
     /// APIs that whoever collected the answers wasn't allowed to ask: `resource`, `custom`, `external`.
@@ -44,8 +44,21 @@ pub struct Custom {
     pub object: String,
     /// The metric.
     pub metric: String,
+    /// The selector of the request, if it is known.
+    pub selector: Option<Selector>,
     /// The figures.
     pub list: MetricList,
+}
+
+/// One list of the external metrics API.
+#[derive(Clone, Debug)]
+pub struct External {
+    /// The metric.
+    pub metric: String,
+    /// The selector of the request, if it is known.
+    pub selector: Option<Selector>,
+    /// The series.
+    pub list: ExternalList,
 }
 
 /// The answer to the question that one metric of an autoscaler asks.
@@ -97,8 +110,8 @@ impl Served {
             "Pods" => spec
                 .pods
                 .as_ref()
-                .and_then(|pods| self.of_pods(&pods.metric.name)),
-            "Object" => self.of_object(spec),
+                .and_then(|pods| self.of_pods(&pods.metric.name, &selector)),
+            "Object" => self.of_object(spec, &selector),
             "External" => self.of_external(spec, &selector),
             _ => self.of_resource(metric),
         };
@@ -123,7 +136,7 @@ impl Served {
             "External" => self
                 .external
                 .iter()
-                .map(|(name, _)| name.as_str())
+                .map(|one| one.metric.as_str())
                 .collect(),
             _ => Vec::new(),
         }
@@ -139,11 +152,10 @@ impl Served {
         Some(Answer::PerPod(list.samples(resource, container)))
     }
 
-    fn of_pods(&self, name: &str) -> Option<Answer> {
-        let found = self
-            .custom
-            .iter()
-            .find(|one| one.object == "*" && one.metric == name)?;
+    fn of_pods(&self, name: &str, selector: &Selector) -> Option<Answer> {
+        let found = self.custom.iter().find(|one| {
+            one.object == "*" && one.metric == name && is_for(one.selector.as_ref(), selector)
+        })?;
         Some(if found.list.is_empty() {
             empty("custom")
         } else {
@@ -151,13 +163,14 @@ impl Served {
         })
     }
 
-    fn of_object(&self, spec: &MetricSpec) -> Option<Answer> {
+    fn of_object(&self, spec: &MetricSpec, selector: &Selector) -> Option<Answer> {
         let source = spec.object.as_ref()?;
         let described = &source.described_object;
         let group = group_of(&described.api_version).unwrap_or_default();
         let found = self.custom.iter().find(|one| {
             let is_namespace = described.kind == "Namespace" && one.resource == "metrics";
             one.metric == source.metric.name
+                && is_for(one.selector.as_ref(), selector)
                 && (is_namespace
                     || one.object == described.name
                         && is_resource(&one.resource, &described.kind, group))
@@ -176,12 +189,20 @@ impl Served {
 
     fn of_external(&self, spec: &MetricSpec, selector: &Selector) -> Option<Answer> {
         let name = &spec.external.as_ref()?.metric.name;
-        let (_, list) = self.external.iter().find(|(served, _)| served == name)?;
-        let series: Vec<_> = list
+        let found = self
+            .external
+            .iter()
+            .find(|one| one.metric == *name && is_for(one.selector.as_ref(), selector))?;
+        let series: Vec<_> = found
+            .list
             .items
             .iter()
-            // Adapters such as KEDA return no labels. The query had the selector, so the series is the right one.
-            .filter(|item| item.metric_labels.is_empty() || selector.matches(&item.metric_labels))
+            // A list that was saved by hand may have more series. Adapters such as KEDA return no labels.
+            .filter(|item| {
+                found.selector.is_some()
+                    || item.metric_labels.is_empty()
+                    || selector.matches(&item.metric_labels)
+            })
             .map(|item| Series {
                 value: item.value.milli_value(),
                 at: item.timestamp.map(|time| Instant(time.millis())),
@@ -226,7 +247,12 @@ fn figure(status: &MetricStatus) -> Option<MetricValueStatus> {
     sources.into_iter().flatten().next().cloned()
 }
 
-fn identifier(spec: &MetricSpec) -> Option<&MetricIdentifier> {
+/// Whether a list can be the answer to a request with this selector.
+fn is_for(asked: Option<&Selector>, selector: &Selector) -> bool {
+    asked.is_none_or(|asked| asked == selector)
+}
+
+pub(crate) fn identifier(spec: &MetricSpec) -> Option<&MetricIdentifier> {
     match spec.r#type.as_str() {
         "Pods" => spec.pods.as_ref().map(|one| &one.metric),
         "Object" => spec.object.as_ref().map(|one| &one.metric),
@@ -247,14 +273,17 @@ fn empty(api: &str) -> Answer {
 }
 
 /// Whether `resource`, such as `ingresses.networking.k8s.io`, is the plural of `kind`.
-/// Upstream: apimachinery `meta.UnsafeGuessKindToResource`.
 fn is_resource(resource: &str, kind: &str, group: &str) -> bool {
-    let kind = kind.to_lowercase();
-    let plural = match kind.strip_suffix('y') {
-        _ if kind.ends_with('s') => format!("{kind}es"),
-        Some(stem) => format!("{stem}ies"),
-        None => format!("{kind}s"),
-    };
     let (name, of_group) = resource.split_once('.').unwrap_or((resource, ""));
-    (name == plural || name == format!("{kind}es")) && (of_group == group || of_group.is_empty())
+    name == plural(kind) && (of_group == group || of_group.is_empty())
+}
+
+/// The resource of a kind, by the rules of English.
+pub(crate) fn plural(kind: &str) -> String {
+    let kind = kind.to_lowercase();
+    match kind.strip_suffix('y') {
+        _ if ["s", "x", "ch", "sh"].iter().any(|end| kind.ends_with(end)) => format!("{kind}es"),
+        Some(stem) if !stem.ends_with(['a', 'e', 'o', 'u']) => format!("{stem}ies"),
+        _ => format!("{kind}s"),
+    }
 }

@@ -164,11 +164,19 @@ pub fn redact(objects: &mut [Value]) {
 }
 
 /// Whether the keys of the map are names, too.
-fn has_names(field: &str) -> bool {
-    matches!(
-        field,
-        "labels" | "matchLabels" | "metricLabels" | "selector" | "requests" | "limits" | "usage"
-    )
+fn has_names(field: &str, map: &Map<String, Value>) -> bool {
+    // The labels of a LabelSelector are one level deeper.
+    map.values().all(Value::is_string)
+        && matches!(
+            field,
+            "labels"
+                | "matchLabels"
+                | "metricLabels"
+                | "selector"
+                | "requests"
+                | "limits"
+                | "usage"
+        )
 }
 
 /// Collects the words of all names.
@@ -180,11 +188,14 @@ fn private(value: &Value, field: &str, words: &mut BTreeSet<String>) {
     };
     match value {
         Value::String(text)
-            if matches!(field, "name" | "namespace" | "metricName" | "container") =>
+            if matches!(
+                field,
+                "name" | "namespace" | "metricName" | "container" | "key" | "values"
+            ) =>
         {
             add(text);
         }
-        Value::Object(fields) if has_names(field) => {
+        Value::Object(fields) if has_names(field, fields) => {
             for (key, value) in fields {
                 add(key);
                 add(value.as_str().unwrap_or_default());
@@ -208,7 +219,7 @@ fn rename(value: &mut Value, field: &str, names: &BTreeMap<String, String>) {
         Value::String(text) if !matches!(field, "apiVersion" | "kind") => {
             *text = renamed(text, names);
         }
-        Value::Object(fields) if has_names(field) => {
+        Value::Object(fields) if has_names(field, fields) => {
             let renamed = std::mem::take(fields).into_iter().map(|(key, mut value)| {
                 rename(&mut value, "", names);
                 (renamed(&key, names), value)

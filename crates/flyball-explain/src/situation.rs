@@ -87,6 +87,8 @@ pub struct Around {
     pub replica_sets: BTreeMap<String, String>,
     /// `apiVersion` of a target of the same kind and name in another group, if the target itself doesn't exist.
     pub other_group: Option<String>,
+    /// Whether the objects are from files without any workload.
+    pub lacks_targets: bool,
     /// How often the size has changed lately.
     pub rescales: Rescales,
 }

@@ -56,7 +56,13 @@ impl State {
             hold,
             Some(Hold::Selector | Hold::ScaleUnreadable | Hold::TargetTaken)
         );
-        if view.verdict.from.is_none() || is_stuck || has_failed || said.contains("metric-failed") {
+        if view.verdict.from.is_none() && !said.contains("target-unreadable") {
+            Self::Unknown
+        } else if view.verdict.from.is_none()
+            || is_stuck
+            || has_failed
+            || said.contains("metric-failed")
+        {
             Self::Failing
         } else if hold == Some(Hold::BoundMax)
             || view.limited.is_some_and(|limited| limited.by == Limit::Max)

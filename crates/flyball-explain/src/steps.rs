@@ -85,6 +85,9 @@ fn pods(view: &View<'_>) -> Statement {
             "the figures are those in the status of the autoscaler; single pods aren't known";
         return Statement::of(&[], text);
     }
+    if view.situation.around.lacks_targets {
+        return Statement::of(&[], "not known without the target");
+    }
     Statement::of(
         &[],
         format!("{} with {selector}", count(pods.len() as i64, "pod")),

@@ -4,6 +4,7 @@
 mod metrics;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use flyball_api::selector::Selector;
 use flyball_controller::path::{collection, segment, with_query};
@@ -43,7 +44,7 @@ struct Target {
 
 /// The resources of each API version that was asked for.
 #[derive(Default)]
-pub(crate) struct Discovery(Mutex<BTreeMap<String, Value>>);
+pub(crate) struct Discovery(Mutex<BTreeMap<String, Arc<Value>>>);
 
 /// All autoscalers, of one namespace or of the cluster.
 ///
@@ -178,7 +179,7 @@ impl<'a> Collector<'a> {
         objects.extend(self.neighbours(autoscaler, &own, &pods));
         objects.extend([pods]);
         objects.extend(owners);
-        objects.extend(metrics::answers(self.client, autoscaler, self.namespace, &selector).await);
+        objects.extend(metrics::answers(self.client, autoscaler, &selector).await);
         objects
     }
 
@@ -194,13 +195,7 @@ impl<'a> Collector<'a> {
         let Some(selector) = target.and_then(|target| target.selector.as_ref()) else {
             return Vec::new();
         };
-        metrics::answers(
-            self.client,
-            autoscaler,
-            self.namespace,
-            &selector.to_string(),
-        )
-        .await
+        metrics::answers(self.client, autoscaler, &selector.to_string()).await
     }
 
     /// Other autoscalers that select one of the pods, with their targets.
@@ -232,6 +227,40 @@ impl<'a> Collector<'a> {
 }
 
 impl Discovery {
+    /// A page of the discovery; null if it can't be read.
+    async fn read(&self, client: &kube::Client, place: &str) -> Arc<Value> {
+        let mut known = self.0.lock().await;
+        if !known.contains_key(place) {
+            let found = cluster::read(client, place).await.unwrap_or_default();
+            known.insert(place.to_owned(), Arc::new(found));
+        }
+        known[place].clone()
+    }
+
+    /// A version of the group that has the kind, and its resource. The controller also ignores the version in a reference.
+    async fn served(
+        &self,
+        client: &kube::Client,
+        group: &str,
+        kind: &str,
+    ) -> Option<(String, String)> {
+        if group.is_empty() {
+            return Some((
+                "v1".to_owned(),
+                self.resource(client, "/api/v1", kind).await?,
+            ));
+        }
+        let place = format!("/apis/{}", segment(group));
+        for served in self.read(client, &place).await["versions"].as_array()? {
+            let version = served["version"].as_str()?;
+            let place = format!("{place}/{}", segment(version));
+            if let Some(resource) = self.resource(client, &place, kind).await {
+                return Some((version.to_owned(), resource));
+            }
+        }
+        None
+    }
+
     /// The resource of a kind, such as `deployments`. The API server also finds a kind in lower case.
     pub(crate) async fn resource(
         &self,
@@ -239,12 +268,8 @@ impl Discovery {
         place: &str,
         kind: &str,
     ) -> Option<String> {
-        let mut known = self.0.lock().await;
-        if !known.contains_key(place) {
-            let found = cluster::read(client, place).await.unwrap_or_default();
-            known.insert(place.to_owned(), found);
-        }
-        let mut resources = known[place]["resources"].as_array()?.iter();
+        let known = self.read(client, place).await;
+        let mut resources = known["resources"].as_array()?.iter();
         let found = resources.find(|one| {
             let is_kind = one["kind"]
                 .as_str()
@@ -272,18 +297,11 @@ async fn target(
 ) -> Option<Target> {
     let reference: Value = serde_json::from_str(reference).ok()?;
     let text = |key: &str| reference[key].as_str().unwrap_or_default();
-    let (group, version) = text("apiVersion")
-        .split_once('/')
-        .unwrap_or_else(|| ("", text("apiVersion")));
-    let known = if group.is_empty() {
-        "/api/v1".to_owned()
-    } else {
-        format!("/apis/{group}/{version}")
-    };
-    let resource = discovery.resource(client, &known, text("kind")).await?;
+    let (group, _) = text("apiVersion").split_once('/').unwrap_or_default();
+    let (version, resource) = discovery.served(client, group, text("kind")).await?;
     let place = format!(
         "{}/{}",
-        collection(group, version, namespace, &resource),
+        collection(group, &version, namespace, &resource),
         segment(text("name"))
     );
     let object = cluster::read(client, &place).await.ok()?;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use flyball_api::selector::Selector;
+use flyball_explain::question::Question;
 use percent_encoding::percent_decode_str;
 use serde_json::{Value, json};
 use tokio::sync::mpsc::UnboundedReceiver;
@@ -56,6 +57,25 @@ pub(crate) fn answer(world: &World, parts: &http::request::Parts, body: &[u8]) -
         return Answer::Object(found);
     }
     route(&mut state, &ask).unwrap_or_else(Answer::Refused)
+}
+
+/// The answer to a question of `flyball explain`.
+pub(super) fn metrics(state: &mut State, question: &Question) -> Value {
+    let version = question.api.versions[0];
+    let query = question.query.iter();
+    let ask = Ask {
+        verb: "GET",
+        path: question.path(version),
+        query: query
+            .map(|(key, value)| ((*key).to_owned(), value.clone()))
+            .collect(),
+        body: Value::Null,
+    };
+    let response = match route(state, &ask) {
+        Ok(Answer::Object(list)) => Ok(list),
+        _ => Err(500),
+    };
+    question.answered(version, response)
 }
 
 fn route(state: &mut State, ask: &Ask<'_>) -> Result<Answer, Refusal> {

@@ -16,6 +16,7 @@ use flyball_trace::DecisionRecord;
 use prometheus::Registry;
 use serde_json::Value;
 
+use super::explained;
 use super::instant::ZERO_UNIX_S;
 use super::pod::as_in_timelines;
 use super::record::Sync;
@@ -120,7 +121,20 @@ impl Observer for Scribe {
     fn synced(&self, report: SyncReport) {
         let mut state = self.0.lock();
         if let Some(number) = state.number(&report.hpa.name) {
-            state.close(number, |sync| add_report(sync, &report));
+            let checks = report.record.as_ref().map(|record| {
+                [
+                    difference_of_replay(record),
+                    explained::difference(&mut state, number, record),
+                ]
+            });
+            let differences = checks
+                .into_iter()
+                .flatten()
+                .filter_map(|found| found.unwrap_or_else(|error| Some(error.to_string())));
+            state.close(number, |sync| {
+                add_report(sync, &report);
+                sync.errors.extend(differences);
+            });
         }
     }
 }
@@ -148,7 +162,4 @@ fn add_report(sync: &mut Sync, report: &SyncReport) {
         .iter()
         .map(|error| as_in_timelines(error))
         .collect();
-    let replayed = report.record.as_ref().map(difference_of_replay);
-    let difference = replayed.map(|found| found.unwrap_or_else(|error| Some(error.to_string())));
-    sync.errors.extend(difference.flatten());
 }

@@ -279,7 +279,7 @@ impl State {
             })
     }
 
-    fn scale(&self, number: usize) -> Value {
+    pub(crate) fn scale(&self, number: usize) -> Value {
         let target = &self.targets[number];
         let observed = if target.status_replicas < 0 {
             target.replicas

@@ -37,6 +37,8 @@ fn a_cluster_and_a_bundle_of_it_get_the_same_answer() {
             "autoscale deployment {name} --cpu=50% --min=2 --max=5"
         ));
     }
+    // The controller ignores the version of a target, so old manifests still work.
+    cluster.ok(r#"patch hpa idle -p '{"spec":{"scaleTargetRef":{"apiVersion":"apps/v1beta2"}}}'"#);
     until(Duration::from_mins(1), || {
         let text = asked(&cluster, "explain");
         let is_settled = text.starts_with("autoscalers: 2, with problems: 1\n\nFailing\n")

@@ -82,7 +82,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     for path in manifest_files::files(&args.filename) {
         objects.extend(read(&path)?);
     }
-    let bundle = Bundle::new(objects);
+    let bundle = Bundle::of_files(objects);
     let now = args
         .at
         .or_else(|| bundle.newest_time())

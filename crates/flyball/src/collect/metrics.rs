@@ -1,111 +1,72 @@
 //! The answers of the metrics APIs to the questions that an autoscaler asks.
 
-use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, MetricIdentifier};
-use flyball_api::selector::LabelSelector;
-use flyball_controller::path::{collection, segment, with_query};
-use serde_json::{Value, json};
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_controller::path::{segment, with_query};
+use flyball_explain::question::Question;
+use serde::Deserialize as _;
+use serde_json::Value;
 
-use crate::cluster::{self, ClusterError};
-
-/// The answers to the questions that the metrics of an autoscaler ask.
-pub(super) async fn answers(
-    client: &kube::Client,
-    hpa: &Value,
-    namespace: &str,
-    pods: &str,
-) -> Vec<Value> {
-    let Ok(hpa) = serde_json::from_value::<HorizontalPodAutoscaler>(hpa.clone()) else {
+/// One object for each question that got a response. `pods` is the selector of the target.
+pub(super) async fn answers(client: &kube::Client, hpa: &Value, pods: &str) -> Vec<Value> {
+    let Ok(hpa) = HorizontalPodAutoscaler::deserialize(hpa) else {
         return Vec::new();
     };
-    let resource = collection("metrics.k8s.io", "v1beta1", namespace, "pods");
-    let mut questions = vec![(
-        "PodMetricsList",
-        resource,
-        vec![("labelSelector", pods.to_owned())],
-    )];
-    let custom = |rest: &str| {
-        format!(
-            "{}/{rest}",
-            collection("custom.metrics.k8s.io", "v1beta2", namespace, "").trim_end_matches('/')
-        )
-    };
-    for metric in &hpa.spec.metrics {
-        if let Some(source) = &metric.pods {
-            let place = custom(&format!("pods/*/{}", segment(&source.metric.name)));
-            let query = vec![
-                ("labelSelector", pods.to_owned()),
-                ("metricLabelSelector", series(&source.metric)),
-            ];
-            questions.push(("MetricValueList", place, query));
-        } else if let Some(source) = &metric.object {
-            let described = &source.described_object;
-            let group = described
-                .api_version
-                .split_once('/')
-                .map_or("", |(group, _)| group);
-            let plural = format!("{}s", described.kind.to_lowercase().trim_end_matches('s'));
-            let plural = if described.kind == "Ingress" {
-                "ingresses".to_owned()
-            } else {
-                plural
-            };
-            let resource = if group.is_empty() {
-                plural
-            } else {
-                format!("{plural}.{group}")
-            };
-            let place = custom(&format!(
-                "{resource}/{}/{}",
-                segment(&described.name),
-                segment(&source.metric.name)
-            ));
-            questions.push((
-                "MetricValueList",
-                place,
-                vec![("metricLabelSelector", series(&source.metric))],
-            ));
-        } else if let Some(source) = &metric.external {
-            let place = collection(
-                "external.metrics.k8s.io",
-                "v1beta1",
-                namespace,
-                &source.metric.name,
-            );
-            questions.push((
-                "ExternalMetricValueList",
-                place,
-                vec![("labelSelector", series(&source.metric))],
-            ));
-        }
-    }
     let mut answers = Vec::new();
-    for (kind, place, query) in questions {
-        let query: Vec<_> = query
-            .iter()
-            .map(|(key, value)| (*key, value.as_str()))
-            .collect();
-        match cluster::read(client, &with_query(place.clone(), &query)).await {
-            Ok(mut list) => {
-                list["kind"] = kind.into();
-                list["metadata"]["selfLink"] = place.into();
-                answers.push(list);
-            }
-            // The controller has other rights: that this command may not ask says nothing about its answer.
-            Err(ClusterError::Refused(why)) => {
-                answers.push(json!({"kind": "Status", "code": 403, "message": why, "metadata": {"selfLink": place}}));
-            }
-            Err(_) => {}
-        }
+    for question in Question::all(&hpa, pods) {
+        answers.extend(answer(client, &question).await);
     }
     answers
 }
 
-fn series(metric: &MetricIdentifier) -> String {
-    let selector = metric
-        .selector
-        .as_ref()
-        .map(|selector| LabelSelector::compile(Some(selector)));
-    selector
-        .and_then(Result::ok)
-        .map_or_else(String::new, |selector| selector.to_string())
+/// The response of the first version of the API that knows the metric.
+async fn answer(client: &kube::Client, question: &Question) -> Option<Value> {
+    let query = question.query.iter();
+    let query: Vec<_> = query.map(|(key, value)| (*key, value.as_str())).collect();
+    let mut answer = None;
+    for version in question.api.versions {
+        let path: Vec<_> = question.path(version).into_iter().map(segment).collect();
+        let path = with_query(format!("/{}", path.join("/")), &query);
+        let request = http::Request::get(path).body(Vec::new()).ok()?;
+        let response = match client.request(request).await {
+            Ok(list) => Ok(list),
+            Err(kube::Error::Api(status)) => Err(status.code),
+            Err(_) => return None,
+        };
+        let is_unknown = response == Err(404);
+        answer = Some(question.answered(version, response));
+        if !is_unknown {
+            break;
+        }
+    }
+    answer
+}
+
+#[cfg(test)]
+mod tests {
+    use kube::client::Body;
+    use serde_json::json;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn an_adapter_with_the_older_version_is_found_and_errors_keep_their_code() {
+        let server = tower::service_fn(|request: http::Request<Body>| async move {
+            let code = match request.uri().path() {
+                "/apis/metrics.k8s.io/v1beta1/namespaces/shop/pods" => 503,
+                "/apis/custom.metrics.k8s.io/v1beta1/namespaces/shop/gateways.example.com/front/hits" => {
+                    200
+                }
+                _ => 404,
+            };
+            let body = json!({"code": code, "items": [{"value": "7"}]}).to_string();
+            http::Response::builder()
+                .status(code)
+                .body(Body::from(body.into_bytes()))
+        });
+        let object = json!({"metric": {"name": "hits"}, "describedObject": {"apiVersion": "example.com/v1", "kind": "Gateway", "name": "front"}});
+        let hpa = json!({"metadata": {"namespace": "shop"}, "spec": {"metrics": [{"type": "Object", "object": object}]}});
+        let found = answers(&kube::Client::new(server, "shop"), &hpa, "app=web").await;
+        assert_eq!(found[0]["code"], 503);
+        assert_eq!(found[1]["items"][0]["value"], "7");
+    }
 }

@@ -147,7 +147,9 @@ impl Scope<'_> {
             let answers = stream::iter(&readers).map(|reader| collector.answers(reader));
             let answers: Vec<_> = answers.buffered(AT_ONCE).collect().await;
             if let Some(figures) = &mut found.figures {
-                figures.extend(answers.into_iter().flatten());
+                // Other errors are found by the probe of the API.
+                let counts = |one: &Value| one["kind"] != "Status" || one["code"] == 403;
+                figures.extend(answers.into_iter().flatten().filter(counts));
             }
         }
         found.autoscalers = autoscalers;
