@@ -25,7 +25,7 @@ use std::sync::Arc;
 
 use flyball_api::gates::Gates;
 use flyball_manifest::{Checker, Fault};
-use flyball_sim::manifests::Contents;
+use flyball_sim::manifests::{Contents, NO_KIND, NO_KIND_HELP};
 use rayon::prelude::*;
 
 use finding::Found;
@@ -56,6 +56,8 @@ pub struct Report {
     pub autoscalers: usize,
     /// How many findings are suppressed.
     pub suppressed: usize,
+    /// File and line of the documents without a kind.
+    without_kind: Vec<(Arc<str>, usize)>,
 }
 
 /// A document that can't be read.
@@ -195,6 +197,7 @@ impl Report {
                 Ok(contents) => {
                     items.extend(contents.items);
                     comments.extend(contents.comments);
+                    self.without_kind.extend(contents.without_kind);
                     self.notes.extend(contents.notes);
                     let unreadable = contents.unreadable.into_iter();
                     self.unreadable
@@ -216,6 +219,21 @@ impl Report {
             }
         }
         (items, comments)
+    }
+
+    /// Counts documents without a kind as unreadable, in the files that the user has named. In a folder they are normal.
+    pub fn expect_manifests(&mut self, is_named: impl Fn(&str) -> bool) {
+        let named = self
+            .without_kind
+            .drain(..)
+            .filter(|(file, _)| is_named(file));
+        self.unreadable.extend(named.map(|(file, line)| Unreadable {
+            file,
+            line,
+            column: 1,
+            message: NO_KIND.to_owned(),
+            help: NO_KIND_HELP.to_owned(),
+        }));
     }
 
     fn sort(&mut self) {

@@ -13,9 +13,8 @@ use serde_json::Value;
 
 use crate::suppress::{self, Comment};
 
-/// Kinds whose specification is kept as a whole.
-const WHOLE: [&str; 5] = [
-    AUTOSCALER,
+/// Kinds whose specification is kept as a whole, besides autoscalers.
+const WHOLE: [&str; 4] = [
     SCALED_OBJECT,
     "PodDisruptionBudget",
     "VerticalPodAutoscaler",
@@ -56,6 +55,8 @@ pub(crate) struct FileContents {
     pub comments: Vec<Comment>,
     pub unreadable: Vec<(Arc<str>, Problem)>,
     pub notes: Vec<String>,
+    /// File and line.
+    pub without_kind: Vec<(Arc<str>, usize)>,
 }
 
 impl FileContents {
@@ -63,7 +64,10 @@ impl FileContents {
         // Folders also have values, workflows and settings of other tools.
         let has = |word: &[u8]| text.windows(word.len()).any(|part| part == word);
         if !has(b"apiVersion") && !has(b"kind") {
-            return Self::default();
+            return Self {
+                without_kind: vec![(file.into(), 1)],
+                ..Self::default()
+            };
         }
         let name: Arc<str> = file.into();
         let contents = Contents::read(file, text);
@@ -84,6 +88,10 @@ impl FileContents {
         Self {
             items: kept
                 .map(|(index, object)| Item::new(checker, &name, index, object))
+                .collect(),
+            without_kind: contents
+                .without_kind()
+                .map(|problem| (name.clone(), problem.line))
                 .collect(),
             comments: suppress::comments(&name, &String::from_utf8_lossy(text)),
             unreadable: contents
@@ -127,7 +135,7 @@ impl Item {
     }
 
     pub(crate) fn is_autoscaler(&self) -> bool {
-        self.kind.eq_ignore_ascii_case(AUTOSCALER)
+        is_autoscaler(&self.api_version, &self.kind)
     }
 
     pub(crate) fn name(&self) -> &str {
@@ -172,6 +180,12 @@ impl Item {
     fn is_patch(&self) -> bool {
         self.api_version.starts_with("apps/") && self.value.pointer("/spec/selector").is_none()
     }
+}
+
+/// Also if the kind is misspelt: the only other kind of its group is Scale.
+fn is_autoscaler(api_version: &str, kind: &str) -> bool {
+    kind.eq_ignore_ascii_case(AUTOSCALER)
+        || api_version.starts_with("autoscaling/") && !matches!(kind, "" | "Scale")
 }
 
 /// What objects are found by.
@@ -341,9 +355,10 @@ fn pruned(object: &Object) -> Value {
     if let Some(Value::Object(metadata)) = fields.get_mut("metadata") {
         metadata.remove("managedFields");
     }
-    let is_whole = WHOLE
-        .iter()
-        .any(|kind| object.kind.eq_ignore_ascii_case(kind));
+    let is_whole = is_autoscaler(&object.api_version, &object.kind)
+        || WHOLE
+            .iter()
+            .any(|kind| object.kind.eq_ignore_ascii_case(kind));
     if let Some(Value::Object(spec)) = fields.get_mut("spec").filter(|_| !is_whole) {
         spec.retain(|name, _| OF_WORKLOADS.contains(&name.as_str()));
         for pointer in [

@@ -15,6 +15,12 @@ use serde_json::Value;
 /// The kind of an autoscaler.
 pub const AUTOSCALER: &str = "HorizontalPodAutoscaler";
 
+/// The message about a document without a kind.
+pub const NO_KIND: &str = "cannot be read: it has no kind, so it is not a manifest";
+/// What to do about it.
+pub const NO_KIND_HELP: &str =
+    "add the kind; a failed download may have left an error message instead";
+
 /// One object of a file.
 #[derive(Clone, Debug)]
 pub struct Object {
@@ -72,6 +78,18 @@ impl Contents {
             }
         }
         contents
+    }
+
+    /// A problem for each document without a kind. It is one only in a file that the user has named: folders have other files, too.
+    pub fn without_kind(&self) -> impl Iterator<Item = Problem> {
+        let objects = self
+            .objects
+            .iter()
+            .filter(|object| object.kind.is_empty() && !object.value.is_null());
+        objects.map(|object| Problem {
+            object: String::new(),
+            ..object.problem("", NO_KIND.to_owned(), NO_KIND_HELP.to_owned())
+        })
     }
 
     fn add(&mut self, file: &Arc<str>, root: &Arc<Node>, before: usize) {

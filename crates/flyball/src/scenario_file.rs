@@ -172,7 +172,14 @@ pub(crate) fn sources(paths: &[PathBuf], load: &LoadArgs) -> anyhow::Result<Vec<
             Some((name, text)) => (text.as_bytes().to_vec(), Origin::BuiltIn(name.to_owned())),
             None => (bytes(&file)?, Origin::File(file.clone())),
         };
-        if let Some(contents) = manifests(&file, &bytes) {
+        if let Some(mut contents) = manifests(&file, &bytes) {
+            for problem in contents.without_kind().collect::<Vec<_>>() {
+                if is_named(&file) {
+                    contents.problems.push(problem);
+                } else {
+                    note(&file, &problem);
+                }
+            }
             contents.notes.iter().for_each(output::talk);
             if !contents.problems.is_empty() {
                 return Err(print_problems(&file, &Refused(contents.problems)));

@@ -249,6 +249,33 @@ fn templates_in_a_folder_are_skipped_and_a_named_one_must_be_rendered_first() {
 }
 
 #[test]
+fn a_missing_or_misspelt_kind_in_a_named_file_is_never_passed_over() {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("web.yaml");
+    let hpa = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: web}\n\
+        spec: {maxReplicas: 3, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}\n";
+    let kindless = format!("{hpa}---\napiVersion: apps/v1\n");
+    for (command, text, said) in [
+        ("lint", "404: Not Found\n", "web.yaml:1:1: cannot be read"),
+        (
+            "lint",
+            &hpa.replace("Autoscaler", "Autocaler"),
+            "no matches for kind",
+        ),
+        (
+            "simulate --load=x3",
+            &kindless,
+            "web.yaml:6:1: cannot be read",
+        ),
+    ] {
+        std::fs::write(&file, text).unwrap();
+        let (code, out, error) = run(flyball().args(command.split(' ')).arg(&file));
+        let printed = out + &error;
+        assert!(code != Some(0) && printed.contains(said), "{text}{printed}");
+    }
+}
+
+#[test]
 fn a_manifest_saved_by_powershell_is_read() {
     let text = "apiVersion: autoscaling/v2\r\nkind: HorizontalPodAutoscaler\r\nmetadata: {name: caf}\r\nspec:\r\n  maxReplicas: 3\r\n  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: caf}\r\n";
     let units = std::iter::once(0xFEFF).chain(text.encode_utf16());

@@ -16,10 +16,14 @@ pub(super) fn read(text: &str, wanted: &str) -> Result<Found, MeasuredError> {
     let width = rows[start].cells.len();
     let above = rows[..start].iter().rev();
     let start = start - above.take_while(|row| is_cut_data(row, width)).count();
-    let data = rows.split_off(start);
+    let mut data = rows.split_off(start);
     let heading = rows.pop_if(|row| row.cells.len() == width);
     let headings = heading.map_or_else(|| vec![String::new(); width], |row| row.cells);
     let columns = Columns::find(&headings, &data, wanted)?;
+    let last = data
+        .iter()
+        .rposition(|row| !is_summary(row.cell(columns.times[0])));
+    let summaries = data.split_off(last.map_or(data.len(), |last| last + 1));
     let times = times(&headings[columns.times[0]], &data, &columns.times)?;
     let decimal = decimal(&data, &columns.values, separator)?;
     let mut series = Vec::new();
@@ -39,6 +43,10 @@ pub(super) fn read(text: &str, wanted: &str) -> Result<Found, MeasuredError> {
             rows.len()
         ));
     }
+    if let Some(Row { line, .. }) = summaries.first() {
+        notes.push(format!("totals from line {line} on were skipped"));
+    }
+    notes.extend(without_values(&data, &columns.values));
     if !columns.unused.is_empty() {
         let unused: Vec<&str> = columns
             .unused
@@ -52,6 +60,36 @@ pub(super) fn read(text: &str, wanted: &str) -> Result<Found, MeasuredError> {
         series,
         counts_from_zero: times.from_zero,
         notes,
+    })
+}
+
+/// Whether a cell in the column of the time begins a row that spreadsheets put below a table.
+fn is_summary(cell: &str) -> bool {
+    const NAMES: [&str; 8] = [
+        "total",
+        "totals",
+        "grand total",
+        "sum",
+        "average",
+        "mean",
+        "min",
+        "max",
+    ];
+    NAMES.contains(&cell.trim_end_matches(':').to_lowercase().as_str())
+}
+
+/// A note about the rows that have a time but no value.
+fn without_values(data: &[Row], columns: &[usize]) -> Option<String> {
+    let is_empty = |row: &&Row| {
+        columns
+            .iter()
+            .all(|column| number::is_gap(row.cell(*column)))
+    };
+    let mut empty = data.iter().filter(is_empty);
+    let line = empty.next()?.line;
+    Some(match empty.count() {
+        0 => format!("line {line} has no value and was skipped"),
+        more => format!("line {line} and {more} more have no value and were skipped"),
     })
 }
 

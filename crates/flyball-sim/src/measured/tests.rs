@@ -63,6 +63,15 @@ fn one_line_describes_how_the_file_was_read() {
 }
 
 #[test]
+fn rows_without_a_value_and_totals_are_skipped_and_their_lines_are_named() {
+    let text = "seconds,cpu\n0,2.4\n60,4.8\n120,\n180,7.2\nTotal,14.4\nAverage:,4.8\n";
+    assert_eq!(read(text), CLEAN);
+    let understood = Measured::read(text, "cpu").unwrap().understood;
+    let notes = "totals from line 6 on were skipped; line 4 has no value and was skipped";
+    assert!(understood.ends_with(notes), "{understood}");
+}
+
+#[test]
 fn a_counter_is_converted_to_its_increase_per_second() {
     let text = "http_requests_total{pod=\"a\"} 100 0\nhttp_requests_total{pod=\"a\"} 700 60\nhttp_requests_total{pod=\"a\"} 60 120\n# EOF";
     assert_eq!(read(text), [(0, 10_000), (60, 1000)]);

@@ -143,6 +143,21 @@ fn numbers(heading: &str, cells: &[&str]) -> Option<Times> {
     let unit = UNITS
         .iter()
         .find(|(names, _)| words.iter().any(|word| names.contains(&word.as_str())));
+    // Spreadsheets count days since 1900. These are the years 2009 to 2064, with a time of day.
+    let is_serial = unit.is_none()
+        && values
+            .iter()
+            .all(|value| (40_000.0..60_000.0).contains(value))
+        && values.iter().any(|value| value.fract() > 0.0);
+    if is_serial {
+        let at_ms = values
+            .iter()
+            .map(|days| integer((days * 86_400.0).round()) * 1000);
+        return Some(Times {
+            at_ms: at_ms.collect(),
+            from_zero: false,
+        });
+    }
     let millis = since_1970.unwrap_or_else(|| unit.map_or(1000.0, |(_, millis)| *millis));
     Some(Times {
         at_ms: values
@@ -287,6 +302,7 @@ mod tests {
                 "Date",
                 "Dec 22, 2026, 11:59:00 PM | Dec 23, 2026, 12:00:00 AM | Dec 23, 2026, 12:02:00 AM",
             ),
+            ("Date", "46095.416667 | 46095.417361 | 46095.41875"),
             ("", "23:59 | 00:00 | 00:02"),
             ("", "10:00:00 | 10:01:00 | 10:03:00"),
             (

@@ -147,6 +147,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
         None => manifest_files::read(Path::new(file)),
     };
     let mut report = lint(&files, &read, &config);
+    report.expect_manifests(|file| args.paths.iter().any(|path| path.as_os_str() == file));
     if args.fix {
         fix_files(&report, &read, args.write)?;
         return ended(&report, args.fail_on.into());
