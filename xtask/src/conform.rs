@@ -83,6 +83,12 @@ pub(crate) const INSTALL: Referee = Referee {
         serviceaccount-controller,job-controller,horizontal-pod-autoscaler-controller",
 };
 
+/// The commands of the README and the other pages.
+pub(crate) const MANUAL: Referee = Referee {
+    asks: Asks::Tests(&["manual::", "--test-threads=1"]),
+    ..INSTALL
+};
+
 /// The controller while the servers fail. The tests mostly wait, so they all run at the same time.
 pub(crate) const OUTAGES: Referee = Referee {
     asks: Asks::Tests(&["outages::", "--test-threads=12"]),

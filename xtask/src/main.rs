@@ -47,6 +47,7 @@ usage: cargo xtask COMMAND
   conform faults [DIR]  test the controller with failing API servers (default: conformance/faults)
   conform install       run the commands of docs/install.md on the genuine control plane
   conform install-source  install the program with cargo install --git and from the packaged crates
+  conform manual        run the commands of the README and the other pages
   conform neighbours    test the files for kube-state-metrics and Argo CD with these programs
   conform native        test the controller on the genuine API server
   conform outages       test the controller while the genuine etcd and API server fail
@@ -77,6 +78,7 @@ fn main() -> ExitCode {
         ["conform", "kubectl", rest @ ..] => conform::KUBECTL.run(rest),
         ["conform", "aggregator", rest @ ..] => conform::AGGREGATOR.run(rest),
         ["conform", "install", rest @ ..] => tools::helm().and_then(|_| conform::INSTALL.run(rest)),
+        ["conform", "manual", rest @ ..] => tools::helm().and_then(|_| conform::MANUAL.run(rest)),
         ["conform", "install-source"] => install_source::run(),
         ["conform", "neighbours"] => conform::neighbours(),
         ["conform", "native", rest @ ..] => conform::NATIVE.run(rest),

@@ -105,22 +105,17 @@ fn slow(steps: &mut Steps) -> Result<()> {
         tools::prometheus().map(drop)
     })?;
     steps.step("neighbours", |_| tools::argocd_health())?;
-    steps.step("kubectl", |log| {
-        conform::KUBECTL.compare(&[], |command| log.run(command))
-    })?;
-    steps.step("aggregator", |log| {
-        conform::AGGREGATOR.compare(&[], |command| log.run(command))
-    })?;
-    steps.step("native", |log| {
-        conform::NATIVE.compare(&[], |command| log.run(command))
-    })?;
     steps.step("chart", |_| chart::check())?;
-    steps.step("install", |log| {
-        conform::INSTALL.compare(&[], |command| log.run(command))
-    })?;
-    steps.step("outages", |log| {
-        conform::OUTAGES.compare(&[], |command| log.run(command))
-    })?;
+    for (name, referee) in [
+        ("kubectl", conform::KUBECTL),
+        ("aggregator", conform::AGGREGATOR),
+        ("native", conform::NATIVE),
+        ("install", conform::INSTALL),
+        ("manual", conform::MANUAL),
+        ("outages", conform::OUTAGES),
+    ] {
+        steps.step(name, |log| referee.compare(&[], |command| log.run(command)))?;
+    }
     // Two of these tests wait for minutes without using a processor.
     let without_genuine = [
         "--",
@@ -130,6 +125,7 @@ fn slow(steps: &mut Steps) -> Result<()> {
         "--skip=elections::",
         "--skip=rights::",
         "--skip=install::",
+        "--skip=manual::",
         "--skip=outages::",
         // Building kube-state-metrics takes minutes: `cargo xtask conform neighbours`.
         "--skip=neighbours::kube_state_metrics",

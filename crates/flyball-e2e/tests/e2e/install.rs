@@ -11,7 +11,7 @@ use crate::genuine;
 use crate::kubectl::Cluster;
 use crate::node::{Node, Server};
 use crate::pages::blocks;
-use crate::process::{flyball, run, workspace};
+use crate::process::{run, workspace};
 
 /// The image that the page names.
 const IMAGE: &str = "--set=image.repository=registry.example.com/flyball";
@@ -145,15 +145,9 @@ fn typed(cluster: &Cluster, commands: &str) {
         state: state.clone(),
     };
     let _node = Node::start(server, "flyball");
-    let program = PathBuf::from(flyball().get_program());
-    let mut folders = vec![tools(), program.parent().unwrap().to_owned()];
-    folders.extend(std::env::split_paths(&std::env::var_os("PATH").unwrap()));
-    let mut shell = Command::new("bash");
+    let mut shell = cluster.shell(&format!("set -x\n{commands}"));
     shell
-        .args(["-euxo", "pipefail", "-c", commands])
         .current_dir(workspace())
-        .env("PATH", std::env::join_paths(folders).unwrap())
-        .env("HOME", cluster.path("home"))
         .env("KUBECONFIG", state["kubeconfig"].as_str().unwrap());
     let (code, output, error) = run(&mut shell);
     assert_eq!(code, Some(0), "{output}\n{error}");

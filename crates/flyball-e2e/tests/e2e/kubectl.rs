@@ -163,6 +163,24 @@ impl Cluster {
         command
     }
 
+    /// A shell that stops at the first error, with `flyball`, kubectl and Helm for this cluster.
+    pub(crate) fn shell(&self, commands: &str) -> Command {
+        let flyball = PathBuf::from(flyball().get_program());
+        let mut folders = vec![
+            workspace().join("target/tools/bin"),
+            flyball.parent().unwrap().to_owned(),
+        ];
+        folders.extend(std::env::split_paths(&std::env::var_os("PATH").unwrap()));
+        let mut shell = Command::new("bash");
+        shell
+            .args(["-euo", "pipefail", "-c", commands])
+            .env_clear()
+            .env("PATH", std::env::join_paths(folders).unwrap())
+            .env("HOME", self.path("home"))
+            .env("KUBECONFIG", self.data().join("kubeconfig"));
+        shell
+    }
+
     /// Runs kubectl with these arguments; single quotes work as in a shell.
     pub(crate) fn run(&self, line: &str) -> (Option<i32>, String, String) {
         process::run(self.kubectl().args(words(line)))

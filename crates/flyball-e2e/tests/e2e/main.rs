@@ -26,6 +26,7 @@ mod install;
 mod kubectl;
 mod leadership;
 mod lint;
+mod manual;
 mod metric_kinds;
 mod monitoring;
 mod native;

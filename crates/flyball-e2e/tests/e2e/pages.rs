@@ -6,7 +6,7 @@
 //! - The blocks of `metrics.md` are run on a cluster with the scenario of that page
 //!   (`metric_kinds`).
 //!
-//! Other blocks are not checked.
+//! The other blocks are run by `install` and `manual`.
 
 use std::fs::{self, File};
 use std::os::unix::fs::symlink;
@@ -19,9 +19,10 @@ const BEGIN: &str = "```console\n";
 const END: &str = "```";
 
 /// Commands that need no cluster.
-const OFFLINE: [&str; 6] = [
+const OFFLINE: [&str; 7] = [
     "cat ",
     "flyball simulate ",
+    "flyball tune ",
     "flyball validate ",
     "flyball convert ",
     "flyball lint ",

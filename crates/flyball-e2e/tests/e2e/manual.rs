@@ -1,0 +1,124 @@
+//! The commands of the README and the documentation, taken from the pages. `cargo xtask conform manual`
+//! starts the genuine servers and runs these tests one after the other, because the pages use fixed ports.
+
+mod reader;
+
+use std::fs;
+
+use crate::handover::{CHART, sizes_since};
+use crate::kubectl::Cluster;
+use crate::pages;
+use crate::process::workspace;
+use reader::{Reader, blocks};
+
+const WEB: &str = "kubectl create deployment web --image=example/web";
+const AUTOSCALE: &str = "kubectl autoscale deployment web --cpu=80% --min=4 --max=10";
+const SCALED: &str = "kubectl wait deployment/web --for=jsonpath={.spec.replicas}=4";
+
+/// A plane with sync periods, a Deployment `web` and its autoscaler, and no controller.
+fn on_a_plane() -> Reader {
+    let mut cluster = Cluster::empty();
+    cluster.start(&["plane", "--feature-gates=HPAConfigurableSyncPeriod=true"]);
+    cluster.process().line();
+    let mut reader = Reader::new(cluster);
+    reader.enter(&format!("{WEB} && {AUTOSCALE}"), "");
+    reader
+}
+
+fn on_the_genuine_servers() -> Reader {
+    let cluster = Cluster::referee_or_plane();
+    let is_genuine = cluster.genuine_namespace().is_some();
+    assert!(
+        is_genuine,
+        "needs the genuine servers: run `cargo xtask conform manual`"
+    );
+    Reader::new(cluster)
+}
+
+#[test]
+fn the_readme_works_without_a_cluster() {
+    Reader::new(Cluster::empty()).follow("README.md");
+}
+
+#[test]
+fn the_pages_about_the_controller_work_on_a_plane() {
+    for page in [
+        "high-availability",
+        "operations",
+        "policies",
+        "shadow",
+        "sync-period",
+        "twin",
+    ] {
+        on_a_plane().follow(&format!("docs/{page}.md"));
+    }
+}
+
+#[test]
+fn the_page_about_the_simulator_works_with_plain_manifests() {
+    let mut reader = Reader::new(Cluster::empty());
+    let (_, web) = &blocks("docs/traffic-will-triple.md")[0][0];
+    let (deployment, hpa) = web.split_once("---\n").unwrap();
+    reader.write("web.yaml", web);
+    reader.write("deployment.yaml", deployment);
+    reader.write("hpa.yaml", hpa);
+    reader.write("export.csv", "seconds,cpu\n0,1\n300,3\n600,1\n");
+    reader.follow("docs/simulator.md");
+}
+
+#[test]
+fn the_page_about_tuning_works_in_parts() {
+    let mut reader = on_a_plane();
+    reader.link("day.yaml", "scenarios/article-spike.yaml");
+    reader.follow("docs/tuning.md");
+}
+
+#[test]
+fn the_page_about_rights_allows_what_it_says() {
+    let mut reader = on_the_genuine_servers();
+    for namespace in ["scaling", "shop", "office"] {
+        reader.cluster.ok(&format!("create namespace {namespace}"));
+    }
+    reader.cluster.ok("apply -f rollout-definition.yaml");
+    reader.follow("docs/rights.md");
+}
+
+#[test]
+fn the_page_about_the_metrics_server_serves_all_three_apis() {
+    let mut reader = on_the_genuine_servers();
+    let namespace = reader.cluster.genuine_namespace().unwrap().to_owned();
+    reader.enter(&format!("{WEB} && cp $KUBECONFIG admin.kubeconfig"), "");
+    let mut all = blocks("docs/metrics-server.md").concat();
+    for (line, _) in &mut all {
+        *line = line.replace("/default/", &format!("/{namespace}/"));
+    }
+    reader.enter_all(&all);
+    reader.enter("kubectl delete -f metrics/apiservices.json", "");
+}
+
+#[test]
+fn each_way_of_the_migration_page_keeps_the_size_on_the_genuine_servers() {
+    let page = fs::read_to_string(workspace().join("docs/migrate.md")).unwrap();
+    let before = [
+        format!("kubectl apply -f sized.yaml && {AUTOSCALE} && {SCALED}"),
+        "kubectl apply --server-side -f sized.yaml".to_owned(),
+        format!("helm install web ./chart --server-side=false && {SCALED}"),
+    ];
+    let ways = blocks("docs/migrate.md");
+    assert_eq!(ways.len(), before.len());
+    for (before, way) in before.iter().zip(&ways) {
+        let mut reader = on_the_genuine_servers();
+        reader.link("chart", CHART);
+        reader.write(
+            "replicas.yaml",
+            pages::blocks(&page, "yaml").next().unwrap(),
+        );
+        let manifests =
+            "--replicas=3 --dry-run=client -o yaml | tee sized.yaml | grep -v replicas: > web.yaml";
+        reader.enter(&format!("{WEB} {manifests} && {before}"), "");
+        let web = reader.cluster.object("deploy web");
+        reader.enter_all(way);
+        let size = web["spec"]["replicas"].as_i64().unwrap();
+        assert_eq!(sizes_since(&reader.cluster, &web), [size], "{way:?}");
+    }
+}
