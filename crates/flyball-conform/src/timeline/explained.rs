@@ -24,6 +24,10 @@ pub(super) fn difference(
     let (Ok(replicas), None, false) = (&then.scale, &then.write_error, is_ambiguous) else {
         return Ok(None);
     };
+    // No API server stores an autoscaler without metrics, so a bundle adds the default.
+    if then.hpa["spec"]["metrics"][0].is_null() {
+        return Ok(None);
+    }
     // The sync has changed the status and the scale, so these are taken from before.
     let (mut hpa, mut scale) = (then.hpa.clone(), state.scale(number));
     hpa["kind"] = "HorizontalPodAutoscaler".into();
