@@ -40,24 +40,25 @@ pub struct Decided {
 impl Recording {
     /// Runs a world and records everything.
     pub fn of(world: &World) -> Self {
+        let mut syncs = vec![Vec::new(); world.autoscalers.len()];
+        let rest =
+            Self::without_syncs(world, |autoscaler, decided| syncs[autoscaler].push(decided));
+        Self { syncs, ..rest }
+    }
+
+    /// The same, but each sync is passed to `synced`, with the index of its autoscaler, and not kept.
+    pub(crate) fn without_syncs(world: &World, mut synced: impl FnMut(usize, Decided)) -> Self {
         let mut notes = Notes {
             world,
             pods: vec![Vec::new(); world.workloads.len()],
             carried: vec![None; world.workloads.len()],
-            syncs: vec![Vec::new(); world.autoscalers.len()],
+            synced: &mut synced,
         };
-        let figures = run(world, &mut notes);
-        let Notes {
-            pods,
-            carried,
-            syncs,
-            ..
-        } = notes;
         Self {
-            figures,
-            pods,
-            carried,
-            syncs,
+            figures: run(world, &mut notes),
+            pods: notes.pods,
+            carried: notes.carried,
+            syncs: Vec::new(),
         }
     }
 }
@@ -66,7 +67,7 @@ struct Notes<'w> {
     world: &'w World,
     pods: Vec<Vec<(Range<Second>, Pods)>>,
     carried: Vec<Option<Carried>>,
-    syncs: Vec<Vec<Decided>>,
+    synced: &'w mut dyn FnMut(usize, Decided),
 }
 
 impl Watcher for Notes<'_> {
@@ -95,6 +96,6 @@ impl Watcher for Notes<'_> {
         let policy = &self.world.autoscalers[autoscaler].policy;
         let now: Instant = instant(at);
         let record = convert::record(policy, now, outcome, &voice);
-        self.syncs[autoscaler].push(Decided { at, pods, record });
+        (self.synced)(autoscaler, Decided { at, pods, record });
     }
 }

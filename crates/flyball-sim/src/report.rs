@@ -159,6 +159,21 @@ pub struct FiguresReport {
 impl Report {
     /// The report of a run.
     pub fn of(world: &World, recording: &Recording) -> Self {
+        let syncs = recording.syncs.iter();
+        let syncs = syncs.map(|all| all.iter().map(|one| SyncReport::of(one, START)).collect());
+        Self::with_syncs(world, recording, syncs.collect())
+    }
+
+    /// Runs a world. This needs much less memory than [`Report::of`] a recording, which has every step of every decision.
+    pub fn run(world: &World) -> Self {
+        let mut syncs = vec![Vec::new(); world.autoscalers.len()];
+        let recording = Recording::without_syncs(world, |autoscaler, decided| {
+            syncs[autoscaler].push(SyncReport::of(&decided, START));
+        });
+        Self::with_syncs(world, &recording, syncs)
+    }
+
+    fn with_syncs(world: &World, recording: &Recording, syncs: Vec<Vec<SyncReport>>) -> Self {
         let step_seconds = (world.end / SERIES_MAX).max(1);
         let profile = world
             .autoscalers
@@ -175,8 +190,10 @@ impl Report {
                     WorkloadReport::of(workload, pods, (world.end, step_seconds))
                 })
                 .collect(),
-            autoscalers: (0..world.autoscalers.len())
-                .map(|index| autoscaler(world, recording, index, step_seconds))
+            autoscalers: syncs
+                .into_iter()
+                .enumerate()
+                .map(|(index, syncs)| autoscaler(world, recording, index, syncs, step_seconds))
                 .collect(),
         }
     }
@@ -214,6 +231,7 @@ fn autoscaler(
     world: &World,
     recording: &Recording,
     index: usize,
+    syncs: Vec<SyncReport>,
     step_seconds: Second,
 ) -> AutoscalerReport {
     let autoscaler = &world.autoscalers[index];
@@ -221,10 +239,6 @@ fn autoscaler(
     let figures = &recording.figures[index];
     let worst = figures.worst().map_or(0, |worst| worst.index);
     let utilization = Utilization::of(world, recording, (index, worst));
-    let syncs: Vec<_> = recording.syncs[index]
-        .iter()
-        .map(|decided| SyncReport::of(decided, START))
-        .collect();
     let band = syncs.iter().find_map(|sync| sync.band);
     let edges = |target| band.map(|band| band.map(|edge| tenths(edge.0 * target)));
     let name = |index: usize| {

@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
 use clap::ValueEnum;
+use flyball_sim::Report;
 use flyball_sim::part::{Part, WHOLE};
 use flyball_sim::sweep::{Axis, Sweep, SweepError};
 use flyball_sim::text::grid::{self, Rows};
 use flyball_sim::text::{self, Log};
-use flyball_sim::{Recording, Report, World};
 use serde_json::json;
 
 use crate::exit::UsageError;
@@ -82,14 +82,14 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<()> {
     if !args.sweep.is_empty() {
         return run_sweep(args);
     }
-    let report = report(&args.scenario.scenario()?.world()?);
+    let report = Report::run(&args.scenario.scenario()?.world()?);
     if let Some(file) = &args.svg {
         fs::write(file, drawing::svg(&report)?)
             .map_err(|error| UsageError(format!("--svg {}: {error}", file.display())))?;
     }
     if let Some(other) = &args.compare {
         let other = args.scenario.other(other)?.world()?;
-        return compare(args, &report, &self::report(&other));
+        return compare(args, &report, &Report::run(&other));
     }
     match args.output {
         Form::Json => output::data(serde_json::to_string(&report)?)?,
@@ -104,10 +104,6 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<()> {
         }
     }
     Ok(())
-}
-
-fn report(world: &World) -> Report {
-    Report::of(world, &Recording::of(world))
 }
 
 fn compare(args: &Args, one: &Report, other: &Report) -> anyhow::Result<()> {
