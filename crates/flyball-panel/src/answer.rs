@@ -9,7 +9,7 @@ use flyball_plane::manifest::Problem;
 use flyball_sim::manifests::Contents;
 use flyball_sim::roll::{self, Alike};
 use flyball_sim::scenario::of_manifests::{self, Missing};
-use flyball_sim::scenario::{Document, Wish};
+use flyball_sim::scenario::{Document, Scenario, Wish};
 use flyball_sim::{Recording, Report, World};
 use flyball_trace::text;
 use serde::{Deserialize, Serialize};
@@ -22,6 +22,11 @@ use crate::table;
 /// **Bound:** syncs of all autoscalers of a scenario together: a week with a sync each 15 s.
 /// `flyball simulate` has no such limit.
 const SYNCS_MAX: i64 = 40_320;
+
+/// **Bound:** workloads of a scenario, and days of all their loads together. The panel can share its process with a cluster, so a
+/// request must not take much memory.
+const WORKLOADS_MAX: usize = 30;
+const LOAD_DAYS_MAX: i64 = 200;
 
 /// **Bound:** syncs of an autoscaler in a response, in addition to those that changed the replica
 /// count. It keeps responses below 300 KB, because moving a slider requests many of them.
@@ -297,11 +302,19 @@ fn read(text: &str) -> Result<Document, Vec<Trouble>> {
     Document::read(text.as_bytes(), &no_files).map_err(|refused| troubles(refused.0))
 }
 
+/// The world of a scenario, unless it is too large for the panel.
+pub(crate) fn small_world(scenario: &Scenario) -> Result<World, String> {
+    if scenario.workloads.len() > WORKLOADS_MAX || scenario.load_days() > LOAD_DAYS_MAX {
+        return Err(format!(
+            "the panel takes up to {WORKLOADS_MAX} workloads, and {LOAD_DAYS_MAX} days of all loads together: use flyball simulate"
+        ));
+    }
+    scenario.world().map_err(|error| error.to_string())
+}
+
 fn world(document: &Document) -> Result<World, Vec<Trouble>> {
     let scenario = document.scenario().map_err(|refused| troubles(refused.0))?;
-    let world = scenario
-        .world()
-        .map_err(|error| vec![Trouble::whole(error.to_string())])?;
+    let world = small_world(&scenario).map_err(|why| vec![Trouble::whole(why)])?;
     let syncs = |autoscaler: &flyball_sim::world::Autoscaler| {
         i64::from(world.end) / i64::from(autoscaler.period.max(1))
     };

@@ -118,7 +118,7 @@ fn front(question: &Question) -> Result<Front, String> {
 /// The number of runs, so that the search does not take too long.
 fn runs(document: &Document) -> Result<usize, String> {
     let scenario = document.scenario().map_err(text)?;
-    let seconds = scenario.world().map_err(text)?.end;
+    let seconds = answer::small_world(&scenario)?.end;
     let runs = SECONDS_MAX / seconds.max(1) as usize;
     if runs < RUNS_MIN {
         let most = SECONDS_MAX / RUNS_MIN / 60;

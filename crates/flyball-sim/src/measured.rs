@@ -96,6 +96,22 @@ impl Measured {
         join::join(found, wanted)
     }
 
+    /// Keeps only the last `days`, if there are more. They then begin at 0.
+    pub(crate) fn keep_last(&mut self, days: i64) {
+        let from_ms = self.samples.last().map_or(0, |last| last.at_ms) - days * 86_400_000;
+        if from_ms <= 0 {
+            return;
+        }
+        self.samples.retain(|sample| sample.at_ms >= from_ms);
+        for sample in &mut self.samples {
+            sample.at_ms -= from_ms;
+        }
+        self.understood = format!(
+            "{}; only the last {days} days are used, which is the limit of a run",
+            self.understood
+        );
+    }
+
     /// The samples as the `points` of a curve in a scenario.
     pub fn points(&self) -> Value {
         let point = |sample: &Sample| json!([seconds(sample.at_ms), number::text(sample.value)]);

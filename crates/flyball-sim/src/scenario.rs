@@ -13,6 +13,7 @@ pub mod of_manifests;
 mod place;
 mod read;
 pub mod scaled;
+mod size;
 pub mod unit;
 pub mod wish;
 

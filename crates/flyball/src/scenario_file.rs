@@ -218,12 +218,26 @@ fn of_objects(objects: Vec<Object>, wishes: &[Wish]) -> anyhow::Result<Source> {
         missing => anyhow::Error::from(missing),
     })?;
     made.notes.iter().for_each(output::talk);
+    // A measured load can have more values than a YAML document may, so it is put in afterwards.
+    let mut scenario = made.scenario;
+    let is_measured = wishes.iter().any(|wish| wish.note.is_some());
+    let workloads = scenario["workloads"].as_array_mut().filter(|_| is_measured);
+    let loads: Vec<_> = workloads
+        .into_iter()
+        .flatten()
+        .map(|one| one["load"].take())
+        .collect();
     // Formatted as usual, because the panel shows it.
-    let text = Node::rewrite(b"{}\n", &made.scenario).unwrap_or_default();
+    let text = Node::rewrite(b"{}\n", &scenario).unwrap_or_default();
     let no_files = |_: &str| Err("the load has been read".to_owned());
-    let document = Document::read(text.as_bytes(), &no_files).map_err(|refused| {
+    let mut document = Document::read(text.as_bytes(), &no_files).map_err(|refused| {
         print_problems(Path::new("the scenario made of the manifests"), &refused)
     })?;
+    for (index, load) in loads.into_iter().enumerate() {
+        document
+            .set(&format!("workloads[{index}].load"), load)
+            .map_err(UsageError)?;
+    }
     let origin = Origin::Manifests(objects);
     Ok(Source { document, origin })
 }

@@ -248,18 +248,19 @@ fn templates_in_a_folder_are_skipped_and_a_named_one_must_be_rendered_first() {
     assert!(out.contains("it is the template of a chart"), "{out}");
 }
 
+const WEB: &str = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: web}\n\
+        spec: {maxReplicas: 3, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}\n";
+
 #[test]
 fn a_missing_or_misspelt_kind_in_a_named_file_is_never_passed_over() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("web.yaml");
-    let hpa = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: web}\n\
-        spec: {maxReplicas: 3, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}\n";
-    let kindless = format!("{hpa}---\napiVersion: apps/v1\n");
+    let kindless = format!("{WEB}---\napiVersion: apps/v1\n");
     for (command, text, said) in [
         ("lint", "404: Not Found\n", "web.yaml:1:1: cannot be read"),
         (
             "lint",
-            &hpa.replace("Autoscaler", "Autocaler"),
+            &WEB.replace("Autoscaler", "Autocaler"),
             "no matches for kind",
         ),
         (
@@ -273,6 +274,17 @@ fn a_missing_or_misspelt_kind_in_a_named_file_is_never_passed_over() {
         let printed = out + &error;
         assert!(code != Some(0) && printed.contains(said), "{text}{printed}");
     }
+}
+
+#[test]
+fn a_measured_load_may_have_more_values_than_a_yaml_document() {
+    let directory = tempfile::tempdir().unwrap();
+    let rows: Vec<_> = (0..170_000).map(|second| format!("{second},1")).collect();
+    std::fs::write(directory.path().join("load.csv"), rows.join("\n")).unwrap();
+    std::fs::write(directory.path().join("web.yaml"), WEB).unwrap();
+    let arguments = ["simulate", "web.yaml", "--load=load.csv", "--log=none"];
+    let (_, out, error) = run(flyball().args(arguments).current_dir(&directory));
+    assert!(out.contains("web for 47:13:19"), "{out}{error}");
 }
 
 #[test]

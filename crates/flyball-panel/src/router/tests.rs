@@ -137,7 +137,16 @@ async fn problems_have_their_places_in_the_changed_text() {
 #[tokio::test]
 async fn invalid_requests_are_reported_as_problems() {
     let loads = "a: 1\nload: {cpu: {csv: /etc/passwd}}\n";
+    let with_series = |count: usize| {
+        let mut scenario: Value = serde_saphyr::from_str(RAMP).unwrap();
+        scenario["duration"] = "720h".into();
+        scenario["workloads"][0]["load"]["external"] =
+            (0..count).map(|number| (format!("m{number}"), 1)).collect();
+        json!({"text": scenario.to_string()})
+    };
     for (question, why) in [
+        (with_series(10), "200 days of all loads"),
+        (with_series(100), "the limit is 2000"),
         (json!({"text": ""}), "the file is empty"),
         (json!({"text": "a: [1"}), "unclosed bracket"),
         (json!({"text": loads}), "the panel can't open files"),

@@ -72,6 +72,14 @@ fn rows_without_a_value_and_totals_are_skipped_and_their_lines_are_named() {
 }
 
 #[test]
+fn of_a_long_file_the_last_days_are_kept() {
+    let mut measured = Measured::read("days,cpu\n0,1\n363,2\n365,3\n", "cpu").unwrap();
+    measured.keep_last(2);
+    assert_eq!(measured.points(), json!([[0, "2"], [172_800, "3"]]));
+    assert!(measured.understood.contains("only the last 2 days"));
+}
+
+#[test]
 fn a_counter_is_converted_to_its_increase_per_second() {
     let text = "http_requests_total{pod=\"a\"} 100 0\nhttp_requests_total{pod=\"a\"} 700 60\nhttp_requests_total{pod=\"a\"} 60 120\n# EOF";
     assert_eq!(read(text), [(0, 10_000), (60, 1000)]);

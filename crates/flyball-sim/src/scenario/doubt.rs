@@ -231,7 +231,7 @@ fn out_of_time(scenario: &Scenario) -> Vec<Doubt> {
             if let Some(late) = late(value, end) {
                 doubts.push((
                     path,
-                    format!("{late}, after the end at {end}"),
+                    format!("{late} after the end at {end}"),
                     LONGER.to_owned(),
                 ));
                 continue;
@@ -273,7 +273,7 @@ fn late(curve: &Value, end: Seconds) -> Option<String> {
             "ramp" | "spike" => {
                 let start = &value["start"];
                 if seconds(start)? > end {
-                    return Some(format!("its {form} begins at {start}"));
+                    return Some(format!("its {form} begins at {start},"));
                 }
             }
             "steps" | "points" if curve["repeatSeconds"].is_null() => {

@@ -10,6 +10,7 @@ use serde_json::Value;
 use thiserror::Error;
 
 use super::build::epoch;
+use super::size::LOAD_DAYS_MAX;
 use super::{Scenario, csv};
 use crate::fleet::PODS_MAX;
 
@@ -196,9 +197,17 @@ impl Document {
         loads.collect()
     }
 
-    /// Replica counts that are too large for the simulator.
+    /// Loads and replica counts that are too large for the simulator.
     fn size_problems(&self, scenario: &Scenario) -> Vec<Problem> {
         let mut problems = Vec::new();
+        let days = scenario.load_days();
+        if days > LOAD_DAYS_MAX {
+            let why =
+                format!("all loads together last {days} days, and the limit is {LOAD_DAYS_MAX}");
+            let advice =
+                "shorten the duration, or split the workloads into several files".to_owned();
+            problems.push(problem(&self.written, "duration", why, advice));
+        }
         for (index, workload) in scenario.workloads.iter().enumerate() {
             let sizes = [
                 (

@@ -89,8 +89,9 @@ impl Wish {
                     "it is neither a file ({why}) nor a load such as x3 (three times today's), 900m or 900m..2700m"
                 ))
             })?;
-            let measured = Measured::read(&text, metric.as_deref().unwrap_or("cpu"))
+            let mut measured = Measured::read(&text, metric.as_deref().unwrap_or("cpu"))
                 .map_err(|why| error(why.to_string()))?;
+            measured.keep_last((SECONDS_MAX / 86_400).into());
             note = Some(format!("{load}: {}", measured.understood));
             let last = measured.samples.last().map_or(0, |last| last.at_ms / 1000);
             let end =
