@@ -356,13 +356,10 @@ impl Bundle {
     }
 }
 
-/// The target as the last sync has left it; `None` if there was none, or if it could not read the scale.
+/// The target as the last sync has found it; `None` if there was none, or if it could not read the scale.
 fn target_in_status(hpa: &HorizontalPodAutoscaler) -> Option<Value> {
     let (status, target) = (&hpa.status, &hpa.spec.scale_target_ref);
-    // After a failed sync nothing is desired; otherwise the last sync has set what it desired.
-    let size = Some(status.desired_replicas)
-        .filter(|size| *size > 0)
-        .unwrap_or(status.current_replicas);
+    let size = status.current_replicas;
     let is_synced = size > 0 || !status.conditions.is_empty();
     let has_failed = status
         .conditions

@@ -86,7 +86,11 @@ impl Inputs {
         });
         let pods = situation.lowered();
         let answers = situation.answers(hpa, &policy);
-        let replicas = view.as_ref().map_or(0, |view| view.status);
+        // The averages in a status are those of the pods before the last change of the size.
+        let replicas = match situation.hpa.status.current_replicas {
+            0 => view.as_ref().map_or(0, |view| view.status),
+            measured => measured,
+        };
         let readings = policy.metrics.iter().zip(&answers).map(|(metric, answer)| {
             let groups = |samples| {
                 let pods = pods.iter().map(|(facts, detail)| (facts, detail));

@@ -93,3 +93,15 @@ fn an_api_that_is_down_fails_for_the_controller_too_and_a_forbidden_one_does_not
     assert_eq!(explained(collected([Err(503); 2])).state, State::Failing);
     assert_eq!(explained(collected([Err(403); 2])).state, State::Fine);
 }
+
+#[test]
+fn an_average_in_the_status_is_that_of_the_pods_before_the_last_change() {
+    let mut status = at_the_target();
+    status["currentReplicas"] = 2.into();
+    status["currentMetrics"][0]["external"]["current"]["averageValue"] = "20".into();
+    let alone = explained(vec![autoscaler(&status)]);
+    assert_eq!((alone.from, alone.to), (Some(2), Some(4)));
+    let target = collected([Err(403); 2]).pop().unwrap();
+    let afterwards = explained(vec![autoscaler(&status), target]);
+    assert_eq!((afterwards.from, afterwards.to), (Some(4), Some(4)));
+}
