@@ -90,7 +90,9 @@ fn the_page_about_the_metrics_server_serves_all_three_apis() {
     reader.enter(&format!("{WEB} && cp $KUBECONFIG admin.kubeconfig"), "");
     let mut all = blocks("docs/metrics-server.md").concat();
     for (line, _) in &mut all {
-        *line = line.replace("/default/", &format!("/{namespace}/"));
+        *line = line
+            .replace("/default/", &format!("/{namespace}/"))
+            .replace("flyball load", &format!("flyball load -n {namespace}"));
     }
     reader.enter_all(&all);
     reader.enter("kubectl delete -f metrics/apiservices.json", "");
