@@ -108,6 +108,9 @@ impl Server {
     }
 }
 
+/// A name in the certificate of every API server.
+const SERVER: &str = "kubernetes.default.svc";
+
 struct Container {
     process: Child,
     address: String,
@@ -144,6 +147,8 @@ impl Container {
         let user = format!("--userspec={}:{}", user["runAsUser"], user["runAsGroup"]);
         let url = text(&server.state["url"]).trim_start_matches("https://");
         let (host, port) = url.split_once(':').unwrap();
+        // A name instead of the address shows that the program needs no other file to look it up.
+        std::fs::write(root.path().join("etc/hosts"), format!("{host} {SERVER}\n")).unwrap();
         let enter = "mount --rbind /dev \"$1/dev\" && mount --rbind /proc \"$1/proc\" && exec chroot \"$2\" \"$1\" /flyball \"${@:3}\"";
         let process = Command::new("unshare")
             .args(["--mount", "bash", "-c", enter, "bash"])
@@ -152,7 +157,7 @@ impl Container {
             .args(arguments)
             .env_clear()
             .env("PATH", "/usr/sbin:/usr/bin:/sbin:/bin")
-            .env("KUBERNETES_SERVICE_HOST", host)
+            .env("KUBERNETES_SERVICE_HOST", SERVER)
             .env("KUBERNETES_SERVICE_PORT", port)
             .stdin(Stdio::null())
             .stdout(Stdio::inherit())
@@ -205,7 +210,12 @@ impl Drop for Container {
 /// The image's files and the account's, for everybody to read.
 fn fill(root: &Path, token: &str, namespace: &str, authority: &str) {
     let account = root.join(ACCOUNT);
-    for folder in [&account, &root.join("dev"), &root.join("proc")] {
+    for folder in [
+        &account,
+        &root.join("dev"),
+        &root.join("etc"),
+        &root.join("proc"),
+    ] {
         std::fs::create_dir_all(folder).unwrap();
     }
     let program = flyball();
