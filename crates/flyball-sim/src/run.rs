@@ -102,7 +102,11 @@ pub fn run<W: Watcher>(world: &World, watcher: &mut W) -> Vec<Figures> {
             .collect(),
         watcher,
         counted: 0,
+        rivals: Vec::new(),
     };
+    if run.scalers.len() > 1 {
+        run.rivals = rivals(&run.scalers);
+    }
     let mut now = 0;
     while now <= world.end {
         run.advance(now);
@@ -122,10 +126,26 @@ pub fn run<W: Watcher>(world: &World, watcher: &mut W) -> Vec<Figures> {
         .collect()
 }
 
+/// For each autoscaler, those that select one of its workloads, including itself.
+fn rivals(scalers: &[Scaler<'_>]) -> Vec<Vec<usize>> {
+    let of_one = |own: &Scaler<'_>| {
+        let overlaps = |other: &usize| {
+            scalers[*other]
+                .selected
+                .iter()
+                .any(|one| own.selected.contains(one))
+        };
+        (0..scalers.len()).filter(overlaps).collect()
+    };
+    scalers.iter().map(of_one).collect()
+}
+
 struct Run<'w, 'r, W> {
     fleets: Vec<Fleet<'w>>,
     scalers: Vec<Scaler<'w>>,
     meters: Vec<Meter<'w>>,
+    /// See [`rivals`]; empty if there is only one autoscaler.
+    rivals: Vec<Vec<usize>>,
     watcher: &'r mut W,
     /// The first second that is not in the results yet. Seconds are added before the pods change.
     counted: Second,
@@ -230,7 +250,8 @@ impl<W: Watcher> Run<'_, '_, W> {
     /// Checks that no other autoscaler selects the same pods. Upstream: horizontal.go
     /// `validateAndParseSelector`, 1.37.2.
     fn selection(&mut self, index: usize, scale: ScaleView) -> Result<(), ComputeError> {
-        if self.scalers.len() == 1 || self.scalers[index].needs(scale) != Needs::Metrics {
+        let is_alone = self.rivals.get(index).is_none_or(|all| all.len() < 2);
+        if is_alone || self.scalers[index].needs(scale) != Needs::Metrics {
             return Ok(());
         }
         self.scalers[index].is_known = true;
@@ -246,7 +267,8 @@ impl<W: Watcher> Run<'_, '_, W> {
             let target = &scaler.autoscaler.policy.target;
             format!("{}/{}", target.namespace, target.autoscaler).into()
         };
-        let mut claimants: Vec<_> = self.scalers.iter().filter(shares).map(name).collect();
+        let rivals = self.rivals[index].iter().map(|other| &self.scalers[*other]);
+        let mut claimants: Vec<_> = rivals.filter(shares).map(name).collect();
         if claimants.len() < 2 {
             return Ok(());
         }
