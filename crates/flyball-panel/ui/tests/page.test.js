@@ -175,6 +175,7 @@ test('a number out of range is refused at its field, and typing is not disturbed
     await type('')
     assert.equal(await field.inputValue(), '')
     await field.blur()
+    await answered(page)
     assert.equal(await field.inputValue(), '4')
   })
 })
