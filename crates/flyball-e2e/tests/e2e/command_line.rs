@@ -281,8 +281,7 @@ fn a_measured_load_may_have_more_values_than_a_yaml_document() {
     let directory = tempfile::tempdir().unwrap();
     let rows: Vec<_> = (0..170_000).map(|second| format!("{second},1")).collect();
     std::fs::write(directory.path().join("load.csv"), rows.join("\n")).unwrap();
-    let metric = "metrics: [{type: Pods, pods: {metric: {name: hits}, target: {type: AverageValue, averageValue: 1}}}]";
-    let web = WEB.replace("spec: {", &format!("spec: {{{metric}, "));
+    let web = format!("{WEB}---\n{}", include_str!("manifests/measured.yaml"));
     std::fs::write(directory.path().join("web.yaml"), web).unwrap();
     let arguments = ["simulate", "web.yaml", "--load=load.csv", "--log=none"];
     let (_, out, error) = run(flyball().args(arguments).current_dir(&directory));
