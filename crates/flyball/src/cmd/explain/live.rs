@@ -18,8 +18,10 @@ use crate::output::{self, Form};
 
 /// The default sync period of the built-in controller.
 const EVERY: Duration = Duration::from_secs(15);
-/// Autoscalers whose pods and metrics are read at the same time.
+/// Autoscalers of one namespace whose pods and metrics are read at the same time.
 const AT_ONCE: usize = 16;
+/// Many clusters have a namespace for each service.
+const NAMESPACES_AT_ONCE: usize = 8;
 
 pub(super) async fn run(args: Args) -> anyhow::Result<()> {
     let client = cluster::connect_to(args.kubeconfig.as_deref()).await?;
@@ -60,14 +62,14 @@ async fn all(client: &kube::Client, namespace: Option<&str>, args: &Args) -> any
     }
     let discovery = Discovery::default();
     let (mut rows, mut explanations) = (Vec::new(), Vec::new());
-    for (namespace, autoscalers) in namespaces {
+    let found = stream::iter(namespaces).map(async |(namespace, autoscalers)| {
         let collector = Collector::new(client, &discovery, &namespace, autoscalers.clone()).await;
         let found = stream::iter(&autoscalers).map(|autoscaler| one(&collector, autoscaler, args));
-        let mut found = found.buffer_unordered(AT_ONCE);
-        while let Some(explanation) = found.next().await {
-            let Some(explanation) = explanation else {
-                continue;
-            };
+        found.buffer_unordered(AT_ONCE).collect::<Vec<_>>().await
+    });
+    let mut found = found.buffered(NAMESPACES_AT_ONCE);
+    while let Some(of_namespace) = found.next().await {
+        for explanation in of_namespace.into_iter().flatten() {
             rows.push(Row::new(&explanation));
             if matches!(args.output, Form::Json) {
                 explanations.push(explanation);
