@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use flyball_manifest::{Checker, Problem, Target};
 use flyball_sim::manifests::keda::{self, SCALED_OBJECT};
-use flyball_sim::manifests::{AUTOSCALER, Contents, Object};
+use flyball_sim::manifests::{Contents, Object};
 use serde_json::Value;
 
 use crate::suppress::{self, Comment};
@@ -182,10 +182,9 @@ impl Item {
     }
 }
 
-/// Also if the kind is misspelt: the only other kind of its group is Scale.
+/// Also if the kind is misspelt. Documents without a kind are handled separately.
 fn is_autoscaler(api_version: &str, kind: &str) -> bool {
-    kind.eq_ignore_ascii_case(AUTOSCALER)
-        || api_version.starts_with("autoscaling/") && !matches!(kind, "" | "Scale")
+    !kind.is_empty() && flyball_manifest::is_autoscaler(api_version, kind)
 }
 
 /// What objects are found by.
