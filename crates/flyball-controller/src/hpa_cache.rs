@@ -30,7 +30,7 @@ impl Watched for HorizontalPodAutoscaler {
         for entry in &mut hpa.metadata.managed_fields {
             entry.fields_v1 = None;
         }
-        // A list has room for at least four items. Most HPAs have one metric, and its type is large.
+        // A parsed list has room for four metrics. They are large, and most HPAs have only one.
         hpa.spec.metrics.shrink_to_fit();
         hpa.status.current_metrics.shrink_to_fit();
         if kind_of(&hpa) == Kind::Twin {

@@ -80,7 +80,7 @@ impl Contents {
         contents
     }
 
-    /// A problem for each document without a kind. It is one only in a file that the user has named: folders have other files, too.
+    /// A problem for each document without a kind. Treat it as an error only in a file that the user has named: folders have other files, too.
     pub fn without_kind(&self) -> impl Iterator<Item = Problem> {
         let objects = self
             .objects

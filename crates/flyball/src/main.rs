@@ -140,7 +140,7 @@ fn block_on(command: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result
     runtime.block_on(command)
 }
 
-/// A sync takes microseconds, which is less than it takes to wake another thread for it.
+/// Syncs are short, so one thread is enough, and no time is spent on waking others.
 fn on_one_thread(command: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
