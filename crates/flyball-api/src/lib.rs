@@ -25,6 +25,7 @@ pub mod name;
 pub mod object;
 pub mod pod;
 pub mod printing;
+pub mod protobuf;
 pub mod quantity;
 pub mod scale;
 pub mod selector;

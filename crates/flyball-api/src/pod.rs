@@ -1,10 +1,12 @@
 //! The fields of a v1 Pod that an autoscaler reads. All others are dropped while decoding, so never
 //! write this type back to the API server.
 
+mod protobuf;
+
 use std::collections::BTreeMap;
 
-use serde::Deserialize;
 use serde::de::IgnoredAny;
+use serde::{Deserialize, Serialize, Serializer};
 
 use crate::Quantity;
 use crate::time::Time;
@@ -14,7 +16,7 @@ use crate::wire::nullable;
 pub type ResourceList = BTreeMap<String, Quantity>;
 
 /// A pod, with the fields that an autoscaler reads.
-#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Pod {
     /// Name, namespace, labels, deletion.
@@ -29,7 +31,7 @@ pub struct Pod {
 }
 
 /// What is read of a pod's metadata.
-#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodMeta {
     /// Name.
@@ -52,7 +54,7 @@ pub struct PodMeta {
 }
 
 /// What is read of an owner reference.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PodOwner {
     /// Kind of the owner.
@@ -74,7 +76,7 @@ impl PodMeta {
 }
 
 /// What is read of a pod's spec.
-#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodSpec {
     /// Containers.
@@ -91,7 +93,7 @@ pub struct PodSpec {
 }
 
 /// What is read of a container.
-#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodContainer {
     /// Name.
@@ -103,11 +105,19 @@ pub struct PodContainer {
     /// `Always` makes an init container a sidecar.
     pub restart_policy: Option<String>,
     /// Whether the container has a readiness probe: only that there is one is read.
+    #[serde(
+        skip_serializing_if = "Option::is_none",
+        serialize_with = "empty_object"
+    )]
     pub readiness_probe: Option<IgnoredAny>,
 }
 
+fn empty_object<T, S: Serializer>(_: &T, serializer: S) -> Result<S::Ok, S::Error> {
+    serde_json::Map::new().serialize(serializer)
+}
+
 /// Requests and limits of a container or a pod.
-#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PodResources {
     /// `requests`.
@@ -119,7 +129,7 @@ pub struct PodResources {
 }
 
 /// What is read of a pod's status.
-#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodStatus {
     /// `Pending`, `Running`, `Succeeded`, `Failed`, `Unknown` or empty.
@@ -136,7 +146,7 @@ pub struct PodStatus {
 }
 
 /// What is read of the status of a container.
-#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodContainerStatus {
     /// Name.
@@ -150,7 +160,7 @@ pub struct PodContainerStatus {
 }
 
 /// What is read of a pod's condition.
-#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct PodCondition {
     /// Its type.

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
+use flyball_api::protobuf::{self, Malformed};
 use flyball_api::wire::nullable;
 use flyball_api::{Quantity, duration, time::Time};
 use flyball_core::pod::Sample;
@@ -32,7 +33,7 @@ pub struct PodMetricsList<M = Named> {
 }
 
 /// The metrics of one pod.
-#[derive(Clone, Debug, Default, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default, bound = "M: Default + Deserialize<'de>")]
 pub struct PodMetrics<M> {
     /// The metadata of the pod.
@@ -52,40 +53,38 @@ fn milliseconds<'de, D: Deserializer<'de>>(deserializer: D) -> Result<i64, D::Er
     Ok(millis.unwrap_or_default())
 }
 
-#[derive(Clone, Debug, Default, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 struct ContainerMetrics {
     #[serde(deserialize_with = "nullable")]
-    name: String,
+    name: Box<str>,
     #[serde(deserialize_with = "nullable")]
     usage: Usage,
 }
 
-/// Thousandths by resource. There are seldom more than two, so a list is the smallest form.
-#[derive(Clone, Debug, Default)]
-struct Usage(Vec<(Resource, i64)>);
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-enum Resource {
-    Cpu,
-    Memory,
-    Other(Box<str>),
-}
-
-impl From<&str> for Resource {
-    fn from(name: &str) -> Self {
-        match name {
-            "cpu" => Self::Cpu,
-            "memory" => Self::Memory,
-            other => Self::Other(other.into()),
-        }
-    }
+/// Thousandths by resource. The usual two need no allocation.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct Usage {
+    cpu: Option<i64>,
+    memory: Option<i64>,
+    others: BTreeMap<String, i64>,
 }
 
 impl Usage {
-    fn get(&self, resource: &Resource) -> Option<i64> {
-        let found = self.0.iter().rev().find(|(name, _)| name == resource);
-        found.map(|(_, value)| *value)
+    fn get(&self, resource: &str) -> Option<i64> {
+        match resource {
+            "cpu" => self.cpu,
+            "memory" => self.memory,
+            other => self.others.get(other).copied(),
+        }
+    }
+
+    fn set(&mut self, resource: &str, value: i64) {
+        match resource {
+            "cpu" => self.cpu = Some(value),
+            "memory" => self.memory = Some(value),
+            other => drop(self.others.insert(other.to_owned(), value)),
+        }
     }
 }
 
@@ -100,14 +99,14 @@ impl<'de> Deserialize<'de> for Usage {
             }
 
             fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Usage, A::Error> {
-                let mut usage = Vec::with_capacity(2);
+                let mut usage = Usage::default();
                 while let Some((name, value)) =
                     map.next_entry::<Borrowed<'_>, Option<Quantity>>()?
                 {
                     let value = value.map_or(0, |value| value.milli_value());
-                    usage.push((Resource::from(&*name.0), value));
+                    usage.set(&name.0, value);
                 }
-                Ok(Usage(usage))
+                Ok(usage)
             }
         }
         deserializer.deserialize_map(Values)
@@ -144,6 +143,32 @@ impl PodMetricsList {
     }
 }
 
+impl PodMetrics<()> {
+    /// Reads the protobuf message `PodMetrics`, except for its metadata.
+    pub fn from_protobuf(message: &[u8]) -> Result<Self, Malformed> {
+        let mut containers = Vec::with_capacity(1);
+        for container in protobuf::repeated(message, 4) {
+            let (container, mut usage) = (container?, Usage::default());
+            for entry in protobuf::repeated(container, 2) {
+                let entry = entry?;
+                usage.set(
+                    protobuf::text(entry, 1)?,
+                    protobuf::quantity(entry, 2)?.milli_value(),
+                );
+            }
+            let name = protobuf::text(container, 1)?.into();
+            containers.push(ContainerMetrics { name, usage });
+        }
+        let nanoseconds = protobuf::integer(protobuf::bytes(message, 3)?, 1)?;
+        Ok(Self {
+            metadata: (),
+            timestamp: protobuf::time(message, 2)?,
+            window: nanoseconds.unwrap_or_default() / 1_000_000,
+            containers: containers.into(),
+        })
+    }
+}
+
 impl<M> PodMetrics<M> {
     /// When the figures were measured.
     pub fn measured(&self) -> Option<Instant> {
@@ -169,10 +194,9 @@ impl<M> PodMetrics<M> {
 
     /// The usage of one container, or of all together; `None` if the pod does not report it.
     pub fn sample(&self, resource: &str, container: Option<&str>) -> Option<Sample> {
-        let resource = Resource::from(resource);
         let value = match container {
-            None => self.of_pod(&resource),
-            Some(container) => self.of_container(&resource, container),
+            None => self.of_pod(resource),
+            Some(container) => self.of_container(resource, container),
         };
         Some(Sample {
             timestamp: instant(self.timestamp),
@@ -182,7 +206,7 @@ impl<M> PodMetrics<M> {
     }
 
     /// The sum over the containers; `None` if one of them has no value, or if there are none.
-    fn of_pod(&self, resource: &Resource) -> Option<i64> {
+    fn of_pod(&self, resource: &str) -> Option<i64> {
         let mut sum = 0_i64;
         for container in &self.containers {
             sum = sum.wrapping_add(container.usage.get(resource)?);
@@ -190,8 +214,8 @@ impl<M> PodMetrics<M> {
         (!self.containers.is_empty()).then_some(sum)
     }
 
-    fn of_container(&self, resource: &Resource, name: &str) -> Option<i64> {
-        let container = self.containers.iter().find(|one| one.name == name)?;
+    fn of_container(&self, resource: &str, name: &str) -> Option<i64> {
+        let container = self.containers.iter().find(|one| &*one.name == name)?;
         container.usage.get(resource)
     }
 }

@@ -162,6 +162,7 @@ impl Actor {
                 self.records
                     .consistency()
                     .wrote(&key_of(hpa), &uid, &resource_version);
+                self.pace.wrote(key_of(hpa), self.clock.elapsed());
                 tracing::debug!(hpa = %key_of(hpa), "Successfully updated status");
                 report.status_written = Some(status);
                 Ok(())
@@ -222,7 +223,7 @@ impl Actor {
     }
 }
 
-fn regarding(hpa: &HorizontalPodAutoscaler) -> Regarding {
+pub(crate) fn regarding(hpa: &HorizontalPodAutoscaler) -> Regarding {
     let metadata = &hpa.metadata;
     Regarding {
         api_version: kind_of(hpa).api_version().to_owned(),

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use flyball_clock::Clock;
-use http::{Method, Request, Response, header};
+use http::{HeaderValue, Method, Request, Response, header};
 use http_body_util::{BodyExt, Full};
 use prometheus::{HistogramOpts, HistogramVec, IntCounterVec, Opts, Registry, core::Collector};
 use tower::BoxError;
@@ -91,6 +91,7 @@ pub struct ApiClient {
     metrics: ClientMetrics,
     host: Arc<str>,
     time_limit: Option<Duration>,
+    accept: &'static str,
 }
 
 /// One call.
@@ -130,6 +131,7 @@ impl ApiClient {
             metrics,
             host: "kubernetes".into(),
             time_limit: None,
+            accept: "application/json",
         }
     }
 
@@ -149,6 +151,15 @@ impl ApiClient {
     pub fn with_time_limit(&self, limit: Duration) -> Self {
         Self {
             time_limit: Some(limit),
+            ..self.clone()
+        }
+    }
+
+    /// The same client, which prefers protobuf to JSON. Callers must be able to read both.
+    #[must_use]
+    pub(crate) fn with_protobuf(&self) -> Self {
+        Self {
+            accept: "application/vnd.kubernetes.protobuf,application/json",
             ..self.clone()
         }
     }
@@ -251,7 +262,7 @@ impl ApiClient {
     /// Makes one attempt; returns the response if it is a success.
     async fn answer(&self, call: &Call<'_>) -> Result<Response<Body>, Failure> {
         let started = self.clock.elapsed();
-        let result = self.transport.send(request(call)?).await;
+        let result = self.transport.send(request(call, self.accept)?).await;
         let took = self.clock.elapsed().saturating_sub(started);
         self.observe(&call.method, result.as_ref().ok(), took);
         let response =
@@ -326,12 +337,12 @@ impl Failure {
     }
 }
 
-fn request(call: &Call<'_>) -> Result<Request<Full<Bytes>>, Failure> {
+fn request(call: &Call<'_>, accept: &'static str) -> Result<Request<Full<Bytes>>, Failure> {
     let mut request = Request::builder()
         .method(call.method.clone())
         .uri(call.path)
-        .header(header::ACCEPT, "application/json")
-        .header(header::USER_AGENT, USER_AGENT);
+        .header(header::ACCEPT, HeaderValue::from_static(accept))
+        .header(header::USER_AGENT, HeaderValue::from_static(USER_AGENT));
     let mut body = Bytes::new();
     if let Some((content_type, bytes)) = &call.body {
         request = request.header(header::CONTENT_TYPE, *content_type);

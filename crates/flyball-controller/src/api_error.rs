@@ -5,6 +5,7 @@
 use std::error::Error;
 
 use bytes::Bytes;
+use flyball_api::protobuf::{self, Malformed};
 use http::{Method, StatusCode};
 use serde::Deserialize;
 use thiserror::Error;
@@ -101,11 +102,31 @@ pub(crate) struct WireStatus {
     #[serde(default)]
     status: String,
     #[serde(default)]
-    message: String,
+    pub(crate) message: String,
     #[serde(default)]
     reason: String,
     #[serde(default)]
     code: u16,
+}
+
+impl WireStatus {
+    /// Reads a body in JSON or protobuf; `None` if it is neither.
+    pub(crate) fn parse(body: &[u8]) -> Option<Self> {
+        match protobuf::unwrap(body) {
+            Ok(message) => Self::from_protobuf(message).ok(),
+            Err(Malformed) => serde_json::from_slice(body).ok(),
+        }
+    }
+
+    pub(crate) fn from_protobuf(status: &[u8]) -> Result<Self, Malformed> {
+        let code = protobuf::integer(status, 6)?.unwrap_or_default();
+        Ok(Self {
+            status: protobuf::text(status, 2)?.to_owned(),
+            message: protobuf::text(status, 3)?.to_owned(),
+            reason: protobuf::text(status, 4)?.to_owned(),
+            code: code.try_into().map_err(|_| Malformed)?,
+        })
+    }
 }
 
 impl From<WireStatus> for ApiError {
@@ -126,8 +147,8 @@ pub(crate) fn failure(
     asked: Asked<'_>,
     body: &Bytes,
 ) -> ApiError {
-    match serde_json::from_slice::<WireStatus>(body) {
-        Ok(status) if status.status == "Failure" => ApiError::Status {
+    match WireStatus::parse(body) {
+        Some(status) if status.status == "Failure" => ApiError::Status {
             code: if status.code == 0 {
                 code.as_u16()
             } else {

@@ -164,18 +164,17 @@ impl Gatherer {
         readings
     }
 
-    /// The reading of the only metric of an HPA, if it needs no request.
-    pub fn known_reading(
+    /// The reading of the only metric of an HPA, if it needs no request of its own.
+    pub async fn shared_reading(
         &self,
         hpa: &HorizontalPodAutoscaler,
         policy: &Policy,
         selector: &Selector,
-    ) -> Option<TimedReading> {
-        let metric = policy.metrics.first()?;
-        let resource = metric.resource()?;
-        if metric.aim() == Aim::Nothing {
-            return None;
-        }
+    ) -> Option<Gathered> {
+        let metric = policy
+            .metrics
+            .first()
+            .filter(|metric| metric.aim() != Aim::Nothing)?;
         let asked = Question {
             hpa,
             policy,
@@ -183,15 +182,26 @@ impl Gatherer {
             // Only requests need the selector as text.
             pods: "",
         };
-        let container = metric.container().map(AsRef::as_ref);
-        let samples = self
-            .metrics
-            .known((&hpa.metadata.namespace, selector), (resource, container))?;
-        let groups = self.groups(asked, metric, &samples);
-        (!self.is_outdated(asked, &groups)).then_some(TimedReading {
-            gathered: Gathered::PerPod(groups),
-            took: Duration::ZERO,
-        })
+        if metric.is_external() {
+            let external = &hpa.spec.metrics.first()?.external.as_ref()?.metric;
+            let series = compile(external).ok()?;
+            let values = self
+                .metrics
+                .known_external(asked.query(&external.name, &series))?;
+            return Some(Gathered::External(
+                values,
+                self.groups(asked, metric, &Samples::new()),
+            ));
+        }
+        let usage = (&**metric.resource()?, metric.container().map(AsRef::as_ref));
+        let (lists, pods) = (self.metrics.lists()?, (&*hpa.metadata.namespace, selector));
+        let read = || Some(self.groups(asked, metric, &lists.samples(pods, usage)?));
+        let groups = match read() {
+            Some(groups) => groups,
+            None => Box::pin(lists.after_refresh(pods, read)).await?,
+        };
+        // The list may have pods that were deleted since it was read. A request would not return them.
+        (groups.stray().count == 0).then_some(Gathered::PerPod(groups))
     }
 
     async fn reading(
@@ -237,18 +247,8 @@ impl Gatherer {
         };
         let query = asked.query(resource, "");
         let container = metric.container().map(AsRef::as_ref);
-        let read = || fetch(aim, self.metrics.resource(query, container));
-        let groups = self.groups(asked, metric, &read().await?);
-        Ok(Gathered::PerPod(if self.is_outdated(asked, &groups) {
-            self.groups(asked, metric, &read().await?)
-        } else {
-            groups
-        }))
-    }
-
-    /// Whether there are figures of pods that do not exist any more, and a new request may have others.
-    fn is_outdated(&self, asked: Question<'_>, groups: &Groups) -> bool {
-        groups.stray().count > 0 && self.metrics.is_outdated(&asked.hpa.metadata.namespace)
+        let samples = fetch(aim, self.metrics.resource(query, container)).await?;
+        Ok(Gathered::PerPod(self.groups(asked, metric, &samples)))
     }
 
     /// The pods that match the selector now, sorted and summed; empty if the metric does not need

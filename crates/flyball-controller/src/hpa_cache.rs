@@ -151,6 +151,11 @@ impl HpaCache {
         version.cloned().unwrap_or_default()
     }
 
+    /// The number of HPAs.
+    pub(crate) fn count(&self) -> usize {
+        self.state().objects.len()
+    }
+
     /// Every HPA of a kind, by key.
     pub fn all(&self, kind: Kind) -> Vec<Arc<HorizontalPodAutoscaler>> {
         let state = self.state();
@@ -225,10 +230,14 @@ pub struct HpaHandler {
 }
 
 impl HpaHandler {
-    /// Like the resync of an informer: reports every HPA as updated, although none has changed.
+    /// Like the resync of an informer: reports every HPA as updated, although none has changed. Those whose sync is in progress are left
+    /// out: all that wait for a rate limit would be due at the same time, and wait again.
     pub fn resync(&self) {
         for hpa in self.cache.all(self.kind) {
-            self.updated(&hpa, &hpa);
+            let key = key_of(&hpa);
+            if !self.queue.is_running(&key) {
+                self.queue.add_rate_limited(&key);
+            }
         }
     }
 

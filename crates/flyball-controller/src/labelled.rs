@@ -62,7 +62,7 @@ impl ByLabel<Arc<Labels>> {
 /// Objects by their labels and name. Those with equal labels, such as the pods of a ReplicaSet, are
 /// one group and share the labels, so a selector is compared once for all of them.
 #[derive(Clone, Debug)]
-pub(crate) struct Labelled<T> {
+pub struct Labelled<T> {
     groups: BTreeMap<Arc<Labels>, BTreeMap<Arc<str>, T>>,
     /// `None` until there have been [`UNINDEXED_MAX`] groups.
     by_label: Option<ByLabel<Arc<Labels>>>,
@@ -79,7 +79,7 @@ impl<T> Default for Labelled<T> {
 
 impl<T> Labelled<T> {
     /// Adds or replaces an object.
-    pub(crate) fn insert(&mut self, labels: &Arc<Labels>, name: Arc<str>, object: T) {
+    pub fn insert(&mut self, labels: &Arc<Labels>, name: Arc<str>, object: T) {
         self.group_mut(labels).insert(name, object);
     }
 
@@ -120,6 +120,11 @@ impl<T> Labelled<T> {
         self.groups.get(labels)
     }
 
+    /// All objects, by labels and name.
+    pub(crate) fn groups(&self) -> impl Iterator<Item = (&Arc<Labels>, &BTreeMap<Arc<str>, T>)> {
+        self.groups.iter()
+    }
+
     /// The different sets of labels that `selector` matches.
     pub(crate) fn label_sets<'a>(
         &'a self,
@@ -139,7 +144,7 @@ impl<T> Labelled<T> {
     }
 
     /// The objects that `selector` matches, by name.
-    pub(crate) fn select<'a>(&'a self, selector: &'a Selector) -> Vec<(&'a Arc<str>, &'a T)> {
+    pub fn select<'a>(&'a self, selector: &'a Selector) -> Vec<(&'a Arc<str>, &'a T)> {
         let mut groups = 0;
         let sets = self.label_sets(selector).inspect(|_| groups += 1);
         let found = sets.filter_map(|labels| self.groups.get(labels));

@@ -24,6 +24,7 @@ use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 use crate::api_client::Rate;
+use crate::overdue::Due;
 use place::Place;
 use schedule::{Schedule, SyncId};
 
@@ -167,6 +168,10 @@ impl Lanes {
             lanes: self.clone(),
             id,
             bell,
+            due: Due {
+                at_ms: 0,
+                period_ms: 0,
+            },
             abandoned: CancellationToken::new(),
         };
         // A new sync has not sent a request yet, so it cannot be refused.
@@ -198,13 +203,13 @@ impl Lanes {
         }
     }
 
-    /// Changes the schedule, and notifies [`Lanes::run`] if a sync is still waiting.
+    /// Changes the schedule, and notifies [`Lanes::run`] if it has more to wait for.
     fn schedule<T>(&self, change: impl FnOnce(&mut Schedule, UnixMs) -> T) -> T {
         let now_ms = self.shared.clock.now_ms();
         let mut schedule = self.lock();
-        let waited = schedule.someone_waits();
+        let waits = schedule.waits();
         let result = change(&mut schedule, now_ms);
-        if !waited && schedule.someone_waits() {
+        if schedule.waits() > waits {
             self.shared.waiting.notify_one();
         }
         result
@@ -222,13 +227,16 @@ pub struct Seat {
     id: SyncId,
     /// Notified when the place of the sync has changed.
     bell: Arc<Notify>,
+    /// Set by [`Seat::hold`].
+    due: Due,
     abandoned: CancellationToken,
 }
 
 impl Seat {
     /// Runs a sync whose requests go through [`ask`]. Returns `None` if the controller stopped
     /// while the sync was waiting.
-    pub async fn hold<T>(self, sync: impl Future<Output = T>) -> Option<T> {
+    pub async fn hold<T>(mut self, due: Due, sync: impl Future<Output = T>) -> Option<T> {
+        self.due = due;
         let abandoned = self.abandoned.clone();
         tokio::select! {
             biased;
@@ -242,14 +250,14 @@ impl Seat {
         F: Future<Output = T>,
     {
         self.lanes
-            .schedule(|schedule, now_ms| schedule.ask(self.id, lane, now_ms));
+            .schedule(|schedule, now_ms| schedule.ask(self.id, lane, self.due, now_ms));
         loop {
             self.turn().await?;
             let answer = tokio::select! {
                 biased;
                 answer = request() => Ok(answer),
                 () = self.lost() => {
-                    self.lanes.schedule(|schedule, now_ms| schedule.leave(self.id, now_ms));
+                    self.lanes.schedule(|schedule, now_ms| schedule.leave(self.id, self.due, now_ms));
                     continue;
                 }
                 () = self.lanes.shared.clock.sleep(TIME_LIMIT) => Err(Unanswered::TooLate),
@@ -273,7 +281,7 @@ impl Seat {
                 }
                 Place::Displaced => self
                     .lanes
-                    .schedule(|schedule, now_ms| schedule.leave(self.id, now_ms)),
+                    .schedule(|schedule, now_ms| schedule.leave(self.id, self.due, now_ms)),
                 Place::InLine => self.bell.notified().await,
             }
         }
@@ -312,8 +320,24 @@ pub async fn ask<T, F>(lane: Lane, request: impl Fn() -> F) -> Result<T, Unanswe
 where
     F: Future<Output = T>,
 {
+    // The future of a request is large, and most syncs send none.
     match SEAT.try_with(Arc::clone) {
-        Ok(seat) => seat.ask(lane, request).await,
-        Err(_) => Ok(request().await),
+        Ok(seat) => Box::pin(seat.ask(lane, request)).await,
+        Err(_) => Ok(Box::pin(request()).await),
     }
+}
+
+/// Waits for something that is not a request of this sync, and leaves its seat to others meanwhile.
+pub(crate) async fn without_seat<T>(wait: impl Future<Output = T>) -> T {
+    let Ok(seat) = SEAT.try_with(Arc::clone) else {
+        return wait.await;
+    };
+    seat.lanes
+        .schedule(|schedule, now_ms| schedule.step_aside(seat.id, now_ms));
+    let result = wait.await;
+    seat.lanes
+        .schedule(|schedule, now_ms| schedule.come_back(seat.id, now_ms));
+    // It has no request that could be refused.
+    let _ = seat.turn().await;
+    result
 }

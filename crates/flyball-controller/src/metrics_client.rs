@@ -4,27 +4,28 @@
 //! Source: pkg/controller/podautoscaler/metrics/client.go, v1.37.2, and the clients of k8s.io/metrics it uses.
 
 mod all_pods;
-mod rhythm;
-mod shared;
+mod shared_external;
+mod shared_list;
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use flyball_api::selector::Selector;
 use flyball_bridge::metrics_list::{ExternalList, MetricList, PodMetricsList};
 use flyball_clock::Clock;
 use thiserror::Error;
 
-use crate::api_client::{ApiClient, Call};
+use crate::api_client::{ApiClient, Call, Rate};
 use crate::api_error::{ApiError, Asked};
 use crate::path;
 use crate::rest_mapper::{MapError, Mapping, RestMapper, discover_group};
 
+const EXTERNAL: &str = "external.metrics.k8s.io";
 const CUSTOM: &str = "custom.metrics.k8s.io";
 /// Versions of the custom metrics API that this client reads.
 const CUSTOM_VERSIONS: [&str; 2] = ["v1beta2", "v1beta1"];
 
 pub use flyball_bridge::metrics_list::Samples;
-use shared::SharedMetrics;
+use shared_external::SharedExternal;
+use shared_list::SharedLists;
 
 /// Why there are no values. The texts are upstream's.
 #[derive(Debug, Error)]
@@ -97,7 +98,8 @@ pub struct MetricsClient {
     client: ApiClient,
     mapper: RestMapper,
     custom_version: Arc<Mutex<Option<&'static str>>>,
-    shared: Option<SharedMetrics>,
+    lists: Option<SharedLists>,
+    external: Option<SharedExternal>,
 }
 
 impl MetricsClient {
@@ -107,17 +109,31 @@ impl MetricsClient {
             client,
             mapper,
             custom_version: Arc::default(),
-            shared: None,
+            lists: None,
+            external: None,
         }
     }
 
-    /// The same client, which reads the pod metrics of many HPAs with one request if that is
-    /// cheaper: of all namespaces, or else of each.
+    /// The same client, which can read for many HPAs with one request, see [`Self::share`]. Lists of pod metrics have the limit
+    /// `rate`, and are of all namespaces or else of each.
     #[must_use]
-    pub fn with_shared_lists(mut self, clock: Clock, is_cluster_wide: bool) -> Self {
-        let shared = SharedMetrics::new(self.client.clone(), clock, is_cluster_wide);
-        self.shared = Some(shared);
+    pub fn with_shared_reads(mut self, clock: &Clock, rate: Rate, is_cluster_wide: bool) -> Self {
+        let client = self.client.with_rate(rate).with_protobuf();
+        self.lists = Some(SharedLists::new(client, clock.clone(), is_cluster_wide));
+        self.external = Some(SharedExternal::new(clock.clone()));
         self
+    }
+
+    /// Sets the number of HPAs that share reads, if any do, and the number of all pods. Call it once in each sync period.
+    pub fn share(&self, hpas: Option<usize>, pods: usize) {
+        if let (Some(lists), Some(external)) = (&self.lists, &self.external) {
+            lists.plan(hpas, pods);
+            external.plan(hpas.is_some());
+        }
+    }
+
+    pub(crate) fn lists(&self) -> Option<&SharedLists> {
+        self.lists.as_ref()
     }
 
     /// Forgets the version of the custom metrics API, so that it is determined again.
@@ -128,35 +144,12 @@ impl MetricsClient {
             .unwrap_or_else(PoisonError::into_inner) = None;
     }
 
-    /// The answer of [`Self::resource`] for a namespace and selector, if it needs no request. `usage`
-    /// is the resource and the container.
-    pub(crate) fn known(
-        &self,
-        pods: (&str, &Selector),
-        usage: (&str, Option<&str>),
-    ) -> Option<Samples> {
-        self.shared.as_ref()?.known(pods, usage)
-    }
-
-    /// Call this if there are figures of pods that do not exist. Returns whether a new request may have others: a list that many
-    /// HPAs share can be older than the last change of the pods.
-    pub fn is_outdated(&self, namespace: &str) -> bool {
-        let shared = self.shared.as_ref();
-        shared.is_some_and(|shared| shared.expire(namespace))
-    }
-
     /// The usage of a resource for each pod: of one container, or of all together.
     pub async fn resource(
         &self,
         query: Query<'_>,
         container: Option<&str>,
     ) -> Result<Samples, MetricsError> {
-        if let Some(shared) = &self.shared {
-            let (pods, usage) = ((query.namespace, query.pods), (query.name, container));
-            if let Some(samples) = shared.samples(pods, usage).await {
-                return Ok(samples);
-            }
-        }
         let pods = path::collection("metrics.k8s.io", "v1beta1", query.namespace, "pods");
         let path = path::with_query(pods, &[("labelSelector", query.pods)]);
         let asked = Asked {
@@ -199,17 +192,28 @@ impl MetricsClient {
 
     /// Every series of an external metric.
     pub async fn external(&self, query: Query<'_>) -> Result<Vec<i64>, MetricsError> {
-        let group = "external.metrics.k8s.io";
-        let all = path::collection(group, "v1beta1", query.namespace, query.name);
-        let path = path::with_query(all, &[("labelSelector", query.metric)]);
-        let resource = format!("{}.{group}", query.name);
+        let path = external_path(query);
+        let request = Box::pin(self.request_external(&path, query.name));
+        match &self.external {
+            Some(shared) => shared.values(&path, request).await,
+            None => request.await,
+        }
+    }
+
+    /// The same if another HPA has just read them.
+    pub(crate) fn known_external(&self, query: Query<'_>) -> Option<Vec<i64>> {
+        self.external.as_ref()?.known(&external_path(query))
+    }
+
+    async fn request_external(&self, path: &str, name: &str) -> Result<Vec<i64>, MetricsError> {
+        let resource = format!("{name}.{EXTERNAL}");
         let asked = Asked {
             resource: &resource,
             name: "",
         };
         let list: ExternalList = self
             .client
-            .object(Call::get(&path, asked))
+            .object(Call::get(path, asked))
             .await
             .map_err(|cause| fetch("external", cause))?;
         if list.items.is_empty() {
@@ -300,6 +304,11 @@ impl MetricsClient {
             .unwrap_or_else(PoisonError::into_inner) = Some(version);
         Ok(version)
     }
+}
+
+fn external_path(query: Query<'_>) -> String {
+    let all = path::collection(EXTERNAL, "v1beta1", query.namespace, query.name);
+    path::with_query(all, &[("labelSelector", query.metric)])
 }
 
 fn fetch(source_name: &'static str, cause: impl Into<FetchError>) -> MetricsError {

@@ -54,7 +54,7 @@ pub fn collection(group: &str, version: &str, namespace: &str, resource: &str) -
 
 /// `path` with a query of all pairs that have a value; as in upstream, empty ones are left out.
 pub fn with_query(mut path: String, pairs: &[(&str, &str)]) -> String {
-    let mut separator = '?';
+    let mut separator = if path.contains('?') { '&' } else { '?' };
     for (name, value) in pairs.iter().filter(|(_, value)| !value.is_empty()) {
         let value = utf8_percent_encode(value, QUERY);
         // Writing to a string cannot fail.

@@ -9,7 +9,7 @@ use flyball_bridge::pod::PodDetail;
 use flyball_core::pod::PodFacts;
 
 use crate::labelled::Labelled;
-use crate::source::{Change, Sink, Watched};
+use crate::source::{Change, FromProtobuf, Sink, Watched};
 
 pub use crate::labelled::Labels;
 
@@ -26,18 +26,26 @@ pub struct IndexedPod {
     pub detail: Arc<PodDetail>,
 }
 
-impl Watched for IndexedPod {
-    fn decode(json: &str) -> Result<Self, serde_json::Error> {
-        let pod: Pod = serde_json::from_str(json)?;
+impl From<Pod> for IndexedPod {
+    fn from(pod: Pod) -> Self {
         let requests = flyball_bridge::pod::requests(&pod);
         let detail = Arc::new(PodDetail::new(&pod, &requests));
         let facts = flyball_bridge::pod::lower(&pod, Arc::new(requests));
-        Ok(Self {
+        Self {
             detail,
             namespace: pod.metadata.namespace,
             facts,
             labels: Arc::new(pod.metadata.labels),
-        })
+        }
+    }
+}
+
+impl Watched for IndexedPod {
+    const FROM_PROTOBUF: Option<FromProtobuf<Self>> =
+        Some(|pod| Pod::from_protobuf(pod).map(Self::from));
+
+    fn decode(json: &str) -> Result<Self, serde_json::Error> {
+        serde_json::from_str::<Pod>(json).map(Self::from)
     }
 
     fn share(&mut self, other: &Self) {
@@ -102,6 +110,14 @@ impl PodIndex {
         let namespace = self.namespaces.get(namespace).into_iter();
         let pods = namespace.flat_map(|namespace| namespace.pods.select(selector));
         pods.map(|(_, pod)| pod)
+    }
+
+    /// The number of pods.
+    pub(crate) fn count(&self) -> usize {
+        self.namespaces
+            .values()
+            .map(|namespace| namespace.labels.len())
+            .sum()
     }
 
     /// The different sets of labels among the pods that `selector` matches.

@@ -7,11 +7,12 @@
 //! Invariant: a key has at most one waiting entry, at most one ready entry, and is run by at most
 //! one worker. So the queue holds at most three entries for each key.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use flyball_clock::UnixMs;
 
+use crate::overdue::{Due, Overdue};
 use crate::spread::WHOLE_PPM;
 
 /// Where the interval of a periodic run comes from (the `period_source` label of KEP-6003).
@@ -111,6 +112,8 @@ struct Item {
     scheduled: Option<Scheduled>,
     /// Whether a periodic run has started since the key was first added.
     ran_periodically: bool,
+    /// One delay after the end of its last run.
+    next_ms: Option<UnixMs>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -141,12 +144,12 @@ impl Item {
     }
 }
 
-/// The queue. `K` is the key; keys that are due at the same time run in the order in which they were added.
+/// The queue. `K` is the key; ready keys run in the order of [`crate::overdue`].
 #[derive(Debug)]
 pub struct Queue<K> {
     period_ms: i64,
     items: BTreeMap<K, Item>,
-    ready: VecDeque<K>,
+    ready: Overdue<K>,
     waiting: BTreeMap<(UnixMs, u64), K>,
     order: u64,
 }
@@ -157,7 +160,7 @@ impl<K: Ord + Clone> Queue<K> {
         Self {
             period_ms: millis(period),
             items: BTreeMap::new(),
-            ready: VecDeque::new(),
+            ready: Overdue::default(),
             waiting: BTreeMap::new(),
             order: 0,
         }
@@ -237,6 +240,7 @@ impl<K: Ord + Clone> Queue<K> {
             source,
         };
         if let Some(item) = self.items.get_mut(key) {
+            item.next_ms = Some(next.due_ms());
             // Of several delays the earliest counts, so keep what was configured for that one.
             let earlier = item
                 .scheduled
@@ -256,7 +260,7 @@ impl<K: Ord + Clone> Queue<K> {
     /// Takes the next ready key, after moving due entries to the ready list.
     pub fn get(&mut self, now_ms: UnixMs) -> Option<Run<K>> {
         self.advance(now_ms);
-        let key = self.ready.pop_front()?;
+        let key = self.ready.pop(now_ms)?;
         // Invariant: a ready key has an item with `wanted` set, so both exist.
         let item = self.items.get_mut(&key)?;
         let wanted = item.wanted.take()?;
@@ -274,6 +278,20 @@ impl<K: Ord + Clone> Queue<K> {
         })
     }
 
+    /// When a run should have taken place. A periodic run can start before that, because resyncs also add keys.
+    pub fn due(&self, run: &Run<K>) -> Due {
+        let item = self.items.get(&run.key);
+        let periodic = item.filter(|_| run.origin != Origin::Event);
+        Due {
+            at_ms: periodic
+                .and_then(|item| item.next_ms)
+                .unwrap_or(run.ready_ms),
+            period_ms: item
+                .and_then(|item| item.interval_ms)
+                .unwrap_or(self.period_ms),
+        }
+    }
+
     /// Ends the run of `key`; returns when the next entry is due.
     pub fn done(&mut self, key: &K, now_ms: UnixMs) -> Option<UnixMs> {
         let mut again = false;
@@ -282,7 +300,7 @@ impl<K: Ord + Clone> Queue<K> {
             again = item.wanted.is_some();
         });
         if again {
-            self.ready.push_back(key.clone());
+            self.make_ready(key, now_ms);
         }
         if self.ready.is_empty() {
             self.next_due()
@@ -334,9 +352,14 @@ impl<K: Ord + Clone> Queue<K> {
         }
         item.wanted = Some(wanted);
         if !item.running {
-            self.ready.push_back(key.clone());
+            self.make_ready(key, wanted.since_ms);
         }
         true
+    }
+
+    fn make_ready(&mut self, key: &K, at_ms: UnixMs) {
+        let (period_ms, _) = self.delay(key);
+        self.ready.push(key.clone(), Due { at_ms, period_ms });
     }
 
     fn wait(&mut self, key: &K, delay_ms: i64, source: PeriodSource, now_ms: UnixMs) {

@@ -289,7 +289,7 @@ impl Reconciler {
                 WriteResult::Failed("the autoscaler was changed during the sync".into())
             }
             (Some(replicas), Ok(Found::Read(found))) => {
-                self.actor.set_scale(hpa, *found, replicas, report).await
+                Box::pin(self.actor.set_scale(hpa, *found, replicas, report)).await
             }
             _ => WriteResult::NotAsked,
         };
@@ -326,7 +326,7 @@ impl Reconciler {
             None => (Ok(()), Vec::new()),
         };
         let is_late = self.clock.elapsed().saturating_sub(started) >= SCALE_AGE_MAX;
-        if is_late && let Ok(latest) = self.scale(hpa, Read::Now).await {
+        if is_late && let Ok(latest) = self.scale(hpa, read).await {
             scale = Ok(latest);
         }
         Seen {

@@ -2,6 +2,7 @@
 
 mod feed;
 mod scale_watches;
+mod syncs;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
@@ -37,9 +38,10 @@ use crate::shadow::watching::Watching;
 use crate::source::{Change, Sink, Source};
 use crate::status_pace::StatusPace;
 use crate::transport::Transport;
-use crate::workqueue::{Next, WorkQueue};
+use crate::workqueue::WorkQueue;
 use feed::Feed;
 use scale_watches::ScaleWatches;
+use syncs::Syncs;
 
 /// How often the discovery cache is emptied; the same as in kube-controller-manager.
 const MAPPER_RESET: Duration = Duration::from_secs(30);
@@ -149,7 +151,7 @@ impl Parts {
         let scales = ScaleClient::new(client(UNLIMITED));
         let mut metrics = MetricsClient::new(client(UNLIMITED), mapper.clone());
         if config.shares_reads() {
-            metrics = metrics.with_shared_lists(clock.clone(), config.namespaces.is_empty());
+            metrics = metrics.with_shared_reads(&clock, config.rate, config.namespaces.is_empty());
         }
         let (recorder, sink) = event_sink::channel(client(config.rate), clock.clone());
         let handler = handler(&config, &clock, queue_metrics, monitor.clone());
@@ -226,10 +228,7 @@ impl Parts {
         let handlers = handlers(&self.handler, &self.config.kinds);
         let feeds = self.follow(&handlers, &loops);
         let period = self.config.sync_period;
-        if self.config.shares_reads() {
-            let mut watches = self.scale_watches(&loops);
-            loops.every(period, move || watches.start());
-        }
+        let sharing = self.config.shares_reads().then(|| self.sharing(&loops));
         let (metrics, mapper, health) = (self.metrics, self.mapper, self.health);
         loops.tasks.spawn(self.sink.run(stop.clone()));
         loops.every(period, move || {
@@ -240,14 +239,18 @@ impl Parts {
         loops.every(MAPPER_RESET, move || mapper.reset());
         loops.every(period / REPORTS_A_PERIOD, move || health.report());
         let queue = self.handler.queue.clone();
-        let syncs = Syncs {
-            handler: self.handler,
-            reconciler: self.reconciler,
-        };
+        let scales = self.reconciler.gatherer.scales.watched().clone();
+        let syncs = Syncs::new(self.handler, self.reconciler);
         tokio::select! {
             biased;
             () = stop.cancelled() => {}
             () = feed::begun(&feeds, &self.clock) => {
+                if let Some(mut share) = sharing {
+                    share();
+                    loops.every(period, share);
+                    // Else each of the first syncs would read its scale, and wait for the rate limit.
+                    scales.listed(&self.clock).await;
+                }
                 announce.send_replace(true);
                 Arc::new(syncs).run(lanes, &loops).await;
             }
@@ -268,8 +271,10 @@ impl Parts {
         }
     }
 
-    fn scale_watches(&self, loops: &Loops) -> ScaleWatches {
-        ScaleWatches {
+    /// A function that starts to read for many HPAs at once, if there are enough of them by now.
+    fn sharing(&self, loops: &Loops) -> impl FnMut() + Send + use<> {
+        let (metrics, pods) = (self.metrics.clone(), self.pods.clone());
+        let mut watches = ScaleWatches {
             cache: self.handler.cache.clone(),
             scales: self.reconciler.gatherer.scales.watched().clone(),
             transport: self.transport.clone(),
@@ -281,6 +286,11 @@ impl Parts {
             tasks: loops.tasks.clone(),
             stop: loops.stop.clone(),
             started: BTreeSet::new(),
+        };
+        move || {
+            watches.start();
+            let hpas = watches.cache.count();
+            metrics.share((hpas >= watches.from).then_some(hpas), pods.lock().count());
         }
     }
 
@@ -411,41 +421,6 @@ impl Loops {
                 }
             }
         });
-    }
-}
-
-/// Runs the syncs.
-struct Syncs {
-    handler: HpaHandler,
-    reconciler: Arc<Reconciler>,
-}
-
-impl Syncs {
-    /// Starts a sync of each HPA that is due, in this order, as soon as it gets a seat. Ends when
-    /// the controller stops.
-    async fn run(self: Arc<Self>, lanes: &Lanes, loops: &Loops) {
-        let queue = &self.handler.queue;
-        loop {
-            let seat = async {
-                queue.ready().await;
-                lanes.seat().await
-            };
-            let seat = tokio::select! {
-                biased;
-                () = loops.stop.cancelled() => return,
-                seat = seat => seat,
-            };
-            let Some(run) = queue.take() else {
-                continue;
-            };
-            let syncs = self.clone();
-            loops.tasks.spawn(async move {
-                syncs.handler.begin(&run.key);
-                let next = Box::pin(seat.hold(syncs.reconciler.sync(&run.key))).await;
-                let next = next.unwrap_or(Next::Nothing);
-                syncs.handler.queue.done(&run.key, next);
-            });
-        }
     }
 }
 

@@ -4,21 +4,23 @@
 //! Source: client-go tools/cache/reflector.go, v0.37.2, without its jitter. **Invariant:** only
 //! stopping ends the loop; after an error it waits and tries again.
 
-use std::borrow::Cow;
+mod encoding;
+mod frames;
+
+use std::ops::ControlFlow;
 use std::time::Duration;
 
-use bytes::{Bytes, BytesMut};
+use flyball_api::protobuf::Malformed;
 use flyball_clock::Clock;
-use http_body_util::BodyExt;
-use serde::Deserialize;
-use serde_json::value::RawValue;
 use thiserror::Error;
 use tokio_util::sync::CancellationToken;
 
 use crate::api_client::{ApiClient, Call};
-use crate::api_error::{ApiError, Asked, WireStatus, reasons};
+use crate::api_error::{ApiError, Asked, reasons};
 use crate::path;
-use crate::transport::Body;
+use encoding::Encoded;
+pub use encoding::Unparsed;
+use frames::{FRAME_MAX, Frame, Frames};
 
 /// Objects per page of a list.
 const PAGE: &str = "500";
@@ -33,11 +35,15 @@ const WATCH_MIN: Duration = Duration::from_secs(1);
 /// values are the reflector's.
 const BACKOFF_FIRST: Duration = Duration::from_millis(800);
 const BACKOFF_MAX: Duration = Duration::from_secs(30);
-/// **Bound:** if an event is longer than this, the watch is closed.
-const FRAME_MAX: usize = 32 << 20;
+
+/// Reads an object from its protobuf message.
+pub type FromProtobuf<T> = fn(&[u8]) -> Result<T, Malformed>;
 
 /// An object that can be watched.
 pub trait Watched: Sized + Send + 'static {
+    /// If this is set, the server is asked for protobuf, which costs both sides less than JSON.
+    const FROM_PROTOBUF: Option<FromProtobuf<Self>> = None;
+
     /// Reads the object from its JSON form.
     fn decode(json: &str) -> Result<Self, serde_json::Error>;
 
@@ -79,17 +85,23 @@ pub struct Source {
 
 /// Why a list or a watch ended.
 #[derive(Debug, Error)]
-enum RoundError {
+pub enum RoundError {
+    /// The request failed, or the watch reported an error.
     #[error(transparent)]
     Api(#[from] ApiError),
+    /// The response ended early.
     #[error("the connection was lost: {}", reasons(.0))]
     Broken(tower::BoxError),
+    /// The watch lasted less than a second.
     #[error("the server ended it immediately")]
     Brief,
+    /// The watch lasted longer than requested.
     #[error("the server did not end it after {WATCH_SECONDS} s")]
     Endless,
+    /// It is no list or no event.
     #[error("the response cannot be parsed: {0}")]
-    Frame(serde_json::Error),
+    Frame(#[from] Unparsed),
+    /// An event is longer than any object can be.
     #[error("an event exceeds {FRAME_MAX} bytes")]
     FrameTooLong,
 }
@@ -171,24 +183,36 @@ impl Source {
     /// Passes on the whole collection; returns its version.
     async fn list<T: Watched>(&self, sink: &mut impl Sink<T>) -> Result<String, RoundError> {
         let mut items: Vec<T> = Vec::new();
-        let mut token = String::new();
+        let keep = |mut item: T| {
+            if let Some(before) = items.last() {
+                item.share(before);
+            }
+            items.push(item);
+            ControlFlow::Continue(())
+        };
+        let version = self.list_each(keep).await?.unwrap_or_default();
+        sink.take(Change::Replaced(items), &version);
+        Ok(version)
+    }
+
+    /// Lists the collection once, page by page. Returns its resourceVersion, or `None` if `each` has ended the list early.
+    pub async fn list_each<T: Watched>(
+        &self,
+        mut each: impl FnMut(T) -> ControlFlow<()>,
+    ) -> Result<Option<String>, RoundError> {
+        let (client, mut token) = (self.client::<T>(), String::new());
         loop {
             let pairs = [("limit", PAGE), ("continue", token.as_str())];
             let path = path::with_query(self.path.clone(), &pairs);
-            let body = self.client.call(Call::get(&path, self.asked())).await?;
-            let page: Page<'_> = serde_json::from_slice(&body).map_err(RoundError::Frame)?;
-            let listed = page.items.iter().flatten();
-            for mut item in listed.filter_map(|item| self.decode::<T>(item)) {
-                if let Some(before) = items.last() {
-                    item.share(before);
-                }
-                items.push(item);
+            let body = client.call(Call::get(&path, self.asked())).await?;
+            let (metadata, items) = encoding::page(&body)?;
+            let mut items = items.into_iter().filter_map(|item| self.decode(item));
+            if items.try_for_each(&mut each).is_break() {
+                return Ok(None);
             }
-            token = page.metadata.token.unwrap_or_default().into_owned();
+            token = metadata.token.unwrap_or_default();
             if token.is_empty() {
-                let version = page.metadata.resource_version.into_owned();
-                sink.take(Change::Replaced(items), &version);
-                return Ok(version);
+                return Ok(Some(metadata.resource_version));
             }
         }
     }
@@ -207,9 +231,9 @@ impl Source {
         ];
         let path = path::with_query(self.path.clone(), &pairs);
         let following = async {
-            let mut frames = Frames::new(self.client.stream(&path, self.asked()).await?);
-            while let Some(line) = frames.next().await? {
-                if let Some(reached) = self.take(sink, &line)? {
+            let mut frames = Frames::new(self.client::<T>().stream(&path, self.asked()).await?);
+            while let Some(frame) = frames.next().await? {
+                if let Some(reached) = self.take(sink, &frame)? {
                     *version = reached;
                 }
             }
@@ -226,20 +250,16 @@ impl Source {
     fn take<T: Watched>(
         &self,
         sink: &mut impl Sink<T>,
-        line: &[u8],
+        frame: &Frame,
     ) -> Result<Option<String>, RoundError> {
-        let frame: Frame<'_> = serde_json::from_slice(line).map_err(RoundError::Frame)?;
-        if frame.kind == "ERROR" {
-            let status: WireStatus =
-                serde_json::from_str(frame.object.get()).map_err(RoundError::Frame)?;
-            return Err(ApiError::from(status).into());
+        let (kind, object) = encoding::event(frame)?;
+        if kind == "ERROR" {
+            return Err(ApiError::from(object.status()?).into());
         }
-        let partial: Partial<'_> =
-            serde_json::from_str(frame.object.get()).map_err(RoundError::Frame)?;
-        let version = partial.metadata.resource_version.into_owned();
-        let change = match frame.kind.as_ref() {
-            "ADDED" | "MODIFIED" => self.decode(frame.object).map(Change::Applied),
-            "DELETED" => self.decode(frame.object).map(Change::Deleted),
+        let version = object.version()?;
+        let change = match kind {
+            "ADDED" | "MODIFIED" => self.decode(object).map(Change::Applied),
+            "DELETED" => self.decode(object).map(Change::Deleted),
             "BOOKMARK" => Some(Change::Reached),
             _ => None,
         };
@@ -252,91 +272,25 @@ impl Source {
 
     /// An object that cannot be parsed is left out, so that one bad object does not hide the
     /// others.
-    fn decode<T: Watched>(&self, json: &RawValue) -> Option<T> {
-        let decoded = T::decode(json.get());
+    fn decode<T: Watched>(&self, object: Encoded<'_>) -> Option<T> {
+        let decoded = object.decode();
         if let Err(error) = &decoded {
             tracing::error!(resource = self.resource, %error, "object ignored because it cannot be parsed");
         }
         decoded.ok()
     }
 
+    fn client<T: Watched>(&self) -> ApiClient {
+        match T::FROM_PROTOBUF {
+            Some(_) => self.client.with_protobuf(),
+            None => self.client.clone(),
+        }
+    }
+
     fn asked(&self) -> Asked<'_> {
         Asked {
             resource: &self.resource,
             name: "",
-        }
-    }
-}
-
-#[derive(Deserialize)]
-struct Page<'a> {
-    #[serde(borrow)]
-    metadata: PageMeta<'a>,
-    /// `null` if there are no items.
-    #[serde(borrow, default)]
-    items: Option<Vec<&'a RawValue>>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct PageMeta<'a> {
-    #[serde(borrow, default)]
-    resource_version: Cow<'a, str>,
-    #[serde(borrow, default, rename = "continue")]
-    token: Option<Cow<'a, str>>,
-}
-
-#[derive(Deserialize)]
-struct Frame<'a> {
-    #[serde(borrow, rename = "type")]
-    kind: Cow<'a, str>,
-    #[serde(borrow)]
-    object: &'a RawValue,
-}
-
-#[derive(Deserialize)]
-struct Partial<'a> {
-    #[serde(borrow)]
-    metadata: PageMeta<'a>,
-}
-
-/// The lines of a watch.
-struct Frames {
-    body: Body,
-    buffer: BytesMut,
-}
-
-impl Frames {
-    fn new(body: Body) -> Self {
-        Self {
-            body,
-            buffer: BytesMut::new(),
-        }
-    }
-
-    /// The next line that is not blank; `None` when the watch ended.
-    async fn next(&mut self) -> Result<Option<Bytes>, RoundError> {
-        loop {
-            if let Some(end) = self.buffer.iter().position(|byte| *byte == b'\n') {
-                let line = self.buffer.split_to(end + 1).freeze();
-                if !line.trim_ascii().is_empty() {
-                    return Ok(Some(line));
-                }
-                continue;
-            }
-            if self.buffer.len() > FRAME_MAX {
-                return Err(RoundError::FrameTooLong);
-            }
-            match self.body.frame().await {
-                None if self.buffer.trim_ascii().is_empty() => return Ok(None),
-                None => return Ok(Some(self.buffer.split().freeze())),
-                Some(Err(error)) => return Err(RoundError::Broken(error)),
-                Some(Ok(frame)) => {
-                    if let Ok(data) = frame.into_data() {
-                        self.buffer.extend_from_slice(&data);
-                    }
-                }
-            }
         }
     }
 }

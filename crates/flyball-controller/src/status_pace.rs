@@ -30,17 +30,18 @@ impl StatusPace {
         (old, new): (&Status, &Status),
         now: Duration,
     ) -> bool {
-        if self.interval.is_zero() {
-            return false;
-        }
-        let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
+        let written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
         let last = written.get(hpa);
         let is_early = last.is_some_and(|last| now.saturating_sub(*last) < self.interval);
-        if is_early && differ_only_in_usage(old, new) {
-            return true;
+        is_early && differ_only_in_usage(old, new)
+    }
+
+    /// A write has succeeded. The interval begins now, so writes that a rate limit has spread out stay spread out.
+    pub(crate) fn wrote(&self, hpa: ObjectKey, now: Duration) {
+        if !self.interval.is_zero() {
+            let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
+            written.insert(hpa, now);
         }
-        written.insert(hpa.clone(), now);
-        false
     }
 
     /// The HPA is gone.
@@ -77,12 +78,14 @@ mod tests {
         let old = status(50, 2);
         let can_wait = |new: &Status, now| pace.can_wait(&hpa, (&old, new), second(now));
         assert!(!can_wait(&status(51, 2), 0));
+        pace.wrote(hpa.clone(), second(0));
         assert!(can_wait(&status(52, 2), 59));
         assert!(!can_wait(&status(52, 3), 59));
+        pace.wrote(hpa.clone(), second(59));
         assert!(can_wait(&status(52, 2), 118));
         assert!(!can_wait(&status(52, 2), 119));
         pace.forget(&hpa);
-        assert!(!can_wait(&status(51, 2), 120));
+        assert!(!can_wait(&status(51, 2), 60));
         let always = StatusPace::default();
         assert!(!always.can_wait(&hpa, (&old, &status(51, 2)), second(1)));
     }

@@ -49,6 +49,12 @@ impl TokenBucket {
         Duration::from_millis((-self.tokens / self.tokens_per_ms).ceil() as u64)
     }
 
+    /// When there will be a token.
+    pub(crate) fn next_ms(&self) -> UnixMs {
+        let wait_ms = ((1.0 - self.tokens) / self.tokens_per_ms).ceil();
+        self.last_ms.saturating_add(wait_ms as i64)
+    }
+
     fn refill(&mut self, now_ms: UnixMs) {
         let passed_ms = now_ms.saturating_sub(self.last_ms).max(0);
         self.last_ms = self.last_ms.max(now_ms);

@@ -6,12 +6,15 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use flyball_api::autoscaling::v2::CrossVersionObjectReference;
 use flyball_api::selector::LabelSelector;
 use flyball_api::wire::nullable;
+use flyball_clock::Clock;
 use flyball_core::ScaleView;
 use serde::Deserialize;
+use tokio_util::task::task_tracker::{TaskTracker, TaskTrackerToken};
 
 use crate::source::{Change, Sink, Watched};
 
@@ -22,6 +25,9 @@ const KINDS: [(&str, &str); 3] = [
     ("ReplicaSet", "replicasets"),
     ("StatefulSet", "statefulsets"),
 ];
+
+/// How long the first syncs wait for the lists. They also work without them.
+const PATIENCE: Duration = Duration::from_secs(3);
 
 /// The resource of a target whose scale can be watched.
 pub(crate) fn resource(target: &CrossVersionObjectReference) -> Option<&'static str> {
@@ -92,6 +98,8 @@ struct Status {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct WatchedScales {
     lists: Arc<Mutex<Lists>>,
+    /// Counts the sinks that wait for their first list.
+    unlisted: TaskTracker,
 }
 
 /// By resource, and by the namespace of the list, which is empty for all namespaces.
@@ -128,6 +136,17 @@ impl WatchedScales {
         ScaleSink {
             scales: self.clone(),
             list: (resource, namespace.to_owned()),
+            unlisted: Some(self.unlisted.token()),
+        }
+    }
+
+    /// Waits a short time until every sink has its list or has ended.
+    pub(crate) async fn listed(&self, clock: &Clock) {
+        self.unlisted.close();
+        tokio::select! {
+            biased;
+            () = self.unlisted.wait() => {}
+            () = clock.sleep(PATIENCE) => {}
         }
     }
 
@@ -141,6 +160,7 @@ impl WatchedScales {
 pub(crate) struct ScaleSink {
     scales: WatchedScales,
     list: (&'static str, String),
+    unlisted: Option<TaskTrackerToken>,
 }
 
 impl Sink<WatchedScale> for ScaleSink {
@@ -148,6 +168,7 @@ impl Sink<WatchedScale> for ScaleSink {
         let mut lists = self.scales.lists();
         let list = lists.entry(self.list.clone()).or_default();
         list.is_current = true;
+        self.unlisted = None;
         match change {
             Change::Replaced(all) => {
                 list.scales.clear();
@@ -159,6 +180,9 @@ impl Sink<WatchedScale> for ScaleSink {
             Change::Deleted(scale) => {
                 if let Some(names) = list.scales.get_mut(&scale.namespace) {
                     names.remove(&scale.name);
+                    if names.is_empty() {
+                        list.scales.remove(&scale.namespace);
+                    }
                 }
             }
             Change::Reached => {}

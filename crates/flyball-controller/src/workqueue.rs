@@ -9,6 +9,7 @@ use std::time::Duration;
 use flyball_clock::{Clock, UnixMs};
 use tokio::sync::Notify;
 
+use crate::overdue::Due;
 #[cfg(test)]
 use crate::queue::PeriodSource;
 use crate::queue::{Queue, Run};
@@ -144,6 +145,16 @@ impl<K: Ord + Clone + fmt::Display> WorkQueue<K> {
         self.shared.wake.notify_one();
         self.observe_start(&run, now_ms);
         Some(run)
+    }
+
+    /// Whether a run of `key` is in progress.
+    pub fn is_running(&self, key: &K) -> bool {
+        self.state().started.contains_key(key)
+    }
+
+    /// When a run should have taken place.
+    pub fn due(&self, run: &Run<K>) -> Due {
+        self.state().queue.due(run)
     }
 
     /// Ends a run, and schedules the next one after the key's interval if `next` says so.

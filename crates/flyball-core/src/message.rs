@@ -109,6 +109,8 @@ reasons! {
     InvalidSyncPeriod,
     /// Normal: with `--explain-events`, the replica count or the reason why it stays has changed.
     Explained,
+    /// Warning: three syncs in a row were late by a quarter of the sync period or more, and by at least a second.
+    SyncsLate,
 }
 
 impl fmt::Display for Reason {

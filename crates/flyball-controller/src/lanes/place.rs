@@ -14,6 +14,6 @@ pub(super) enum Place {
         /// Seconds since anybody got a response.
         seconds: i64,
     },
-    /// The controller is stopping, and the backend is slow.
+    /// The controller is stopping, and the sync would have to wait.
     Abandoned,
 }

@@ -9,8 +9,11 @@
 //! 4. A backend without any response for 15 seconds gets only one request at a time. Other requests to it fail at once, so that
 //!    their syncs can use their other metrics.
 //!
+//! Before all that, a request waits for the rate limit of its backend, without a seat and in the order of [`crate::overdue`].
+//!
 //! **Bound:** one entry for each sync, [`LANES_MAX`] records of namespaces, and one of each backend that was used in the last ten minutes.
 
+mod rate;
 mod turn;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,14 +26,13 @@ use super::place::Place;
 use super::record::{Answer, PROMPT_MS, Record, Whole};
 use super::{Backend, Lane};
 use crate::api_client::Rate;
+use crate::overdue::{Due, Overdue};
 use crate::token_bucket::TokenBucket;
 
 /// How long only one request tries a backend that is down, before another may try.
 const PROBE_MS: i64 = 5_000;
 /// How soon to check again while a sync is waiting.
 const LOOK_AGAIN_MS: i64 = 250;
-/// A backend that has not been used for this time is forgotten.
-const FORGET_MS: i64 = 600_000;
 
 /// Records of namespaces; when there are more, all of them are removed.
 const LANES_MAX: usize = 10_000;
@@ -46,8 +48,6 @@ struct Sync {
     lane: Option<Arc<Lane>>,
     /// Its position in the queue.
     order: u64,
-    /// When the rate limit of its backend allows the request.
-    ready_ms: UnixMs,
     /// When the request was sent.
     sent_ms: UnixMs,
     /// How often the request was cancelled for others.
@@ -57,6 +57,8 @@ struct Sync {
 #[derive(Debug)]
 struct Served {
     bucket: TokenBucket,
+    /// The syncs that wait for the rate limit.
+    throttled: Overdue<SyncId>,
     whole: Whole,
     asked_ms: UnixMs,
 }
@@ -100,7 +102,6 @@ impl Schedule {
             place: Place::InLine,
             lane: None,
             order,
-            ready_ms: now_ms,
             sent_ms: now_ms,
             displaced: 0,
         };
@@ -115,7 +116,7 @@ impl Schedule {
     }
 
     /// A sync wants to send a request. If the backend is fast, it keeps its seat.
-    pub(super) fn ask(&mut self, id: SyncId, lane: Lane, now_ms: UnixMs) {
+    pub(super) fn ask(&mut self, id: SyncId, lane: Lane, due: Due, now_ms: UnixMs) {
         let is_slow = self.is_slow(&lane, now_ms);
         let lane = Arc::new(lane);
         let verdict = is_slow.then(|| self.verdict(&lane, now_ms)).flatten();
@@ -124,15 +125,14 @@ impl Schedule {
             self.put(id, verdict);
             return;
         }
-        let ready_ms = now_ms + self.reserve(&lane.backend, now_ms);
-        let goes_on = ready_ms <= now_ms && self.seated.contains(&id) && !is_slow;
         let Some(sync) = self.syncs.get_mut(&id) else {
             return;
         };
         sync.lane = Some(lane);
-        sync.ready_ms = ready_ms;
         sync.displaced = 0;
-        if goes_on {
+        if self.throttle(id, due, now_ms) {
+            self.settle(now_ms);
+        } else if self.seated.contains(&id) && !is_slow {
             self.take_seat(id, now_ms);
         } else {
             self.stand_in_line(id);
@@ -200,7 +200,7 @@ impl Schedule {
         }
     }
 
-    /// The controller stops: syncs no longer wait for slow backends.
+    /// The controller stops: syncs no longer wait for slow backends or for rate limits.
     pub(super) fn close(&mut self, now_ms: UnixMs) {
         self.closed = true;
         self.settle(now_ms);
@@ -212,12 +212,29 @@ impl Schedule {
             .map_or(Place::Abandoned, |sync| sync.place)
     }
 
-    pub(super) fn someone_waits(&self) -> bool {
-        !self.line.is_empty()
+    /// The number of things that syncs wait for: a seat, and the rate limit of each backend.
+    pub(super) fn waits(&self) -> usize {
+        usize::from(!self.line.is_empty()) + self.throttling().count()
+    }
+
+    /// A sync gives up its seat while it waits for something that is not its own request.
+    pub(super) fn step_aside(&mut self, id: SyncId, now_ms: UnixMs) {
+        self.seated.remove(&id);
+        self.settle(now_ms);
+    }
+
+    /// It needs a seat again.
+    pub(super) fn come_back(&mut self, id: SyncId, now_ms: UnixMs) {
+        if let Some(sync) = self.syncs.get_mut(&id) {
+            sync.lane = None;
+        }
+        self.stand_in_line(id);
+        self.settle(now_ms);
     }
 
     /// Applies the rules until nothing changes. Returns when to check again, if a sync is waiting.
     pub(super) fn settle(&mut self, now_ms: UnixMs) -> Option<UnixMs> {
+        self.release(now_ms);
         while !self.line.is_empty() {
             self.dismiss(now_ms);
             let (heads, slow) = (self.heads(now_ms), self.slow_in_flight(now_ms));
@@ -229,28 +246,22 @@ impl Schedule {
                 break;
             }
         }
-        let ready = self.line.values().filter_map(|waiting| {
-            let id = waiting.values().next()?;
-            let ready_ms = self.syncs.get(id)?.ready_ms;
-            Some(ready_ms.clamp(now_ms + 1, now_ms + LOOK_AGAIN_MS))
-        });
-        ready.min()
+        let tokens = self.throttling().map(|served| served.bucket.next_ms());
+        let again = (!self.line.is_empty()).then_some(now_ms + LOOK_AGAIN_MS);
+        tokens.chain(again).min().map(|at_ms| at_ms.max(now_ms + 1))
     }
 
     /// A sync has cancelled its request to make room, and now waits behind the others of its lane.
-    pub(super) fn leave(&mut self, id: SyncId, now_ms: UnixMs) {
+    pub(super) fn leave(&mut self, id: SyncId, due: Due, now_ms: UnixMs) {
         let order = self.next_order();
         let Some(sync) = self.syncs.get_mut(&id) else {
             return;
         };
         sync.order = order;
         sync.displaced += 1;
-        let lane = sync.lane.clone();
-        let wait_ms = lane.map_or(0, |lane| self.reserve(&lane.backend, now_ms));
-        if let Some(sync) = self.syncs.get_mut(&id) {
-            sync.ready_ms = now_ms + wait_ms;
+        if !self.throttle(id, due, now_ms) {
+            self.stand_in_line(id);
         }
-        self.stand_in_line(id);
         self.settle(now_ms);
     }
 
@@ -329,24 +340,6 @@ impl Schedule {
             .collect();
         let here = same.iter().filter(|other| **other == lane).count();
         (same.len(), here)
-    }
-
-    /// Uses the rate limit of the backend; returns the milliseconds to wait.
-    fn reserve(&mut self, backend: &Backend, now_ms: UnixMs) -> i64 {
-        if !self.backends.contains_key(backend) {
-            self.backends
-                .retain(|_, served| now_ms - served.asked_ms < FORGET_MS);
-            let served = Served {
-                bucket: TokenBucket::new(self.rate.per_second, self.rate.burst, now_ms),
-                whole: Whole::default(),
-                asked_ms: now_ms,
-            };
-            self.backends.insert(backend.clone(), served);
-        }
-        self.backends.get_mut(backend).map_or(0, |served| {
-            served.asked_ms = now_ms;
-            i64::try_from(served.bucket.reserve(now_ms).as_millis()).unwrap_or(i64::MAX / 2)
-        })
     }
 
     fn take_seat(&mut self, id: SyncId, now_ms: UnixMs) {

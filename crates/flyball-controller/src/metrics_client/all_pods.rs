@@ -6,34 +6,86 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
+use flyball_api::pod::PodMeta;
+use flyball_api::protobuf::{self, Field, Fields, Malformed};
 use flyball_api::selector::Selector;
 use flyball_bridge::metrics_list::{PodMetrics, Samples};
-use flyball_core::time::Instant;
 use serde::de::{Error as _, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
 use crate::labelled::{Labelled, Labels};
 
+/// The metrics of pods by their names.
+type Group = BTreeMap<Arc<str>, PodMetrics<()>>;
+
 #[derive(Debug, Default)]
 pub(super) struct AllPods {
     pub(super) count: usize,
-    /// The time of the newest figure.
-    pub(super) newest: Option<Instant>,
     has_labels: bool,
     namespaces: BTreeMap<String, Labelled<PodMetrics<()>>>,
 }
 
 impl AllPods {
-    /// Parses a `PodMetricsList`; `None` if that fails, or if no pod has labels.
+    /// Parses a `PodMetricsList` in protobuf or JSON; `None` if that fails, or if no pod has labels.
     pub(super) fn parse(body: &[u8]) -> Option<Self> {
         #[derive(Deserialize)]
         struct List {
             items: AllPods,
         }
-        // One check of the whole text is faster than one of each string in it.
-        let list: List = serde_json::from_str(str::from_utf8(body).ok()?).ok()?;
-        Some(list.items).filter(|pods| pods.has_labels)
+        let pods = match protobuf::unwrap(body) {
+            Ok(list) => Self::from_protobuf(list).ok()?,
+            // One check of the whole text is faster than one of each string in it.
+            Err(Malformed) => {
+                serde_json::from_str::<List>(str::from_utf8(body).ok()?)
+                    .ok()?
+                    .items
+            }
+        };
+        pods.has_labels.then_some(pods)
+    }
+
+    fn from_protobuf(list: &[u8]) -> Result<Self, Malformed> {
+        let (mut all, mut pod, mut before) = (Self::default(), Encoded::default(), Vec::new());
+        let mut group = None;
+        for item in protobuf::repeated(list, 2) {
+            let item = item?;
+            pod.read(item)?;
+            if pod.group != before {
+                let metadata = PodMeta::from_protobuf(protobuf::bytes(item, 1)?)?;
+                group = Some(all.group(metadata.namespace, metadata.labels));
+                before.clone_from(&pod.group);
+            }
+            let (group, count) = group.as_mut().ok_or(Malformed)?;
+            let name = str::from_utf8(pod.name).map_err(|_| Malformed)?;
+            group.insert(name.into(), PodMetrics::from_protobuf(item)?);
+            **count += 1;
+        }
+        Ok(all)
+    }
+
+    /// The pods with these labels, to add some, and the number of all pods.
+    fn group(&mut self, namespace: String, labels: Labels) -> (&mut Group, &mut usize) {
+        self.has_labels |= !labels.is_empty();
+        let pods = self.namespaces.entry(namespace).or_default();
+        (pods.group_mut(&Arc::new(labels)), &mut self.count)
+    }
+
+    /// Whether all pods of `other` are here as well, with the same times and figures.
+    pub(super) fn contains(&self, other: &Self) -> bool {
+        other.namespaces.iter().all(|(namespace, pods)| {
+            pods.groups().all(|(labels, group)| {
+                let own = self
+                    .namespaces
+                    .get(namespace)
+                    .and_then(|own| own.group(labels));
+                own.is_some_and(|own| {
+                    group
+                        .iter()
+                        .all(|(name, metrics)| own.get(name) == Some(metrics))
+                })
+            })
+        })
     }
 
     /// The usage of the pods that `selector` matches; `None` if none of them reports it.
@@ -48,6 +100,28 @@ impl AllPods {
         });
         let samples: Samples = samples.collect();
         (!samples.is_empty()).then_some(samples)
+    }
+}
+
+/// The metadata of a pod in protobuf.
+#[derive(Default)]
+struct Encoded<'a> {
+    name: &'a [u8],
+    /// The namespace and the labels.
+    group: Vec<&'a [u8]>,
+}
+
+impl<'a> Encoded<'a> {
+    fn read(&mut self, item: &'a [u8]) -> Result<(), Malformed> {
+        self.group.clear();
+        for field in Fields(protobuf::bytes(item, 1)?) {
+            match field? {
+                (1, Field::Bytes(name)) => self.name = name,
+                (3 | 11, Field::Bytes(part)) => self.group.push(part),
+                _ => {}
+            }
+        }
+        Ok(())
     }
 }
 
@@ -90,14 +164,11 @@ impl<'de> Visitor<'de> for AllPods {
             let (namespace, text) = first.metadata.group();
             let (namespace, text) = (namespace.to_owned(), text.to_owned());
             let labels: Labels = serde_json::from_str(&text).map_err(A::Error::custom)?;
-            self.has_labels |= !labels.is_empty();
-            let pods = self.namespaces.entry(namespace.clone()).or_default();
-            let group = pods.group_mut(&Arc::new(labels));
+            let (group, count) = self.group(namespace.clone(), labels);
             while let Some(item) =
                 next.take_if(|item| item.metadata.group() == (&*namespace, &*text))
             {
-                self.count += 1;
-                self.newest = self.newest.max(item.measured());
+                *count += 1;
                 let (metadata, metrics) = item.split();
                 group.insert(metadata.name.into(), metrics);
                 next = items.next_element()?;
@@ -127,7 +198,7 @@ mod tests {
                 "timestamp": format!("1970-01-01T00:00:0{second}Z"), "containers": [{"usage": {"cpu": "1"}}]})
         });
         let pods = AllPods::parse(json!({"items": items}).to_string().as_bytes()).unwrap();
-        assert_eq!((pods.count, pods.newest), (5, Some(Instant(5_000))));
+        assert_eq!(pods.count, 5);
         for (namespace, selector, names) in [
             ("shop", "app=web", Some("abe")),
             ("shop", "app=db", Some("c")),

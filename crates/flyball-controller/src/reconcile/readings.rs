@@ -35,7 +35,7 @@ impl Reconciler {
         if hpa.spec.metrics.len() == 1 {
             return self.reading(hpa, policy, selector).await;
         }
-        let (mut hpa, mut policy) = (hpa.clone(), policy.clone());
+        let (mut hpa, mut policy) = (Box::new(hpa.clone()), Box::new(policy.clone()));
         let specs = std::mem::take(&mut hpa.spec.metrics);
         let metrics = std::mem::take(&mut policy.metrics);
         let mut readings = Vec::with_capacity(specs.len());
@@ -60,8 +60,10 @@ impl Reconciler {
             return vec![unavailable(text)];
         }
         // What needs no request waits for no limit of requests.
-        if let Some(known) = self.gatherer.known_reading(hpa, policy, selector) {
-            return vec![known];
+        let started = self.clock.elapsed();
+        if let Some(gathered) = self.gatherer.shared_reading(hpa, policy, selector).await {
+            let took = self.clock.elapsed().saturating_sub(started);
+            return vec![TimedReading { gathered, took }];
         }
         let metric_type = hpa.spec.metrics.first().map_or("", |metric| &metric.r#type);
         let api = MetricsApi::of_type(metric_type);

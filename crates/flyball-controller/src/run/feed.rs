@@ -8,10 +8,10 @@ use flyball_clock::Clock;
 use futures::future::{join_all, select_all};
 use http::{Request, Response};
 use http_body_util::{BodyExt, Full};
-use serde::Deserialize;
 use tokio::sync::watch;
 use tower::{BoxError, service_fn};
 
+use crate::api_error::WireStatus;
 use crate::config::Kind;
 use crate::source::{Change, Sink};
 use crate::transport::{Body, Transport};
@@ -118,14 +118,11 @@ async fn read(
     answer: Response<Body>,
     failed: &(impl Fn(String) + ?Sized),
 ) -> Result<Response<Body>, BoxError> {
-    #[derive(Deserialize)]
-    struct Status {
-        message: String,
-    }
     let (parts, body) = answer.into_parts();
     let body = body.collect().await?.to_bytes();
-    let status = serde_json::from_slice(&body).map(|status: Status| status.message);
-    failed(status.unwrap_or_else(|_| format!("the server answered with {}", parts.status)));
+    let status = WireStatus::parse(&body).map(|status| status.message);
+    let status = status.filter(|message| !message.is_empty());
+    failed(status.unwrap_or_else(|| format!("the server answered with {}", parts.status)));
     let body = Full::new(body).map_err(Into::into).boxed_unsync();
     Ok(Response::from_parts(parts, body))
 }

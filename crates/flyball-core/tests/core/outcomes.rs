@@ -585,6 +585,8 @@ fn every_reason_has_a_row_for_each_condition_and_event_that_uses_it() {
     said.insert("Warning InvalidSyncPeriod".to_owned());
     // The controller knows the last decision, so it explains a new one.
     said.insert("Normal Explained".to_owned());
+    // The controller knows when a sync was due.
+    said.insert("Warning SyncsLate".to_owned());
     // The condition of an empty metric list.
     said.remove("= ");
     let documented = Reason::ALL.iter().flat_map(|reason| {

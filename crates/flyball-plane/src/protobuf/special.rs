@@ -1,9 +1,9 @@
 //! Messages whose JSON is not an object of their fields. Source: apimachinery {resource,intstr,meta/v1,runtime}/generated.proto.
 
+use flyball_api::protobuf::{Field, Fields};
 use jiff::Timestamp;
 use serde_json::Value;
 
-use super::wire::{Field, Fields};
 use super::{ProtobufError, text};
 
 /// The JSON of a special message, `None` when `name` is an ordinary one.

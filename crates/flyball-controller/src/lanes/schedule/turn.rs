@@ -33,13 +33,6 @@ impl Schedule {
             let Some((&order, &id)) = waiting.first_key_value() else {
                 continue;
             };
-            if self
-                .syncs
-                .get(&id)
-                .is_none_or(|sync| sync.ready_ms > now_ms)
-            {
-                continue;
-            }
             let slow = lane.as_deref().filter(|lane| self.is_slow(lane, now_ms));
             let (head, in_flight) = match slow {
                 Some(lane) => (&mut heads.slow, self.in_flight(lane)),
@@ -97,11 +90,23 @@ impl Schedule {
             });
             let is_overdue = |max| taken_ms >= PROMPT_MS << sync.displaced.min(max);
             let (before_prompt, before_slow) = DOUBLINGS_MAX;
-            if for_prompt && is_overdue(before_prompt) || for_rival && is_overdue(before_slow) {
+            if for_prompt && !self.is_among_oldest(*id, sync.sent_ms) && is_overdue(before_prompt)
+                || for_rival && is_overdue(before_slow)
+            {
                 let slower = (sync.sent_ms, *id);
                 slowest = Some(slowest.map_or(slower, |slowest: (_, _)| slowest.min(slower)));
             }
         }
         slowest.map(|(_, id)| id)
+    }
+
+    /// Whether a request is within the half of the seats that slow backends keep. If the oldest requests had to make room, none
+    /// would ever get its response.
+    fn is_among_oldest(&self, id: SyncId, sent_ms: UnixMs) -> bool {
+        let is_older = |other: &&SyncId| {
+            let sync = self.syncs.get(other).filter(|sync| sync.lane.is_some());
+            sync.is_some_and(|sync| (sync.sent_ms, **other) < (sent_ms, id))
+        };
+        self.seated.iter().filter(is_older).count() < self.seats / 2
     }
 }

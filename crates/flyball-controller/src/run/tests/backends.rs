@@ -49,7 +49,7 @@ fn rows(count: usize, namespace: &'static str, source: &'static str) -> Vec<Row>
 
 fn object((namespace, name, source, kind): &Row) -> Value {
     let target = json!({"type": "AverageValue", "averageValue": "100m"});
-    let metric = json!({"name": "load"});
+    let metric = json!({"name": name});
     let metric = match *source {
         "External" => json!({"type": source, "external": {"metric": metric, "target": target}}),
         "Pods" => json!({"type": source, "pods": {"metric": metric, "target": target}}),

@@ -1,0 +1,72 @@
+//! Starts a sync of each HPA that is due, as soon as there is a seat for it.
+
+use std::sync::Arc;
+
+use super::Loops;
+use crate::act::regarding;
+use crate::config::Mode;
+use crate::hpa_cache::HpaHandler;
+use crate::key::ObjectKey;
+use crate::lanes::{Lanes, Seat};
+use crate::lateness::Lateness;
+use crate::queue::{Origin, Run};
+use crate::reconcile::Reconciler;
+use crate::workqueue::Next;
+
+pub(super) struct Syncs {
+    handler: HpaHandler,
+    reconciler: Arc<Reconciler>,
+    lateness: Lateness,
+}
+
+impl Syncs {
+    pub(super) fn new(handler: HpaHandler, reconciler: Arc<Reconciler>) -> Self {
+        Self {
+            lateness: Lateness::new(handler.monitor.clone()),
+            handler,
+            reconciler,
+        }
+    }
+
+    /// Ends when the controller stops.
+    pub(super) async fn run(self: Arc<Self>, lanes: &Lanes, loops: &Loops) {
+        let queue = &self.handler.queue;
+        let start_all = async {
+            while queue.ready().await {
+                let seat = lanes.seat().await;
+                if let Some(run) = queue.take() {
+                    loops.tasks.spawn(self.clone().sync(run, seat));
+                }
+            }
+        };
+        tokio::select! {
+            biased;
+            () = loops.stop.cancelled() => {}
+            () = start_all => {}
+        }
+    }
+
+    async fn sync(self: Arc<Self>, run: Run<ObjectKey>, seat: Seat) {
+        let Reconciler {
+            actor,
+            cache,
+            clock,
+            ..
+        } = &*self.reconciler;
+        self.handler.begin(&run.key);
+        let due = self.handler.queue.due(&run);
+        let next = seat
+            .hold(due, Box::pin(self.reconciler.sync(&run.key)))
+            .await;
+        let next = next.unwrap_or(Next::Nothing);
+        if next == Next::Nothing {
+            self.lateness.forget(&run.key);
+        } else if run.origin != Origin::Event
+            && let Some(event) = self.lateness.ended(&run.key, due, clock.now_ms())
+            && let Some(hpa) = cache.get(&run.key).filter(|_| actor.mode == Mode::Act)
+        {
+            actor.recorder.record(&regarding(&hpa), event);
+        }
+        self.handler.queue.done(&run.key, next);
+    }
+}
