@@ -59,6 +59,11 @@ pub(crate) async fn connect(path: &Path) -> Result<kube::Client, ClusterError> {
 /// The same; without a path, for the cluster that kubectl would use.
 #[expect(clippy::unused_async, reason = "callers await it")]
 pub(crate) async fn connect_to(path: Option<&Path>) -> Result<kube::Client, ClusterError> {
+    Ok(api_client(path)?.to_kube())
+}
+
+/// The same with the controller's client, which can also read long lists.
+pub(crate) fn api_client(path: Option<&Path>) -> Result<ApiClient, ClusterError> {
     let transport = Transport::connect_from(path, &std::env::vars_os().collect());
     let transport = transport.map_err(|error| ClusterError::Kubeconfig {
         path: path.map_or_else(
@@ -73,7 +78,7 @@ pub(crate) async fn connect_to(path: Option<&Path>) -> Result<kube::Client, Clus
         burst: 1,
     };
     let metrics = ClientMetrics::register(&Registry::new()).expect("the registry is empty");
-    Ok(ApiClient::new(transport, Clock::system(), rate, metrics).to_kube())
+    Ok(ApiClient::new(transport, Clock::system(), rate, metrics))
 }
 
 /// Reads the object at `path`.

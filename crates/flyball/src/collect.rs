@@ -1,19 +1,24 @@
 //! Reads what decides autoscalers from a cluster, as objects that `flyball-explain` understands: the autoscalers with their
 //! targets, the pods, and the answers of the metrics APIs. A viewer's rights are enough.
 
+mod lists;
 mod metrics;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_api::selector::Selector;
+use flyball_api::selector::{LabelSelector, Selector};
 use flyball_controller::path::{collection, segment, with_query};
+use flyball_explain::Bundle;
 use futures::future::join;
 use futures::stream::{self, StreamExt as _};
-use serde_json::Value;
+use serde::Deserialize as _;
+use serde_json::{Value, json};
 use tokio::sync::Mutex;
 
 use crate::cluster::{self, ClusterError};
+pub(crate) use lists::Lists;
+use lists::{EVENTS, Kind, OWNERS, PODS, USAGE, VERTICALS};
 
 /// Requests that are sent at the same time.
 const AT_ONCE: usize = 16;
@@ -27,12 +32,16 @@ const AUTOSCALERS: &str = "horizontalpodautoscalers";
 pub(crate) struct Collector<'a> {
     client: &'a kube::Client,
     namespace: &'a str,
-    autoscalers: Vec<Value>,
+    lists: Option<&'a Lists>,
     /// By `spec.scaleTargetRef`.
     targets: BTreeMap<String, Target>,
-    /// What concerns all autoscalers: VerticalPodAutoscalers and events.
-    common: Vec<Value>,
+    /// VerticalPodAutoscalers, by the name of their target.
+    verticals: ByName,
+    /// By the name of their autoscaler.
+    events: ByName,
 }
+
+type ByName = BTreeMap<String, Vec<Value>>;
 
 /// A scaled object and its scale.
 #[derive(Default)]
@@ -40,6 +49,8 @@ struct Target {
     objects: Vec<Value>,
     /// Of its pods; `None` if the scale has none.
     selector: Option<Selector>,
+    /// The autoscalers that scale it.
+    autoscalers: Vec<Value>,
 }
 
 /// The resources of each API version that was asked for.
@@ -70,6 +81,17 @@ pub(crate) async fn autoscalers(
         };
         all.extend(items.into_iter().map(|mut item| {
             item["apiVersion"] = format!("{group}/{version}").into();
+            // They are larger than all the rest, and nobody reads more than their managers.
+            let entries = item
+                .pointer_mut("/metadata/managedFields")
+                .and_then(Value::as_array_mut);
+            for entry in entries
+                .into_iter()
+                .flatten()
+                .filter_map(Value::as_object_mut)
+            {
+                entry.remove("fieldsV1");
+            }
             item["kind"] = "HorizontalPodAutoscaler".into();
             item
         }));
@@ -106,37 +128,54 @@ impl<'a> Collector<'a> {
         discovery: &Discovery,
         namespace: &'a str,
         autoscalers: Vec<Value>,
+        lists: Option<&'a Lists>,
     ) -> Self {
-        let references: BTreeSet<_> = autoscalers.iter().map(reference).collect();
-        let targets = stream::iter(references).map(async |reference| {
-            let found = target(client, discovery, namespace, &reference).await;
-            (reference, found.unwrap_or_default())
+        let mut references = ByName::new();
+        for autoscaler in autoscalers {
+            references
+                .entry(reference(&autoscaler))
+                .or_default()
+                .push(autoscaler);
+        }
+        let listed = lists.into_iter().flat_map(|lists| lists.targets(namespace));
+        let mut listed: BTreeMap<_, _> = listed.map(listed_target).collect();
+        let targets = stream::iter(references).map(|(reference, autoscalers)| {
+            let listed = listed.remove(&reference);
+            async move {
+                let found = match listed {
+                    Some(found) => found,
+                    None => target(client, discovery, namespace, &reference)
+                        .await
+                        .unwrap_or_default(),
+                };
+                (
+                    reference,
+                    Target {
+                        autoscalers,
+                        ..found
+                    },
+                )
+            }
         });
-        let verticals = collection(
-            "autoscaling.k8s.io",
-            "v1",
-            namespace,
-            "verticalpodautoscalers",
-        );
-        let events = with_query(
-            collection("", "v1", namespace, "events"),
-            &[(
-                "fieldSelector",
-                "involvedObject.kind=HorizontalPodAutoscaler",
-            )],
-        );
-        let (verticals, events) = join(
-            cluster::read(client, &verticals),
-            cluster::read(client, &events),
-        )
-        .await;
-        Self {
+        let mut collector = Self {
             targets: targets.buffer_unordered(AT_ONCE).collect().await,
             client,
             namespace,
-            autoscalers,
-            common: verticals.into_iter().chain(events).collect(),
-        }
+            lists,
+            verticals: ByName::new(),
+            events: ByName::new(),
+        };
+        (collector.verticals, collector.events) = join(
+            collector.by_name(VERTICALS, "/spec/targetRef/name"),
+            collector.by_name(EVENTS, "/involvedObject/name"),
+        )
+        .await;
+        collector
+    }
+
+    /// The autoscalers that it was made for.
+    pub(crate) fn autoscalers(&self) -> impl Iterator<Item = &Value> {
+        self.targets.values().flat_map(|target| &target.autoscalers)
     }
 
     /// The same for one autoscaler, with as many others as can claim its pods.
@@ -151,14 +190,20 @@ impl<'a> Collector<'a> {
             .filter(|other| !is_same(other, autoscaler))
             .take(NEIGHBOURS_MAX);
         let all = [autoscaler.clone()].into_iter().chain(others).collect();
-        Self::new(client, &Discovery::default(), namespace, all).await
+        Self::new(client, &Discovery::default(), namespace, all, None).await
     }
 
     /// Everything that decides one of the autoscalers.
     pub(crate) async fn objects(&self, autoscaler: &Value) -> Vec<Value> {
         let own = reference(autoscaler);
         let mut objects = vec![autoscaler.clone()];
-        objects.extend(self.common.iter().cloned());
+        for (all, of) in [
+            (&self.verticals, &autoscaler["spec"]["scaleTargetRef"]),
+            (&self.events, &autoscaler["metadata"]),
+        ] {
+            let found = all.get(of["name"].as_str().unwrap_or_default());
+            objects.extend(found.into_iter().flatten().cloned());
+        }
         let Some(target) = self.targets.get(&own) else {
             return objects;
         };
@@ -166,27 +211,19 @@ impl<'a> Collector<'a> {
         let Some(selector) = &target.selector else {
             return objects;
         };
-        let selector = selector.to_string();
-        let of_pods = |place| with_query(place, &[("labelSelector", &selector)]);
-        let pods = of_pods(collection("", "v1", self.namespace, "pods"));
-        let owners = of_pods(collection("apps", "v1", self.namespace, "replicasets"));
-        let (pods, owners) = join(
-            cluster::read(self.client, &pods),
-            cluster::read(self.client, &owners),
-        )
-        .await;
+        let (pods, owners) = join(self.list(PODS, selector), self.list(OWNERS, selector)).await;
         let pods = pods.unwrap_or_default();
         objects.extend(self.neighbours(autoscaler, &own, &pods));
         objects.extend([pods]);
         objects.extend(owners);
-        objects.extend(metrics::answers(self.client, autoscaler, &selector).await);
+        objects.extend(self.answers(autoscaler).await);
         objects
     }
 
-    /// The targets, and what concerns all autoscalers.
+    /// The targets, and the VerticalPodAutoscalers.
     pub(crate) fn surroundings(&self) -> impl Iterator<Item = &Value> {
         let targets = self.targets.values().flat_map(|target| &target.objects);
-        targets.chain(&self.common)
+        targets.chain(self.verticals.values().flatten())
     }
 
     /// The answers of the metrics APIs to one of the autoscalers.
@@ -195,29 +232,69 @@ impl<'a> Collector<'a> {
         let Some(selector) = target.and_then(|target| target.selector.as_ref()) else {
             return Vec::new();
         };
-        metrics::answers(self.client, autoscaler, &selector.to_string()).await
+        let usage = self
+            .lists
+            .and_then(|lists| lists.select(USAGE, self.namespace, selector));
+        // Only a request shows why there is no usage.
+        let usage = usage.filter(|list| list["items"].get(0).is_some());
+        metrics::answers(self.client, autoscaler, &selector.to_string(), usage).await
+    }
+
+    /// The objects that a selector matches, as a list; `None` if they can't be read.
+    async fn list(&self, kind: Kind, selector: &Selector) -> Option<Value> {
+        if let Some(list) = self
+            .lists
+            .and_then(|lists| lists.select(kind, self.namespace, selector))
+        {
+            return Some(list);
+        }
+        let path = with_query(
+            kind.path(self.namespace),
+            &[("labelSelector", &selector.to_string())],
+        );
+        cluster::read(self.client, &path).await.ok()
+    }
+
+    /// All objects of a kind, by the name that they have at `pointer`.
+    async fn by_name(&self, kind: Kind, pointer: &str) -> ByName {
+        let list = self.list(kind, &Selector::everything()).await;
+        let mut found = ByName::new();
+        for object in Bundle::new(list).objects() {
+            let name = object
+                .pointer(pointer)
+                .and_then(Value::as_str)
+                .unwrap_or_default();
+            found
+                .entry(name.to_owned())
+                .or_default()
+                .push(object.clone());
+        }
+        found
     }
 
     /// Other autoscalers that select one of the pods, with their targets.
     fn neighbours(&self, autoscaler: &Value, own: &str, pods: &Value) -> Vec<Value> {
         let pods = pods["items"].as_array().map_or(&[][..], Vec::as_slice);
+        let mut labels: Vec<_> = pods
+            .iter()
+            .filter_map(|pod| pod["metadata"]["labels"].as_object())
+            .collect();
+        labels.dedup();
+        let selects = |selector: &Selector| {
+            labels
+                .iter()
+                .any(|labels| selector.matches_with(|label| labels.get(label)?.as_str()))
+        };
         let mut found = Vec::new();
-        for other in &self.autoscalers {
-            let its = reference(other);
-            let target = self.targets.get(&its);
-            let selects = |selector: &Selector| {
-                let labels = pods.iter().map(|pod| &pod["metadata"]["labels"]);
-                let mut labels = labels.filter(|labels| labels.is_object());
-                labels.any(|labels| selector.matches_with(|label| labels[label].as_str()))
-            };
-            let Some(target) = target.filter(|one| one.selector.as_ref().is_some_and(selects))
-            else {
-                continue;
-            };
-            if is_same(other, autoscaler) {
+        for (its, target) in &self.targets {
+            if !target.selector.as_ref().is_some_and(selects) {
                 continue;
             }
-            found.push(other.clone());
+            let others = target
+                .autoscalers
+                .iter()
+                .filter(|other| !is_same(other, autoscaler));
+            found.extend(others.cloned());
             if its != own {
                 found.extend(target.objects.iter().cloned());
             }
@@ -288,6 +365,18 @@ fn is_same(one: &Value, other: &Value) -> bool {
     one["metadata"]["name"] == other["metadata"]["name"] && one["apiVersion"] == other["apiVersion"]
 }
 
+/// A workload of a list, and the reference to it.
+fn listed_target(object: Value) -> (String, Target) {
+    let reference = json!({"apiVersion": object["apiVersion"], "kind": object["kind"], "name": object["metadata"]["name"]});
+    let selector = LabelSelector::deserialize(&object["spec"]["selector"]).ok();
+    let target = Target {
+        selector: selector.and_then(|selector| LabelSelector::compile(Some(&selector)).ok()),
+        objects: vec![object],
+        ..Target::default()
+    };
+    (reference.to_string(), target)
+}
+
 /// The target of a reference; `None` if it can't be read.
 async fn target(
     client: &kube::Client,
@@ -308,7 +397,7 @@ async fn target(
     let Ok(mut scale) = cluster::read(client, &format!("{place}/scale")).await else {
         return Some(Target {
             objects: vec![object],
-            selector: None,
+            ..Target::default()
         });
     };
     let selector = scale["status"]["selector"].as_str().unwrap_or_default();
@@ -319,5 +408,6 @@ async fn target(
     Some(Target {
         objects: vec![object, scale],
         selector,
+        ..Target::default()
     })
 }

@@ -6,14 +6,24 @@ use flyball_explain::question::Question;
 use serde::Deserialize as _;
 use serde_json::Value;
 
-/// One object for each question that got a response. `pods` is the selector of the target.
-pub(super) async fn answers(client: &kube::Client, hpa: &Value, pods: &str) -> Vec<Value> {
+/// One object for each question that got a response. `pods` is the selector of the target, and `usage` the usage of
+/// its pods, if that is known already.
+pub(super) async fn answers(
+    client: &kube::Client,
+    hpa: &Value,
+    pods: &str,
+    mut usage: Option<Value>,
+) -> Vec<Value> {
     let Ok(hpa) = HorizontalPodAutoscaler::deserialize(hpa) else {
         return Vec::new();
     };
     let mut answers = Vec::new();
     for question in Question::all(&hpa, pods) {
-        answers.extend(answer(client, &question).await);
+        // The first question is the one about the usage.
+        answers.extend(match usage.take() {
+            Some(list) => Some(question.answered(question.api.versions[0], Ok(list))),
+            None => answer(client, &question).await,
+        });
     }
     answers
 }
@@ -65,7 +75,7 @@ mod tests {
         });
         let object = json!({"metric": {"name": "hits"}, "describedObject": {"apiVersion": "example.com/v1", "kind": "Gateway", "name": "front"}});
         let hpa = json!({"metadata": {"namespace": "shop"}, "spec": {"metrics": [{"type": "Object", "object": object}]}});
-        let found = answers(&kube::Client::new(server, "shop"), &hpa, "app=web").await;
+        let found = answers(&kube::Client::new(server, "shop"), &hpa, "app=web", None).await;
         assert_eq!(found[0]["code"], 503);
         assert_eq!(found[1]["items"][0]["value"], "7");
     }

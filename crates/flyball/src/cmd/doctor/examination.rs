@@ -142,7 +142,7 @@ impl Scope<'_> {
                 |one: &&Value| Api::Custom.is_read_by(one) || Api::External.is_read_by(one);
             let readers: Vec<_> = all.iter().filter(reads_more).take(left).cloned().collect();
             left -= readers.len();
-            let collector = Collector::new(&requests.kube, &discovery, namespace, all).await;
+            let collector = Collector::new(&requests.kube, &discovery, namespace, all, None).await;
             found.around.extend(collector.surroundings().cloned());
             let answers = stream::iter(&readers).map(|reader| collector.answers(reader));
             let answers: Vec<_> = answers.buffered(AT_ONCE).collect().await;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use flyball_clock::Clock;
+use flyball_controller::api_client::ApiClient;
 use flyball_core::time::Instant;
 use flyball_explain::overview::{Row, overview};
 use flyball_explain::startup::DeadTime;
@@ -13,7 +14,7 @@ use serde_json::Value;
 
 use super::{Args, explain, name_of, print};
 use crate::cluster;
-use crate::collect::{self, Collector, Discovery};
+use crate::collect::{self, Collector, Discovery, Lists};
 use crate::output::{self, Form};
 
 /// The default sync period of the built-in controller.
@@ -24,12 +25,13 @@ const AT_ONCE: usize = 16;
 const NAMESPACES_AT_ONCE: usize = 8;
 
 pub(super) async fn run(args: Args) -> anyhow::Result<()> {
-    let client = cluster::connect_to(args.kubeconfig.as_deref()).await?;
+    let api = cluster::api_client(args.kubeconfig.as_deref())?;
+    let client = api.to_kube();
     let own = args.namespace.as_deref();
     let namespace = own.unwrap_or_else(|| client.default_namespace());
     let Some(name) = args.autoscaler.as_deref().map(name_of) else {
         let namespace = Some(namespace).filter(|_| !args.all_namespaces);
-        return all(&client, namespace, &args).await;
+        return all(&api, namespace, &args).await;
     };
     let clock = Clock::system();
     let mut last = String::new();
@@ -53,9 +55,17 @@ pub(super) async fn run(args: Args) -> anyhow::Result<()> {
 }
 
 /// Explains every autoscaler of a namespace, or of the cluster. Only the results are kept.
-async fn all(client: &kube::Client, namespace: Option<&str>, args: &Args) -> anyhow::Result<()> {
+async fn all(api: &ApiClient, namespace: Option<&str>, args: &Args) -> anyhow::Result<()> {
+    let client = &api.to_kube();
+    let autoscalers = collect::autoscalers(client, namespace).await?;
+    // The dead time needs fields that listed pods don't have.
+    let lists = if args.pods {
+        None
+    } else {
+        Some(Lists::read(api, namespace, autoscalers.len()).await)
+    };
     let mut namespaces: BTreeMap<String, Vec<Value>> = BTreeMap::new();
-    for autoscaler in collect::autoscalers(client, namespace).await? {
+    for autoscaler in autoscalers {
         let of = autoscaler["metadata"]["namespace"].as_str();
         let of = of.unwrap_or_default().to_owned();
         namespaces.entry(of).or_default().push(autoscaler);
@@ -63,8 +73,10 @@ async fn all(client: &kube::Client, namespace: Option<&str>, args: &Args) -> any
     let discovery = Discovery::default();
     let (mut rows, mut explanations) = (Vec::new(), Vec::new());
     let found = stream::iter(namespaces).map(async |(namespace, autoscalers)| {
-        let collector = Collector::new(client, &discovery, &namespace, autoscalers.clone()).await;
-        let found = stream::iter(&autoscalers).map(|autoscaler| one(&collector, autoscaler, args));
+        let collector =
+            Collector::new(client, &discovery, &namespace, autoscalers, lists.as_ref()).await;
+        let found = stream::iter(collector.autoscalers())
+            .map(|autoscaler| one(&collector, autoscaler, args));
         found.buffer_unordered(AT_ONCE).collect::<Vec<_>>().await
     });
     let mut found = found.buffered(NAMESPACES_AT_ONCE);
