@@ -63,7 +63,7 @@ pub(crate) struct Fleet<'w> {
     count: Pods,
     /// The sum of the ready pods' shares of the load, with the second from which it holds. It is
     /// kept because samples look back. A change by a sync shows in samples from the next second on.
-    bearing: Vec<(Second, i64)>,
+    shares: Vec<(Second, i64)>,
     /// The next second at which something changes without a sync.
     due: Second,
     carry: Option<Carry>,
@@ -84,7 +84,7 @@ impl<'w> Fleet<'w> {
             pods: Vec::new(),
             leaving: Vec::new(),
             count: Pods::default(),
-            bearing: Vec::new(),
+            shares: Vec::new(),
             due: NEVER,
             carry: workload.carries.clone().map(Carry::new),
             rollout: workload.rollouts.first().map(|_| {
@@ -168,11 +168,11 @@ impl<'w> Fleet<'w> {
     }
 
     /// The sum of the ready pods' shares of the load at a second.
-    pub(crate) fn bearing_at(&self, second: Second) -> i64 {
-        let mut past = self.bearing.iter().rev();
+    pub(crate) fn shares_at(&self, second: Second) -> i64 {
+        let mut past = self.shares.iter().rev();
         let found = past.find(|(since, _)| *since <= second);
         found
-            .or_else(|| self.bearing.first())
+            .or_else(|| self.shares.first())
             .map_or(0, |(_, shares)| *shares)
     }
 
@@ -360,11 +360,11 @@ impl<'w> Fleet<'w> {
         let next_outage = self.lapse(now);
         self.find_places(now);
         self.fill(now);
-        let (mut count, mut bearing, mut due) = (Pods::default(), 0, next_outage);
+        let (mut count, mut shares, mut due) = (Pods::default(), 0, next_outage);
         for pod in &self.pods {
             if pod.ready <= now {
                 count.ready += 1;
-                bearing += pod.load;
+                shares += pod.load;
                 let available = self.available(pod);
                 if self.rollout.is_some() && available > now {
                     due = due.min(available);
@@ -388,8 +388,8 @@ impl<'w> Fleet<'w> {
         let next = self.workload.rollouts.get(self.begun);
         due = next.copied().map_or(due, |next| due.min(next));
         (self.count, self.due) = (count, due);
-        if self.bearing.last().is_none_or(|(_, last)| *last != bearing) {
-            self.bearing.push((seen, bearing));
+        if self.shares.last().is_none_or(|(_, last)| *last != shares) {
+            self.shares.push((seen, shares));
         }
     }
 }

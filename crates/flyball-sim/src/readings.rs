@@ -15,6 +15,9 @@ use crate::number::{second, signed};
 use crate::table::{Table, milli};
 use crate::world::{START, instant, second_of};
 
+/// Nanocores in a thousandth of a core.
+const MILLICORE: i64 = 1_000_000;
+
 /// The source of one per-pod metric in one workload.
 #[derive(Clone, Debug)]
 pub(crate) struct Source<'w> {
@@ -214,7 +217,7 @@ impl<'a> Scraped<'a> {
 
     /// The pod's usage in thousandths, as the client reads it.
     fn usage(&self, pod: &Pod, since: Second) -> i64 {
-        if let Some(usage) = self.plain_usage(pod) {
+        if let Some(usage) = self.plain_usage(pod, since) {
             return usage;
         }
         match self.measured {
@@ -237,9 +240,9 @@ impl<'a> Scraped<'a> {
         }
     }
 
-    /// The same for the most frequent case, which needs less code: cpu of a pod with one container,
-    /// without a window.
-    fn plain_usage(&self, pod: &Pod) -> Option<i64> {
+    /// The same for the most frequent case, which needs only 64 bits: cpu of a pod with one container that was ready during the
+    /// whole window.
+    fn plain_usage(&self, pod: &Pod, since: Second) -> Option<i64> {
         let Measured::Resource {
             total: Some(total),
             each: None,
@@ -250,13 +253,23 @@ impl<'a> Scraped<'a> {
             return None;
         };
         let workload = self.fleet.workload;
-        let is_plain = workload.containers.len() == 1
-            && workload.containers[0].cpu_limit.is_none()
-            && workload.scrape.window_seconds() == 0
-            && pod.ready <= self.at;
-        let shares = self.fleet.bearing_at(self.at).max(1);
-        let bears = (total.at(self.at) + self.retried(self.at)) * pod.load;
-        is_plain.then(|| bears / shares + i64::from(bears % shares > 0))
+        let seconds = workload
+            .scrape
+            .seconds(instant(self.at).0, instant(since).0)?;
+        let (from, to) = (second_of(seconds.start), second_of(seconds.end));
+        let ([container], true) = (&workload.containers[..], pod.ready <= from) else {
+            return None;
+        };
+        let limit = container
+            .cpu_limit
+            .map_or(i64::MAX, |limit| limit.saturating_mul(MILLICORE));
+        let mut sum = 0_i64;
+        for at in from..to {
+            let load = (total.at(at) + self.retried(at)).checked_mul(pod.load * MILLICORE)?;
+            sum = sum.checked_add((load / self.fleet.shares_at(at).max(1)).min(limit))?;
+        }
+        let mean = sum / i64::from(to - from);
+        Some(mean / MILLICORE + i64::from(mean % MILLICORE > 0))
     }
 
     fn container_usage(&self, pod: &Pod, index: usize, since: Second) -> i64 {
@@ -309,7 +322,7 @@ impl<'a> Scraped<'a> {
     /// A pod's share of a total at a second; `None` if it was not ready then.
     fn part(&self, pod: &Pod, total: Nano, at: Second) -> Option<Nano> {
         self.fleet.ready_since(pod, at)?;
-        let shares = self.fleet.bearing_at(at).max(1);
+        let shares = self.fleet.shares_at(at).max(1);
         Some(total * Nano::from(pod.load) / Nano::from(shares))
     }
 }
@@ -343,6 +356,10 @@ pub(crate) fn value(source: TotalSource<'_>, fleet: &Fleet<'_>, now: Second) -> 
 
 /// The mean over the window of the scrape at `at_ms`, but not from before `since_ms`.
 fn mean(scrape: &Scrape, at_ms: i64, since_ms: i64, of: impl Fn(Second) -> Nano) -> Nano {
+    if let Some(seconds) = scrape.seconds(at_ms, since_ms) {
+        let (from, to) = (second_of(seconds.start), second_of(seconds.end));
+        return (from..to).map(of).sum::<Nano>() / Nano::from(to - from);
+    }
     let instants = scrape.instants(at_ms, since_ms);
     let sum: Nano = instants.iter().map(|at| of(second_of(*at))).sum();
     sum / instants.len() as Nano

@@ -14,6 +14,7 @@ mod place;
 mod read;
 pub mod scaled;
 mod size;
+mod split;
 pub mod unit;
 pub mod wish;
 

@@ -44,10 +44,18 @@ const USE: &[&str] = &[
 
 /// The whole report. `width` is the width of the charts in characters.
 pub fn report(report: &Report, log: Log, width: usize) -> String {
+    part(report, (log, width), 0, report.autoscalers.len())
+}
+
+/// The same for a part of a scenario that has `all` autoscalers, of which `before` are in earlier parts.
+pub fn part(report: &Report, (log, width): (Log, usize), before: usize, all: usize) -> String {
     let mut text = String::new();
     for (index, autoscaler) in report.autoscalers.iter().enumerate() {
-        if index > 0 {
+        if before + index > 0 {
             text.push('\n');
+        }
+        if all > 1 {
+            let _ = write!(text, "{}: ", autoscaler.name);
         }
         let _ = write_autoscaler(&mut text, report, autoscaler, (log, width));
     }
@@ -73,10 +81,13 @@ pub fn compared(one: &Report, other: &Report) -> String {
     text
 }
 
+/// The first row of [`csv`].
+pub const CSV_HEADER: &str =
+    "autoscaler,second,from,to,recommendation,ratio,reporting,existing,hold\n";
+
 /// One row for each sync, below a row with the names of the columns.
 pub fn csv(report: &Report) -> String {
-    let mut text =
-        "autoscaler,second,from,to,recommendation,ratio,reporting,existing,hold\n".to_owned();
+    let mut text = CSV_HEADER.to_owned();
     for autoscaler in &report.autoscalers {
         for sync in &autoscaler.syncs {
             let SyncReport {
@@ -120,9 +131,6 @@ fn write_autoscaler(
     } else {
         "the controller's defaults, because spec.behavior is not set"
     };
-    if report.autoscalers.len() > 1 {
-        write!(text, "{}: ", autoscaler.name)?;
-    }
     writeln!(text, "{}\n", autoscaler.summary)?;
     writeln!(
         text,

@@ -120,3 +120,39 @@ fn a_manifest_is_judged_as_a_server_does_and_a_changed_value_too() {
         (line, "spec.maxReplicas")
     );
 }
+
+#[test]
+fn the_parts_of_a_scenario_have_the_results_of_the_whole() {
+    let scenarios = files()
+        .into_iter()
+        .map(|file| read(&fs::read_to_string(file).unwrap()).scenario().unwrap());
+    let scenarios: Vec<_> = scenarios.collect();
+    let results = |scenario: &Scenario| {
+        let report = Report::run(&scenario.world().unwrap());
+        flyball_sim::text::part(&report, (flyball_sim::text::Log::All, 72), 1, 2)
+    };
+    // Workloads in one namespace can select the same pods and read each other's metrics.
+    for in_a_namespace in [1, 2] {
+        let mut whole = Scenario {
+            workloads: Vec::new(),
+            ..scenarios[0].clone()
+        };
+        for (index, scenario) in scenarios.iter().enumerate() {
+            for mut workload in scenario.workloads.clone() {
+                for object in [&mut workload.deployment, &mut workload.hpa]
+                    .into_iter()
+                    .filter(|one| one.is_object())
+                {
+                    object["metadata"]["namespace"] = format!("n{}", index / in_a_namespace).into();
+                }
+                whole.workloads.push(workload);
+            }
+        }
+        let parts = whole.clone().split().unwrap();
+        assert!(parts.len() >= scenarios.len() / in_a_namespace);
+        assert_eq!(
+            parts.iter().map(results).collect::<String>(),
+            results(&whole)
+        );
+    }
+}

@@ -15,6 +15,7 @@
 //! since the load's epoch, in which scrapes fail: they return no pods, objects or series. The end
 //! of a gap is not part of it.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use flyball_api::time::UnixMs;
@@ -124,6 +125,16 @@ impl Scrape {
             .map(|part| from_ms + span * (2 * part + 1) / (2 * parts))
             .map(|at_ms| (at_ms.div_euclid(1000) * 1000).max(from_ms))
             .collect()
+    }
+
+    /// The start and the end of the same times, if they are all seconds in between. That is so for windows of up to a minute.
+    pub fn seconds(&self, at_ms: UnixMs, since_ms: UnixMs) -> Option<Range<UnixMs>> {
+        let from_ms = at_ms.saturating_sub(self.window_ms).max(since_ms);
+        if from_ms >= at_ms {
+            return Some(at_ms..at_ms + 1000);
+        }
+        let span = at_ms - from_ms;
+        (from_ms % 1000 == 0 && span % 1000 == 0 && span <= PARTS * 1000).then_some(from_ms..at_ms)
     }
 }
 

@@ -30,8 +30,8 @@ pub(crate) struct Args {
     scenario: ScenarioArgs,
 
     /// Which syncs to print
-    #[arg(long, value_enum, default_value_t = Told::All, value_name = "SYNCS")]
-    log: Told,
+    #[arg(long, value_enum, default_value_t = Printed::All, value_name = "SYNCS")]
+    log: Printed,
 
     /// Run every value of a field: PATH=FROM..TO/COUNT or PATH=A,B,C; several fields make a grid
     #[arg(long, value_name = "PATH=VALUES", conflicts_with_all = ["compare", "svg"])]
@@ -59,7 +59,7 @@ pub(crate) struct Args {
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum Told {
+enum Printed {
     /// All syncs
     All,
     /// Syncs that did not scale
@@ -82,26 +82,42 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<()> {
     if !args.sweep.is_empty() {
         return run_sweep(args);
     }
-    let report = Report::run(&args.scenario.scenario()?.world()?);
-    if let Some(file) = &args.svg {
-        fs::write(file, drawing::svg(&report)?)
-            .map_err(|error| UsageError(format!("--svg {}: {error}", file.display())))?;
-    }
-    if let Some(other) = &args.compare {
-        let other = args.scenario.other(other)?.world()?;
-        return compare(args, &report, &Report::run(&other));
-    }
-    match args.output {
-        Form::Json => output::data(serde_json::to_string(&report)?)?,
-        Form::Csv => output::text(&text::csv(&report))?,
-        Form::Text => {
-            let log = match args.log {
-                Told::All => Log::All,
-                Told::Holds => Log::Holds,
-                Told::None => Log::None,
-            };
-            output::text(&text::report(&report, log, WIDTH))?;
+    let scenario = args.scenario.scenario()?;
+    let all = scenario
+        .workloads
+        .iter()
+        .filter(|one| !one.hpa.is_null())
+        .count();
+    // A chart, a comparison and JSON are about all workloads at once.
+    let is_whole = args.svg.is_some() || args.compare.is_some() || args.output == Form::Json;
+    let parts = if is_whole {
+        vec![scenario]
+    } else {
+        scenario.split()?
+    };
+    let log = match args.log {
+        Printed::All => Log::All,
+        Printed::Holds => Log::Holds,
+        Printed::None => Log::None,
+    };
+    let mut printed = 0;
+    for (index, part) in parts.iter().enumerate() {
+        let report = Report::run(&part.world()?);
+        if let Some(file) = &args.svg {
+            fs::write(file, drawing::svg(&report)?)
+                .map_err(|error| UsageError(format!("--svg {}: {error}", file.display())))?;
         }
+        if let Some(other) = &args.compare {
+            let other = args.scenario.other(other)?.world()?;
+            return compare(args, &report, &Report::run(&other));
+        }
+        match args.output {
+            Form::Json => output::data(serde_json::to_string(&report)?)?,
+            Form::Csv if index == 0 => output::text(&text::csv(&report))?,
+            Form::Csv => output::text(&text::csv(&report)[text::CSV_HEADER.len()..])?,
+            Form::Text => output::text(&text::part(&report, (log, WIDTH), printed, all))?,
+        }
+        printed += report.autoscalers.len();
     }
     Ok(())
 }
