@@ -7,7 +7,7 @@
 //! situations with the decision and its reason (`explained`), and findings of the linter (`linted`). The embedded plane is
 //! compared directly with the genuine control plane: its responses to requests (`plane`), and the
 //! objects that its controllers make (`controllers`). Bad days (`days`) compare nothing: they check what must be true while
-//! everything fails.
+//! everything fails. A large cluster (`large`) shows what syncs cost, and whether they are on time.
 //!
 //! This crate is for development only; the product does not depend on it. No expectation is written
 //! by hand.
@@ -18,6 +18,7 @@ pub mod controllers;
 pub mod days;
 pub mod explained;
 pub mod genuine;
+pub mod large;
 pub mod linted;
 pub mod panel;
 pub mod plane;

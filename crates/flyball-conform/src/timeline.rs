@@ -24,6 +24,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 
+use self::play::Savings;
 use self::scenario::Line;
 use crate::processors;
 use crate::report::{Tally, Verdict};
@@ -48,7 +49,7 @@ fn run_file(path: &Path, out: &mut dyn Write) -> Result<Tally> {
         .filter(|line| !line.trim().is_empty())
         .collect();
     let mut tally = Tally::default();
-    for (name, verdict) in replay_all(&lines) {
+    for (name, verdict) in processors::each(&lines, |line| replay_each_way(line)) {
         if let Verdict::Failed(difference) = &verdict {
             writeln!(out, "{name}: {difference}")?;
         }
@@ -64,6 +65,23 @@ pub fn replay_all(lines: &[&str]) -> Vec<(String, Verdict)> {
 
 /// Replays one line of a timeline file; the text is the name of the scenario.
 pub fn replay(line: &str) -> (String, Verdict) {
+    replay_with(line, Savings::None)
+}
+
+/// The same, and again with each saving of requests.
+fn replay_each_way(line: &str) -> (String, Verdict) {
+    let (name, verdict) = replay(line);
+    if matches!(verdict, Verdict::Passed) {
+        for savings in [Savings::SharedReads, Savings::FewerStatuses] {
+            if let (_, failed @ Verdict::Failed(_)) = replay_with(line, savings) {
+                return (format!("{name} with {savings:?}"), failed);
+            }
+        }
+    }
+    (name, verdict)
+}
+
+fn replay_with(line: &str, savings: Savings) -> (String, Verdict) {
     let parsed: Line = match serde_json::from_str(line) {
         Ok(parsed) => parsed,
         Err(error) => {
@@ -74,11 +92,15 @@ pub fn replay(line: &str) -> (String, Verdict) {
         }
     };
     let (name, note) = (parsed.sc.name.clone(), parsed.sc.note.clone());
-    let expected = parsed.out.tl.clone();
-    let verdict = match catch_unwind(AssertUnwindSafe(|| play::play(parsed))) {
+    let compared = |records| match savings {
+        Savings::FewerStatuses => compare::without_usage(records),
+        Savings::None | Savings::SharedReads => records,
+    };
+    let expected = compared(parsed.out.tl.clone());
+    let verdict = match catch_unwind(AssertUnwindSafe(|| play::play(parsed, savings))) {
         Err(_) => Verdict::Failed("the code panicked\n".to_owned()),
         Ok(Err(error)) => Verdict::unreadable(format!("{error:#}")),
-        Ok(Ok(actual)) => match compare::first_difference(&expected, &actual) {
+        Ok(Ok(actual)) => match compare::first_difference(&expected, &compared(actual)) {
             Some(difference) => Verdict::Failed(difference),
             None => Verdict::Passed,
         },

@@ -82,6 +82,11 @@ fn route(state: &mut State, ask: &Ask<'_>) -> Result<Answer, Refusal> {
     match ask.path.as_slice() {
         ["api", "v1", rest @ ..] => core(state, ask, rest),
         ["apis", "autoscaling", "v2", rest @ ..] => autoscaling(state, ask, rest),
+        ["apis", "apps", "v1", "deployments"] => {
+            let version = state.current_version();
+            Ok(collection(&mut state.deployments, version, ask))
+        }
+        ["apis", "metrics.k8s.io", _, "pods"] => resource_metrics(state, ask).map(Answer::Object),
         ["apis", group, _, "namespaces", "default", rest @ ..] => match (*group, rest) {
             ("metrics.k8s.io", ["pods"]) => resource_metrics(state, ask),
             ("custom.metrics.k8s.io", rest) => custom_metrics(state, ask, rest),

@@ -20,6 +20,22 @@ pub(crate) fn first_difference(expected: &[Value], actual: &[Value]) -> Option<S
     Some(title + &difference(&lines(expected.get(index)), &lines(actual.get(index))))
 }
 
+/// The records without what depends on how often the usage is written to the status.
+pub(crate) fn without_usage(mut records: Vec<Value>) -> Vec<Value> {
+    for record in records.iter_mut().filter_map(Value::as_object_mut) {
+        record.retain(|key, value| match (key.as_str(), value) {
+            // A failed write replaces other errors, which are also in the events.
+            ("w" | "cm" | "err", _) => false,
+            ("e", Value::Array(entries)) => {
+                entries.retain(|entry| entry[1] != "FailedUpdateStatus");
+                !entries.is_empty()
+            }
+            _ => true,
+        });
+    }
+    records
+}
+
 /// The record without an empty list of metrics, which means the same as none in the API.
 fn comparable(record: &Value) -> Value {
     let mut record = record.clone();

@@ -32,17 +32,33 @@ const OTHER_MS: i64 = 501;
 /// How long before its sync a step is applied, by default.
 const DT_DEFAULT_S: f64 = 1.0;
 
+/// What the controller does to save requests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Savings {
+    None,
+    /// `--shared-reads-from=1`
+    SharedReads,
+    /// Also `--status-min-interval=60s`.
+    FewerStatuses,
+}
+
 /// Runs this controller in the scenario; returns its syncs as records of a timeline.
-pub(crate) fn play(line: Line) -> anyhow::Result<Vec<Value>> {
+pub(crate) fn play(line: Line, savings: Savings) -> anyhow::Result<Vec<Value>> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_time()
         .start_paused(true)
         .build()?;
-    runtime.block_on(run(line))
+    runtime.block_on(run(line, savings))
 }
 
-async fn run(line: Line) -> anyhow::Result<Vec<Value>> {
-    let config = config(&line.sc);
+async fn run(line: Line, savings: Savings) -> anyhow::Result<Vec<Value>> {
+    let mut config = config(&line.sc);
+    if savings != Savings::None {
+        (config.shared_reads_from, config.detail) = (1, Detail::Outcome);
+    }
+    if savings == Savings::FewerStatuses {
+        config.status_min_interval = Duration::from_mins(1);
+    }
     let steps = line.sc.steps.clone();
     let others = line.sc.others.len();
     let clock = Clock::starting_at(ZERO_MS - AHEAD_MS);
@@ -110,6 +126,7 @@ fn config(scenario: &Scenario) -> Config {
             burst: 1_000_000,
         },
         detail: Detail::Inputs,
+        shared_reads_from: 0,
         ..default
     }
 }
@@ -150,6 +167,8 @@ fn difference_of_replay(record: &DecisionRecord) -> anyhow::Result<Option<String
 
 fn add_report(sync: &mut Sync, report: &SyncReport) {
     sync.start_ms = report.started_ms - ZERO_MS;
+    // The cluster does not notice when a scale is read from a watch.
+    sync.before = sync.before.or(report.replicas_before);
     sync.gone = report.course == Course::Gone;
     sync.proposal = report.proposal();
     let event = |event: &flyball_controller::event::Event| {

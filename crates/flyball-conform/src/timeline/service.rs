@@ -64,7 +64,7 @@ fn full(object: &Value) -> AnswerBody {
 }
 
 /// The changes as lines of a watch response. It does not end while the cluster exists.
-fn stream(mut changes: UnboundedReceiver<Value>) -> AnswerBody {
+pub(crate) fn stream(mut changes: UnboundedReceiver<Value>) -> AnswerBody {
     let lines = poll_fn(move |context| changes.poll_recv(context));
     let frames = lines.map(|change| Ok(Frame::data(Bytes::from(format!("{change}\n")))));
     StreamBody::new(frames).boxed_unsync()

@@ -40,6 +40,7 @@ pub(crate) struct State {
     uid: u32,
     pub(crate) autoscalers: Journal,
     pub(crate) pod_journal: Journal,
+    pub(crate) deployments: Journal,
     /// Events since the last record, by number of the autoscaler.
     open: Vec<Sync>,
     last: Vec<Last>,
@@ -111,6 +112,7 @@ impl State {
             uid: 0,
             autoscalers: Journal::default(),
             pod_journal: Journal::default(),
+            deployments: Journal::default(),
             open: (0..autoscalers).map(|_| Sync::default()).collect(),
             last: (0..autoscalers).map(|_| Last::default()).collect(),
             records: Vec::new(),
@@ -174,12 +176,30 @@ impl State {
         if let Some(selector) = &step.sel {
             target.selector.clone_from(selector);
         }
+        self.publish_targets();
         if step.delete {
             let version = self.next_version();
             self.autoscalers.remove(MAIN, version);
         }
         if step.spec.is_some() && !step.create && number > 0 {
             self.change_autoscaler(0);
+        }
+    }
+
+    /// Shows the targets to watches. A target whose scale can't be read, or that has an unusual selector, is left out.
+    fn publish_targets(&mut self) {
+        for number in 0..self.targets.len() {
+            let (mut object, version) = (self.scale(number), self.next_version());
+            let Target { name, selector, .. } = &self.targets[number];
+            let app = selector
+                .strip_prefix("app=")
+                .filter(|app| app.chars().all(char::is_alphanumeric));
+            if app.is_some() && self.faults.get.is_none() {
+                object["spec"]["selector"] = json!({"matchLabels": {"app": app}});
+                self.deployments.put(name, object, version);
+            } else {
+                self.deployments.remove(name, version);
+            }
         }
     }
 
@@ -337,6 +357,7 @@ impl State {
             target.version += 1;
         }
         target.replicas = replicas;
+        self.publish_targets();
         Ok(self.scale(number))
     }
 
