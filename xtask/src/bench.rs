@@ -11,7 +11,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::{Value, json};
 
 use crate::{golang, project, realplane};
@@ -26,23 +26,53 @@ struct Configuration {
     what: &'static str,
     /// Flags of `population`.
     flags: &'static [&'static str],
+    /// Whether Flyball has `--status-min-interval=60s`.
+    has_fewer_statuses: bool,
+    /// Whether both controllers have the default limits for requests and workers.
+    is_limited: bool,
 }
 
-const CONFIGURATIONS: [Configuration; 3] = [
-    Configuration {
-        name: "c",
-        what: "a namespace for each, steady load",
-        flags: &[],
-    },
+const STEADY: Configuration = Configuration {
+    name: "c",
+    what: "a namespace for each, steady load",
+    flags: &[],
+    has_fewer_statuses: false,
+    is_limited: false,
+};
+
+const CONFIGURATIONS: [Configuration; 6] = [
+    STEADY,
     Configuration {
         name: "h",
-        what: "a namespace for each, moving load",
+        what: "as c, moving load",
         flags: &["-moving"],
+        ..STEADY
+    },
+    Configuration {
+        name: "s",
+        what: "as h, `--status-min-interval=60s`",
+        flags: &["-moving"],
+        has_fewer_statuses: true,
+        ..STEADY
     },
     Configuration {
         name: "i",
-        what: "all in one namespace, steady load",
+        what: "as c, all in one namespace",
         flags: &["-one-namespace"],
+        ..STEADY
+    },
+    Configuration {
+        name: "b",
+        what: "as c, default limits",
+        is_limited: true,
+        ..STEADY
+    },
+    Configuration {
+        name: "m",
+        what: "as s, default limits",
+        flags: &["-moving"],
+        has_fewer_statuses: true,
+        is_limited: true,
     },
 ];
 
@@ -52,19 +82,38 @@ const PODS: u32 = 10;
 pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
     match args {
         ["cluster", rest @ ..] => compare(&Options::parse(rest)?)?,
-        ["page"] => {
-            let text =
-                fs::read_to_string(file()).context("run `cargo xtask bench cluster` first")?;
-            table::write_page(&serde_json::from_str(&text)?)?;
-        }
+        ["page"] => table::write_page(&results(&CONFIGURATIONS.each_ref())?)?,
         _ => bail!(USAGE),
     }
     Ok(ExitCode::SUCCESS)
 }
 
-/// The result of the last measurement.
-fn file() -> PathBuf {
-    project::root().join("target/bench/cluster.json")
+/// The result of the last measurement of a configuration.
+fn file(configuration: &Configuration) -> PathBuf {
+    project::root().join(format!("target/bench/{}.json", configuration.name))
+}
+
+/// The last results of these configurations as one.
+fn results(configurations: &[&Configuration]) -> Result<Value> {
+    let (mut all, mut windows) = (Value::Null, Vec::new());
+    for configuration in configurations {
+        let run = format!(
+            "run `cargo xtask bench cluster --only {}`",
+            configuration.name
+        );
+        let mut result: Value =
+            serde_json::from_slice(&fs::read(file(configuration)).context(run.clone())?)?;
+        windows.extend(serde_json::from_value::<Vec<Value>>(
+            result["windows"].take(),
+        )?);
+        ensure!(
+            all.is_null() || all == result,
+            "{run} with the options of the others"
+        );
+        all = result;
+    }
+    all["windows"] = windows.into();
+    Ok(all)
 }
 
 fn compare(options: &Options) -> Result<()> {
@@ -80,10 +129,11 @@ fn compare(options: &Options) -> Result<()> {
         "autoscalers": options.autoscalers,
         "pods": PODS,
         "periodSeconds": PERIOD_SECONDS,
+        "windowCount": options.windows,
         "windowSeconds": options.seconds,
     });
-    let mut windows = Vec::new();
     for configuration in &options.only {
+        let mut windows = Vec::new();
         eprintln!("{}: {}", configuration.name, configuration.what);
         realplane::measured(|processes, run| {
             let mut cluster = Cluster::fill((processes, run), &bin, configuration, options)?;
@@ -96,13 +146,13 @@ fn compare(options: &Options) -> Result<()> {
                     windows.push(window);
                     // After each window, so that an interrupted measurement has a result.
                     result["windows"] = windows.clone().into();
-                    write(&file(), &result)?;
+                    write(&file(configuration), &result)?;
                 }
             }
             Ok(())
         })?;
     }
-    println!("{}\n{}", table::text(&result), file().display());
+    println!("{}", table::text(&results(&options.only)?));
     Ok(())
 }
 

@@ -9,7 +9,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
 
-use super::controller::{Controller, PERIOD_SECONDS};
+use super::controller::{Controller, HIGH_LIMITS, PERIOD_SECONDS};
 use super::options::Options;
 use super::window::{self, Metrics, SYNCS};
 use super::{Configuration, PODS};
@@ -19,7 +19,9 @@ use crate::{project, tools};
 /// How long a controller may take to start, in quarters of a second.
 const READY_TRIES: usize = 240;
 /// Periods after its start in which a controller fills its caches.
-const WARM_UP: u32 = 3;
+const WARM_UP: u32 = 2;
+/// With the default limits, writing each status once takes 50 seconds.
+const WARM_UP_LIMITED: u32 = 4;
 /// The time between two looks at the number of syncs.
 const PAUSE: Duration = Duration::from_millis(500);
 /// After so many looks without a new sync, a round of syncs has ended.
@@ -30,6 +32,7 @@ pub(super) struct Cluster<'a> {
     run: &'a Path,
     kubeconfig: PathBuf,
     bin: &'a Path,
+    configuration: &'a Configuration,
     options: &'a Options,
     /// For the metrics of the controllers.
     port: u16,
@@ -40,7 +43,7 @@ impl<'a> Cluster<'a> {
     pub(super) fn fill(
         (processes, run): (&'a mut Processes, &'a Path),
         bin: &'a Path,
-        configuration: &Configuration,
+        configuration: &'a Configuration,
         options: &'a Options,
     ) -> Result<Self> {
         let [port, metrics_port] = realplane::free_ports()?;
@@ -49,6 +52,7 @@ impl<'a> Cluster<'a> {
             run,
             kubeconfig: run.join("kubeconfig"),
             bin,
+            configuration,
             options,
             port,
         };
@@ -119,15 +123,26 @@ impl<'a> Cluster<'a> {
         };
         let port = self.port;
         let mut command = controller.command(&program, self.run, port);
+        if !self.configuration.is_limited {
+            command.args(HIGH_LIMITS);
+        }
+        if self.configuration.has_fewer_statuses && matches!(controller, Controller::Flyball) {
+            command.arg("--status-min-interval=60s");
+        }
         let id = self.processes.start(name, command.args(flags))?;
         let answers = || controller.metrics(port).is_ok();
         self.processes.wait(name, READY_TRIES, answers)?;
-        sleep(Duration::from_secs((WARM_UP * PERIOD_SECONDS).into()));
+        let periods = if self.configuration.is_limited {
+            WARM_UP_LIMITED
+        } else {
+            WARM_UP
+        };
+        sleep(Duration::from_secs((periods * PERIOD_SECONDS).into()));
         let read = || controller.metrics(port).map(Metrics);
         wait_for_pause(&read)?;
         let server = self.processes.id("kube-apiserver");
         let server = server.context("kube-apiserver has ended")?;
-        let window = window::measure([id, server], self.options.seconds, &read)?;
+        let window = window::measure([id, server], self.options, &read)?;
         self.processes.stop_last();
         Ok(window)
     }

@@ -10,8 +10,7 @@ use crate::{project, tools};
 pub(super) const PERIOD_SECONDS: u32 = 15;
 
 /// Enough workers and requests that neither controller ever waits for its own limits.
-const SETTINGS: [&str; 4] = [
-    "--leader-elect=false",
+pub(super) const HIGH_LIMITS: [&str; 3] = [
     "--concurrent-horizontal-pod-autoscaler-syncs=50",
     "--kube-api-qps=2000",
     "--kube-api-burst=2000",
@@ -56,7 +55,7 @@ impl Controller {
             .arg(format!(
                 "--horizontal-pod-autoscaler-sync-period={PERIOD_SECONDS}s"
             ))
-            .args(SETTINGS);
+            .arg("--leader-elect=false");
         command
     }
 

@@ -14,7 +14,7 @@ usage: cargo xtask bench cluster --flyball FILE [OPTIONS] [-- FLAGS]
   --hpas N        number of autoscalers (default: 1000)
   --windows N     windows of each controller and configuration (default: 3)
   --seconds N     length of a window, best a multiple of 15 (default: 60)
-  --only c,h,i    configurations: c a namespace for each autoscaler, h the same with moving load, i all in one namespace
+  --only c,h,i    configurations: c, h, s, i, b or m, as in docs/benchmarks.md (default: all)
   FLAGS           further flags of `flyball controller`";
 
 /// What to measure.

@@ -8,12 +8,16 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 
 use super::controller::PERIOD_SECONDS;
+use super::options::Options;
 use super::table::median;
 
 pub(super) const SYNCS: &str = "horizontal_pod_autoscaler_controller_reconciliations_total";
 const REQUESTS: &str = "rest_client_requests_total";
 /// How long autoscalers that are due wait for their sync. The genuine controller has no better metric for its delays.
 const LATE: &str = "workqueue_queue_duration_seconds_bucket{name=\"horizontalpodautoscaler\"";
+
+/// How long syncs take, including the waits for rate limits.
+const DURATION: &str = "horizontal_pod_autoscaler_controller_reconciliation_duration_seconds_bucket{action=\"none\",error=\"none\"";
 
 /// The unit of CPU time in /proc, for all processors that Linux supports.
 const TICK_MS: f64 = 10.0;
@@ -35,9 +39,9 @@ impl Metrics {
         })
     }
 
-    /// The buckets of [`LATE`]: how many syncs were at most so many seconds late.
-    fn late(&self) -> Vec<(f64, f64)> {
-        let buckets = self.series(LATE).filter_map(|(labels, count)| {
+    /// The buckets of a histogram: how many syncs had at most so many seconds.
+    fn buckets(&self, histogram: &str) -> Vec<(f64, f64)> {
+        let buckets = self.series(histogram).filter_map(|(labels, count)| {
             let (_, limit) = labels.split_once("le=\"")?;
             let limit = limit.split('"').next()?.replace("+Inf", "inf");
             Some((limit.parse().ok()?, count))
@@ -46,13 +50,13 @@ impl Metrics {
     }
 }
 
-/// Measures a controller and its API server, whose process ids are given, for some seconds.
+/// Measures a controller and its API server, whose process ids are given, for one window.
 pub(super) fn measure(
     ids: [u32; 2],
-    seconds: u32,
+    options: &Options,
     read: &dyn Fn() -> Result<Metrics>,
 ) -> Result<Value> {
-    let before = read()?;
+    let (seconds, before) = (options.seconds, read()?);
     let [own, server] = [cpu_ms(ids[0])?, cpu_ms(ids[1])?];
     let mut memory = Vec::new();
     for _ in 0..seconds {
@@ -64,12 +68,17 @@ pub(super) fn measure(
     let counted = |series: &str| after.total(series) - before.total(series);
     let syncs = counted(SYNCS);
     ensure!(syncs > 0.0, "there was no sync in {seconds} s");
-    let late: Vec<_> = before.late().into_iter().zip(after.late()).collect();
-    let late: Vec<_> = late
-        .iter()
-        .map(|((_, old), (limit, new))| (*limit, new - old))
-        .collect();
-    let period = |share| f64::from(PERIOD_SECONDS) + quantile(&late, share);
+    let [late, duration] = [LATE, DURATION].map(|histogram| {
+        let pairs = before
+            .buckets(histogram)
+            .into_iter()
+            .zip(after.buckets(histogram));
+        pairs
+            .map(|((_, old), (limit, new))| (limit, new - old))
+            .collect::<Vec<_>>()
+    });
+    let period =
+        |share| f64::from(PERIOD_SECONDS) + quantile(&late, share) + quantile(&duration, share);
     Ok(json!({
         "syncs": syncs,
         "failedSyncs": syncs - succeeded(&after) + succeeded(&before),
@@ -77,6 +86,7 @@ pub(super) fn measure(
         "serverCpuMsPerSync": server / syncs,
         "requestsPerSync": counted(REQUESTS) / syncs,
         "memoryMib": median(memory),
+        "periodSecondsMean": f64::from(options.autoscalers * seconds) / syncs,
         "periodSecondsP50": period(0.5),
         "periodSecondsP99": period(0.99),
     }))
@@ -141,7 +151,7 @@ mod tests {
              {LATE},le=\"0.1\"}} 5\n{LATE},le=\"+Inf\"}} 6e+00\n"
         ));
         assert_eq!((page.total(SYNCS), succeeded(&page)), (9.0, 7.0));
-        assert_eq!(page.late(), [(0.1, 5.0), (f64::INFINITY, 6.0)]);
+        assert_eq!(page.buckets(LATE), [(0.1, 5.0), (f64::INFINITY, 6.0)]);
     }
 
     #[test]
