@@ -1,11 +1,12 @@
-//! `cargo xtask sync-cost`: checks that the sync period of a single HPA (KEP-6003) costs nothing if
-//! nobody uses it.
+//! `cargo xtask sync-cost`: limits the instructions of a sync, and checks that the sync period of a single HPA (KEP-6003) costs
+//! nothing if nobody uses it.
 //!
 //! The controller replays the same recorded timelines twice in callgrind, with the feature gate off
 //! and on, and must make the same decisions. About half of all instructions belong to syncs. So for
 //! a limit of 1 % per sync, the limit for the whole program is 0.5 %. Both counts are from the same
 //! program.
 
+use std::ffi::OsStr;
 use std::fs;
 use std::process::ExitCode;
 
@@ -16,6 +17,8 @@ use crate::{project, recorder, tools};
 
 /// Largest accepted difference, in thousandths.
 const LIMIT_MILLI: u64 = 5;
+/// Instructions of a sync of ten pods with steady load, in the debug build. It is about a tenth above the count.
+const STEADY_MAX: u64 = 100;
 const TIMELINES: &str = "fixtures/oracle/external.jsonl";
 /// Number of timelines. With 40 syncs each, starting the program hardly counts.
 const PLAYED: usize = 3;
@@ -36,7 +39,32 @@ pub(crate) fn check() -> Result<String> {
         on.abs_diff(off) * 1000 <= off * LIMIT_MILLI,
         "{text}: more than 0.5 % apart"
     );
-    Ok(text)
+    let steady = steady()?;
+    ensure!(
+        steady <= STEADY_MAX,
+        "a steady sync takes {steady} instructions, more than {STEADY_MAX}"
+    );
+    Ok(format!("{text}\n{steady} instructions for a steady sync"))
+}
+
+/// The instructions of a sync in the third minute of a hundred autoscalers.
+fn steady() -> Result<u64> {
+    project::stdout(&mut project::cargo(&[
+        "build",
+        "--quiet",
+        "--workspace",
+        "--example",
+        "large_cluster",
+    ]))?;
+    let program = project::root().join("target/debug/examples/large_cluster");
+    let count = |minutes| {
+        recorder::instructions(
+            &tools::valgrind()?,
+            &program,
+            &["100", minutes, "0"].map(OsStr::new),
+        )
+    };
+    Ok((count("3")? - count("2")?) / 400)
 }
 
 fn count(gate: bool) -> Result<u64> {

@@ -20,6 +20,7 @@ pub mod field_selector;
 pub mod gates;
 mod go_json;
 pub mod go_text;
+mod input_error;
 pub mod meta;
 pub mod name;
 pub mod object;
@@ -34,4 +35,5 @@ pub mod time;
 pub mod validation;
 pub mod wire;
 
+pub use input_error::InputError;
 pub use quantity::Quantity;

@@ -87,6 +87,14 @@ impl<'a> Iterator for Fields<'a> {
 
     #[inline]
     fn next(&mut self) -> Option<Self::Item> {
+        // Nearly all fields are short texts or messages: one byte for the number, and one for the length.
+        if let [tag @ 0..0x80, length @ 0..0x80, rest @ ..] = self.0
+            && tag & 7 == 2
+            && let Some((bytes, rest)) = rest.split_at_checked(usize::from(*length))
+        {
+            self.0 = rest;
+            return Some(Ok((u32::from(tag >> 3), Field::Bytes(bytes))));
+        }
         if self.0.is_empty() {
             return None;
         }
@@ -99,7 +107,12 @@ impl<'a> Iterator for Fields<'a> {
 }
 
 impl<'a> Fields<'a> {
-    #[inline]
+    /// Reads only the number and the length of the next field, which must be a message. Its own fields come next.
+    pub fn enter(&mut self) -> Option<(u64, usize)> {
+        let tag = self.varint().filter(|tag| tag & 7 == 2)?;
+        Some((tag >> 3, self.varint()?.try_into().ok()?))
+    }
+
     fn field(&mut self) -> Option<(u32, Field<'a>)> {
         let tag = self.varint()?;
         let number = u32::try_from(tag >> 3).ok()?;
@@ -116,7 +129,6 @@ impl<'a> Fields<'a> {
         Some((number, field))
     }
 
-    #[inline]
     fn varint(&mut self) -> Option<u64> {
         let mut number = 0_u64;
         for (index, &byte) in self.0.iter().enumerate().take(10) {
@@ -129,7 +141,6 @@ impl<'a> Fields<'a> {
         None
     }
 
-    #[inline]
     fn take(&mut self, length: usize) -> Option<&'a [u8]> {
         let (taken, rest) = self.0.split_at_checked(length)?;
         self.0 = rest;

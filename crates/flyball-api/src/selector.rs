@@ -23,7 +23,7 @@ pub enum Operator {
     NotIn,
     /// `k=a`
     Equals,
-    /// `k==a`, the same with another text
+    /// `k==a`, another way to write `k=a`
     DoubleEquals,
     /// `k!=a`
     NotEquals,

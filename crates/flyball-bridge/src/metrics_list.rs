@@ -57,7 +57,7 @@ fn milliseconds<'de, D: Deserializer<'de>>(deserializer: D) -> Result<i64, D::Er
 #[serde(default)]
 struct ContainerMetrics {
     #[serde(deserialize_with = "nullable")]
-    name: Box<str>,
+    name: Arc<str>,
     #[serde(deserialize_with = "nullable")]
     usage: Usage,
 }
@@ -144,8 +144,8 @@ impl PodMetricsList {
 }
 
 impl PodMetrics<()> {
-    /// Reads the protobuf message `PodMetrics`, except for its metadata.
-    pub fn from_protobuf(message: &[u8]) -> Result<Self, Malformed> {
+    /// Reads the protobuf message `PodMetrics`, except for its metadata. Names of containers are shared with `sibling` if it has the same.
+    pub fn from_protobuf(message: &[u8], sibling: Option<&Self>) -> Result<Self, Malformed> {
         let mut containers = Vec::with_capacity(1);
         for container in protobuf::repeated(message, 4) {
             let (container, mut usage) = (container?, Usage::default());
@@ -156,7 +156,10 @@ impl PodMetrics<()> {
                     protobuf::quantity(entry, 2)?.milli_value(),
                 );
             }
-            let name = protobuf::text(container, 1)?.into();
+            let name = protobuf::text(container, 1)?;
+            let known =
+                sibling.and_then(|pod| pod.containers.iter().find(|one| *one.name == *name));
+            let name = known.map_or_else(|| name.into(), |known| known.name.clone());
             containers.push(ContainerMetrics { name, usage });
         }
         let nanoseconds = protobuf::integer(protobuf::bytes(message, 3)?, 1)?;

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use flyball_api::InputError;
 use flyball_core::groups::{GroupRule, Groups};
 use flyball_core::metric::{Aim, Metric};
 use flyball_core::pod::PodFacts;
@@ -106,10 +107,10 @@ pub fn needs_pods(metric: &Metric) -> bool {
 }
 
 /// The group of an `apiVersion`; the error is upstream's text (apimachinery `schema.ParseGroupVersion`).
-pub fn group_of(api_version: &str) -> Result<&str, String> {
+pub fn group_of(api_version: &str) -> Result<&str, InputError> {
     match api_version.split('/').collect::<Vec<_>>().as_slice() {
         [_] | ["", ""] => Ok(""),
         [group, _] => Ok(group),
-        _ => Err(format!("unexpected GroupVersion string: {api_version}")),
+        _ => Err(format!("unexpected GroupVersion string: {api_version}").into()),
     }
 }

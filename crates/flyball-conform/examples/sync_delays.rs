@@ -5,7 +5,9 @@
 //!     cargo run --release -p flyball-conform --example sync_delays -- --kube-api-qps=100
 //!     --spread=100
 //!
-//! Flags and defaults are those of `flyball controller`. The measurement has no limits, so a busy
+//! With `--large=10000` there are that many HPAs instead, each with ten pods, a cpu target and a period of 3 s.
+//!
+//! Other flags and defaults are those of `flyball controller`. The measurement has no limits, so a busy
 //! machine does not make it fail.
 
 #![expect(clippy::print_stdout, reason = "a measurement prints its result")]
@@ -14,6 +16,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
+use bytes::Bytes;
 use flyball_api::gates::{Gate, Gates};
 use flyball_clock::Clock;
 use flyball_controller::config::Config;
@@ -23,6 +26,7 @@ use flyball_controller::spread::Spread;
 use flyball_controller::transport::Transport;
 use flyball_plane::{Plane, Service};
 use http::Request;
+use http_body_util::{BodyExt as _, Full};
 use prometheus::Registry;
 use prometheus::proto::{Bucket, Metric, MetricFamily};
 use serde_json::{Value, json};
@@ -35,10 +39,12 @@ const WARM_UP: Duration = Duration::from_mins(1);
 const SAMPLES_MIN: u64 = 2_000;
 /// A controller that is late takes samples more slowly; after this time the figures are printed
 /// anyway.
-const PATIENCE: Duration = Duration::from_mins(3);
+const PATIENCE: Duration = Duration::from_mins(2);
 const HISTOGRAM: &str = "horizontal_pod_autoscaler_controller_reconciliation_delay_ratio";
 
-fn config() -> Result<Config> {
+/// The configuration, and the value of `--large`.
+fn config() -> Result<(Config, Option<usize>)> {
+    let mut large = None;
     let mut config = Config {
         gates: Gates::default().with(Gate::ConfigurableSyncPeriod, true),
         ..Config::default()
@@ -46,6 +52,7 @@ fn config() -> Result<Config> {
     for flag in std::env::args().skip(1) {
         let (name, value) = flag.split_once('=').context("flags are --NAME=NUMBER")?;
         match name {
+            "--large" => large = Some(value.parse()?),
             "--kube-api-qps" => config.rate.per_second = value.parse()?,
             "--kube-api-burst" => config.rate.burst = value.parse()?,
             "--concurrent-horizontal-pod-autoscaler-syncs" => config.workers = value.parse()?,
@@ -56,29 +63,31 @@ fn config() -> Result<Config> {
             _ => bail!("{name} is not a flag of this measurement"),
         }
     }
-    Ok(config)
+    Ok((config, large))
 }
 
 async fn create(service: &Service, path: &str, object: &Value) -> Result<()> {
     let request = Request::post(path).header("content-type", "application/json");
-    let body = http_body_util::Full::new(bytes::Bytes::from(object.to_string()));
+    let body = Full::new(Bytes::from(object.to_string()));
     let code = service.answer(request.body(body)?).await.status();
     ensure!(code.is_success(), "{path} answered {code}");
     Ok(())
 }
 
 /// A namespace with its workloads; the first workload has its own sync period.
-async fn fill(service: &Service, namespace: &str) -> Result<()> {
+async fn fill(service: &Service, namespace: &str, is_large: bool) -> Result<()> {
     let object = json!({"metadata": {"name": namespace}});
     create(service, "/api/v1/namespaces", &object).await?;
     for number in 0..HPAS_OF_ONE {
         let name = format!("web-{number}");
         let labels = json!({"app": name});
-        let load = json!({"external": {&name: 1}}).to_string();
-        let containers = json!([{"name": "app", "image": "example/app:1"}]);
+        let load = json!({"external": {&name: 1}, "cpu": "500m"}).to_string();
+        let scrape = json!({"intervalSeconds": 15}).to_string();
+        let containers = json!([{"name": "app", "image": "example/app:1", "resources": {"requests": {"cpu": "100m"}}}]);
         let deployment = json!({
-            "metadata": {"name": name, "annotations": {"flyball.dev/load": load}},
+            "metadata": {"name": name, "annotations": {"flyball.dev/load": load, "flyball.dev/scrape": scrape}},
             "spec": {
+                "replicas": if is_large { 10 } else { 1 },
                 "selector": {"matchLabels": labels},
                 "template": {"metadata": {"labels": labels}, "spec": {"containers": containers}},
             },
@@ -87,19 +96,39 @@ async fn fill(service: &Service, namespace: &str) -> Result<()> {
         create(service, &path, &deployment).await?;
         let target = json!({"type": "AverageValue", "averageValue": "1"});
         let external = json!({"metric": {"name": name}, "target": target});
+        let metric = if is_large {
+            json!({"type": "Resource", "resource": {"name": "cpu", "target": {"type": "Utilization", "averageUtilization": 50}}})
+        } else {
+            json!({"type": "External", "external": external})
+        };
         let hpa = json!({
             "metadata": {"name": name},
             "spec": {
                 "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": name},
-                "maxReplicas": 5,
-                "metrics": [{"type": "External", "external": external}],
-                "syncPeriodSeconds": (number == 0).then_some(3),
+                "maxReplicas": 20,
+                "metrics": [metric],
+                "syncPeriodSeconds": (is_large || number == 0).then_some(3),
             },
         });
         let path = format!("/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers");
         create(service, &path, &hpa).await?;
     }
     Ok(())
+}
+
+/// Waits until all pods are ready and have metrics.
+async fn wait_for_pods(service: &Service, clock: &Clock) -> Result<()> {
+    loop {
+        let request = Request::get("/apis/apps/v1/deployments").body(Full::<Bytes>::default())?;
+        let body = service.answer(request).await.into_body().collect().await;
+        let list: Value = serde_json::from_slice(&body.ok().context("no list")?.to_bytes())?;
+        let mut all = list["items"].as_array().into_iter().flatten();
+        let is_done = all.all(|one| one["status"]["readyReplicas"] == one["spec"]["replicas"]);
+        clock.sleep(Duration::from_secs(20)).await;
+        if is_done {
+            return Ok(());
+        }
+    }
 }
 
 /// The number of samples under `source` so far, and how many of them are at most 1.1.
@@ -140,23 +169,22 @@ fn work(registry: &Registry) -> [f64; 3] {
 
 #[tokio::main(flavor = "multi_thread", worker_threads = 2)]
 async fn main() -> Result<()> {
-    let config = config()?;
+    let (config, large) = config()?;
     let clock = Clock::system();
     let plane = flyball_plane::Config {
         gates: config.gates,
         ..flyball_plane::Config::in_memory(1)
     };
     let plane = Plane::open(plane, clock.clone()).await?;
-    for number in 0..NAMESPACES {
-        fill(&plane.service(), &format!("team-{number}")).await?;
+    for number in 0..large.map_or(NAMESPACES, |hpas| hpas / HPAS_OF_ONE) {
+        fill(&plane.service(), &format!("team-{number}"), large.is_some()).await?;
     }
     let listener = plane.bind().await?;
     let folder = tempfile::tempdir()?;
     let kubeconfig = folder.path().join("kubeconfig");
     std::fs::write(&kubeconfig, plane.kubeconfig(listener.local_addr()?))?;
     tokio::spawn(plane.serve(listener));
-    // The pods become ready.
-    clock.sleep(Duration::from_secs(20)).await;
+    wait_for_pods(&plane.service(), &clock).await?;
 
     println!(
         "{} workers, {:?}, {:?}",
@@ -184,7 +212,11 @@ async fn main() -> Result<()> {
             break counts;
         }
     };
-    for (source, [samples, punctual]) in sources.iter().zip(counts) {
+    for (source, [samples, punctual]) in sources
+        .iter()
+        .zip(counts)
+        .filter(|(_, counts)| counts[0] > 0)
+    {
         let share = punctual as f64 * 100.0 / samples as f64;
         println!(
             "{source}: {share:.2} % of {samples} delays were at most 1.1 of what was asked for"

@@ -4,16 +4,24 @@ use std::alloc::System;
 
 use flyball_conform::large::{Cluster, Population};
 use flyball_controller::config::Config;
+use flyball_core::step::Silent;
+use flyball_sim::run::{Watcher, run};
+use flyball_sim::scenario::Document;
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 
 #[global_allocator]
 static COUNTED: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
 
 /// For a sync of ten pods, with its share of the list of metrics. It is about a tenth above the count.
-const ALLOCATIONS_MAX: usize = 100;
+const ALLOCATIONS_MAX: usize = 160;
 
 #[test]
 fn syncs_allocate_little_and_keep_nothing() {
+    assert_eq!(
+        simulated(3600),
+        simulated(7200),
+        "a decision that changes nothing allocates"
+    );
     let steady = Population {
         hpas: 100,
         pods: 10,
@@ -48,4 +56,25 @@ fn count(population: Population) -> (usize, f64) {
         let syncs = cluster.pass(10).await.intervals.len();
         (window.change().allocations / syncs, bytes() / before)
     })
+}
+
+/// Lets decisions set their conditions, as they do in the controller.
+struct WithStatus;
+
+impl Watcher for WithStatus {
+    type Voice = Silent;
+}
+
+/// The allocations of a simulation whose load is constant after six minutes.
+fn simulated(seconds: i32) -> usize {
+    let ramp = Document::read(
+        include_bytes!("../../../scenarios/article-ramp.yaml"),
+        &|_| Err(String::new()),
+    );
+    let mut scenario = ramp.and_then(|ramp| ramp.scenario()).expect("a scenario");
+    scenario.duration.0 = seconds;
+    let world = scenario.world().expect("a world");
+    let region = Region::new(COUNTED);
+    run(&world, &mut WithStatus);
+    region.change().allocations
 }

@@ -21,6 +21,15 @@ fn bad_days_end_well() {
 }
 
 #[test]
+fn days_with_fresh_seeds_end_well() {
+    // Other seeds on each calendar day. A failure prints its seed, which then belongs in `KEPT`.
+    let today = flyball_clock::Clock::system().now_ms().unsigned_abs() / 86_400_000;
+    let mut report = Vec::new();
+    let tally = run(&[2 * today, 2 * today + 1], SIZE, &mut report).unwrap();
+    assert_eq!(tally.failed, 0, "{}", String::from_utf8_lossy(&report));
+}
+
+#[test]
 fn the_same_seed_gives_the_same_day() {
     let [one, same, other] = [7, 7, 8].map(|seed| day(seed, SIZE, None).unwrap());
     let mut pairs = one.writes.iter().zip(&same.writes);

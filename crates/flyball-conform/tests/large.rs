@@ -115,14 +115,14 @@ async fn with_too_much_work_all_are_late_by_the_same_share_and_report_it() {
         }
         assert!(window.events.is_empty(), "{:?}", window.events);
         let metrics = cluster.registry.gather();
-        let ratios = metrics
-            .iter()
-            .find(|one| one.name().ends_with("sync_interval_ratio"));
-        let ratios = ratios.unwrap().get_metric()[0].get_histogram();
-        let mean = ratios.get_sample_sum() / ratios.get_sample_count() as f64;
-        assert!(
-            (mean / expected - 1.0).abs() < 0.15,
-            "the metric has {mean}, not {expected}"
-        );
+        for name in ["sync_interval_ratio", "delay_ratio"] {
+            let ratios = metrics.iter().find(|one| one.name().ends_with(name));
+            let ratios = ratios.unwrap().get_metric()[0].get_histogram();
+            let mean = ratios.get_sample_sum() / ratios.get_sample_count() as f64;
+            assert!(
+                (mean / expected - 1.0).abs() < 0.15,
+                "{name} is {mean}, not {expected}"
+            );
+        }
     }
 }

@@ -30,6 +30,14 @@ use crate::status_pace::StatusPace;
 const SCALE_ATTEMPTS: u32 = 5;
 const CONFLICT_WAIT: Duration = Duration::from_millis(10);
 
+/// A status could not be written. The text is upstream's.
+#[derive(Debug, thiserror::Error)]
+#[error("failed to update status for {name}: {why}")]
+pub struct StatusError {
+    name: String,
+    why: String,
+}
+
 /// The clients that write. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Actor {
@@ -102,25 +110,37 @@ impl Actor {
 
     /// Carries out the effects of an outcome, in order. Returns the error of a status write if it
     /// must be the error of the sync.
-    pub async fn perform(
+    pub async fn try_perform(
         &self,
         hpa: &Arc<HorizontalPodAutoscaler>,
         outcome: &Outcome,
         report: &mut SyncReport,
-    ) -> Result<(), String> {
+    ) -> Result<(), StatusError> {
         for effect in &outcome.effects {
             match effect {
                 Effect::Emit(event) => self.emit(hpa, lower_event(event), report),
                 Effect::PatchStatus(on_failure) => {
                     match (self.write_status(hpa, outcome, report).await, on_failure) {
                         (Ok(()), _) => {}
-                        (Err(error), OnFailure::Report) => report.errors.push(error),
+                        (Err(error), OnFailure::Report) => report.errors.push(error.to_string()),
                         (Err(error), OnFailure::Return) => return Err(error),
                     }
                 }
             }
         }
         Ok(())
+    }
+
+    /// [`Self::try_perform`] with the error as text.
+    pub async fn perform(
+        &self,
+        hpa: &Arc<HorizontalPodAutoscaler>,
+        outcome: &Outcome,
+        report: &mut SyncReport,
+    ) -> Result<(), String> {
+        self.try_perform(hpa, outcome, report)
+            .await
+            .map_err(|error| error.to_string())
     }
 
     fn emit(&self, hpa: &HorizontalPodAutoscaler, event: Event, report: &mut SyncReport) {
@@ -136,7 +156,7 @@ impl Actor {
         hpa: &HorizontalPodAutoscaler,
         outcome: &Outcome,
         report: &mut SyncReport,
-    ) -> Result<(), String> {
+    ) -> Result<(), StatusError> {
         let status = flyball_bridge::raise::status(&outcome.status, &hpa.spec, &hpa.status);
         if status == hpa.status || self.mode == Mode::Shadow {
             return Ok(());
@@ -168,10 +188,10 @@ impl Actor {
                 Ok(())
             }
             Err(message) => {
-                let error = format!(
-                    "failed to update status for {}: {message}",
-                    hpa.metadata.name
-                );
+                let error = StatusError {
+                    name: hpa.metadata.name.clone(),
+                    why: message.clone(),
+                };
                 let reason = message::Reason::FailedUpdateStatus.name().to_owned();
                 let event = Event {
                     event_type: EventType::Warning,

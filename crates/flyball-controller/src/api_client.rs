@@ -20,7 +20,7 @@ use crate::transport::{Body, CredentialsRenewed, Transport};
 use repeat::{Cause, Repeats};
 
 /// The time limit of one attempt; the API server itself gives up after 60 s.
-const TRY_LIMIT: Duration = Duration::from_secs(70);
+pub(crate) const TRY_LIMIT: Duration = Duration::from_secs(70);
 
 /// User agent. The server takes the part before the slash as the field manager of what this client
 /// writes.
@@ -291,7 +291,8 @@ impl ApiClient {
             .observe(took.as_secs_f64());
     }
 
-    async fn wait_for_token(&self) {
+    /// Waits until the rate limit allows a request.
+    pub(crate) async fn wait_for_token(&self) {
         let now_ms = self.clock.now_ms();
         let wait = self
             .bucket

@@ -72,7 +72,7 @@ impl Gatherer {
     pub async fn scale(&self, hpa: &HorizontalPodAutoscaler) -> Result<FoundScale, ScaleProblem> {
         let target = &hpa.spec.scale_target_ref;
         let group = group_of(&target.api_version)
-            .map_err(|error| ScaleProblem::ApiVersion(error.into()))?;
+            .map_err(|error| ScaleProblem::ApiVersion(error.0.into()))?;
         let mappings = self.mapper.mappings(group, &target.kind).await;
         let mappings =
             mappings.map_err(|error| ScaleProblem::NoMapping(error.to_string().into()))?;
@@ -119,6 +119,9 @@ impl Gatherer {
         let selector = Selector::parse(text)
             .map_err(|error| ComputeError::SelectorInvalid(error.to_string().into()))?;
         let key = key_of(hpa);
+        if self.records.selectors().is_alone_with(&key, &selector) {
+            return Ok(selector);
+        }
         let label_sets = self.pods.lock().label_sets(&key.namespace, &selector);
         let mut selectors = self.records.selectors();
         if !selectors.put_if_present(&key, selector.clone()) {

@@ -30,9 +30,11 @@ impl Watched for HorizontalPodAutoscaler {
         for entry in &mut hpa.metadata.managed_fields {
             entry.fields_v1 = None;
         }
-        // A parsed list has room for four metrics. They are large, and most HPAs have only one.
+        // A parsed list has room for four elements. They are large, and most HPAs have fewer.
         hpa.spec.metrics.shrink_to_fit();
         hpa.status.current_metrics.shrink_to_fit();
+        hpa.status.conditions.shrink_to_fit();
+        hpa.metadata.managed_fields.shrink_to_fit();
         if kind_of(&hpa) == Kind::Twin {
             defaults::apply(&mut hpa);
         }
@@ -235,6 +237,8 @@ impl HpaHandler {
     pub fn resync(&self) {
         for hpa in self.cache.all(self.kind) {
             let key = key_of(&hpa);
+            self.queue
+                .set_interval(&key, period::sync_period(&hpa, self.gates));
             if !self.queue.is_running(&key) {
                 self.queue.add_rate_limited(&key);
             }
@@ -248,7 +252,9 @@ impl HpaHandler {
     /// sync, which calls this again.
     pub fn begin(&self, key: &ObjectKey) {
         match self.cache.get(key) {
-            Some(hpa) => self.refresh_interval(&hpa),
+            Some(hpa) => self
+                .queue
+                .set_interval(key, period::sync_period(&hpa, self.gates)),
             None => self.queue.remove(key),
         }
     }

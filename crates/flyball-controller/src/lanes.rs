@@ -341,3 +341,15 @@ pub(crate) async fn without_seat<T>(wait: impl Future<Output = T>) -> T {
     let _ = seat.turn().await;
     result
 }
+
+/// Whether a request of this sync would have to wait for the rate limit of a backend for more than a moment.
+pub(crate) fn is_busy(backend: &Backend) -> bool {
+    SEAT.try_with(|seat| seat.lanes.lock().is_busy(backend))
+        .unwrap_or(false)
+}
+
+/// How long the sync of this task has waited for rate limits so far.
+pub(crate) fn throttled_ms() -> i64 {
+    SEAT.try_with(|seat| seat.lanes.lock().throttled_ms(seat.id))
+        .unwrap_or(0)
+}

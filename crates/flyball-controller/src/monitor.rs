@@ -198,7 +198,7 @@ fn intervals() -> prometheus::Result<Histogram> {
     let options = options(
         "sync_interval_ratio",
         "[ALPHA] Time between the ends of two reconciliations of an HPA, divided by its sync period. Unlike the delay ratio, it \
-         includes waits for rate limits and for responses.",
+         includes the waits for responses.",
     );
     let buckets = vec![1.05, 1.1, 1.25, 1.5, 2.0, 3.0, 5.0, 10.0];
     Histogram::with_opts(HistogramOpts::from(options).buckets(buckets))

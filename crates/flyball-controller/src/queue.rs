@@ -114,6 +114,8 @@ struct Item {
     ran_periodically: bool,
     /// One delay after the end of its last run.
     next_ms: Option<UnixMs>,
+    /// How long its last run has waited for rate limits.
+    throttled_ms: i64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -292,6 +294,12 @@ impl<K: Ord + Clone> Queue<K> {
         }
     }
 
+    /// Adds the time that a run has waited for rate limits to its next measured delay. In upstream, such a wait blocks a worker and
+    /// so shows in the delays; here it blocks nobody.
+    pub fn throttled(&mut self, key: &K, waited_ms: i64) {
+        self.edit(key, |item| item.throttled_ms = waited_ms);
+    }
+
     /// Ends the run of `key`; returns when the next entry is due.
     pub fn done(&mut self, key: &K, now_ms: UnixMs) -> Option<UnixMs> {
         let mut again = false;
@@ -342,7 +350,10 @@ impl<K: Ord + Clone> Queue<K> {
     }
 
     fn want(&mut self, key: &K, wanted: Wanted) -> bool {
-        let item = self.items.entry(key.clone()).or_default();
+        let item = match self.items.get_mut(key) {
+            Some(item) => item,
+            None => self.items.entry(key.clone()).or_default(),
+        };
         if let Some(earlier) = &mut item.wanted {
             earlier.by_event |= wanted.by_event;
             if earlier.origin == Origin::Event {
@@ -368,7 +379,10 @@ impl<K: Ord + Clone> Queue<K> {
             return;
         }
         let due_ms = now_ms.saturating_add(delay_ms);
-        let item = self.items.entry(key.clone()).or_default();
+        let item = match self.items.get_mut(key) {
+            Some(item) => item,
+            None => self.items.entry(key.clone()).or_default(),
+        };
         if let Some(earlier) = item.waiting {
             if earlier.due_ms <= due_ms {
                 return;
@@ -408,10 +422,11 @@ impl Item {
             // The scheduled run still follows, and is measured then.
             return None;
         }
+        let throttled_ms = std::mem::take(&mut self.throttled_ms);
         let scheduled = self.scheduled.take()?;
         let counts = self.ran_periodically && !wanted.by_event;
         counts.then_some(DelaySample {
-            observed_ms: now_ms - scheduled.at_ms,
+            observed_ms: now_ms - scheduled.at_ms + throttled_ms,
             asked_ms: scheduled.delay_ms,
             source: scheduled.source,
         })

@@ -26,6 +26,7 @@ use serde_json::json;
 
 use crate::act::Actor;
 use crate::config::{Detail, Kind, Mode};
+use crate::consistency::StaleCache;
 use crate::gates::{Gate, Gates};
 use crate::gather::{FoundScale, Gatherer, TimedReading};
 use crate::hpa_cache::{HpaCache, Records, key_of, kind_of};
@@ -149,7 +150,7 @@ impl Reconciler {
         if let Err(stale) = self.check_cache(key) {
             self.monitor.observe_stale_skip();
             let mut report = SyncReport::new(key.clone(), started_ms, Course::Stale);
-            report.errors.push(stale);
+            report.errors.push(stale.to_string());
             self.publish(report);
             return Next::AfterInterval;
         }
@@ -210,12 +211,11 @@ impl Reconciler {
             let event = Event::normal(Reason::Explained, Message::Verbatim(text.into()));
             outcome.effects.push(Effect::Emit(event));
         }
-        let left = Remembered {
-            history: outcome.history.clone(),
-            last: Some(gist),
-        };
-        self.remembered().insert(report.hpa.clone(), left);
-        let result = self.actor.perform(hpa, &outcome, &mut report).await;
+        remembered.history.copy(&outcome.history);
+        remembered.last = Some(gist);
+        self.remembered()
+            .insert(report.hpa.clone(), std::mem::take(remembered));
+        let result = self.actor.try_perform(hpa, &outcome, &mut report).await;
         let fault = match (&result, &outcome.error) {
             (Ok(()), None) => Fault::None,
             (Ok(()), Some(error)) if error.is_spec_error() => Fault::Spec,
@@ -223,6 +223,7 @@ impl Reconciler {
         };
         let error = result
             .err()
+            .map(|error| error.to_string())
             .or_else(|| outcome.error.as_ref().map(ToString::to_string));
         report.errors.extend(error);
         let took = self.clock.elapsed().saturating_sub(started);
@@ -402,15 +403,12 @@ impl Reconciler {
         minds.then(|| foreign_status(&hpa.metadata)).flatten()
     }
 
-    fn check_cache(&self, key: &ObjectKey) -> Result<(), String> {
+    fn check_cache(&self, key: &ObjectKey) -> Result<(), StaleCache> {
         if !self.gates.enabled(Gate::StaleCacheCheck) {
             return Ok(());
         }
         let read = self.cache.version_in(key.kind, &key.namespace);
-        self.records
-            .consistency()
-            .check(key, &read)
-            .map_err(|stale| stale.to_string())
+        self.records.consistency().check(key, &read)
     }
 
     fn count(

@@ -32,7 +32,7 @@ pub fn first_of_other_kind<'a>(
 
 /// The group, kind and name of the target. Different spellings that the mapper accepts give the
 /// same result.
-fn target(hpa: &HorizontalPodAutoscaler) -> (Result<&str, String>, String, &str) {
+fn target(hpa: &HorizontalPodAutoscaler) -> (Result<&str, flyball_api::InputError>, String, &str) {
     let target = &hpa.spec.scale_target_ref;
     let group = group_of(&target.api_version).map(|group| serving_group(group, &target.kind));
     (group, target.kind.to_lowercase(), &target.name)

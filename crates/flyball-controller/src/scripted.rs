@@ -215,3 +215,24 @@ impl Scripted {
 pub(crate) fn failure(code: u16, reason: &str, message: &str) -> Value {
     json!({"kind": "Status", "apiVersion": "v1", "status": "Failure", "message": message, "reason": reason, "code": code})
 }
+
+/// A response that Kubernetes' own code has written, in protobuf and in JSON.
+pub(crate) fn recorded(name: &str) -> (Vec<u8>, String) {
+    let file = format!(
+        "{}/../../fixtures/protobuf/{name}",
+        env!("CARGO_MANIFEST_DIR")
+    );
+    let json = std::fs::read_to_string(format!("{file}.json"));
+    (
+        std::fs::read(format!("{file}.pb")).expect("a fixture"),
+        json.expect("a fixture"),
+    )
+}
+
+/// A body that arrives in parts of this size.
+pub(crate) fn in_parts(body: &[u8], size: usize) -> Body {
+    let parts = body
+        .chunks(size)
+        .map(|part| Ok(Frame::data(Bytes::copy_from_slice(part))));
+    StreamBody::new(futures::stream::iter(parts.collect::<Vec<_>>())).boxed_unsync()
+}

@@ -31,6 +31,7 @@ pub struct SelectorStore {
 /// The name and kind of an HPA.
 type Name = (String, Kind);
 
+/// A single HPA need not be in the indices, which would take more memory than the HPA itself.
 #[derive(Debug, Default)]
 struct Namespace {
     selectors: BTreeMap<Name, Selector>,
@@ -47,11 +48,18 @@ impl Namespace {
             return;
         }
         self.remove(hpa);
-        match selector.required_labels().next() {
-            Some(label) => self.by_label.insert(label, hpa.clone()),
-            None => drop(self.others.insert(hpa.clone())),
-        }
         self.selectors.insert(hpa.clone(), selector);
+        let new = match self.selectors.len() {
+            1 => return,
+            2 => self.selectors.range::<Name, _>(..),
+            _ => self.selectors.range(hpa..=hpa),
+        };
+        for (hpa, selector) in new {
+            match selector.required_labels().next() {
+                Some(label) => self.by_label.insert(label, hpa.clone()),
+                None => drop(self.others.insert(hpa.clone())),
+            }
+        }
     }
 
     fn remove(&mut self, hpa: &Name) {
@@ -68,7 +76,11 @@ impl Namespace {
         let by_label = labels
             .iter()
             .filter_map(|(label, value)| self.by_label.get(label, value));
-        by_label.flatten().chain(&self.others)
+        let only = self
+            .selectors
+            .keys()
+            .take(usize::from(self.selectors.len() == 1));
+        by_label.flatten().chain(&self.others).chain(only)
     }
 }
 
@@ -100,6 +112,18 @@ impl SelectorStore {
         known
             .map(|namespace| namespace.set(&name, selector))
             .is_some()
+    }
+
+    /// Whether an HPA has this selector already, and is the only one in its namespace.
+    pub(crate) fn is_alone_with(&self, hpa: &ObjectKey, selector: &Selector) -> bool {
+        self.namespaces
+            .get(&hpa.namespace)
+            .is_some_and(|namespace| {
+                let mut all = namespace.selectors.iter();
+                all.all(|((name, kind), known)| {
+                    (name, *kind, known) == (&hpa.name, hpa.kind, selector)
+                })
+            })
     }
 
     /// Removes an HPA.

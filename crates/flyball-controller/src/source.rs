@@ -31,6 +31,8 @@ const WATCH_MAX: Duration = Duration::from_secs(320);
 /// A watch that ends sooner counts as failed; otherwise the loop could send requests without a
 /// pause.
 const WATCH_MIN: Duration = Duration::from_secs(1);
+/// The wait after such a watch, if it had events.
+const REOPEN_AFTER: Duration = Duration::from_millis(500);
 /// The first wait after a failure. It doubles up to [`BACKOFF_MAX`] until something succeeds; the
 /// values are the reflector's.
 const BACKOFF_FIRST: Duration = Duration::from_millis(800);
@@ -134,10 +136,10 @@ impl Source {
 
     async fn follow<T: Watched>(self, mut sink: impl Sink<T>) {
         let mut backoff = BACKOFF_FIRST;
-        let mut version = None;
+        let mut version: Option<String> = None;
         loop {
             let (verb, result) = if let Some(at) = &mut version {
-                let started = self.clock.elapsed();
+                let (started, before) = (self.clock.elapsed(), at.clone());
                 let result = self.watch(&mut sink, at).await;
                 let is_brief = self.clock.elapsed() < started + WATCH_MIN;
                 if !is_brief {
@@ -148,6 +150,11 @@ impl Source {
                 }
                 match result {
                     Ok(()) if !is_brief => continue,
+                    // A server also ends a watch when events come faster than it can send them.
+                    Ok(()) if *at != before => {
+                        self.clock.sleep(REOPEN_AFTER).await;
+                        continue;
+                    }
                     // As in client-go, a watch that worked before its connection was lost is opened
                     // again immediately.
                     Err(error @ RoundError::Broken(_)) if !is_brief => {

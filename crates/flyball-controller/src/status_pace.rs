@@ -8,6 +8,7 @@ use std::time::Duration;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscalerStatus as Status;
 
 use crate::key::ObjectKey;
+use crate::lanes::{self, Backend};
 
 /// The pace of these writes. **Bound:** one time for each HPA, removed with it. Cheap to clone.
 #[derive(Clone, Debug, Default)]
@@ -23,7 +24,8 @@ impl StatusPace {
         Self { interval, written }
     }
 
-    /// Whether the write of `new` over `old` can wait; `now` is the time since the start.
+    /// Whether the write of `new` over `old` can wait; `now` is the time since the start. While other writes wait for the
+    /// rate limit, the interval is twice as long, because this one would only make its sync late.
     pub(crate) fn can_wait(
         &self,
         hpa: &ObjectKey,
@@ -32,7 +34,13 @@ impl StatusPace {
     ) -> bool {
         let written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
         let last = written.get(hpa);
-        let is_early = last.is_some_and(|last| now.saturating_sub(*last) < self.interval);
+        let interval = self.interval
+            * if lanes::is_busy(&Backend::WriteStatus) {
+                2
+            } else {
+                1
+            };
+        let is_early = last.is_some_and(|last| now.saturating_sub(*last) < interval);
         is_early && differ_only_in_usage(old, new)
     }
 

@@ -152,6 +152,11 @@ impl<K: Ord + Clone + fmt::Display> WorkQueue<K> {
         self.state().started.contains_key(key)
     }
 
+    /// See [`Queue::throttled`].
+    pub fn throttled(&self, key: &K, waited_ms: i64) {
+        self.state().queue.throttled(key, waited_ms);
+    }
+
     /// When a run should have taken place.
     pub fn due(&self, run: &Run<K>) -> Due {
         self.state().queue.due(run)

@@ -2,7 +2,7 @@
 //! decision reads instead of the pods.
 //! Invariant: the sums equal those over the present pods, whatever was added and removed before.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::metric::{Aim, Metric};
 use crate::pod::{Phase, PodFacts, ReadyState, Sample};
@@ -268,16 +268,17 @@ impl Groups {
         now: Instant,
     ) -> Self {
         let mut groups = Self::new(rule);
-        let mut unclaimed: BTreeMap<&str, &Sample> = samples
-            .iter()
-            .map(|(name, sample)| (&**name, sample))
-            .collect();
+        // Pods usually come in the order of their names. Then this neither searches nor allocates.
+        let (mut unclaimed, mut searched) = (samples.iter().peekable(), BTreeSet::new());
         for pod in pods {
-            unclaimed.remove(&*pod.name);
-            let member = Member::new(&groups.rule, pod, samples.get(&pod.name), now);
-            groups.add(&member);
+            let next = unclaimed.next_if(|(name, _)| **name == pod.name);
+            let sample = next.map(|(_, sample)| sample).or_else(|| {
+                searched.insert(&pod.name);
+                samples.get(&pod.name)
+            });
+            groups.add(&Member::new(&groups.rule, pod, sample, now));
         }
-        for sample in unclaimed.values() {
+        for (_, sample) in unclaimed.filter(|(name, _)| !searched.contains(name)) {
             groups.add_stray(sample.value);
         }
         groups

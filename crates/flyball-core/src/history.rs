@@ -48,7 +48,7 @@ impl History {
     }
 
     /// Copies `other`, reusing the memory.
-    pub(crate) fn copy(&mut self, other: &Self) {
+    pub fn copy(&mut self, other: &Self) {
         match (&mut self.recommendations, &other.recommendations) {
             (Some(mine), Some(theirs)) => mine.clone_from(theirs),
             (mine, theirs) => mine.clone_from(theirs),

@@ -256,7 +256,7 @@ impl Bundle {
     fn scale(&self, hpa: &HorizontalPodAutoscaler) -> Result<Scale, ScaleProblem> {
         let reference = &hpa.spec.scale_target_ref;
         let group = group_of(&reference.api_version)
-            .map_err(|error| ScaleProblem::ApiVersion(error.into()))?;
+            .map_err(|error| ScaleProblem::ApiVersion(error.0.into()))?;
         let absent = || {
             let place = if group.is_empty() {
                 "the core group"

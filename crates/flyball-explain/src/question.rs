@@ -127,7 +127,7 @@ impl Question {
     }
 }
 
-/// Resource and name of the object that a metric describes. A namespace is in the path already.
+/// The parts of the URL that name the object of an Object metric: its resource and name, or `metrics` if the object is the namespace.
 fn described(spec: &MetricSpec) -> Option<Vec<String>> {
     let object = &spec.object.as_ref()?.described_object;
     let resource = match group_of(&object.api_version).unwrap_or_default() {

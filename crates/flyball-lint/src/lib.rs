@@ -75,7 +75,7 @@ pub struct Unreadable {
     pub help: String,
 }
 
-/// Returns the text of a file.
+/// Returns the bytes of a file.
 pub type Read<'a> = &'a (dyn Fn(&str) -> io::Result<Vec<u8>> + Sync);
 
 /// Checks the autoscalers of all files together. `read` is called again for files with findings.

@@ -124,7 +124,7 @@ impl Found<'_> {
         };
         let rules = match kind.decode(version, survey.object) {
             Ok(object) => broken_rules(kind, object),
-            Err(why) => return vec![self.whole(why)],
+            Err(why) => return vec![self.whole(why.0)],
         };
         for error in rules.iter().filter(|error| !is_reported(error)) {
             let (fault, advice) = (Fault::Rule(error.kind), advice::rule(error));

@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
+use flyball_api::InputError;
 pub use flyball_api::validation::metadata::Scope;
 use serde_json::{Value, json};
 
@@ -76,7 +77,7 @@ pub struct Codec {
     ///
     /// # Errors
     /// Why it cannot be read.
-    pub decode: fn(Value) -> Result<Value, String>,
+    pub decode: fn(Value) -> Result<Value, InputError>,
     /// Stored to served.
     pub encode: fn(&Value) -> Value,
     /// Which defaults are used for missing fields.
@@ -293,7 +294,7 @@ impl Kind {
     ///
     /// # Errors
     /// Why it can't be read.
-    pub fn decode(&self, version: &Version, mut object: Value) -> Result<Value, String> {
+    pub fn decode(&self, version: &Version, mut object: Value) -> Result<Value, InputError> {
         if let Some(node) = self.node(&self.group, &version.name) {
             zero::omit(node, &mut object, Zeros::Scalars);
         }

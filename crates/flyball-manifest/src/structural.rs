@@ -1,6 +1,7 @@
 //! Applies the schema of a CustomResourceDefinition to an object: removes unknown fields, sets
 //! defaults, and validates. Source: apiextensions apiserver/schema. CEL rules are in the plane.
 
+use flyball_api::InputError;
 use flyball_api::object;
 use serde_json::{Value, json};
 
@@ -43,9 +44,9 @@ pub fn is_too_deep(value: &Value) -> bool {
 ///
 /// # Errors
 /// Why it can't be read.
-pub fn read(object: &mut Value, schema: &Schema) -> Result<Vec<String>, String> {
+pub fn read(object: &mut Value, schema: &Schema) -> Result<Vec<String>, InputError> {
     if is_too_deep(object) {
-        return Err(format!("it has more than {DEPTH_MAX} levels of nesting"));
+        return Err(format!("it has more than {DEPTH_MAX} levels of nesting").into());
     }
     let mut unknown = prune::prune(object, schema);
     unknown.extend(settle_metadata(object)?);
@@ -58,7 +59,7 @@ pub fn read(object: &mut Value, schema: &Schema) -> Result<Vec<String>, String> 
 ///
 /// # Errors
 /// A value has a wrong type. Upstream: `GetObjectMetaWithOptions`.
-fn settle_metadata(object: &mut Value) -> Result<Vec<String>, String> {
+fn settle_metadata(object: &mut Value) -> Result<Vec<String>, InputError> {
     const HOLDER: Gvk<'static> = Gvk::new("", "v1", "ConfigMap");
     let Some(metadata) = object.get("metadata") else {
         return Ok(Vec::new());

@@ -7,12 +7,12 @@ use super::Checker;
 /// Each problem as `line:column field: message`.
 fn problems(gates: Gates, text: &str) -> Vec<String> {
     let problems = Checker::new(gates).check(text.as_bytes()).problems;
-    let told = problems.iter().map(|one| {
+    let reported = problems.iter().map(|one| {
         let (line, column, field, message) = (one.line, one.column, &one.field, &one.message);
         assert!(!one.advice.is_empty(), "{message}");
         format!("{line}:{column} {field}: {message}")
     });
-    told.collect()
+    reported.collect()
 }
 
 #[track_caller]

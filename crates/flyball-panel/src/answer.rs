@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_plane::manifest::Problem;
+use flyball_sim::InputError;
 use flyball_sim::manifests::Contents;
 use flyball_sim::roll::{self, Alike};
 use flyball_sim::scenario::of_manifests::{self, Missing};
@@ -204,12 +205,12 @@ pub(crate) fn csv(question: &Question) -> Option<String> {
 }
 
 /// The scenario with its changes, or its first problem.
-pub(crate) fn document(question: &Question) -> Result<Document, String> {
+pub(crate) fn document(question: &Question) -> Result<Document, InputError> {
     let first = |problems: Vec<Trouble>| problems.into_iter().next();
     let message = |problems| first(problems).map_or_else(String::new, |problem| problem.message);
     let prepared = Prepared::of(&question.text, &question.changes);
     prepared.world.map_err(message)?;
-    read(&prepared.text).map_err(message)
+    Ok(read(&prepared.text).map_err(message)?)
 }
 
 /// The manifests of the autoscalers; `None` if the scenario has problems.
@@ -257,7 +258,7 @@ impl Prepared {
             Err(problems) => return refused(text, problems),
         };
         if let Err(why) = control::apply(&mut document, changes) {
-            return refused(text, vec![Trouble::whole(why)]);
+            return refused(text, vec![Trouble::whole(why.0)]);
         }
         // The places of problems must match the text that the page will show.
         let text = document.text();
@@ -303,18 +304,18 @@ fn read(text: &str) -> Result<Document, Vec<Trouble>> {
 }
 
 /// The world of a scenario, unless it is too large for the panel.
-pub(crate) fn small_world(scenario: &Scenario) -> Result<World, String> {
+pub(crate) fn small_world(scenario: &Scenario) -> Result<World, InputError> {
     if scenario.workloads.len() > WORKLOADS_MAX || scenario.load_days() > LOAD_DAYS_MAX {
         return Err(format!(
             "the panel takes up to {WORKLOADS_MAX} workloads, and {LOAD_DAYS_MAX} days of all loads together: use flyball simulate"
-        ));
+        ).into());
     }
-    scenario.world().map_err(|error| error.to_string())
+    scenario.world().map_err(InputError::new)
 }
 
 fn world(document: &Document) -> Result<World, Vec<Trouble>> {
     let scenario = document.scenario().map_err(|refused| troubles(refused.0))?;
-    let world = small_world(&scenario).map_err(|why| vec![Trouble::whole(why)])?;
+    let world = small_world(&scenario).map_err(|why| vec![Trouble::whole(why.0)])?;
     let syncs = |autoscaler: &flyball_sim::world::Autoscaler| {
         i64::from(world.end) / i64::from(autoscaler.period.max(1))
     };

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use flyball_sim::InputError;
 use flyball_sim::scenario::Document;
 use flyball_sim::scenario::scaled::scaled;
 use flyball_sim::scenario::unit::Seconds;
@@ -203,12 +204,12 @@ pub(crate) struct Setting {
 ///
 /// # Errors
 /// A text that describes which change is not possible and why.
-pub(crate) fn apply(document: &mut Document, changes: &Changes) -> Result<(), String> {
+pub(crate) fn apply(document: &mut Document, changes: &Changes) -> Result<(), InputError> {
     for (name, value) in changes {
         if name.starts_with("spec.") {
-            document.set(&format!("hpa.{name}"), value.clone())?;
+            document.try_set(&format!("hpa.{name}"), value.clone())?;
         } else if CONTROLS.iter().all(|control| control.name != name) {
-            return Err(format!("there is no control {name}"));
+            return Err(format!("there is no control {name}").into());
         }
     }
     let own = document.value()["workloads"][0]["load"]["cpu"].clone();
@@ -223,9 +224,9 @@ pub(crate) fn apply(document: &mut Document, changes: &Changes) -> Result<(), St
         // The stabilization window of the manifest takes precedence over the controller's, so that
         // one is changed if it exists.
         if control.name == "window" && !written.is_null() && has_window(document.value()) {
-            document.set(DOWN_WINDOW, value.clone())?;
+            document.try_set(DOWN_WINDOW, value.clone())?;
         } else {
-            document.set(control.path, written)?;
+            document.try_set(control.path, written)?;
         }
     }
     Ok(())
@@ -319,13 +320,13 @@ impl Control {
 }
 
 impl Form {
-    fn written(self, value: &Value) -> Result<Value, String> {
+    fn written(self, value: &Value) -> Result<Value, InputError> {
         match self {
             _ if value.is_null() => Ok(Value::Null),
             Self::Plain => Ok(value.clone()),
             Self::Time => {
                 let seconds: Seconds =
-                    serde_json::from_value(value.clone()).map_err(|error| error.to_string())?;
+                    serde_json::from_value(value.clone()).map_err(InputError::new)?;
                 Ok(seconds.to_string().into())
             }
             Self::Cores => {
@@ -336,7 +337,7 @@ impl Form {
                 .iter()
                 .find(|(name, _)| value == name)
                 .and_then(|(_, load)| serde_json::from_str(load).ok())
-                .ok_or_else(|| format!("there is no traffic with the name {value}")),
+                .ok_or_else(|| format!("there is no traffic with the name {value}").into()),
         }
     }
 

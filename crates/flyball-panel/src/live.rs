@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use axum::http::HeaderMap;
 use flyball_plane::Token;
+use flyball_sim::InputError;
 use flyball_trace::DecisionRecord;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -164,7 +165,7 @@ impl Live {
     }
 
     /// A scenario with the manifests and the recent load of an autoscaler.
-    pub(crate) async fn scenario(&self, autoscaler: &str) -> Result<String, String> {
+    pub(crate) async fn scenario(&self, autoscaler: &str) -> Result<String, InputError> {
         let (namespace, name) = autoscaler.split_once('/').unwrap_or_default();
         let manifests = (self.0.read)(namespace.to_owned(), name.to_owned()).await?;
         let shown = newest(&self.decisions(), autoscaler);

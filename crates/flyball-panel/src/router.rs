@@ -182,7 +182,7 @@ async fn live_decision(live: Live, Query(which): Query<Which>) -> Response {
 async fn live_scenario(live: Live, Query(which): Query<Which>) -> Response {
     match live.scenario(&which.autoscaler).await {
         Ok(text) => text.into_response(),
-        Err(why) => (StatusCode::CONFLICT, why).into_response(),
+        Err(why) => (StatusCode::CONFLICT, why.0).into_response(),
     }
 }
 

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicUsize;
 
+use flyball_sim::InputError;
 use flyball_sim::part::WHOLE;
 use flyball_sim::scenario::Document;
 use flyball_sim::tune::{self, Advice, Alone, Change, Options, Pain, Point, Problem, Score};
@@ -83,17 +84,19 @@ struct Effect {
 /// Searches for better settings of the first workload's autoscaler, which the controls change as
 /// well.
 pub(crate) fn search(question: &Question) -> Answer {
-    front(question).map_or_else(Answer::Problem, Answer::Found)
+    front(question).map_or_else(|why| Answer::Problem(why.0), Answer::Found)
 }
 
-fn front(question: &Question) -> Result<Front, String> {
+fn front(question: &Question) -> Result<Front, InputError> {
     let document = answer::document(question)?;
     let runs = runs(&document)?;
     let problem = problem(&document)?;
     let found = tune::search(&problem, WHOLE, runs, &AtomicUsize::new(0));
-    let advice = Advice::new(&problem, found, None).map_err(text)?;
+    let advice = Advice::new(&problem, found, None).map_err(InputError::new)?;
     let row = |point: &Point| {
-        let changes = advice.changes_of(&problem, point).map_err(text)?;
+        let changes = advice
+            .changes_of(&problem, point)
+            .map_err(InputError::new)?;
         let bought = changes.iter().map(|change| bought(&advice, point, change));
         let mut front = advice.found.points.iter();
         Ok(Row {
@@ -109,28 +112,28 @@ fn front(question: &Question) -> Result<Front, String> {
     Ok(Front {
         autoscaler: problem.name().to_owned(),
         unit: advice.unit(),
-        rows: rows.collect::<Result<_, String>>()?,
+        rows: rows.collect::<Result<_, InputError>>()?,
         limit: advice.ceiling.clone().or_else(|| advice.limit()),
         alone: advice.alone.iter().map(effect).collect(),
     })
 }
 
 /// The number of runs, so that the search does not take too long.
-fn runs(document: &Document) -> Result<usize, String> {
-    let scenario = document.scenario().map_err(text)?;
+fn runs(document: &Document) -> Result<usize, InputError> {
+    let scenario = document.scenario().map_err(InputError::new)?;
     let seconds = answer::small_world(&scenario)?.end;
     let runs = SECONDS_MAX / seconds.max(1) as usize;
     if runs < RUNS_MIN {
         let most = SECONDS_MAX / RUNS_MIN / 60;
         return Err(format!(
             "a search with more than {most} simulated minutes takes too long: shorten duration, or use flyball tune"
-        ));
+        ).into());
     }
     Ok(runs.min(RUNS_MAX))
 }
 
 /// The autoscaler of the first workload.
-fn problem(document: &Document) -> Result<Problem, String> {
+fn problem(document: &Document) -> Result<Problem, InputError> {
     let manifest = &document.value()["workloads"][0]["hpa"];
     let options = Options {
         pain: Pain::Above,
@@ -140,15 +143,8 @@ fn problem(document: &Document) -> Result<Problem, String> {
         peak_percent: None,
         autoscaler: manifest["metadata"]["name"].as_str().map(str::to_owned),
     };
-    Problem::new(vec![document.scenario().map_err(text)?], options).map_err(text)
-}
-
-#[expect(
-    clippy::needless_pass_by_value,
-    reason = "map_err passes the error by value"
-)]
-fn text(error: impl ToString) -> String {
-    error.to_string()
+    Problem::new(vec![document.scenario().map_err(InputError::new)?], options)
+        .map_err(InputError::new)
 }
 
 /// The settings that were found, with today's and the recommended one.
@@ -279,7 +275,7 @@ mod tests {
             ),
         ] {
             let error = front(&asked(RAMP, &changes)).unwrap_err();
-            assert!(error.contains(why), "{error}");
+            assert!(error.0.contains(why), "{error}");
         }
     }
 }

@@ -91,7 +91,7 @@ impl Patched {
             return Ok(Said::Expected);
         }
         let json = self.text.as_bytes();
-        let found = TypeMeta::read(json).map_err(|why| self.refusal(&why))?;
+        let found = TypeMeta::read(json).map_err(|why| self.refusal(&why.0))?;
         match found.beside(gvk, Missing::Unversioned) {
             Said::Expected => Ok(Said::Expected),
             Said::Unversioned => Ok(Said::Unversioned),
@@ -274,7 +274,7 @@ impl<'a> Expected<'a> {
         let refuse = |why: &str| patched.refusal(why);
         let version = match patched.origin {
             Origin::Document if self.kind.custom.is_none() => {
-                let said = TypeMeta::read(patched.text.as_bytes()).map_err(|why| refuse(&why))?;
+                let said = TypeMeta::read(patched.text.as_bytes()).map_err(|why| refuse(&why.0))?;
                 self.version_of(&said.beside(self.gvk(), Missing::Unversioned))
             }
             // Upstream goes on with the type it has, whatever the object says that it is.
@@ -299,7 +299,7 @@ impl<'a> Expected<'a> {
             mut strict,
         } = decoded;
         let unknown = self.kind.strategy.read(&self.version.name, &mut object);
-        let unknown = unknown.map_err(|why| refuse(&why))?;
+        let unknown = unknown.map_err(|why| refuse(&why.0))?;
         strict.extend(
             unknown
                 .iter()
@@ -307,7 +307,7 @@ impl<'a> Expected<'a> {
         );
         let warnings = judged(strict, strictness, &refuse)?;
         let object = self.kind.decode(self.version, object);
-        let object = object.map_err(|why| refuse(&why).warned(&warnings))?;
+        let object = object.map_err(|why| refuse(&why.0).warned(&warnings))?;
         Ok((object, warnings))
     }
 }
@@ -317,7 +317,7 @@ impl<'a> Expected<'a> {
 /// # Errors
 /// 400 with upstream's reason.
 pub(crate) fn typed(schema: &Schema, gvk: Gvk<'_>, json: &[u8]) -> Result<Decoded, Refusal> {
-    let found = TypeMeta::read(json).map_err(|why| unrecognized(gvk.kind, &why, json))?;
+    let found = TypeMeta::read(json).map_err(|why| unrecognized(gvk.kind, &why.0, json))?;
     let handled = |why: &str| {
         let named = found.named(gvk);
         Refusal::bad_request(format!(

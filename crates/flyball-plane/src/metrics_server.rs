@@ -126,7 +126,8 @@ impl MetricsServer {
         let gate = match config.admission {
             Admission::Everybody => Gate::Open,
             Admission::FrontProxy { authorities, names } => Gate::Certificate(Arc::new(
-                Authority::new(&authorities, names).map_err(MetricsServerError::Authorities)?,
+                Authority::new(&authorities, names)
+                    .map_err(|why| MetricsServerError::Authorities(why.0))?,
             )),
         };
         Ok(Self {

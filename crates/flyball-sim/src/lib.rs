@@ -51,6 +51,7 @@ mod utilization;
 pub mod world;
 
 pub use figures::Figures;
+pub use flyball_api::InputError;
 pub use recording::Recording;
 pub use report::Report;
 pub use run::run;

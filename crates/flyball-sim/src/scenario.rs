@@ -1,14 +1,14 @@
 //! A scenario: the manifests of workloads and their autoscalers, a load, and how pods and metrics
 //! behave. The simulator, `flyball tune`, the panel and `flyball up --scenario` all use it.
 //!
-//! The settings for pods and loads are converted to annotations of the Deployment, which the plane
-//! and this crate read with the same code (`flyball_world`).
+//! The simulator and the plane use the same rules (`flyball_world`). The plane gets the settings as annotations of the Deployment.
 
 mod annotate;
 mod build;
 pub mod csv;
 mod doubt;
 mod metric;
+mod model;
 pub mod of_manifests;
 mod place;
 mod read;

@@ -3,6 +3,7 @@
 
 use std::ops::Range;
 
+use flyball_api::InputError;
 use rayon::prelude::*;
 use serde_json::{Number, Value, json};
 use thiserror::Error;
@@ -64,7 +65,7 @@ impl Axis {
     ///
     /// # Errors
     /// A description of the problem, with an example.
-    pub fn parse(text: &str) -> Result<Self, String> {
+    pub fn read(text: &str) -> Result<Self, InputError> {
         let (path, values) = text.split_once('=').ok_or_else(|| {
             format!("{text:?} has no =; write for example controller.tolerance=0..0.3/4")
         })?;
@@ -90,6 +91,11 @@ impl Axis {
             path: path.to_owned(),
             values,
         })
+    }
+
+    /// [`Self::read`] with the error as text.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        Ok(Self::read(text)?)
     }
 
     /// Whether the field only belongs to an autoscaler or the controller's flags, so that loads and
@@ -134,7 +140,7 @@ fn range(from: &str, to: &str, count: u32) -> Option<Vec<Value>> {
         };
         return Some((0..count).map(value).collect());
     }
-    let (from, to) = (Seconds::parse(from).ok()?, Seconds::parse(to).ok()?);
+    let (from, to) = (Seconds::read(from).ok()?, Seconds::read(to).ok()?);
     let value = |index| {
         Seconds(integer32(
             between(from.0.into(), to.0.into(), index).round(),

@@ -65,7 +65,7 @@ fn every_file_fits_the_published_schema() {
 }
 
 #[test]
-fn what_is_wrong_is_told_with_its_place_and_what_to_do() {
+fn what_is_wrong_is_reported_with_its_place_and_what_to_do() {
     let manifests = "  deployment:\n    apiVersion: apps/v1\n    kind: Deployment\n    metadata: {name: web}\n    spec:\n      selector: {matchLabels: {app: web}}\n      template:\n        metadata: {labels: {app: web}}\n        spec: {containers: [{name: app, image: a}]}\n";
     for (head, expected) in [
         (

@@ -179,7 +179,7 @@ pub enum Step {
 /// The pods that match the selector, by class.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PodCounts {
-    /// All pods.
+    /// All pods that the selector matches.
     pub selected: i64,
     /// With a sample that is part of the average.
     pub counted: i64,

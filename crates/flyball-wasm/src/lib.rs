@@ -4,6 +4,7 @@
 
 use std::cell::RefCell;
 
+use flyball_sim::InputError;
 use flyball_sim::scenario::Document;
 use flyball_sim::{Recording, Report};
 use serde_json::json;
@@ -46,7 +47,7 @@ pub fn answer(scenario: &[u8]) -> String {
         .to_string()
 }
 
-fn report(scenario: &[u8]) -> Result<Report, String> {
+fn report(scenario: &[u8]) -> Result<Report, InputError> {
     let open = |name: &str| Err(format!("{name} cannot be opened in a browser"));
     let refused = |refused: flyball_sim::scenario::Refused| {
         let problems = refused.0.iter().map(|problem| {
@@ -57,7 +58,7 @@ fn report(scenario: &[u8]) -> Result<Report, String> {
     };
     let document = Document::read(scenario, &open).map_err(refused)?;
     let scenario = document.scenario().map_err(refused)?;
-    let world = scenario.world().map_err(|error| error.to_string())?;
+    let world = scenario.world().map_err(InputError::new)?;
     Ok(Report::of(&world, &Recording::of(&world)))
 }
 

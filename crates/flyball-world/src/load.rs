@@ -51,6 +51,7 @@ pub mod sample;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use flyball_api::InputError;
 use flyball_api::time::{self, UnixMs};
 use serde_json::{Map, Value};
 
@@ -65,7 +66,7 @@ use super::view::{Kind, ObjectKey, View};
 /// The annotation with the load.
 pub const LOAD: &str = "flyball.dev/load";
 
-/// A load, read.
+/// The load on a workload over time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Load {
     epoch_ms: UnixMs,
@@ -112,7 +113,15 @@ pub struct LoadError {
     pub why: String,
 }
 
+/// A field and what is wrong with it.
 type Fault = (String, String);
+
+impl LoadError {
+    fn of(object: &Value, (field, why): Fault) -> Self {
+        let object = ObjectKey::of(object).to_string();
+        Self { object, field, why }
+    }
+}
 
 impl Load {
     /// The load in the annotation of `object`; `None` without the annotation.
@@ -120,18 +129,22 @@ impl Load {
         let Some(text) = annotation(object, LOAD) else {
             return Ok(None);
         };
-        Self::parse(text, created_ms(object))
-            .map(Some)
-            .map_err(|(field, why)| LoadError {
-                object: ObjectKey::of(object).to_string(),
-                field,
-                why,
-            })
+        let load = Self::parse(text, created_ms(object));
+        load.map(Some).map_err(|fault| LoadError::of(object, fault))
+    }
+
+    /// The load of `object` from the JSON that an annotation would have.
+    pub fn from_json(load: &Value, object: &Value) -> Result<Self, LoadError> {
+        Self::of_fields(load, created_ms(object)).map_err(|fault| LoadError::of(object, fault))
     }
 
     fn parse(text: &str, created_ms: UnixMs) -> Result<Self, Fault> {
         let root: Value =
             serde_json::from_str(text).map_err(|error| fault("json", error.to_string()))?;
+        Self::of_fields(&root, created_ms)
+    }
+
+    fn of_fields(root: &Value, created_ms: UnixMs) -> Result<Self, Fault> {
         let Some(fields) = root.as_object() else {
             return Err(fault("json", "must be an object"));
         };
@@ -171,7 +184,7 @@ impl Load {
                     seed.ok_or_else(|| fault(field, "must be a whole number of at least 0"))?;
             }
             "cpu" | "memory" => {
-                let curve = Curve::parse(value).map_err(|why| fault(field, why))?;
+                let curve = Curve::read(value).map_err(|why| fault(field, why))?;
                 self.resources.insert(field.to_owned(), curve);
             }
             "idle" => {
@@ -182,7 +195,7 @@ impl Load {
             }
             "each" => {
                 self.each = entries(field, value, &|path, value| {
-                    Curve::parse(value).map_err(|why| fault(path, why))
+                    Curve::read(value).map_err(|why| fault(path, why))
                 })?;
             }
             "shares" => self.shares = entries(field, value, &share)?,
@@ -193,11 +206,11 @@ impl Load {
             }
             "queues" => {
                 self.queues = entries(field, value, &|path, value| {
-                    Queue::parse(value).map_err(|why| fault(path, why))
+                    Queue::read(value).map_err(|why| fault(path, why))
                 })?;
             }
             "retries" => {
-                let retries = Retries::parse(value).map_err(|why| fault(field, why))?;
+                let retries = Retries::read(value).map_err(|why| fault(field, why))?;
                 self.retries = Some(retries);
             }
             _ => {
@@ -233,15 +246,24 @@ impl Load {
 
 /// The text of the annotation with the total of `resource` (`cpu`, `memory`) replaced by a
 /// constant. Commands that set the load write it to the workload. The error names the field.
-pub fn with_constant(current: Option<&str>, resource: &str, total: &str) -> Result<String, String> {
+pub fn set_constant(
+    current: Option<&str>,
+    resource: &str,
+    total: &str,
+) -> Result<String, InputError> {
     let text_of = |(field, why): Fault| format!("{field}: {why}");
     let current = current.unwrap_or("{}");
     Load::parse(current, 0).map_err(text_of)?;
-    let mut root: Value = serde_json::from_str(current).map_err(|error| error.to_string())?;
+    let mut root: Value = serde_json::from_str(current).map_err(InputError::new)?;
     put(&mut root, &[resource], Value::from(total));
     let text = root.to_string();
     Load::parse(&text, 0).map_err(text_of)?;
     Ok(text)
+}
+
+/// [`set_constant`] with the error as text.
+pub fn with_constant(current: Option<&str>, resource: &str, total: &str) -> Result<String, String> {
+    Ok(set_constant(current, resource, total)?)
 }
 
 fn fault(field: &str, why: impl Into<String>) -> Fault {
@@ -267,7 +289,7 @@ fn share(path: &str, value: &Value) -> Result<u32, Fault> {
 
 fn series(path: &str, value: &Value) -> Result<Vec<Series>, Fault> {
     let Some(list) = value.as_array() else {
-        let curve = Curve::parse(value).map_err(|why| fault(path, why))?;
+        let curve = Curve::read(value).map_err(|why| fault(path, why))?;
         return Ok(vec![Series {
             labels: Map::new(),
             curve,
@@ -279,7 +301,7 @@ fn series(path: &str, value: &Value) -> Result<Vec<Series>, Fault> {
             .and_then(Value::as_object)
             .cloned()
             .unwrap_or_default();
-        let curve = Curve::parse(entry.get("value").unwrap_or(&Value::Null))
+        let curve = Curve::read(entry.get("value").unwrap_or(&Value::Null))
             .map_err(|why| fault(path, why))?;
         Ok(Series { labels, curve })
     };
@@ -390,7 +412,7 @@ mod tests {
             match (with_constant(current, resource, total), expected) {
                 (Ok(text), Ok(expected)) => assert_eq!(text, expected),
                 (Err(error), Err(expected)) => assert!(error.starts_with(expected), "{error}"),
-                (told, expected) => panic!("{told:?} is not {expected:?}"),
+                (found, expected) => panic!("{found:?} is not {expected:?}"),
             }
         }
     }

@@ -9,17 +9,30 @@ use serde_json::{Map, Value, json};
 use super::view::{Kind, ObjectKey};
 pub use flyball_api::object::{is_being_deleted, label, name, namespace, uid};
 
+/// The value at a JSON pointer. `Value::pointer` allocates twice for each step, for escapes that hardly any pointer has.
+fn at<'a>(object: &'a Value, pointer: &str) -> Option<&'a Value> {
+    if pointer.contains('~') {
+        return object.pointer(pointer);
+    }
+    pointer
+        .split('/')
+        .skip(1)
+        .try_fold(object, |value, step| match value {
+            Value::Array(items) => items.get(step.parse::<usize>().ok()?),
+            _ => value.get(step),
+        })
+}
+
 /// The string at a JSON pointer; `""` if there is none.
 pub fn text<'a>(object: &'a Value, pointer: &str) -> &'a str {
-    object
-        .pointer(pointer)
+    at(object, pointer)
         .and_then(Value::as_str)
         .unwrap_or_default()
 }
 
 /// The integer at a JSON pointer.
 pub fn int(object: &Value, pointer: &str) -> Option<i64> {
-    object.pointer(pointer).and_then(Value::as_i64)
+    at(object, pointer).and_then(Value::as_i64)
 }
 
 /// The integer at a JSON pointer; 0 if absent, because Kubernetes omits counters of 0 in a status.
@@ -29,23 +42,21 @@ pub fn count(object: &Value, pointer: &str) -> i64 {
 
 /// True when the boolean at a JSON pointer is set.
 pub fn is_set(object: &Value, pointer: &str) -> bool {
-    object
-        .pointer(pointer)
+    at(object, pointer)
         .and_then(Value::as_bool)
         .unwrap_or(false)
 }
 
 /// The elements of the array at a JSON pointer; none when absent.
 pub fn items<'a>(object: &'a Value, pointer: &str) -> &'a [Value] {
-    object
-        .pointer(pointer)
+    at(object, pointer)
         .and_then(Value::as_array)
         .map_or(&[], Vec::as_slice)
 }
 
 /// `metadata.annotations[key]`.
 pub fn annotation<'a>(object: &'a Value, key: &str) -> Option<&'a str> {
-    object.pointer("/metadata/annotations")?.get(key)?.as_str()
+    at(object, "/metadata/annotations")?.get(key)?.as_str()
 }
 
 /// The time at a JSON pointer (RFC 3339, any precision), in milliseconds.

@@ -22,6 +22,7 @@
 
 use std::ops::Range;
 
+use flyball_api::InputError;
 use flyball_api::time::{self, UnixMs};
 use serde::Deserialize;
 use serde_json::Value;
@@ -65,11 +66,23 @@ struct Entry {
 
 impl OddPods {
     /// Reads the annotation. The error names the entry and the problem.
-    pub fn parse(text: &str) -> Result<Self, String> {
-        let entries: Vec<Entry> = serde_json::from_str(text).map_err(|error| error.to_string())?;
-        let read = |(index, entry)| Odd::of(entry).map_err(|why| format!("entry {index}: {why}"));
-        let read: Result<Vec<Odd>, String> = entries.into_iter().enumerate().map(read).collect();
+    pub fn read(text: &str) -> Result<Self, InputError> {
+        Self::from_json(&serde_json::from_str(text).map_err(InputError::new)?)
+    }
+
+    /// The same from its JSON.
+    pub fn from_json(list: &Value) -> Result<Self, InputError> {
+        let entries = Vec::<Entry>::deserialize(list).map_err(InputError::new)?;
+        let read =
+            |(index, entry)| Odd::of(entry).map_err(|why| why.at(format_args!("entry {index}")));
+        let read: Result<Vec<Odd>, InputError> =
+            entries.into_iter().enumerate().map(read).collect();
         read.map(Self)
+    }
+
+    /// [`Self::read`] with the error as text.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        Ok(Self::read(text)?)
     }
 
     /// True when all pods are alike.
@@ -126,19 +139,19 @@ impl OddPods {
 }
 
 impl Odd {
-    fn of(entry: Entry) -> Result<Self, String> {
+    fn of(entry: Entry) -> Result<Self, InputError> {
         let which = match (entry.every, entry.only) {
-            (Some(0), _) => return Err("every must be positive".to_owned()),
+            (Some(0), _) => return Err("every must be positive".into()),
             (Some(step), None) => Which::Every {
                 step,
                 from: entry.from.unwrap_or(step - 1),
             },
             (None, Some(only)) if entry.from.is_none() => Which::Only(only),
-            _ => return Err("must have either every, with or without from, or only".to_owned()),
+            _ => return Err("must have either every, with or without from, or only".into()),
         };
         let ready = entry.ready_seconds.map(|seconds| match &seconds {
-            Value::String(text) => Readiness::parse(text),
-            other => Readiness::parse(&other.to_string()),
+            Value::String(text) => Readiness::read(text),
+            other => Readiness::read(&other.to_string()),
         });
         let outages: Option<Vec<_>> = entry
             .unready
@@ -151,9 +164,7 @@ impl Odd {
                 outages.ok_or("unready: must have times such as 2026-01-01T00:00:00Z")?,
             ),
             load: entry.load.unwrap_or(1),
-            ready: ready
-                .transpose()
-                .map_err(|why| format!("readySeconds: {why}"))?,
+            ready: ready.transpose().map_err(|why| why.at("readySeconds"))?,
         })
     }
 }

@@ -195,7 +195,7 @@ pub(crate) fn sources(paths: &[PathBuf], load: &LoadArgs) -> anyhow::Result<Vec<
         } else {
             let mut document = read(&file, &bytes)?;
             for wish in &wishes {
-                wish::apply(&mut document, wish).map_err(UsageError)?;
+                wish::apply(&mut document, wish).map_err(|why| UsageError(why.0))?;
             }
             sources.push(Source { document, origin });
         }

@@ -101,7 +101,7 @@ scripts:
   - do: PATCH /api/v1/namespaces/{ns}/pods/a/status
     body: {metadata: {ownerReferences: [{apiVersion: v1, kind: Pod, name: b, uid: u}], deletionTimestamp: "2020-01-01T00:00:00Z"}, status: {phase: Running}}
     want: 200
-- name: a wrong type inside an embedded struct is told with its name
+- name: a wrong type inside an embedded struct is reported with its name
   steps:
   - do: POST /api/v1/namespaces/{ns}/pods
     body: {apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [{name: c, image: i, livenessProbe: {tcpSocket: {host: 5}}}]}}

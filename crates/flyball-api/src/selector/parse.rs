@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::{Operator, Requirement, SelectorError, check_key};
-use crate::field::{FieldPath, aggregate};
+use crate::field::FieldPath;
 
 /// Upstream: labels/selector.go `Parser.parse`.
 pub(super) fn parse(text: &str) -> Result<Vec<Requirement>, SelectorError> {
@@ -14,7 +14,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<Requirement>, SelectorError> {
         tokens: tokens(text),
         position: 0,
     };
-    parser.requirements().map_err(SelectorError)
+    parser.requirements()
 }
 
 /// A token. Only the parser tells keywords from names, because a value may be called `in`.
@@ -26,6 +26,10 @@ enum Token<'a> {
 }
 
 impl<'a> Token<'a> {
+    fn instead_of(self, expected: &str) -> SelectorError {
+        SelectorError(format!("found '{}', expected: {expected}", self.text()))
+    }
+
     const fn text(self) -> &'a str {
         match self {
             Self::Symbol(text) | Self::Word(text) => text,
@@ -81,50 +85,47 @@ impl<'a> Parser<'a> {
         token
     }
 
-    fn requirements(&mut self) -> Result<Vec<Requirement>, String> {
+    fn requirements(&mut self) -> Result<Vec<Requirement>, SelectorError> {
         let mut requirements = Vec::new();
         loop {
             match self.peek() {
                 Token::Word(_) | Token::Symbol("!") => {}
                 Token::End => return Ok(requirements),
                 other @ Token::Symbol(_) => {
-                    let words = "expected: !, identifier, or 'end of string'";
-                    return Err(format!("found '{}', {words}", other.text()));
+                    return Err(other.instead_of("!, identifier, or 'end of string'"));
                 }
             }
             let requirement = self.requirement();
-            requirements
-                .push(requirement.map_err(|e| format!("unable to parse requirement: {e}"))?);
+            requirements.push(
+                requirement
+                    .map_err(|e| SelectorError(format!("unable to parse requirement: {e}")))?,
+            );
             match self.next() {
                 Token::End => return Ok(requirements),
                 Token::Symbol(",") => {}
                 other => {
-                    let words = "expected: ',' or 'end of string'";
-                    return Err(format!("found '{}', {words}", other.text()));
+                    return Err(other.instead_of("',' or 'end of string'"));
                 }
             }
             let next = self.peek();
             if !matches!(next, Token::Word(_) | Token::Symbol("!")) {
-                return Err(format!(
-                    "found '{}', expected: identifier after ','",
-                    next.text()
-                ));
+                return Err(next.instead_of("identifier after ','"));
             }
         }
     }
 
-    fn requirement(&mut self) -> Result<Requirement, String> {
+    fn requirement(&mut self) -> Result<Requirement, SelectorError> {
         let negated = self.peek() == Token::Symbol("!");
         if negated {
             self.next();
         }
         let key = match self.next() {
             Token::Word(key) => key,
-            other => return Err(format!("found '{}', expected: identifier", other.text())),
+            other => return Err(other.instead_of("identifier")),
         };
         let problems = check_key(key, &FieldPath::nil());
         if !problems.is_empty() {
-            return Err(aggregate(&problems));
+            return Err(SelectorError::of_fields(&problems));
         }
         let (operator, values) = if negated {
             (Operator::DoesNotExist, Vec::new())
@@ -138,10 +139,11 @@ impl<'a> Parser<'a> {
             };
             (operator, values)
         };
-        Requirement::try_new(&FieldPath::nil(), key, operator, values).map_err(|e| aggregate(&e))
+        Requirement::try_new(&FieldPath::nil(), key, operator, values)
+            .map_err(|e| SelectorError::of_fields(&e))
     }
 
-    fn operator(&mut self) -> Result<Operator, String> {
+    fn operator(&mut self) -> Result<Operator, SelectorError> {
         Ok(match self.next() {
             Token::Word("in") => Operator::In,
             Token::Word("notin") => Operator::NotIn,
@@ -151,37 +153,38 @@ impl<'a> Parser<'a> {
             Token::Symbol(">") => Operator::GreaterThan,
             Token::Symbol("<") => Operator::LessThan,
             other => {
-                let words = "expected: in, notin, =, ==, !=, gt, lt";
-                return Err(format!("found '{}', {words}", other.text()));
+                return Err(other.instead_of("in, notin, =, ==, !=, gt, lt"));
             }
         })
     }
 
-    fn exact_value(&mut self) -> Result<String, String> {
+    fn exact_value(&mut self) -> Result<String, SelectorError> {
         if matches!(self.peek(), Token::End | Token::Symbol(",")) {
             return Ok(String::new());
         }
         match self.next() {
             Token::Word(value) => Ok(value.to_owned()),
-            other => Err(format!("found '{}', expected: identifier", other.text())),
+            other => Err(other.instead_of("identifier")),
         }
     }
 
     /// The values between parentheses, sorted, without duplicates. Nothing between two commas is an
     /// empty value.
-    fn value_set(&mut self) -> Result<Vec<String>, String> {
+    fn value_set(&mut self) -> Result<Vec<String>, SelectorError> {
         match self.next() {
             Token::Symbol("(") => {}
-            other => return Err(format!("found '{}' expected: '('", other.text())),
+            other => {
+                return Err(SelectorError(format!(
+                    "found '{}' expected: '('",
+                    other.text()
+                )));
+            }
         }
         let values = match self.peek() {
             Token::Symbol(")") => BTreeSet::from([""]),
             Token::Word(_) | Token::Symbol(",") => self.value_list()?,
             other => {
-                return Err(format!(
-                    "found '{}', expected: ',', ')' or identifier",
-                    other.text()
-                ));
+                return Err(other.instead_of("',', ')' or identifier"));
             }
         };
         // In both cases the closing parenthesis is the next token.
@@ -189,7 +192,7 @@ impl<'a> Parser<'a> {
         Ok(values.into_iter().map(str::to_owned).collect())
     }
 
-    fn value_list(&mut self) -> Result<BTreeSet<&'a str>, String> {
+    fn value_list(&mut self) -> Result<BTreeSet<&'a str>, SelectorError> {
         let mut values = BTreeSet::new();
         loop {
             match self.next() {
@@ -199,7 +202,7 @@ impl<'a> Parser<'a> {
                         Token::Symbol(",") => {}
                         Token::Symbol(")") => return Ok(values),
                         other => {
-                            return Err(format!("found '{}', expected: ',' or ')'", other.text()));
+                            return Err(other.instead_of("',' or ')'"));
                         }
                     }
                 }
@@ -213,10 +216,7 @@ impl<'a> Parser<'a> {
                     }
                 }
                 other => {
-                    return Err(format!(
-                        "found '{}', expected: ',', or identifier",
-                        other.text()
-                    ));
+                    return Err(other.instead_of("',', or identifier"));
                 }
             }
         }

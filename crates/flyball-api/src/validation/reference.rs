@@ -1,5 +1,6 @@
 //! Rules for references to other objects: kind, name, and an API version with a group.
 
+use crate::InputError;
 use crate::autoscaling::v2::CrossVersionObjectReference;
 use crate::field::{FieldError, FieldPath};
 use crate::name;
@@ -44,18 +45,21 @@ fn check_segment(text: &str, path: &FieldPath) -> Vec<FieldError> {
 }
 
 /// What is wrong with the version. Upstream: `ValidateAPIVersion`, schema/group_version.go `ParseGroupVersion`.
-pub(crate) fn check_api_version(version: &str, options: ReferenceOptions) -> Result<(), String> {
+pub(crate) fn check_api_version(
+    version: &str,
+    options: ReferenceOptions,
+) -> Result<(), InputError> {
     if options.allow_invalid_api_version {
         return Ok(());
     }
     let has_group = match version.matches('/').count() {
         0 => false,
         1 => !version.starts_with('/'),
-        _ => return Err(format!("unexpected GroupVersion string: {version}")),
+        _ => return Err(format!("unexpected GroupVersion string: {version}").into()),
     };
     if has_group || options.allow_empty_api_group {
         Ok(())
     } else {
-        Err("apiVersion must specify API group".to_owned())
+        Err("apiVersion must specify API group".into())
     }
 }

@@ -14,7 +14,7 @@ fn the_group_of_an_api_version_is_the_part_before_its_slash() {
     assert_eq!(group_of("v1"), Ok(""));
     assert_eq!(group_of("apps/v1"), Ok("apps"));
     let error = "unexpected GroupVersion string: a/b/c".to_owned();
-    assert_eq!(group_of("a/b/c"), Err(error));
+    assert_eq!(group_of("a/b/c"), Err(error.into()));
 }
 
 /// A server with `kind`, whose object `orders` has two pods, and a gatherer that reads from it.

@@ -48,6 +48,8 @@ struct Sync {
     lane: Option<Arc<Lane>>,
     /// Its position in the queue.
     order: u64,
+    /// How long its requests have waited for rate limits.
+    throttled_ms: i64,
     /// When the request was sent.
     sent_ms: UnixMs,
     /// How often the request was cancelled for others.
@@ -57,8 +59,8 @@ struct Sync {
 #[derive(Debug)]
 struct Served {
     bucket: TokenBucket,
-    /// The syncs that wait for the rate limit.
-    throttled: Overdue<SyncId>,
+    /// The syncs that wait for the rate limit, and since when.
+    throttled: Overdue<(SyncId, UnixMs)>,
     whole: Whole,
     asked_ms: UnixMs,
 }
@@ -102,6 +104,7 @@ impl Schedule {
             place: Place::InLine,
             lane: None,
             order,
+            throttled_ms: 0,
             sent_ms: now_ms,
             displaced: 0,
         };

@@ -10,11 +10,13 @@ use flyball_api::pod::PodMeta;
 use flyball_api::protobuf::{self, Field, Fields, Malformed};
 use flyball_api::selector::Selector;
 use flyball_bridge::metrics_list::{PodMetrics, Samples};
+use http_body_util::BodyExt as _;
 use serde::de::{Error as _, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
 use crate::labelled::{Labelled, Labels};
+use crate::transport::Body;
 
 /// The metrics of pods by their names.
 type Group = BTreeMap<Arc<str>, PodMetrics<()>>;
@@ -27,41 +29,61 @@ pub(super) struct AllPods {
 }
 
 impl AllPods {
-    /// Parses a `PodMetricsList` in protobuf or JSON; `None` if that fails, or if no pod has labels.
-    pub(super) fn parse(body: &[u8]) -> Option<Self> {
+    /// Reads a `PodMetricsList` in protobuf or JSON; `None` if that fails, or if no pod has labels.
+    pub(super) async fn read(mut body: Body) -> Option<Self> {
+        let (mut all, mut unread) = (Self::default(), Vec::new());
+        // The bytes of a protobuf list that are not parsed yet, once its length is known.
+        let mut left = None;
+        while let Some(frame) = body.frame().await {
+            unread.extend_from_slice(frame.ok()?.data_ref().map_or(&[], |data| data));
+            left = left.or_else(|| open_envelope(&mut unread));
+            if let Some(left) = &mut left {
+                let parsed = all.add_protobuf(&unread[..unread.len().min(*left)]).ok()?;
+                unread.drain(..parsed);
+                *left -= parsed;
+            }
+        }
+        let all = match left {
+            Some(0) => all,
+            Some(_) => return None,
+            None => Self::from_json(&unread)?,
+        };
+        all.has_labels.then_some(all)
+    }
+
+    fn from_json(body: &[u8]) -> Option<Self> {
         #[derive(Deserialize)]
         struct List {
             items: AllPods,
         }
-        let pods = match protobuf::unwrap(body) {
-            Ok(list) => Self::from_protobuf(list).ok()?,
-            // One check of the whole text is faster than one of each string in it.
-            Err(Malformed) => {
-                serde_json::from_str::<List>(str::from_utf8(body).ok()?)
-                    .ok()?
-                    .items
-            }
-        };
-        pods.has_labels.then_some(pods)
+        // One check of the whole text is faster than one of each string in it.
+        let list: List = serde_json::from_str(str::from_utf8(body).ok()?).ok()?;
+        Some(list.items)
     }
 
-    fn from_protobuf(list: &[u8]) -> Result<Self, Malformed> {
-        let (mut all, mut pod, mut before) = (Self::default(), Encoded::default(), Vec::new());
+    /// Adds the pods in a part of a list, up to the first one that is not complete. Returns how many bytes they have.
+    fn add_protobuf(&mut self, part: &[u8]) -> Result<usize, Malformed> {
+        let (mut fields, mut parsed) = (Fields(part), 0);
+        let (mut pod, mut before) = (Encoded::default(), Vec::new());
         let mut group = None;
-        for item in protobuf::repeated(list, 2) {
-            let item = item?;
+        while let Some(Ok(field)) = fields.next() {
+            parsed = part.len() - fields.0.len();
+            let (2, Field::Bytes(item)) = field else {
+                continue;
+            };
             pod.read(item)?;
             if pod.group != before {
                 let metadata = PodMeta::from_protobuf(protobuf::bytes(item, 1)?)?;
-                group = Some(all.group(metadata.namespace, metadata.labels));
+                group = Some(self.group(metadata.namespace, metadata.labels));
                 before.clone_from(&pod.group);
             }
             let (group, count) = group.as_mut().ok_or(Malformed)?;
             let name = str::from_utf8(pod.name).map_err(|_| Malformed)?;
-            group.insert(name.into(), PodMetrics::from_protobuf(item)?);
+            let metrics = PodMetrics::from_protobuf(item, group.values().next())?;
+            group.insert(name.into(), metrics);
             **count += 1;
         }
-        Ok(all)
+        Ok(parsed)
     }
 
     /// The pods with these labels, to add some, and the number of all pods.
@@ -101,6 +123,15 @@ impl AllPods {
         let samples: Samples = samples.collect();
         (!samples.is_empty()).then_some(samples)
     }
+}
+
+/// Removes what comes before the fields of a protobuf object, and returns their length; `None` if that has not arrived yet.
+fn open_envelope(start: &mut Vec<u8>) -> Option<usize> {
+    let mut fields = Fields(start.strip_prefix(protobuf::MAGIC)?);
+    let _type = fields.next()?.ok()?;
+    let (_, length) = fields.enter().filter(|(number, _)| *number == 2)?;
+    start.drain(..start.len() - fields.0.len());
+    Some(length)
 }
 
 /// The metadata of a pod in protobuf.
@@ -183,6 +214,21 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::scripted::{in_parts, recorded};
+
+    #[tokio::test]
+    async fn protobuf_in_any_parts_has_the_pods_of_json() {
+        let (body, json) = recorded("metrics");
+        let expected = AllPods::from_json(json.as_bytes()).unwrap();
+        for size in [1, 7, 300, body.len()] {
+            let read = AllPods::read(in_parts(&body, size)).await.unwrap();
+            assert!(read.count == 4 && read.contains(&expected) && expected.contains(&read));
+        }
+        // The last four bytes are empty fields of the envelope.
+        for end in 0..body.len() - 4 {
+            assert!(AllPods::read(in_parts(&body[..end], 100)).await.is_none());
+        }
+    }
 
     #[test]
     fn pods_are_found_by_namespace_and_labels_in_any_order() {
@@ -197,7 +243,7 @@ mod tests {
             json!({"metadata": {"namespace": namespace, "name": name, "labels": {"app": app}},
                 "timestamp": format!("1970-01-01T00:00:0{second}Z"), "containers": [{"usage": {"cpu": "1"}}]})
         });
-        let pods = AllPods::parse(json!({"items": items}).to_string().as_bytes()).unwrap();
+        let pods = AllPods::from_json(json!({"items": items}).to_string().as_bytes()).unwrap();
         assert_eq!(pods.count, 5);
         for (namespace, selector, names) in [
             ("shop", "app=web", Some("abe")),

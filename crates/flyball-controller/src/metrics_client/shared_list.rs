@@ -13,7 +13,7 @@ use flyball_clock::Clock;
 use tokio_util::sync::CancellationToken;
 
 use super::all_pods::AllPods;
-use crate::api_client::{ApiClient, Call};
+use crate::api_client::{ApiClient, TRY_LIMIT};
 use crate::api_error::Asked;
 use crate::{lanes, path};
 
@@ -188,7 +188,13 @@ impl SharedLists {
             resource: "pods.metrics.k8s.io",
             name: "",
         };
-        AllPods::parse(&self.client.call(Call::get(&path, asked)).await.ok()?)
+        self.client.wait_for_token().await;
+        let read = async { AllPods::read(self.client.stream(&path, asked).await.ok()?).await };
+        tokio::select! {
+            biased;
+            pods = read => pods,
+            () = self.clock.sleep(TRY_LIMIT) => None,
+        }
     }
 
     fn scope<'a>(&self, namespace: &'a str) -> &'a str {

@@ -239,7 +239,9 @@ struct Model {
     intervals: Vec<(u8, i64)>,
     /// (due, order, key)
     waiting: Vec<(UnixMs, usize, u8)>,
-    ready: Vec<u8>,
+    /// (key, since, delay)
+    ready: Vec<(u8, UnixMs, i64)>,
+    now_ms: UnixMs,
     again: Vec<u8>,
     running: Vec<u8>,
     order: usize,
@@ -258,8 +260,8 @@ impl Model {
             if !self.again.contains(&key) {
                 self.again.push(key);
             }
-        } else if !self.ready.contains(&key) {
-            self.ready.push(key);
+        } else if self.ready.iter().all(|(k, ..)| *k != key) {
+            self.ready.push((key, self.now_ms, self.delay(key)));
         }
     }
 
@@ -288,8 +290,15 @@ impl Model {
         for (_, _, key) in due {
             self.add(key);
         }
-        (!self.ready.is_empty())
-            .then(|| self.ready.remove(0))
+        let is_latest = |(_, since, delay): &(u8, i64, i64)| {
+            self.ready
+                .iter()
+                .all(|(_, other, its)| (now_ms - since) * its >= (now_ms - other) * delay)
+        };
+        self.ready
+            .iter()
+            .position(is_latest)
+            .map(|latest| self.ready.remove(latest).0)
             .inspect(|key| self.running.push(*key))
     }
 
@@ -297,7 +306,7 @@ impl Model {
         self.running.retain(|k| *k != key);
         if self.again.contains(&key) {
             self.again.retain(|k| *k != key);
-            self.ready.push(key);
+            self.add(key);
         }
     }
 }
@@ -332,6 +341,7 @@ fn step() -> impl Strategy<Value = Step> {
 }
 
 fn play(queue: &mut Queue<u8>, model: &mut Model, step: &Step, now_ms: &mut UnixMs) {
+    model.now_ms = *now_ms;
     match *step {
         Step::Add(key) => {
             queue.add(&key, *now_ms);

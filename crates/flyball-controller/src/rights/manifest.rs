@@ -68,7 +68,7 @@ impl Role {
         }
     }
 
-    /// The verbs of a row that this role needs.
+    /// The verbs of a permission that this role needs.
     fn verbs(self, right: &Right) -> Vec<&'static str> {
         let is_needed = match self {
             Self::Native => right.kind != Some(Kind::Twin),

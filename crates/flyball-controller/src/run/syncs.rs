@@ -7,7 +7,7 @@ use crate::act::regarding;
 use crate::config::Mode;
 use crate::hpa_cache::HpaHandler;
 use crate::key::ObjectKey;
-use crate::lanes::{Lanes, Seat};
+use crate::lanes::{self, Lanes, Seat};
 use crate::lateness::Lateness;
 use crate::queue::{Origin, Run};
 use crate::reconcile::Reconciler;
@@ -55,10 +55,12 @@ impl Syncs {
         } = &*self.reconciler;
         self.handler.begin(&run.key);
         let due = self.handler.queue.due(&run);
-        let next = seat
-            .hold(due, Box::pin(self.reconciler.sync(&run.key)))
-            .await;
-        let next = next.unwrap_or(Next::Nothing);
+        let sync =
+            Box::pin(async { (self.reconciler.sync(&run.key).await, lanes::throttled_ms()) });
+        let (next, throttled_ms) = seat.hold(due, sync).await.unwrap_or((Next::Nothing, 0));
+        if throttled_ms > 0 {
+            self.handler.queue.throttled(&run.key, throttled_ms);
+        }
         if next == Next::Nothing {
             self.lateness.forget(&run.key);
         } else if run.origin != Origin::Event

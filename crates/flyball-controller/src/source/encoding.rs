@@ -119,3 +119,67 @@ pub(super) fn event(frame: &Frame) -> Result<(&str, Encoded<'_>), Unparsed> {
         }
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use flyball_api::pod::Pod;
+
+    use super::super::frames::Frames;
+    use super::*;
+    use crate::api_error::ApiError;
+    use crate::scripted::{in_parts, recorded};
+
+    fn pod(object: Encoded<'_>) -> Pod {
+        match object {
+            Encoded::Json(json) => serde_json::from_str(json).unwrap(),
+            Encoded::Protobuf(message) => Pod::from_protobuf(message).unwrap(),
+        }
+    }
+
+    #[test]
+    fn a_page_is_the_same_in_both_formats() {
+        let (protobuf, json) = recorded("page");
+        let [one, other] = [&protobuf[..], json.as_bytes()].map(|body| {
+            let (metadata, items) = page(body).unwrap();
+            (
+                metadata.resource_version,
+                metadata.token.unwrap(),
+                pod(items[0]),
+            )
+        });
+        assert_eq!(one, other);
+        assert!(page(&protobuf[..protobuf.len() / 2]).is_err());
+    }
+
+    #[tokio::test]
+    async fn a_watch_is_the_same_in_both_formats() {
+        let (protobuf, json) = recorded("watch");
+        let events = async |body, size| {
+            let (mut frames, mut events) = (Frames::new(in_parts(body, size)), Vec::new());
+            while let Some(frame) = frames.next().await.unwrap() {
+                let (kind, object) = event(&frame).unwrap();
+                events.push((kind.to_owned(), object.version().unwrap(), pod(object)));
+            }
+            events
+        };
+        let expected = events(json.as_bytes(), 100).await;
+        assert_eq!(expected.len(), 3);
+        for size in [1, 1000, protobuf.len()] {
+            assert_eq!(events(&protobuf, size).await, expected);
+        }
+    }
+
+    #[tokio::test]
+    async fn an_expired_version_is_recognized_in_both_formats() {
+        let (protobuf, json) = recorded("expired");
+        for body in [&protobuf[..], json.as_bytes()] {
+            let frame = Frames::new(in_parts(body, 10))
+                .next()
+                .await
+                .unwrap()
+                .unwrap();
+            let (kind, object) = event(&frame).unwrap();
+            assert!(kind == "ERROR" && ApiError::from(object.status().unwrap()).is_expired());
+        }
+    }
+}

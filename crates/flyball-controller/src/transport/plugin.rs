@@ -6,6 +6,7 @@ use std::io::{self, IsTerminal};
 use std::process::{ExitStatus, Stdio};
 use std::time::Duration;
 
+use flyball_api::InputError;
 use kube::config::{ExecAuthCluster, ExecConfig, ExecInteractiveMode};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -208,7 +209,7 @@ impl Plugin {
         self.read(&output.stdout)
             .map_err(|problem| PluginError::Output {
                 command: self.command.clone(),
-                problem,
+                problem: problem.0,
             })
     }
 
@@ -225,14 +226,12 @@ impl Plugin {
         }
     }
 
-    fn read(&self, output: &[u8]) -> Result<Given, String> {
+    fn read(&self, output: &[u8]) -> Result<Given, InputError> {
         let answer: Answer = serde_json::from_slice(output)
             .map_err(|error| format!("something that is not an ExecCredential: {error}"))?;
         if answer.api_version != self.version {
             let (has, wants) = (answer.api_version, &self.version);
-            return Err(format!(
-                "the version {has:?}, but its exec entry says {wants:?}"
-            ));
+            return Err(format!("the version {has:?}, but its exec entry says {wants:?}").into());
         }
         let status = answer.status.ok_or("no status")?;
         let full = |text: Option<String>| text.filter(|text| !text.is_empty());
@@ -247,10 +246,10 @@ impl Plugin {
                 key: key.into_bytes(),
             }),
             (None, None) if token.is_none() => {
-                return Err("neither a token nor a certificate".to_owned());
+                return Err("neither a token nor a certificate".into());
             }
             (None, None) => None,
-            _ => return Err("only one of certificate and key".to_owned()),
+            _ => return Err("only one of certificate and key".into()),
         };
         let expires_ms = status
             .expiration_timestamp

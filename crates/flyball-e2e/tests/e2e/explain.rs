@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::deadline::until;
 use crate::kubectl::{Cluster, words};
@@ -74,4 +74,39 @@ fn a_cluster_and_a_bundle_of_it_get_the_same_answer() {
             );
         }
     }
+}
+
+#[test]
+fn lists_of_the_whole_cluster_give_the_answers_of_single_requests() {
+    let cluster = Cluster::plane();
+    let mut items = Vec::new();
+    for number in 0..50 {
+        let (name, labels) = (format!("web-{number}"), json!({"app": number.to_string()}));
+        // The first has no request, the second no target, and the third that of the fourth.
+        let container = json!({"name": "app", "image": "app", "resources": {"requests": (number > 0).then(|| json!({"memory": "16Mi"}))}});
+        let target = match number {
+            1 => "missing",
+            2 => "web-3",
+            _ => &name,
+        };
+        let metric = json!({"type": "Resource", "resource": {"name": "memory", "target": {"type": "Utilization", "averageUtilization": 100}}});
+        items.push(json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": name}, "spec": {
+            "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": {"containers": [container]}}}}));
+        items.push(json!({"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler", "metadata": {"name": name}, "spec": {
+            "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": target}, "maxReplicas": 5, "metrics": [metric]}}));
+    }
+    let file = cluster.path("all.json");
+    std::fs::write(
+        &file,
+        json!({"apiVersion": "v1", "kind": "List", "items": items}).to_string(),
+    )
+    .unwrap();
+    cluster.ok(&format!("create -f {}", file.display()));
+    let single = until(Duration::from_mins(1), || {
+        // With `--pods` no lists are read.
+        let text = asked(&cluster, "explain -A --pods");
+        let is_settled = text.starts_with("autoscalers: 50, with problems: 4\n");
+        if is_settled { Ok(text) } else { Err(text) }
+    });
+    assert_eq!(asked(&cluster, "explain -A"), single);
 }

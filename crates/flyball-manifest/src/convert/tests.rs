@@ -22,18 +22,18 @@ fn converted(text: &str, target: Target) -> (String, Vec<String>) {
 
 #[track_caller]
 fn check(target: Target, before: &str, after: &str, losses: &[&str]) {
-    let (text, told) = converted(before, target);
+    let (text, reported) = converted(before, target);
     assert_eq!(text, after);
-    assert_told(&told, losses);
+    assert_reported(&reported, losses);
 }
 
 #[track_caller]
-fn assert_told(told: &[String], losses: &[&str]) {
-    let said = told
+fn assert_reported(reported: &[String], losses: &[&str]) {
+    let said = reported
         .iter()
         .zip(losses)
-        .all(|(told, loss)| told.contains(loss));
-    assert!(said && told.len() == losses.len(), "{told:#?}");
+        .all(|(reported, loss)| reported.contains(loss));
+    assert!(said && reported.len() == losses.len(), "{reported:#?}");
 }
 
 const FIRST: &str = "# the shop
@@ -139,10 +139,10 @@ fn a_server_reads_the_same_object_from_every_version() {
         let second = format!(
             "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {{name: web}}\nspec: {{{start} maxReplicas: 9, scaleTargetRef: {{apiVersion: apps/v1, kind: Deployment, name: web}}}}\n"
         );
-        let (first, told) = converted(&second, Target::V1);
-        assert_told(&told, losses);
-        let (back, told) = converted(&first, Target::V2);
-        assert_told(&told, &[]);
+        let (first, reported) = converted(&second, Target::V1);
+        assert_reported(&reported, losses);
+        let (back, reported) = converted(&first, Target::V2);
+        assert_reported(&reported, &[]);
         assert_eq!(stored(&first), stored(&second));
         assert_eq!(stored(&back), stored(&second));
     }
@@ -182,8 +182,8 @@ fn what_version_1_does_not_support_is_reported() {
         let metrics = format!("  metrics: [{}]\n# the rest", metrics.join(", "));
         let (start, rest) = SECOND.split_once("  metrics:").unwrap();
         let rest = rest.split_once("# the rest").unwrap().1;
-        let (_, told) = converted(&format!("{start}{metrics}{rest}"), Target::V1);
-        assert_told(&told, &losses);
+        let (_, reported) = converted(&format!("{start}{metrics}{rest}"), Target::V1);
+        assert_reported(&reported, &losses);
     }
 }
 

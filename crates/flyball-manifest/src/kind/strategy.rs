@@ -3,6 +3,7 @@
 
 use std::fmt;
 
+use flyball_api::InputError;
 use flyball_api::name;
 use flyball_api::time::UnixMs;
 use serde_json::{Value, json};
@@ -65,7 +66,7 @@ pub trait Strategy: fmt::Debug + Send + Sync {
     ///
     /// # Errors
     /// Why it cannot be read at all.
-    fn read(&self, _version: &str, _object: &mut Value) -> Result<Vec<String>, String> {
+    fn read(&self, _version: &str, _object: &mut Value) -> Result<Vec<String>, InputError> {
         Ok(Vec::new())
     }
 

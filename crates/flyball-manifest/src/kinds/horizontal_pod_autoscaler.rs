@@ -1,6 +1,7 @@
 //! HorizontalPodAutoscaler, stored as autoscaling/v2 and also served as v1. Rules and conversions
 //! are those of [`flyball_api`]. Source: registry/autoscaling/horizontalpodautoscaler.
 
+use flyball_api::InputError;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler as Typed;
 use flyball_api::autoscaling::{annotations, v1};
 use flyball_api::defaults;
@@ -52,11 +53,10 @@ pub fn kind(gates: Gates, release: Release) -> Kind {
     kind
 }
 
-fn decode(object: Value) -> Result<Value, String> {
-    let told = |error: serde_json::Error| error.to_string();
-    let mut object = v1::HorizontalPodAutoscaler::deserialize(object).map_err(told)?;
+fn decode(object: Value) -> Result<Value, InputError> {
+    let mut object = v1::HorizontalPodAutoscaler::deserialize(object).map_err(InputError::new)?;
     v1::apply_defaults(&mut object);
-    serde_json::to_value(v1::convert::to_v2(object)).map_err(told)
+    serde_json::to_value(v1::convert::to_v2(object)).map_err(InputError::new)
 }
 
 fn encode(object: &Value) -> Value {

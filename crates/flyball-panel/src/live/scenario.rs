@@ -1,6 +1,7 @@
 //! Makes a scenario from a running autoscaler: its manifests, and the replica count, the load and
 //! the flags in its decisions. The start-up time of pods and the scale-down window are not known.
 
+use flyball_sim::InputError;
 use flyball_trace::DecisionRecord;
 use flyball_trace::step::{Band, Step};
 use serde_json::{Map, Value, json};
@@ -26,9 +27,9 @@ const ADDED: [&str; 8] = [
 pub(super) fn of(
     (hpa, mut target): (Value, Value),
     seen: &[DecisionRecord],
-) -> Result<String, String> {
+) -> Result<String, InputError> {
     if target["kind"] != "Deployment" {
-        return Err("only autoscalers of a Deployment can be simulated".to_owned());
+        return Err("only autoscalers of a Deployment can be simulated".into());
     }
     let loads = seen
         .iter()
@@ -36,7 +37,7 @@ pub(super) fn of(
     let loads: Vec<_> = loads.collect();
     let (Some((first, _)), Some((last, Load { metric, band, .. }))) = (loads.first(), loads.last())
     else {
-        return Err("there is no decision with a load yet".to_owned());
+        return Err("there is no decision with a load yet".into());
     };
     let second = |record: &DecisionRecord| (record.at_ms - first.at_ms) / 1000;
     let steps = loads
@@ -60,7 +61,7 @@ pub(super) fn of(
             "hpa": as_applied(hpa),
         }],
     });
-    serde_saphyr::to_string(&scenario).map_err(|error| error.to_string())
+    serde_saphyr::to_string(&scenario).map_err(InputError::new)
 }
 
 /// The usage of the first resource metric in a decision.

@@ -84,8 +84,8 @@ async fn only_pages_of_this_server_are_accepted() {
     ];
     for request in foreign {
         let request = request.body(Body::empty()).unwrap();
-        let told = format!("{request:?}");
-        assert_eq!(send(request).await.0, StatusCode::FORBIDDEN, "{told}");
+        let shown = format!("{request:?}");
+        assert_eq!(send(request).await.0, StatusCode::FORBIDDEN, "{shown}");
     }
     for host in ["127.0.0.1:80", "localhost", "[::1]:4000", "[::1]"] {
         let request = Request::get("/").header(HOST, host).body(Body::empty());
@@ -302,13 +302,13 @@ async fn two_runs_with_different_targets_use_those_of_the_second() {
 #[tokio::test]
 async fn a_decision_has_its_steps_and_a_run_its_table() {
     let question = json!({"text": RAMP, "autoscaler": 0, "at": 135});
-    let told = ask("/api/decision", &question).await;
+    let shown = ask("/api/decision", &question).await;
     assert_eq!(
-        told["line"],
+        shown["line"],
         json!("web 4 -> 5  cpu 90% of 80%: above target")
     );
     assert_eq!(
-        told["steps"].as_array().unwrap().last().unwrap(),
+        shown["steps"].as_array().unwrap().last().unwrap(),
         "decision: 4 -> 5"
     );
 

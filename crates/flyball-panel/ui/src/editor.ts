@@ -36,7 +36,7 @@ export class Editor {
 
   constructor(host: HTMLElement, text: string, changed: (text: string) => void) {
     const root = host.shadowRoot ?? host.attachShadow({ mode: 'open' })
-    const told = EditorView.updateListener.of((update) => {
+    const listener = EditorView.updateListener.of((update) => {
       const isGiven = update.transactions.some((transaction) => transaction.annotation(given))
       if (update.docChanged && !isGiven) changed(update.state.doc.toString())
     })
@@ -50,7 +50,7 @@ export class Editor {
       keymap.of([...defaultKeymap, ...historyKeymap]),
       EditorView.contentAttributes.of({ 'aria-label': 'Scenario in YAML', tabindex: '0' }),
       theme,
-      told,
+      listener,
     ]
     this.view = new EditorView({ state: EditorState.create({ doc: text, extensions }), parent: root, root })
   }

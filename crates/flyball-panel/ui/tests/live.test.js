@@ -27,7 +27,7 @@ async function start(...flags) {
   return started
 }
 
-test('each line is the decision of its sync, and a restart is told', async () => {
+test('each line is the decision of its sync, and a restart is reported', async () => {
   const { address, decisions } = await start('--port', await quietPort(), '--panel-port', await quietPort())
   /** @type {string[]} */
   const printed = []

@@ -69,7 +69,7 @@ test('an address restores what is set, compared, opened and zoomed', async () =>
   })
 })
 
-test('the manifest and the controls keep in step, and errors are told in place', async () => {
+test('the manifest and the controls keep in step, and errors are shown in place', async () => {
   await visit('', async (page) => {
     await set(page, 'tolerance', 0.25)
     await page.getByRole('button', { name: 'Manifest', exact: true }).click()

@@ -4,6 +4,7 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 
+use flyball_api::InputError;
 use kube_cel::cel::Value;
 use serde_json::{Map, Value as Json, json};
 
@@ -72,7 +73,7 @@ impl<'a> Facts<'a> {
         &self,
         programs: impl IntoIterator<Item = &'b Program>,
         budget: &mut u64,
-    ) -> Result<Vec<Result<Value, String>>, String> {
+    ) -> Result<Vec<Result<Value, String>>, InputError> {
         let answers = programs.into_iter().map(|program| {
             let (answer, cost) = program.run(self);
             let cost = cost.saturating_add(self.owed.take());

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use flyball_api::InputError;
 use serde_json::Value;
 
 use super::Change;
@@ -22,7 +23,7 @@ impl ParamKind {
     ///
     /// # Errors
     /// It is not served.
-    pub(super) fn of(registry: &Registry, said: &Value) -> Result<Self, String> {
+    pub(super) fn of(registry: &Registry, said: &Value) -> Result<Self, InputError> {
         let text = |field: &str| said[field].as_str().unwrap_or_default();
         let api_version = text("apiVersion");
         let (group, version) = api_version.split_once('/').unwrap_or(("", api_version));
@@ -39,6 +40,7 @@ impl ParamKind {
                 api_version,
                 text("kind")
             )
+            .into()
         })
     }
 
@@ -51,21 +53,21 @@ impl ParamKind {
         registry: &Registry,
         change: Change<'_>,
         reference: &Value,
-    ) -> Result<Vec<Value>, String> {
+    ) -> Result<Vec<Value>, InputError> {
         let text = |field: &str| reference[field].as_str().unwrap_or_default();
         let namespace = match (text("namespace"), self.kind.is_namespaced()) {
             ("", false) => "",
             (_, false) => {
                 return Err(
                     "paramRef.namespace must not be provided for a cluster-scoped `paramKind`"
-                        .to_owned(),
+                        .into(),
                 );
             }
             ("", true) => change.namespace(),
             (namespace, true) => namespace,
         };
         if namespace.is_empty() && self.kind.is_namespaced() {
-            return Err("cannot use namespaced paramRef in policy binding that matches cluster-scoped resources".to_owned());
+            return Err("cannot use namespaced paramRef in policy binding that matches cluster-scoped resources".into());
         }
         let state = registry.store.read();
         let found: Vec<Arc<Value>> = match text("name") {
@@ -87,7 +89,7 @@ impl ParamKind {
         drop(state);
         if found.is_empty() && text("parameterNotFoundAction") == "Deny" {
             return Err(
-                "no params found for policy binding with `Deny` parameterNotFoundAction".to_owned(),
+                "no params found for policy binding with `Deny` parameterNotFoundAction".into(),
             );
         }
         let version = self.kind.version(&self.version);

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use flyball_api::InputError;
 use kube_cel::cel::Value;
 use serde_json::Value as Json;
 
@@ -208,7 +209,7 @@ impl Policy {
         match self.is_met(&facts) {
             Ok(true) => {}
             Ok(false) => return Vec::new(),
-            Err(why) => return self.failed(why),
+            Err(why) => return self.failed(why.0),
         }
         // Upstream gives a Namespace none, though it is its own.
         let around = Some(change.namespace()).filter(|_| change.kind.is_namespaced());
@@ -218,7 +219,7 @@ impl Policy {
         let answers = match facts.all(self.validations.iter().map(|one| &one.program), &mut budget)
         {
             Ok(answers) => answers,
-            Err(why) => return self.failed(why),
+            Err(why) => return self.failed(why.0),
         };
         let mut denials = Vec::new();
         for (validation, answer) in self.validations.iter().zip(answers) {
@@ -230,7 +231,7 @@ impl Policy {
         }
         let annotations = facts.all(&self.annotations, &mut BUDGET.clone());
         let wrong = annotations.map_or_else(
-            |why| vec![why],
+            |why| vec![why.0],
             |all| all.into_iter().filter_map(Result::err).collect(),
         );
         denials.extend(wrong.into_iter().flat_map(|why| self.failed(why)));
@@ -238,7 +239,7 @@ impl Policy {
     }
 
     /// Whether all match conditions are true. If one is false, errors of the others do not matter.
-    fn is_met(&self, facts: &Facts<'_>) -> Result<bool, String> {
+    fn is_met(&self, facts: &Facts<'_>) -> Result<bool, InputError> {
         let answers = facts.all(&self.conditions, &mut CONDITIONS_BUDGET.clone())?;
         if answers.iter().any(|answer| *answer == Ok(false.into())) {
             return Ok(false);
@@ -246,8 +247,8 @@ impl Policy {
         let wrong: Vec<String> = answers.into_iter().filter_map(Result::err).collect();
         match wrong.as_slice() {
             [] => Ok(true),
-            [one] => Err(one.clone()),
-            many => Err(format!("[{}]", many.join(", "))),
+            [one] => Err(one.clone().into()),
+            many => Err(format!("[{}]", many.join(", ")).into()),
         }
     }
 }

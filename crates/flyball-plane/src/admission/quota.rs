@@ -2,6 +2,7 @@
 //! apiserver admission/plugin/resourcequota/controller.go, quota/v1/generic `objectCountEvaluator`.
 //! `workload::resource_quota` updates the status of quotas.
 
+use flyball_api::InputError;
 use flyball_api::Quantity;
 use serde_json::{Map, Value};
 
@@ -37,7 +38,8 @@ impl Registry {
         let subject = kind.subject(object::name(object));
         // Check all quotas before one of them is changed.
         for (_, quota) in &quotas {
-            with_one_more(kind, &quota.object).map_err(|why| Refusal::forbidden(subject, &why))?;
+            with_one_more(kind, &quota.object)
+                .map_err(|why| Refusal::forbidden(subject, &why.0))?;
         }
         if asked.mode == Mode::DryRun {
             return Ok(());
@@ -55,7 +57,7 @@ impl Registry {
                 return Ok(());
             };
             let counted = with_one_more(kind, &quota.object);
-            let counted = counted.map_err(|why| Refusal::forbidden(subject, &why))?;
+            let counted = counted.map_err(|why| Refusal::forbidden(subject, &why.0))?;
             let Some(mut object) = counted else {
                 return Ok(());
             };
@@ -84,7 +86,7 @@ impl Registry {
 ///
 /// # Errors
 /// Why there must not be another one.
-fn with_one_more(kind: &Kind, quota: &Value) -> Result<Option<Value>, String> {
+fn with_one_more(kind: &Kind, quota: &Value) -> Result<Option<Value>, InputError> {
     // A scope divides pods, never numbers of objects.
     let scopes = quota["spec"]["scopes"].as_array();
     if scopes.is_some_and(|scopes| !scopes.is_empty()) || !quota["spec"]["scopeSelector"].is_null()
@@ -104,9 +106,7 @@ fn with_one_more(kind: &Kind, quota: &Value) -> Result<Option<Value>, String> {
     let names: Vec<&str> = limits.iter().map(|(name, _)| name.as_str()).collect();
     if names.iter().any(|name| status["used"][name].is_null()) {
         let names = names.join(",");
-        return Err(format!(
-            "status unknown for quota: {name}, resources: {names}"
-        ));
+        return Err(format!("status unknown for quota: {name}, resources: {names}").into());
     }
     let amount = |value: &Value| {
         Quantity::parse(value.as_str().unwrap_or_default()).map_or(0, |amount| amount.value())
@@ -135,7 +135,8 @@ fn with_one_more(kind: &Kind, quota: &Value) -> Result<Option<Value>, String> {
             shown(&|_| "1".to_owned()),
             shown(&said("used")),
             shown(&said("hard")),
-        ));
+        )
+        .into());
     }
     let mut quota = quota.clone();
     let status = object::child(&mut quota, "status");

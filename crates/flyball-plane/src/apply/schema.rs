@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use flyball_api::InputError;
 use serde_json::Value;
 
 use super::fields;
@@ -151,7 +152,11 @@ impl<'a> Type<'a> {
     ///
     /// # Errors
     /// Why the element has none.
-    pub(super) fn element_name(self, form: Form<'_>, element: &Value) -> Result<String, String> {
+    pub(super) fn element_name(
+        self,
+        form: Form<'_>,
+        element: &Value,
+    ) -> Result<String, InputError> {
         let Form::Keyed(keys) = form else {
             return match element {
                 Value::Object(_) => {
@@ -172,7 +177,7 @@ impl<'a> Type<'a> {
             } else {
                 "non-map elements"
             };
-            return Err(format!("associative list with keys may not have {found}"));
+            return Err(format!("associative list with keys may not have {found}").into());
         };
         let mut found = BTreeMap::new();
         for key in keys.iter().filter_map(Value::as_str) {
@@ -185,7 +190,7 @@ impl<'a> Type<'a> {
             return Err(format!(
                 "associative list with keys has an element that omits all key fields [{}] (and doesn't have default values for any key fields)",
                 keys.join(" ")
-            ));
+            ).into());
         }
         Ok(fields::keyed(&found))
     }

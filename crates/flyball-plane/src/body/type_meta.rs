@@ -1,6 +1,7 @@
 //! The `apiVersion` and `kind` of a body, and how upstream's decoder treats a type that it does not
 //! expect. Source: apimachinery runtime/serializer/json `Decode`.
 
+use flyball_api::InputError;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -37,7 +38,7 @@ impl TypeMeta {
     ///
     /// # Errors
     /// Why it cannot be read, in upstream's words.
-    pub(super) fn read(json: &[u8]) -> Result<Self, String> {
+    pub(super) fn read(json: &[u8]) -> Result<Self, InputError> {
         #[derive(Deserialize)]
         struct Fields {
             #[serde(default, rename = "apiVersion")]
@@ -56,26 +57,24 @@ impl TypeMeta {
             }
             let kind = json_kind(&document);
             let why = format!("json: cannot unmarshal {kind} into Go value of type {STRUCT}");
-            return Err(problem(why));
+            return Err(problem(why).into());
         }
         let fields: Fields = serde_json::from_slice(json).map_err(syntax)?;
         let text = |field: &str, value: Value| match value {
-            Value::Null => Ok(String::new()),
+            Value::Null => Ok::<_, InputError>(String::new()),
             Value::String(text) => Ok(text),
             other => Err(problem(format!(
                 "json: cannot unmarshal {} into Go struct field .{field} of type string",
                 json_kind(&other)
-            ))),
+            ))
+            .into()),
         };
         let said = Self {
             api_version: text("apiVersion", fields.api_version)?,
             kind: text("kind", fields.kind)?,
         };
         if said.api_version.matches('/').count() > 1 {
-            return Err(format!(
-                "unexpected GroupVersion string: {}",
-                said.api_version
-            ));
+            return Err(format!("unexpected GroupVersion string: {}", said.api_version).into());
         }
         Ok(said)
     }
@@ -115,11 +114,11 @@ impl TypeMeta {
     ///
     /// # Errors
     /// Why, in upstream's words.
-    pub(super) fn check_kind(&self, gvk: Gvk<'_>) -> Result<(), String> {
+    pub(super) fn check_kind(&self, gvk: Gvk<'_>) -> Result<(), InputError> {
         if self.kind.is_empty() || self.kind == gvk.kind {
             return Ok(());
         }
-        Err(unregistered(&self.kind, &self.api_version_or(gvk)))
+        Err(unregistered(&self.kind, &self.api_version_or(gvk)).into())
     }
 
     /// `Deployment in version "v1"`, the start of the error for a body.
@@ -254,7 +253,7 @@ mod tests {
             ("{", "json parse error: unexpected end of JSON input"),
         ] {
             let error = TypeMeta::read(json.as_bytes()).unwrap_err();
-            assert!(error.contains(why), "{error}");
+            assert!(error.0.contains(why), "{error}");
         }
     }
 }

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::thread;
 
+use flyball_api::InputError;
 use kube_cel::cel::common::ast::{EntryExpr, Expr};
 use kube_cel::cel::parser::Parser;
 use kube_cel::cel::{IdedExpr, Value};
@@ -42,16 +43,16 @@ impl Program {
     ///
     /// # Errors
     /// The errors, with the messages of cel-go.
-    pub(crate) fn parse(text: &str) -> Result<Self, String> {
+    pub(crate) fn parse(text: &str) -> Result<Self, InputError> {
         let openers = text.chars().filter(|one| "([{.?+-*/%=<>!".contains(*one));
         if openers.count() > OPENERS_MAX {
-            return Err(TOO_DEEP.to_owned());
+            return Err(TOO_DEEP.into());
         }
         let root = thread::scope(|scope| {
             let parser = thread::Builder::new().stack_size(PARSER_STACK_BYTES);
             match parser.spawn_scoped(scope, || parse(text)) {
-                Ok(parser) => parser.join().unwrap_or_else(|_| Err(TOO_DEEP.to_owned())),
-                Err(error) => Err(format!("no thread to parse with: {error}")),
+                Ok(parser) => parser.join().unwrap_or_else(|_| Err(TOO_DEEP.into())),
+                Err(error) => Err(format!("no thread to parse with: {error}").into()),
             }
         })?;
         let text = text.to_owned();
@@ -71,7 +72,7 @@ impl Program {
     }
 }
 
-fn parse(text: &str) -> Result<IdedExpr, String> {
+fn parse(text: &str) -> Result<IdedExpr, InputError> {
     let parser = Parser::new()
         .enable_optional_syntax(true)
         .max_recursion_depth(u16::MAX);
@@ -81,7 +82,7 @@ fn parse(text: &str) -> Result<IdedExpr, String> {
         .parse(text)
         .map_err(|errors| mistakes(errors.to_string()))?;
     if depth(&root) > DEPTH_MAX {
-        return Err(TOO_DEEP.to_owned());
+        return Err(TOO_DEEP.into());
     }
     Ok(root)
 }
@@ -138,7 +139,7 @@ mod tests {
             ),
         ];
         for (text, mistakes) in table {
-            assert_eq!(Program::parse(text).unwrap_err(), mistakes);
+            assert_eq!(Program::parse(text).unwrap_err().0, mistakes);
         }
     }
 
@@ -159,7 +160,7 @@ mod tests {
                 Program::parse(&text)
             };
             for count in [DEPTH_MAX + 1, 100_000] {
-                assert_eq!(parse(count).unwrap_err(), TOO_DEEP, "{before}{after}");
+                assert_eq!(parse(count).unwrap_err().0, TOO_DEEP, "{before}{after}");
             }
             // The deepest allowed nesting, on the stack of a worker thread.
             let most = [DEPTH_MAX - 1, DEPTH_MAX / 2 - 1]

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
+use flyball_api::InputError;
 use flyball_api::field::{BadValue, FieldErrorKind, FieldPath};
 use kube_cel::cel::Value;
 use kube_cel::cel::objects::OptionalValue;
@@ -41,7 +42,7 @@ struct Node {
 struct Rule {
     /// The rule as written in the schema.
     said: Json,
-    program: Result<Program, String>,
+    program: Result<Program, InputError>,
     message: Option<Program>,
     is_transition: bool,
 }

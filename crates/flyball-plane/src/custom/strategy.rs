@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use flyball_api::InputError;
 use flyball_manifest::structural::schema::Schema;
 use flyball_manifest::structural::{self, default, list_type, prune, validate};
 use serde_json::{Map, Value};
@@ -57,7 +58,7 @@ impl CustomResource {
 }
 
 impl Strategy for CustomResource {
-    fn read(&self, version: &str, object: &mut Value) -> Result<Vec<String>, String> {
+    fn read(&self, version: &str, object: &mut Value) -> Result<Vec<String>, InputError> {
         self.versions.get(version).map_or_else(
             || Ok(Vec::new()),
             |version| structural::read(object, &version.schema),

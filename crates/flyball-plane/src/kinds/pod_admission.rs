@@ -1,6 +1,7 @@
 //! The changes that the default admission plugins make to a new pod, in upstream's order. Source:
 //! plugin/pkg/admission {serviceaccount, priority, defaulttolerationseconds}.
 
+use flyball_api::InputError;
 use serde_json::{Map, Value, json};
 
 use super::surroundings::Surroundings;
@@ -47,14 +48,14 @@ pub(super) fn admit(pod: &mut Value, around: &Surroundings<'_>) -> Result<(), Re
         resource: "pods",
         name: &name,
     };
-    account(pod, around).map_err(|why| Refusal::forbidden(subject, &why))?;
+    account(pod, around).map_err(|why| Refusal::forbidden(subject, &why.0))?;
     let spec = object::child(pod, "spec");
     priority(spec);
     tolerations(spec);
     Ok(())
 }
 
-fn account(pod: &mut Value, around: &Surroundings<'_>) -> Result<(), String> {
+fn account(pod: &mut Value, around: &Surroundings<'_>) -> Result<(), InputError> {
     let namespace = object::namespace(pod).to_owned();
     let spec = object::child(pod, "spec");
     default_field(spec, "serviceAccountName", "default");
@@ -64,7 +65,8 @@ fn account(pod: &mut Value, around: &Surroundings<'_>) -> Result<(), String> {
     let Some(account) = around.object("serviceaccounts", &namespace, name) else {
         return Err(format!(
             "error looking up service account {namespace}/{name}: serviceaccount {name:?} not found"
-        ));
+        )
+        .into());
     };
     let said = |object: &Map<String, Value>| {
         object

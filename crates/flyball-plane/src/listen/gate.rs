@@ -6,6 +6,7 @@
 use std::fmt;
 use std::sync::Arc;
 
+use flyball_api::InputError;
 use http::HeaderMap;
 use rustls::RootCertStore;
 use rustls::crypto::CryptoProvider;
@@ -47,14 +48,14 @@ impl Authority {
     ///
     /// # Errors
     /// The text has no certificate, or an invalid one.
-    pub(crate) fn new(pem: &str, names: Vec<String>) -> Result<Self, String> {
+    pub(crate) fn new(pem: &str, names: Vec<String>) -> Result<Self, InputError> {
         let mut roots = RootCertStore::empty();
         for certificate in CertificateDer::pem_slice_iter(pem.as_bytes()) {
-            let certificate = certificate.map_err(|error| error.to_string())?;
-            roots.add(certificate).map_err(|error| error.to_string())?;
+            let certificate = certificate.map_err(InputError::new)?;
+            roots.add(certificate).map_err(InputError::new)?;
         }
         if roots.is_empty() {
-            return Err("it holds no certificate in PEM form".to_owned());
+            return Err("it holds no certificate in PEM form".into());
         }
         Ok(Self {
             roots: Arc::new(roots),
@@ -169,6 +170,6 @@ mod tests {
     #[test]
     fn a_text_without_certificates_is_refused() {
         let refusal = Authority::new("hello", Vec::new()).unwrap_err();
-        assert_eq!(refusal, "it holds no certificate in PEM form");
+        assert_eq!(refusal.0, "it holds no certificate in PEM form");
     }
 }

@@ -168,9 +168,8 @@ impl Ask<'_> {
     fn object(&self, resource: &str, object: &str) -> Result<Vec<Sampled>, Refusal> {
         let is_it = |described_object: &str| {
             let parts = described_object.rsplit_once('/');
-            parts.is_some_and(|(kind, told_name)| {
-                told_name == object && resource_of(kind) == resource
-            })
+            parts
+                .is_some_and(|(kind, its_name)| its_name == object && resource_of(kind) == resource)
         };
         self.described(is_it, resource, object)
     }

@@ -44,7 +44,7 @@ fn pods(world: World<'_>, place: Option<&str>, query: &Query) -> Result<Value, R
             items.extend(measure(world, &pod)?.map(|measured| measured.object(&pod, world)));
         }
     }
-    Ok(list("PodMetricsList", &items))
+    Ok(list("PodMetricsList", items))
 }
 
 fn one_pod(world: World<'_>, place: &str, pod: &str) -> Result<Value, Refusal> {
@@ -89,12 +89,11 @@ impl Measured {
         if let Some(labels) = pod.pointer("/metadata/labels") {
             metadata["labels"] = labels.clone();
         }
-        json!({
-            "metadata": metadata,
-            "timestamp": time::print(self.at_ms),
-            "window": window(self.window_seconds),
-            "containers": containers,
-        })
+        let mut object =
+            json!({"timestamp": time::print(self.at_ms), "window": window(self.window_seconds)});
+        object["metadata"] = metadata;
+        object["containers"] = containers.into();
+        object
     }
 }
 
@@ -137,7 +136,7 @@ fn nodes(world: World<'_>, query: &Query) -> Result<Value, Refusal> {
         meets(&selector, labels)
     });
     let items: Vec<Value> = chosen.map(|node| measured(world, node, &sums)).collect();
-    Ok(list("NodeMetricsList", &items))
+    Ok(list("NodeMetricsList", items))
 }
 
 fn one_node(world: World<'_>, asked: &str) -> Result<Value, Refusal> {
@@ -200,8 +199,11 @@ fn usage(cpu: Nano, memory: Nano) -> Value {
     json!({"cpu": decimal(cpu), "memory": bytes(memory)})
 }
 
-fn list(kind: &str, items: &[Value]) -> Value {
-    json!({"kind": kind, "apiVersion": VERSION, "metadata": {}, "items": items})
+fn list(kind: &str, items: Vec<Value>) -> Value {
+    let mut list = json!({"kind": kind, "apiVersion": VERSION, "metadata": {}});
+    // `json!` would copy them.
+    list["items"] = items.into();
+    list
 }
 
 /// A number of seconds as Go prints a duration.

@@ -2,6 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use flyball_api::InputError;
 use serde_json::{Map, Value, json};
 
 use super::Call;
@@ -106,7 +107,7 @@ fn invalid(why: &str) -> Refusal {
 }
 
 /// The fields of a token, or Go's error message.
-fn fields(bytes: &[u8]) -> Result<Map<String, Value>, String> {
+fn fields(bytes: &[u8]) -> Result<Map<String, Value>, InputError> {
     let value: Value = serde_json::from_slice(bytes)
         .map_err(|error| syntax::problem(bytes).unwrap_or_else(|| error.to_string()))?;
     let fields = match value {
@@ -116,7 +117,8 @@ fn fields(bytes: &[u8]) -> Result<Map<String, Value>, String> {
             let kind = go_kind(&other);
             return Err(format!(
                 "json: cannot unmarshal {kind} into Go value of type storage.continueToken"
-            ));
+            )
+            .into());
         }
     };
     for (name, wanted) in FIELDS {
@@ -129,7 +131,7 @@ fn fields(bytes: &[u8]) -> Result<Map<String, Value>, String> {
             let kind = go_kind(&fields[name]);
             return Err(format!(
                 "json: cannot unmarshal {kind} into Go struct field continueToken.{name} of type {wanted}"
-            ));
+            ).into());
         }
     }
     Ok(fields)

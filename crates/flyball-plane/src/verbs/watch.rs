@@ -405,13 +405,13 @@ fn next_bookmark(now_ms: UnixMs, end_ms: UnixMs) -> UnixMs {
 
 /// Source: apimachinery apis/meta/v1/watch.go, `WatchEvent`.
 #[derive(Serialize)]
-struct Told<'a> {
+struct WatchEvent<'a> {
     r#type: &'a str,
     object: &'a Value,
 }
 
 fn frame(kind: &str, object: &Value) -> Bytes {
-    respond::line(&Told {
+    respond::line(&WatchEvent {
         r#type: kind,
         object,
     })

@@ -4,6 +4,7 @@
 //! KEDA itself scales between 0 and 1 pods. If the ScaledObject has a minimum of 0, the autoscaler
 //! therefore has 1.
 
+use flyball_api::InputError;
 use serde_json::{Map, Value, json};
 
 use super::{AUTOSCALER, Object};
@@ -55,7 +56,7 @@ pub fn autoscaler(object: &Object) -> Result<Value, (String, String)> {
         .enumerate()
         .map(|(index, trigger)| {
             metric(name, index, trigger)
-                .map_err(|advice| (format!("spec.triggers[{index}].metadata"), advice))
+                .map_err(|advice| (format!("spec.triggers[{index}].metadata"), advice.0))
         })
         .collect::<Result<_, _>>()?;
     let mut hpa = json!({
@@ -83,7 +84,7 @@ pub fn autoscaler(object: &Object) -> Result<Value, (String, String)> {
 }
 
 /// The metric of one trigger. The error describes what is missing.
-fn metric(name: &str, index: usize, trigger: &Value) -> Result<Value, String> {
+fn metric(name: &str, index: usize, trigger: &Value) -> Result<Value, InputError> {
     let scaler = trigger["type"].as_str().unwrap_or_default();
     let metadata = trigger["metadata"].as_object();
     let field = |names: &[&str]| {

@@ -1,6 +1,5 @@
 //! Converts a scenario to a world that can run: autoscalers become policies of the core, and loads
-//! become tables. The settings for pods are read from their annotations, by the same code as in the
-//! plane.
+//! become tables.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,10 +9,10 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::defaults;
 use flyball_api::pod::{Pod, PodSpec};
 use flyball_api::selector::{LabelSelector, Selector};
+use flyball_api::wire::nullable;
 use flyball_core::policy::{self, Settings};
 use flyball_core::time::Span;
 use flyball_world::load::curve::{Curve, MILLI};
-use flyball_world::load::sample::Scrape;
 use flyball_world::load::{self, Load, LoadError};
 use flyball_world::pod_life::pace::Pace;
 use serde::Deserialize;
@@ -72,18 +71,7 @@ impl Scenario {
             .workloads
             .iter()
             .enumerate()
-            .map(|(index, described)| {
-                let built = workload(&described.annotated(&epoch(), self.seed), index, end)?;
-                Ok(Arc::new(Workload {
-                    quota: described.quota,
-                    pool: described
-                        .nodes
-                        .as_ref()
-                        .and_then(|nodes| nodes.pool.as_deref().map(Into::into)),
-                    rollouts: described.rollouts.iter().map(|at| at.0).collect(),
-                    ..built
-                }))
-            })
+            .map(|(index, described)| workload(described, index, end, self.seed).map(Arc::new))
             .collect::<Result<_, BuildError>>()?;
         let hpas = self.workloads.iter().map(|workload| &workload.hpa);
         let autoscalers = autoscalers(&self.controller, hpas, &workloads)?;
@@ -177,11 +165,6 @@ impl Controller {
     }
 }
 
-/// The start of every scenario, as the API writes times.
-pub(crate) fn epoch() -> String {
-    flyball_api::time::Time::from_millis(instant(0).0).to_string()
-}
-
 /// Reads an autoscaler of any version and applies defaults.
 fn read_autoscaler(manifest: &Value) -> serde_json::Result<HorizontalPodAutoscaler> {
     let mut hpa = if manifest["apiVersion"] == "autoscaling/v1" {
@@ -243,7 +226,7 @@ struct Metadata {
     name: String,
     #[serde(default)]
     namespace: String,
-    #[serde(default)]
+    #[serde(default, deserialize_with = "nullable")]
     annotations: BTreeMap<String, String>,
 }
 
@@ -295,7 +278,13 @@ struct Labels {
     labels: BTreeMap<String, String>,
 }
 
-fn workload(manifest: &Value, index: usize, end: Second) -> Result<Workload, BuildError> {
+fn workload(
+    described: &super::Workload,
+    index: usize,
+    end: Second,
+    seed: u64,
+) -> Result<Workload, BuildError> {
+    let manifest = &described.deployment;
     let unreadable = |cause| BuildError::Manifest {
         kind: "Deployment",
         index,
@@ -308,8 +297,8 @@ fn workload(manifest: &Value, index: usize, end: Second) -> Result<Workload, Bui
         spec,
         ..Pod::default()
     };
-    let load = Load::of(manifest)?;
-    let scrape = Scrape::of(manifest);
+    let load = described.load(seed)?;
+    let scrape = described.scrape();
     let namespace = if deployment.metadata.namespace.is_empty() {
         "default"
     } else {
@@ -317,6 +306,7 @@ fn workload(manifest: &Value, index: usize, end: Second) -> Result<Workload, Bui
     };
     let annotation = |key: &str| deployment.metadata.annotations.get(key).map(String::as_str);
     let stop = annotation("flyball.dev/termination-seconds").and_then(|text| text.parse().ok());
+    let stop = described.shutdown.map(|time| time.0).or(stop);
     let grace = deployment.spec.template.spec["terminationGracePeriodSeconds"].as_i64();
     Ok(Workload {
         namespace: namespace.into(),
@@ -329,10 +319,13 @@ fn workload(manifest: &Value, index: usize, end: Second) -> Result<Workload, Bui
         replicas: deployment.spec.replicas.unwrap_or(1),
         requests: Arc::new(flyball_bridge::pod::requests(&pod)),
         containers: containers(&template, load.as_ref()),
-        pace: Pace::of(annotation, &template),
-        quota: None,
-        pool: None,
-        rollouts: Vec::new(),
+        pace: described.pace(Pace::of(annotation, &template), seed),
+        quota: described.quota,
+        pool: described
+            .nodes
+            .as_ref()
+            .and_then(|nodes| nodes.pool.as_deref().map(Into::into)),
+        rollouts: described.rollouts.iter().map(|at| at.0).collect(),
         min_ready: deployment.spec.min_ready_seconds,
         manifest: Arc::new(manifest.clone()),
         stop: stop.unwrap_or(1).min(second(grace.unwrap_or(30))),

@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use flyball_manifest::Problem;
 use serde_json::Value;
 
-use super::annotate::seconds;
 use super::metric::Metric;
+use super::model::seconds;
 use super::read::problem;
 use super::unit::Seconds;
 use super::{Document, Scenario};

@@ -3,13 +3,12 @@
 use std::fmt;
 use std::sync::{Arc, LazyLock};
 
+use flyball_api::InputError;
 use flyball_api::gates::{Gate, Gates};
 use flyball_manifest::{Checker, Fault, Node, Problem, field};
-use flyball_world::load::Load;
 use serde_json::Value;
 use thiserror::Error;
 
-use super::build::epoch;
 use super::size::LOAD_DAYS_MAX;
 use super::{Scenario, csv};
 use crate::fleet::PODS_MAX;
@@ -112,7 +111,7 @@ impl Document {
     ///
     /// # Errors
     /// The parent of the field does not exist; the text names the last part of the path that does.
-    pub fn set(&mut self, path: &str, value: Value) -> Result<(), String> {
+    pub fn try_set(&mut self, path: &str, value: Value) -> Result<(), InputError> {
         let first = path.split(['.', '[']).next().unwrap_or_default();
         let full = if FIELDS.contains(&first) {
             path.to_owned()
@@ -141,12 +140,18 @@ impl Document {
                 None => {
                     return Err(format!(
                         "{path}: there can't be a field {part}, because its parent is not an object"
-                    ));
+                    )
+                    .into());
                 }
             };
         }
         *place = value;
         Ok(())
+    }
+
+    /// [`Self::try_set`] with the error as text.
+    pub fn set(&mut self, path: &str, value: Value) -> Result<(), String> {
+        Ok(self.try_set(path, value)?)
     }
 
     /// Does nothing if the field does not exist.
@@ -189,7 +194,7 @@ impl Document {
             .iter()
             .enumerate()
             .filter_map(|(index, workload)| {
-                let error = Load::of(&workload.annotated(&epoch(), 0)).err()?;
+                let error = workload.load(0).err()?;
                 let path = format!("workloads[{index}].load.{}", error.field);
                 let advice = "docs/simulator.md lists the possible loads".to_owned();
                 Some(problem(&self.written, &path, error.why, advice))

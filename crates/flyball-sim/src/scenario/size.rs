@@ -1,10 +1,8 @@
 //! How large the tables of a scenario's loads will be, so that it can be refused before they take all memory.
 
 use flyball_world::load::Load;
-use flyball_world::load::sample::Scrape;
 
 use super::Scenario;
-use super::build::epoch;
 
 /// **Bound:** days of all loads of a scenario together. Their tables then take 1.4 GB.
 pub(super) const LOAD_DAYS_MAX: i64 = 2000;
@@ -13,12 +11,12 @@ impl Scenario {
     /// The days of all loads together: each series of each workload counts for the whole duration, and for the time that samples look back.
     pub fn load_days(&self) -> i64 {
         let seconds = self.workloads.iter().map(|workload| {
-            let workload = workload.annotated(&epoch(), self.seed);
-            let series = Load::of(&workload)
+            let series = workload
+                .load(self.seed)
                 .ok()
                 .flatten()
                 .map_or(1, |load| series(&load));
-            let seconds = i64::from(self.duration.0) + Scrape::of(&workload).past_seconds();
+            let seconds = i64::from(self.duration.0) + workload.scrape().past_seconds();
             seconds.saturating_mul(i64::try_from(series).unwrap_or(i64::MAX))
         });
         seconds.fold(0, i64::saturating_add) / 86_400

@@ -4,7 +4,9 @@
 use std::borrow::Cow;
 use std::fmt;
 
+use flyball_api::InputError;
 use flyball_api::duration::parse_millis;
+use flyball_world::pod_life::spread::Spread;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{Error, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -23,13 +25,19 @@ pub struct Seconds(pub Second);
 
 impl Seconds {
     /// Parses a text such as `1m30s`. The error describes the problem.
-    pub fn parse(text: &str) -> Result<Self, String> {
+    pub fn read(text: &str) -> Result<Self, InputError> {
         let example = "such as 90s or 1m30s";
         let millis = parse_millis(text).map_err(|_| format!("{text:?} is not a time {example}"))?;
         if millis % 1000 != 0 {
-            return Err(format!("{text:?} is not a whole number of seconds"));
+            return Err(format!("{text:?} is not a whole number of seconds").into());
         }
-        Self::new(millis / 1000).ok_or_else(|| format!("{text:?} is not between 0s and 35 days"))
+        Self::new(millis / 1000)
+            .ok_or_else(|| format!("{text:?} is not between 0s and 35 days").into())
+    }
+
+    /// [`Self::read`] with the error as text.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        Ok(Self::read(text)?)
     }
 
     fn new(seconds: i64) -> Option<Self> {
@@ -93,7 +101,7 @@ impl Visitor<'_> for SecondsVisitor {
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<Seconds, E> {
-        Seconds::parse(text).map_err(E::custom)
+        Seconds::read(text).map_err(E::custom)
     }
 }
 
@@ -122,19 +130,24 @@ impl Wait {
     }
 
     /// Parses `45s`, `20s..3m` or `never`. The error describes the problem.
-    pub fn parse(text: &str) -> Result<Self, String> {
+    pub fn read(text: &str) -> Result<Self, InputError> {
         if text == "never" {
             return Ok(Self(Vec::new()));
         }
         let quantiles: Vec<_> = text
             .split("..")
-            .map(Seconds::parse)
+            .map(Seconds::read)
             .collect::<Result<_, _>>()?;
         if quantiles.is_sorted() {
             Ok(Self(quantiles))
         } else {
-            Err(format!("{text:?} must be in ascending order"))
+            Err(format!("{text:?} must be in ascending order").into())
         }
+    }
+
+    /// [`Self::read`] with the error as text.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        Ok(Self::read(text)?)
     }
 
     /// The form in the plane's annotations, in seconds: `20..180`.
@@ -149,6 +162,16 @@ impl Wait {
         } else {
             quantiles.join("..")
         }
+    }
+
+    /// The same for `flyball_world`; `None` for `never`.
+    pub(crate) fn spread(&self) -> Option<Spread> {
+        Spread::new(
+            self.0
+                .iter()
+                .map(|quantile| i64::from(quantile.0) * 1000)
+                .collect(),
+        )
     }
 
     /// The median; `None` for `never`.
@@ -203,7 +226,7 @@ impl Visitor<'_> for WaitVisitor {
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<Wait, E> {
-        Wait::parse(text).map_err(E::custom)
+        Wait::read(text).map_err(E::custom)
     }
 }
 

@@ -9,6 +9,7 @@
 //!
 //! A name in front, as in `queue_length=40`, selects the metric.
 
+use flyball_api::InputError;
 use flyball_world::load::curve::{MILLI, amount};
 use serde_json::{Map, Value, json};
 use thiserror::Error;
@@ -149,7 +150,7 @@ impl Wish {
 ///
 /// # Errors
 /// The scenario has no such load. The text lists those that it has.
-pub fn apply(document: &mut Document, wish: &Wish) -> Result<(), String> {
+pub fn apply(document: &mut Document, wish: &Wish) -> Result<(), InputError> {
     let workloads = document.value()["workloads"].as_array();
     let mut loads: Vec<Value> = workloads
         .into_iter()
@@ -175,13 +176,13 @@ pub fn apply(document: &mut Document, wish: &Wish) -> Result<(), String> {
         let known = known.join(", ");
         return Err(format!(
             "--load: write the name of one of the scenario's loads, as in --load NAME=900m; it has {known}"
-        ));
+        ).into());
     }
     for (index, load) in loads.into_iter().enumerate() {
-        document.set(&format!("workloads[{index}].load"), load)?;
+        document.try_set(&format!("workloads[{index}].load"), load)?;
     }
     if let Form::Measured(_, end) = wish.form {
-        document.set("duration", Seconds(end).to_string().into())?;
+        document.try_set("duration", Seconds(end).to_string().into())?;
     }
     Ok(())
 }

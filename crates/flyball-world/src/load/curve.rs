@@ -20,11 +20,12 @@ mod noise;
 mod reading;
 mod sine;
 
+use flyball_api::InputError;
 use serde_json::Value;
 
 use self::line::Line;
 use self::noise::Noise;
-pub use self::reading::amount;
+pub use self::reading::{amount, read_amount};
 use self::sine::Sine;
 
 /// 10^-9 of a unit: nanocores for cpu, nanobytes for memory.
@@ -50,8 +51,13 @@ enum Form {
 impl Curve {
     /// Reads a curve in one of the forms above. The error describes the problem, but not which
     /// curve it is.
-    pub fn parse(value: &Value) -> Result<Self, String> {
+    pub fn read(value: &Value) -> Result<Self, InputError> {
         reading::form(value).map(Self)
+    }
+
+    /// [`Self::read`] with the error as text.
+    pub fn parse(value: &Value) -> Result<Self, String> {
+        Ok(Self::read(value)?)
     }
 
     /// The value at `at_ms`: a multiple of [`MILLI`], and at least 0. `seed` determines the noise;

@@ -8,9 +8,10 @@
 
 use std::collections::BTreeMap;
 
+use flyball_api::InputError;
 use serde_json::{Map, Value};
 
-use super::curve::{Curve, Nano, UNIT, amount, cut};
+use super::curve::{Curve, Nano, UNIT, cut, read_amount};
 
 /// An external metric that grows with arriving items, and shrinks as pods process them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,21 +26,27 @@ pub struct Queue {
 
 impl Queue {
     /// Reads `{"arrivals": curve, "serves": quantity, "labels": {}}`; `labels` is optional.
-    pub fn parse(value: &Value) -> Result<Self, String> {
+    pub fn read(value: &Value) -> Result<Self, InputError> {
         let known = ["arrivals", "serves", "labels"];
         let object = value.as_object().ok_or("must be an object")?;
         if let Some(stray) = object.keys().find(|key| !known.contains(&key.as_str())) {
             return Err(format!(
                 "unknown field \"{stray}\"; a queue has arrivals, serves and labels"
-            ));
+            )
+            .into());
         }
         let labels = object.get("labels").map(Value::as_object);
         let labels = labels.map(|labels| labels.cloned().ok_or("labels must be an object"));
         Ok(Self {
-            arrivals: Curve::parse(&value["arrivals"]).map_err(|why| format!("arrivals: {why}"))?,
-            serves: amount(&value["serves"]).map_err(|why| format!("serves: {why}"))?,
+            arrivals: Curve::read(&value["arrivals"]).map_err(|why| why.at("arrivals"))?,
+            serves: read_amount(&value["serves"]).map_err(|why| why.at("serves"))?,
             labels: labels.transpose()?.unwrap_or_default(),
         })
+    }
+
+    /// [`Self::read`] with the error as text.
+    pub fn parse(value: &Value) -> Result<Self, String> {
+        Ok(Self::read(value)?)
     }
 
     /// The backlog a second later.
@@ -57,17 +64,22 @@ pub struct Retries {
 
 impl Retries {
     /// Reads `{"share": 0.5, "capacity": "1"}`.
-    pub fn parse(value: &Value) -> Result<Self, String> {
+    pub fn read(value: &Value) -> Result<Self, InputError> {
         let complete = value.as_object().filter(|object| object.len() == 2);
         let fields =
             complete.and_then(|object| Some((object.get("share")?, object.get("capacity")?)));
         let (share, capacity) = fields.ok_or("must have share, capacity and no more")?;
-        let share = amount(share).map_err(|why| format!("share: {why}"))?;
+        let share = read_amount(share).map_err(|why| why.at("share"))?;
         if share > UNIT {
-            return Err("share: must be 0 to 1".to_owned());
+            return Err("share: must be 0 to 1".into());
         }
-        let capacity = amount(capacity).map_err(|why| format!("capacity: {why}"))?;
+        let capacity = read_amount(capacity).map_err(|why| why.at("capacity"))?;
         Ok(Self { share, capacity })
+    }
+
+    /// [`Self::read`] with the error as text.
+    pub fn parse(value: &Value) -> Result<Self, String> {
+        Ok(Self::read(value)?)
     }
 
     /// The demand that is repeated one second after `demand`, for this number of pods.

@@ -248,7 +248,7 @@ fn counted(last: &Period, now_ms: UnixMs) -> Option<Period> {
 
 fn present(view: &dyn View, workload: &Arc<Value>, now_ms: UnixMs) -> Period {
     let pods = pods_of(view, workload);
-    let odd = annotation(workload, ODD_PODS).and_then(|text| OddPods::parse(text).ok());
+    let odd = annotation(workload, ODD_PODS).and_then(|text| OddPods::read(text).ok());
     let mut period = Period {
         from_ms: now_ms,
         bearers: 0,

@@ -37,12 +37,16 @@ const PARTS: i64 = 60;
 /// How and when the metrics of a workload are collected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Scrape {
-    interval_ms: i64,
-    lag_ms: i64,
-    window_ms: i64,
-    needs_ready: bool,
+    /// The time between two scrapes; zero for a scrape in each second.
+    pub interval_ms: i64,
+    /// The time until a scrape is visible.
+    pub lag_ms: i64,
+    /// The time over which a value is averaged.
+    pub window_ms: i64,
+    /// Whether only ready pods have samples.
+    pub needs_ready: bool,
     /// Start and end of each gap, since the load's epoch.
-    gaps_ms: Vec<(i64, i64)>,
+    pub gaps_ms: Vec<(i64, i64)>,
 }
 
 impl Scrape {

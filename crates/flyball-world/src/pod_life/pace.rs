@@ -12,12 +12,18 @@ use super::times::milliseconds;
 /// How fast the pods of a workload start.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pace {
-    pending: Spread,
-    start: Spread,
-    ready: Readiness,
-    seed: u64,
-    odd: OddPods,
-    places: Option<Places>,
+    /// The time until a pod is scheduled.
+    pub pending: Spread,
+    /// From then until its containers run.
+    pub start: Spread,
+    /// From then until it is ready.
+    pub ready: Readiness,
+    /// Determines the times of each pod.
+    pub seed: u64,
+    /// The pods that differ from the others.
+    pub odd: OddPods,
+    /// The limit for scheduled pods, if there is one.
+    pub places: Option<Places>,
 }
 
 /// How long a pod stays in each stage.
@@ -35,8 +41,10 @@ pub struct Waits {
 /// node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Places {
-    count: usize,
-    wait_ms: Option<i64>,
+    /// The number of pods.
+    pub count: usize,
+    /// `None` if no new node is added.
+    pub wait_ms: Option<i64>,
 }
 
 impl Pace {
@@ -44,12 +52,12 @@ impl Pace {
     /// the spec of the pods, whose probes determine when a pod is ready if no annotation does.
     pub fn of<'a>(annotation: impl Fn(&str) -> Option<&'a str>, spec: &Value) -> Self {
         let spread = |key, default_ms| {
-            let spread = annotation(key).and_then(|text| Spread::parse(text).ok());
+            let spread = annotation(key).and_then(|text| Spread::read(text).ok());
             spread.unwrap_or_else(|| Spread::fixed(default_ms))
         };
         let ready =
-            annotation("flyball.dev/ready-seconds").and_then(|text| Readiness::parse(text).ok());
-        let odd = annotation(ODD_PODS).and_then(|text| OddPods::parse(text).ok());
+            annotation("flyball.dev/ready-seconds").and_then(|text| Readiness::read(text).ok());
+        let odd = annotation(ODD_PODS).and_then(|text| OddPods::read(text).ok());
         let places = annotation("flyball.dev/places").and_then(|text| text.trim().parse().ok());
         let wait_ms = annotation("flyball.dev/place-seconds").and_then(milliseconds);
         let seed = annotation("flyball.dev/seed").and_then(|text| text.trim().parse().ok());

@@ -2,6 +2,8 @@
 //! `20..35..180` has the median 35. In general, the values are evenly spaced quantiles, joined by
 //! lines.
 
+use flyball_api::InputError;
+
 use super::times::milliseconds;
 
 /// A duration that is the same for all pods, or random within a range.
@@ -19,19 +21,30 @@ impl Spread {
         }
     }
 
+    /// A duration with these quantiles; `None` if there are none, or if they are not in order.
+    pub fn new(quantiles_ms: Vec<i64>) -> Option<Self> {
+        (!quantiles_ms.is_empty() && quantiles_ms.is_sorted()).then_some(Self { quantiles_ms })
+    }
+
     /// Reads numbers of seconds, separated by `..`. The error describes the problem.
-    pub fn parse(text: &str) -> Result<Self, String> {
+    pub fn read(text: &str) -> Result<Self, InputError> {
         let read = |part| {
-            milliseconds(part).ok_or_else(|| format!("\"{part}\" is not a number of seconds"))
+            milliseconds(part)
+                .ok_or_else(|| format!("\"{part}\" is not a number of seconds").into())
         };
         let quantiles_ms = text
             .split("..")
             .map(read)
-            .collect::<Result<Vec<i64>, String>>()?;
+            .collect::<Result<Vec<i64>, InputError>>()?;
         if !quantiles_ms.is_sorted() {
-            return Err(format!("\"{text}\" must go from the lowest to the highest"));
+            return Err(format!("\"{text}\" must go from the lowest to the highest").into());
         }
         Ok(Self { quantiles_ms })
+    }
+
+    /// [`Self::read`] with the error as text.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        Ok(Self::read(text)?)
     }
 
     /// True when pods differ.
@@ -66,11 +79,16 @@ pub enum Readiness {
 
 impl Readiness {
     /// Reads `never`, or the format of [`Spread`].
-    pub fn parse(text: &str) -> Result<Self, String> {
+    pub fn read(text: &str) -> Result<Self, InputError> {
         if text == "never" {
             return Ok(Self::Never);
         }
-        Spread::parse(text).map(Self::After)
+        Spread::read(text).map(Self::After)
+    }
+
+    /// [`Self::read`] with the error as text.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        Ok(Self::read(text)?)
     }
 }
 

@@ -4,7 +4,7 @@ use flyball_clock::UnixMs;
 
 use super::super::place::Place;
 use super::super::record::Whole;
-use super::{Schedule, Served, SyncId};
+use super::{Backend, Schedule, Served, SyncId};
 use crate::overdue::{Due, Overdue};
 use crate::token_bucket::TokenBucket;
 
@@ -36,7 +36,7 @@ impl Schedule {
         if has_no_limit || served.throttled.is_empty() && served.bucket.try_take(now_ms) {
             return false;
         }
-        served.throttled.push(id, due);
+        served.throttled.push((id, now_ms), due);
         self.seated.remove(&id);
         self.put(id, Place::InLine);
         true
@@ -50,13 +50,29 @@ impl Schedule {
                 released.extend(served.throttled.pop(now_ms));
             }
         }
-        for id in released {
+        for (id, since_ms) in released {
+            if let Some(sync) = self.syncs.get_mut(&id) {
+                sync.throttled_ms += now_ms - since_ms;
+            }
             if self.closed {
                 self.put(id, Place::Abandoned);
             } else {
                 self.stand_in_line(id);
             }
         }
+    }
+
+    /// Whether a new request would wait for the rate limit for half a second or more.
+    pub(in crate::lanes) fn is_busy(&self, backend: &Backend) -> bool {
+        let waiting = self
+            .backends
+            .get(backend)
+            .map_or(0, |served| served.throttled.len());
+        waiting > 0 && waiting as f64 >= self.rate.per_second / 2.0
+    }
+
+    pub(in crate::lanes) fn throttled_ms(&self, id: SyncId) -> i64 {
+        self.syncs.get(&id).map_or(0, |sync| sync.throttled_ms)
     }
 
     /// The backends for whose rate limit a sync waits.

@@ -23,10 +23,10 @@ fn serving(kinds: &[Kind]) -> Config {
 
 /// For each HPA, by key: how often it wrote the scale, and its events.
 fn writes_and_events(reports: &[SyncReport]) -> Vec<(String, u32, Vec<&str>)> {
-    let told = reports
+    let reported = reports
         .iter()
         .map(|report| (report.hpa.to_string(), report.scale_puts, reasons(report)));
-    told.collect()
+    reported.collect()
 }
 
 #[tokio::test(start_paused = true)]

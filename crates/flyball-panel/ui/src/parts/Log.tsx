@@ -207,23 +207,23 @@ export function reveal(row: HTMLElement) {
 }
 
 function Steps({ at }: { at: number }) {
-  const told = useSignal<Explained | string>('')
+  const explained = useSignal<Explained | string>('')
   useSignalEffect(() => {
     const { text, changes } = question()
     const asked = { text, changes, autoscaler: scene.value.autoscaler, at }
     const answered = isLive.value ? explain<Explained>(at) : ask<Explained>('/api/decision', asked)
     answered.then(
-      (found) => (told.value = found),
-      (error: Error) => (told.value = error.message),
+      (found) => (explained.value = found),
+      (error: Error) => (explained.value = error.message),
     )
   })
-  if (typeof told.value === 'string') return <p>{told.value || ' '}</p>
+  if (typeof explained.value === 'string') return <p>{explained.value || ' '}</p>
   return (
     <>
-      <p class="line">{told.value.line}</p>
-      <Pods groups={told.value.pods} />
+      <p class="line">{explained.value.line}</p>
+      <Pods groups={explained.value.pods} />
       <ol>
-        {told.value.steps.map((step, index) => (
+        {explained.value.steps.map((step, index) => (
           <li key={index}>{step}</li>
         ))}
       </ol>

@@ -23,7 +23,7 @@ const OPENS_MAX: usize = 4;
 
 /// A change in the model; the number represents the object's content.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Told {
+struct Observed {
     revision: Revision,
     key: Key,
     action: Action,
@@ -44,9 +44,9 @@ pub(super) enum Outcome {
 /// The acknowledged changes, and those that may have been stored in addition.
 #[derive(Debug, Default)]
 struct Model {
-    acknowledged: Vec<Told>,
+    acknowledged: Vec<Observed>,
     live: BTreeMap<Key, (Revision, u64)>,
-    in_doubt: Vec<Told>,
+    in_doubt: Vec<Observed>,
 }
 
 impl Model {
@@ -56,7 +56,7 @@ impl Model {
             .map_or(0, |model_change| model_change.revision)
     }
 
-    fn acknowledge(&mut self, changes: Vec<Told>) {
+    fn acknowledge(&mut self, changes: Vec<Observed>) {
         for model_change in changes {
             match model_change.action {
                 Action::Put => self.live.insert(
@@ -71,7 +71,7 @@ impl Model {
     }
 
     /// The changes of a batch that are not outdated, with the revisions that they should get.
-    fn stage(&self, batch: &[(Change, u64)]) -> Vec<Option<Told>> {
+    fn stage(&self, batch: &[(Change, u64)]) -> Vec<Option<Observed>> {
         let mut live = self.live.clone();
         let mut revision = self.revision();
         let mut stage = |(change, content): &(Change, u64)| {
@@ -84,7 +84,7 @@ impl Model {
                 Action::Put => live.insert(change.key.clone(), (revision, *content)),
                 Action::Remove => live.remove(&change.key),
             };
-            Some(Told {
+            Some(Observed {
                 revision,
                 key: change.key.clone(),
                 action: change.action,
@@ -234,7 +234,7 @@ impl Trial {
     /// Compares the results with the model, and adds the batch to the model.
     fn settle(
         &mut self,
-        expected: &[Option<Told>],
+        expected: &[Option<Observed>],
         answers: Vec<Result<Event, CommitError>>,
     ) -> Outcome {
         let mut outcome = Outcome::Empty;
@@ -255,7 +255,7 @@ impl Trial {
             );
             outcome = this;
         }
-        let staged: Vec<Told> = expected.iter().flatten().cloned().collect();
+        let staged: Vec<Observed> = expected.iter().flatten().cloned().collect();
         match outcome {
             Outcome::Acknowledged => self.model.acknowledge(staged),
             Outcome::Doubtful => self.model.in_doubt = staged,
@@ -307,7 +307,7 @@ impl Trial {
             self.watchers[index].cursor = self.model.revision();
             return;
         };
-        let expected: Vec<Told> = after
+        let expected: Vec<Observed> = after
             .filter(|model_change| {
                 resource
                     .as_ref()
@@ -323,8 +323,8 @@ impl Trial {
     }
 }
 
-fn observed(event: &Event) -> Told {
-    Told {
+fn observed(event: &Event) -> Observed {
+    Observed {
         revision: event.revision,
         key: event.key.clone(),
         action: event.action,

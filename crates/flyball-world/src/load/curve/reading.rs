@@ -1,6 +1,7 @@
 //! Reads curves and quantities from JSON. Errors describe the problem, and the part of the curve
 //! with it.
 
+use flyball_api::InputError;
 use flyball_api::Quantity;
 use flyball_api::duration::parse_millis;
 use serde_json::{Map, Value};
@@ -17,11 +18,11 @@ const DAY_MS: i64 = 86_400_000;
 const FORMS: &str =
     "a curve is a quantity or has points, steps, ramp, spike, sine, daily, noise or sum";
 
-pub(super) fn form(value: &Value) -> Result<Form, String> {
+pub(super) fn form(value: &Value) -> Result<Form, InputError> {
     let Some(object) = value.as_object() else {
         let points = vec![Point {
             at_ms: 0,
-            value: amount(value)?,
+            value: read_amount(value)?,
         }];
         return Ok(once(points, Shape::Step));
     };
@@ -30,7 +31,7 @@ pub(super) fn form(value: &Value) -> Result<Form, String> {
     }
     let mut fields = object.iter();
     let (Some((name, value)), None) = (fields.next(), fields.next()) else {
-        return Err(format!("{value} is not a curve; {FORMS}"));
+        return Err(format!("{value} is not a curve; {FORMS}").into());
     };
     let read = match name.as_str() {
         "steps" => return Ok(once(list("steps", value)?, Shape::Step)),
@@ -40,9 +41,9 @@ pub(super) fn form(value: &Value) -> Result<Form, String> {
         "daily" => daily(value),
         "noise" => noise(value),
         "sum" => sum(value),
-        _ => return Err(format!("unknown field \"{name}\"; {FORMS}")),
+        _ => return Err(format!("unknown field \"{name}\"; {FORMS}").into()),
     };
-    read.map_err(|why| format!("{name}: {why}"))
+    read.map_err(|why| why.at(name))
 }
 
 fn once(points: Vec<Point>, shape: Shape) -> Form {
@@ -53,18 +54,19 @@ fn once(points: Vec<Point>, shape: Shape) -> Form {
     })
 }
 
-fn points_of(object: &Map<String, Value>) -> Result<Form, String> {
+fn points_of(object: &Map<String, Value>) -> Result<Form, InputError> {
     let known = ["points", "shape", "repeatSeconds"];
     if let Some(stray) = object.keys().find(|key| !known.contains(&key.as_str())) {
         return Err(format!(
             "unknown field \"{stray}\"; beside points there may be shape and repeatSeconds"
-        ));
+        )
+        .into());
     }
     let points = list("points", &object["points"])?;
     let shape = match object.get("shape").map(Value::as_str) {
         None | Some(Some("linear")) => Shape::Linear,
         Some(Some("step")) => Shape::Step,
-        Some(_) => return Err("shape must be linear or step".to_owned()),
+        Some(_) => return Err("shape must be linear or step".into()),
     };
     let repeat = object.get("repeatSeconds");
     Ok(Form::Line(Line {
@@ -76,53 +78,53 @@ fn points_of(object: &Map<String, Value>) -> Result<Form, String> {
     }))
 }
 
-fn list(name: &str, value: &Value) -> Result<Vec<Point>, String> {
+fn list(name: &str, value: &Value) -> Result<Vec<Point>, InputError> {
     let listed = value
         .as_array()
         .ok_or_else(|| format!("{name} must be a list of [seconds, quantity]"))?;
     if listed.is_empty() || listed.len() > POINTS {
-        return Err(format!("{name} must have 1 to {POINTS} entries"));
+        return Err(format!("{name} must have 1 to {POINTS} entries").into());
     }
     let points = listed
         .iter()
         .map(point)
-        .collect::<Result<Vec<Point>, String>>()?;
+        .collect::<Result<Vec<Point>, InputError>>()?;
     if points.windows(2).any(|pair| pair[0].at_ms > pair[1].at_ms) {
-        return Err(format!("{name} must be in the order of time"));
+        return Err(format!("{name} must be in the order of time").into());
     }
     Ok(points)
 }
 
-fn point(entry: &Value) -> Result<Point, String> {
+fn point(entry: &Value) -> Result<Point, InputError> {
     match entry.as_array().map(Vec::as_slice) {
         Some([at, value]) => Ok(Point {
             at_ms: time(at)?,
-            value: amount(value)?,
+            value: read_amount(value)?,
         }),
-        _ => Err(format!("{entry} is no [seconds, quantity]")),
+        _ => Err(format!("{entry} is no [seconds, quantity]").into()),
     }
 }
 
-fn ramp(value: &Value) -> Result<Form, String> {
+fn ramp(value: &Value) -> Result<Form, InputError> {
     let [from, to, start, end] = fields(value, ["from", "to", "start", "end"])?;
     let (start, end) = span(start, end)?;
     let points = vec![
         Point {
             at_ms: start,
-            value: amount(from)?,
+            value: read_amount(from)?,
         },
         Point {
             at_ms: end,
-            value: amount(to)?,
+            value: read_amount(to)?,
         },
     ];
     Ok(once(points, Shape::Linear))
 }
 
-fn spike(value: &Value) -> Result<Form, String> {
+fn spike(value: &Value) -> Result<Form, InputError> {
     let [base, peak, start, end] = fields(value, ["base", "peak", "start", "end"])?;
     let (start, end) = span(start, end)?;
-    let base = amount(base)?;
+    let base = read_amount(base)?;
     let points = vec![
         Point {
             at_ms: i64::MIN,
@@ -130,7 +132,7 @@ fn spike(value: &Value) -> Result<Form, String> {
         },
         Point {
             at_ms: start,
-            value: amount(peak)?,
+            value: read_amount(peak)?,
         },
         Point {
             at_ms: end,
@@ -140,31 +142,31 @@ fn spike(value: &Value) -> Result<Form, String> {
     Ok(once(points, Shape::Step))
 }
 
-fn sine(value: &Value) -> Result<Form, String> {
+fn sine(value: &Value) -> Result<Form, InputError> {
     let [low, high, period, peak] = fields(value, ["low", "high", "period", "peak"])?;
     Ok(Form::Sine(Sine {
-        low: amount(low)?,
-        high: amount(high)?,
+        low: read_amount(low)?,
+        high: read_amount(high)?,
         period_ms: positive("period", period)?,
         peak_ms: time(peak)?,
     }))
 }
 
-fn noise(value: &Value) -> Result<Form, String> {
+fn noise(value: &Value) -> Result<Form, InputError> {
     let [amplitude, every] = fields(value, ["amplitude", "every"])?;
     Ok(Form::Noise(Noise {
-        amplitude: amount(amplitude)?,
+        amplitude: read_amount(amplitude)?,
         every_ms: positive("every", every)?,
     }))
 }
 
-fn sum(value: &Value) -> Result<Form, String> {
+fn sum(value: &Value) -> Result<Form, InputError> {
     let parts = value.as_array().ok_or("must be a list of curves")?;
-    let parts = parts.iter().map(form).collect::<Result<_, String>>()?;
+    let parts = parts.iter().map(form).collect::<Result<_, InputError>>()?;
     Ok(Form::Sum(parts))
 }
 
-fn daily(value: &Value) -> Result<Form, String> {
+fn daily(value: &Value) -> Result<Form, InputError> {
     let entries = value.as_object().filter(|entries| !entries.is_empty());
     let entries = entries.ok_or("must have a quantity for at least one time such as 09:00")?;
     let mut points = entries
@@ -172,10 +174,10 @@ fn daily(value: &Value) -> Result<Form, String> {
         .map(|(at, value)| {
             Ok(Point {
                 at_ms: time_of_day(at)?,
-                value: amount(value)?,
+                value: read_amount(value)?,
             })
         })
-        .collect::<Result<Vec<Point>, String>>()?;
+        .collect::<Result<Vec<Point>, InputError>>()?;
     points.sort_by_key(|point| point.at_ms);
     // Between the last point of a day and the first of the next, the line continues across
     // midnight.
@@ -198,7 +200,7 @@ fn daily(value: &Value) -> Result<Form, String> {
     }))
 }
 
-fn time_of_day(text: &str) -> Result<i64, String> {
+fn time_of_day(text: &str) -> Result<i64, InputError> {
     let number = |digits: &str, below: i64| -> Option<i64> {
         let number = digits.parse().ok().filter(|number| *number < below);
         number.filter(|_| digits.len() == 2 && digits.bytes().all(|byte| byte.is_ascii_digit()))
@@ -206,14 +208,14 @@ fn time_of_day(text: &str) -> Result<i64, String> {
     let time = text.split_once(':').and_then(|(hours, minutes)| {
         Some((number(hours, 24)? * 60 + number(minutes, 60)?) * 60_000)
     });
-    time.ok_or_else(|| format!("\"{text}\" is not a time of day such as 09:00"))
+    time.ok_or_else(|| format!("\"{text}\" is not a time of day such as 09:00").into())
 }
 
 /// The values of these fields; there must be no others.
 fn fields<'a, const N: usize>(
     value: &'a Value,
     names: [&str; N],
-) -> Result<[&'a Value; N], String> {
+) -> Result<[&'a Value; N], InputError> {
     let complete = value.as_object().filter(|object| {
         object.len() == names.len() && names.iter().all(|name| object.contains_key(*name))
     });
@@ -221,24 +223,24 @@ fn fields<'a, const N: usize>(
     Ok(names.map(|name| &object[name]))
 }
 
-fn span(start: &Value, end: &Value) -> Result<(i64, i64), String> {
+fn span(start: &Value, end: &Value) -> Result<(i64, i64), InputError> {
     let (start, end) = (time(start)?, time(end)?);
     if start > end {
-        return Err("start must not be after end".to_owned());
+        return Err("start must not be after end".into());
     }
     Ok((start, end))
 }
 
-fn positive(name: &str, value: &Value) -> Result<i64, String> {
+fn positive(name: &str, value: &Value) -> Result<i64, InputError> {
     let span = time(value)?;
     if span <= 0 {
-        return Err(format!("{name} must be positive"));
+        return Err(format!("{name} must be positive").into());
     }
     Ok(span)
 }
 
 /// A time in milliseconds, from a number of seconds or a text such as `1m30s`.
-fn time(value: &Value) -> Result<i64, String> {
+fn time(value: &Value) -> Result<i64, InputError> {
     let millis = match value {
         Value::String(text) => parse_millis(text).ok(),
         _ => value
@@ -246,21 +248,26 @@ fn time(value: &Value) -> Result<i64, String> {
             .filter(|seconds| seconds.abs() < 1e12)
             .map(|seconds| (seconds * 1000.0).round() as i64),
     };
-    millis.ok_or_else(|| format!("{value} is not a number of seconds"))
+    millis.ok_or_else(|| format!("{value} is not a number of seconds").into())
 }
 
 /// A quantity from a string or number, in steps of 10^-3 units.
-pub fn amount(value: &Value) -> Result<Nano, String> {
+pub fn read_amount(value: &Value) -> Result<Nano, InputError> {
     let text = match value {
         Value::String(text) => text.clone(),
         Value::Number(number) => number.to_string(),
-        other => return Err(format!("{other} is not a quantity")),
+        other => return Err(format!("{other} is not a quantity").into()),
     };
     let quantity = Quantity::parse(&text).map_err(|error| format!("\"{text}\": {error}"))?;
     if quantity.sign() < 0 {
-        return Err(format!("\"{text}\" must not be negative"));
+        return Err(format!("\"{text}\" must not be negative").into());
     }
     Ok(Nano::from(quantity.milli_value()) * MILLI)
+}
+
+/// [`read_amount`] with the error as text.
+pub fn amount(value: &Value) -> Result<Nano, String> {
+    Ok(read_amount(value)?)
 }
 
 #[cfg(test)]
@@ -334,7 +341,7 @@ mod tests {
         ];
         for (curve, expected) in rows {
             let error = form(&curve).unwrap_err();
-            assert!(error.starts_with(expected), "{curve}: {error}");
+            assert!(error.0.starts_with(expected), "{curve}: {error}");
         }
     }
 }
