@@ -62,7 +62,7 @@ serviceAccount:
   annotations: {}
   automountServiceAccountToken: true
 
-# Measured with 100 HPAs and 900 pods, and a program that was not optimized: 41 MB and 50m.
+# The requests are enough for 1,000 HPAs with 10,000 pods (docs/benchmarks.md).
 resources:
   requests:
     cpu: 100m
