@@ -26,12 +26,12 @@ const LIMITS: [Limit; 4] = [
     Limit {
         what: "the same with the steps of each decision",
         arguments: &["scenarios/article-ramp.yaml", "log"],
-        most: Some(345_000),
+        most: Some(335_000),
     },
     Limit {
         what: "a week at 15 s with some fifty pods",
         arguments: &["scenarios/diurnal-week.yaml", "sizes"],
-        most: Some(1_000_000_000),
+        most: Some(290_000_000),
     },
     Limit {
         what: "ten minutes at 3 s with a hundred pods",

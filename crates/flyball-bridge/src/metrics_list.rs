@@ -173,11 +173,6 @@ impl PodMetrics<()> {
 }
 
 impl<M> PodMetrics<M> {
-    /// When the figures were measured.
-    pub fn measured(&self) -> Option<Instant> {
-        self.timestamp.map(|time| Instant(time.millis()))
-    }
-
     /// The metadata, and the metrics without it.
     pub fn split(self) -> (M, PodMetrics<()>) {
         let Self {

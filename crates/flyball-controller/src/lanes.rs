@@ -255,7 +255,8 @@ impl Seat {
             self.turn().await?;
             let answer = tokio::select! {
                 biased;
-                answer = request() => Ok(answer),
+                // The future of a request is large. Most syncs send none, and thousands can wait for their turn.
+                answer = Box::pin(request()) => Ok(answer),
                 () = self.lost() => {
                     self.lanes.schedule(|schedule, now_ms| schedule.leave(self.id, self.due, now_ms));
                     continue;
@@ -320,7 +321,6 @@ pub async fn ask<T, F>(lane: Lane, request: impl Fn() -> F) -> Result<T, Unanswe
 where
     F: Future<Output = T>,
 {
-    // The future of a request is large, and most syncs send none.
     match SEAT.try_with(Arc::clone) {
         Ok(seat) => Box::pin(seat.ask(lane, request)).await,
         Err(_) => Ok(Box::pin(request()).await),

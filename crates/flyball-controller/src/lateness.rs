@@ -5,10 +5,10 @@ use std::sync::{Mutex, PoisonError};
 
 use flyball_clock::UnixMs;
 use flyball_core::message::Reason;
+use prometheus::Histogram;
 
 use crate::event::{Event, EventType};
 use crate::key::ObjectKey;
-use crate::monitor::Monitor;
 use crate::overdue::Due;
 
 /// A sync is late from this share of its period on, and from this time on.
@@ -19,20 +19,20 @@ const IN_A_ROW: u32 = 3;
 
 /// **Bound:** one entry for each HPA whose last sync was late.
 pub(crate) struct Lateness {
-    monitor: Monitor,
+    ratios: Histogram,
     in_a_row: Mutex<BTreeMap<ObjectKey, u32>>,
 }
 
 impl Lateness {
-    pub(crate) fn new(monitor: Monitor) -> Self {
+    pub(crate) fn new(ratios: Histogram) -> Self {
         let in_a_row = Mutex::default();
-        Self { monitor, in_a_row }
+        Self { ratios, in_a_row }
     }
 
     /// Counts a periodic sync that has just ended. Returns an event once, until the HPA is on time again.
     pub(crate) fn ended(&self, hpa: &ObjectKey, due: Due, now_ms: UnixMs) -> Option<Event> {
         let share = due.lateness(now_ms);
-        self.monitor.observe_interval(1.0 + share);
+        self.ratios.observe(1.0 + share);
         if share < LATE_SHARE || now_ms - due.at_ms < LATE_MS {
             self.forget(hpa);
             return None;

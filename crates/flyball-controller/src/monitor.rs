@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use prometheus::{
-    Histogram, HistogramOpts, HistogramVec, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry,
+    HistogramOpts, HistogramVec, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry,
     core::Collector, exponential_buckets,
 };
 
@@ -26,7 +26,6 @@ pub struct Monitor {
     desired_replicas: IntGaugeVec,
     stale_skips: IntCounterVec,
     troubles: IntGaugeVec,
-    intervals: Histogram,
 }
 
 const SUBSYSTEM: &str = "horizontal_pod_autoscaler_controller";
@@ -98,7 +97,6 @@ impl Monitor {
                 ),
                 &["backend", "namespace", "trouble"],
             )?,
-            intervals: intervals()?,
         };
         for collector in monitor.collectors() {
             registry.register(collector)?;
@@ -122,11 +120,6 @@ impl Monitor {
         self.computation_seconds
             .with_label_values(&labels)
             .observe(took.as_secs_f64());
-    }
-
-    /// Counts the time between the ends of two syncs, in sync periods.
-    pub fn observe_interval(&self, ratio: f64) {
-        self.intervals.observe(ratio);
     }
 
     /// Counts an HPA that was created.
@@ -185,23 +178,12 @@ impl Monitor {
             Box::new(self.desired_replicas.clone()),
             Box::new(self.stale_skips.clone()),
             Box::new(self.troubles.clone()),
-            Box::new(self.intervals.clone()),
         ]
     }
 }
 
 fn options(name: &str, help: &str) -> Opts {
     Opts::new(name, help).subsystem(SUBSYSTEM)
-}
-
-fn intervals() -> prometheus::Result<Histogram> {
-    let options = options(
-        "sync_interval_ratio",
-        "[ALPHA] Time between the ends of two reconciliations of an HPA, divided by its sync period. Unlike the delay ratio, it \
-         includes the waits for responses.",
-    );
-    let buckets = vec![1.05, 1.1, 1.25, 1.5, 2.0, 3.0, 5.0, 10.0];
-    Histogram::with_opts(HistogramOpts::from(options).buckets(buckets))
 }
 
 fn histogram(name: &str, help: &str, labels: &[&str]) -> prometheus::Result<HistogramVec> {

@@ -12,7 +12,7 @@ use crate::queue::DelaySample;
 /// Label `name` of every metric; the same as that of the built-in controller's queue.
 const QUEUE_NAME: &str = "horizontalpodautoscaler";
 
-/// The seven workqueue metrics and the delay ratio.
+/// The seven workqueue metrics and two ratios for late runs.
 #[derive(Clone, Debug)]
 pub struct QueueMetrics {
     /// Keys ready to run.
@@ -30,6 +30,8 @@ pub struct QueueMetrics {
     /// Age of the longest run in progress.
     pub longest_seconds: Gauge,
     delay_ratio: HistogramVec,
+    /// Time between the ends of two runs, in sync periods.
+    pub(crate) interval_ratio: Histogram,
 }
 
 impl QueueMetrics {
@@ -80,6 +82,14 @@ impl QueueMetrics {
                 .buckets(vec![1.0, 1.1, 1.25, 1.5, 2.0, 3.0, 5.0, 10.0]),
                 &["period_source"],
             )?,
+            interval_ratio: Histogram::with_opts(
+                HistogramOpts::new(
+                    "horizontal_pod_autoscaler_controller_sync_interval_ratio",
+                    "[ALPHA] Time between the ends of two reconciliations of an HPA, divided by its sync period. \
+                     Unlike the delay ratio, it includes the waits for responses.",
+                )
+                .buckets(vec![1.05, 1.1, 1.25, 1.5, 2.0, 3.0, 5.0, 10.0]),
+            )?,
         };
         for collector in metrics.collectors() {
             registry.register(collector)?;
@@ -115,6 +125,7 @@ impl QueueMetrics {
             Box::new(self.unfinished_seconds.clone()),
             Box::new(self.longest_seconds.clone()),
             Box::new(self.delay_ratio.clone()),
+            Box::new(self.interval_ratio.clone()),
         ]
     }
 }

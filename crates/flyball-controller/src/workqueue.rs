@@ -152,6 +152,10 @@ impl<K: Ord + Clone + fmt::Display> WorkQueue<K> {
         self.state().started.contains_key(key)
     }
 
+    pub(crate) fn metrics(&self) -> &QueueMetrics {
+        &self.shared.metrics
+    }
+
     /// See [`Queue::throttled`].
     pub fn throttled(&self, key: &K, waited_ms: i64) {
         self.state().queue.throttled(key, waited_ms);

@@ -1,5 +1,7 @@
 //! Finds the first sync in which two timelines differ, and prints it.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
 
 use crate::report::difference;
@@ -22,7 +24,17 @@ pub(crate) fn first_difference(expected: &[Value], actual: &[Value]) -> Option<S
 
 /// The records without what depends on how often the usage is written to the status.
 pub(crate) fn without_usage(mut records: Vec<Value>) -> Vec<Value> {
+    let mut last_events = BTreeMap::new();
     for record in records.iter_mut().filter_map(Value::as_object_mut) {
+        // `=` stands for the last events of the same autoscaler.
+        let last: &mut Value = last_events
+            .entry(record.get("h").and_then(Value::as_u64))
+            .or_default();
+        match record.get_mut("e") {
+            Some(events) if events == "=" => events.clone_from(last),
+            Some(events) => last.clone_from(events),
+            None => {}
+        }
         record.retain(|key, value| match (key.as_str(), value) {
             // A failed write replaces other errors, which are also in the events.
             ("w" | "cm" | "err", _) => false,

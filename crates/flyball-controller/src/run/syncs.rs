@@ -22,7 +22,7 @@ pub(super) struct Syncs {
 impl Syncs {
     pub(super) fn new(handler: HpaHandler, reconciler: Arc<Reconciler>) -> Self {
         Self {
-            lateness: Lateness::new(handler.monitor.clone()),
+            lateness: Lateness::new(handler.queue.metrics().interval_ratio.clone()),
             handler,
             reconciler,
         }
