@@ -34,8 +34,8 @@ pub(super) struct Cluster<'a> {
     bin: &'a Path,
     configuration: &'a Configuration,
     options: &'a Options,
-    /// For the metrics of the controllers.
-    port: u16,
+    /// For the metrics of each controller. One that has just ended can still hold its port.
+    ports: [u16; 2],
 }
 
 impl<'a> Cluster<'a> {
@@ -46,7 +46,7 @@ impl<'a> Cluster<'a> {
         configuration: &'a Configuration,
         options: &'a Options,
     ) -> Result<Self> {
-        let [port, metrics_port] = realplane::free_ports()?;
+        let [genuine, own, metrics_port] = realplane::free_ports()?;
         let cluster = Self {
             processes,
             run,
@@ -54,7 +54,7 @@ impl<'a> Cluster<'a> {
             bin,
             configuration,
             options,
-            port,
+            ports: [genuine, own],
         };
         let population = |command: &str| {
             let mut population = Command::new(bin.join("population"));
@@ -121,7 +121,7 @@ impl<'a> Cluster<'a> {
             Controller::Genuine => (self.bin.join(name), &[][..]),
             Controller::Flyball => (self.options.flyball.clone(), &self.options.flags[..]),
         };
-        let port = self.port;
+        let port = self.ports[controller as usize];
         let mut command = controller.command(&program, self.run, port);
         if !self.configuration.is_limited {
             command.args(HIGH_LIMITS);
