@@ -105,8 +105,18 @@ fn lists_of_the_whole_cluster_give_the_answers_of_single_requests() {
     let single = until(Duration::from_mins(1), || {
         // With `--pods` no lists are read.
         let text = asked(&cluster, "explain -A --pods");
-        let is_settled = text.starts_with("autoscalers: 50, with problems: 4\n");
+        let is_settled = text.starts_with("autoscalers: 50, with problems: 4\n")
+            && text.matches("memory is at").count() == 46;
         if is_settled { Ok(text) } else { Err(text) }
     });
-    assert_eq!(asked(&cluster, "explain -A"), single);
+    let without_times = |text: &str| {
+        let words = text
+            .split_whitespace()
+            .filter(|word| word.matches(':').count() != 2);
+        words.collect::<Vec<_>>().join(" ")
+    };
+    assert_eq!(
+        without_times(&asked(&cluster, "explain -A")),
+        without_times(&single)
+    );
 }
