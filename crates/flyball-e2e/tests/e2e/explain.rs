@@ -106,7 +106,9 @@ fn lists_of_the_whole_cluster_give_the_answers_of_single_requests() {
         // With `--pods` no lists are read.
         let text = asked(&cluster, "explain -A --pods");
         let is_settled = text.starts_with("autoscalers: 50, with problems: 4\n")
-            && text.matches("memory is at").count() == 46;
+            && text
+                .split_once("\nFine\n")
+                .is_some_and(|(_, fine)| fine.matches("  - ").count() == 46);
         if is_settled { Ok(text) } else { Err(text) }
     });
     let without_times = |text: &str| {
