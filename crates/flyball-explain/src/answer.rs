@@ -157,6 +157,14 @@ fn stays(view: &View<'_>) -> Statement {
                 .unwrap_or_default();
             Statement::of(&[], format!("{compared}, and {text}"))
         }
+        // The earlier recommendation is only assumed then, and the end of its window would change nothing.
+        Hold::StabilizationWindow
+            if wanted < from
+                && from == policy.min()
+                && matches!(view.situation.memory, crate::Memory::Unknown) =>
+        {
+            forbidden(policy, Hold::BoundMin, &compared, wanted, from)
+        }
         Hold::StabilizationWindow => held_by_window(view, wanted),
         Hold::RateLimit => {
             let text = format!(

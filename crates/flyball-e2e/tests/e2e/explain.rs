@@ -111,6 +111,10 @@ fn lists_of_the_whole_cluster_give_the_answers_of_single_requests() {
                 .is_some_and(|(_, fine)| fine.matches("  - ").count() == 46);
         if is_settled { Ok(text) } else { Err(text) }
     });
+    assert!(
+        !single.contains("shrink"),
+        "they are at minReplicas: {single}"
+    );
     let without_times = |text: &str| {
         let words = text
             .split_whitespace()
