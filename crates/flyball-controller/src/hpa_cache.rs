@@ -232,13 +232,12 @@ pub struct HpaHandler {
 }
 
 impl HpaHandler {
-    /// Like the resync of an informer: reports every HPA as updated, although none has changed. Those whose sync is in progress are left
-    /// out: all that wait for a rate limit would be due at the same time, and wait again.
+    /// Like the resync of an informer: queues every HPA for one period later. Those whose sync is in progress are left
+    /// out: otherwise all that wait for a rate limit would be due at the same time, and wait again.
     pub fn resync(&self) {
         for hpa in self.cache.all(self.kind) {
             let key = key_of(&hpa);
-            self.queue
-                .set_interval(&key, period::sync_period(&hpa, self.gates));
+            self.refresh_interval(&key, &hpa);
             if !self.queue.is_running(&key) {
                 self.queue.add_rate_limited(&key);
             }
@@ -252,9 +251,7 @@ impl HpaHandler {
     /// sync, which calls this again.
     pub fn begin(&self, key: &ObjectKey) {
         match self.cache.get(key) {
-            Some(hpa) => self
-                .queue
-                .set_interval(key, period::sync_period(&hpa, self.gates)),
+            Some(hpa) => self.refresh_interval(key, &hpa),
             None => self.queue.remove(key),
         }
     }
@@ -269,21 +266,22 @@ impl HpaHandler {
 
     fn added(&self, hpa: &HorizontalPodAutoscaler) {
         let key = key_of(hpa);
-        self.refresh_interval(hpa);
+        self.refresh_interval(&key, hpa);
         let lateness_ppm = self.spread.lateness_ppm(&key.namespace);
         self.queue.delay_first(&key, lateness_ppm);
         self.enqueue(&key);
     }
 
     fn updated(&self, old: &HorizontalPodAutoscaler, new: &HorizontalPodAutoscaler) {
-        self.refresh_interval(new);
+        let key = key_of(new);
+        self.refresh_interval(&key, new);
         let spec_changed = old.metadata.generation != new.metadata.generation;
         if self.gates.enabled(Gate::Generation) && spec_changed {
-            self.enqueue(&key_of(new));
+            self.enqueue(&key);
         } else {
-            // Don't queue at once after status writes and resyncs, or the HPA would be synced
+            // Don't queue at once after status writes, or the HPA would be synced
             // without a pause.
-            self.queue.add_rate_limited(&key_of(new));
+            self.queue.add_rate_limited(&key);
         }
     }
 
@@ -299,9 +297,9 @@ impl HpaHandler {
         self.queue.add(key);
     }
 
-    fn refresh_interval(&self, hpa: &HorizontalPodAutoscaler) {
+    fn refresh_interval(&self, key: &ObjectKey, hpa: &HorizontalPodAutoscaler) {
         let wanted = period::sync_period(hpa, self.gates);
-        self.queue.set_interval(&key_of(hpa), wanted);
+        self.queue.set_interval(key, wanted);
     }
 }
 

@@ -191,7 +191,7 @@ impl Lanes {
         }
     }
 
-    /// Called when the controller stops: syncs that wait for a slow backend end.
+    /// Called when the controller stops: syncs that wait for a slow backend or a rate limit end.
     pub fn close(&self) {
         self.schedule(Schedule::close);
     }

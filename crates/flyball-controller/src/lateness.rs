@@ -11,7 +11,7 @@ use crate::event::{Event, EventType};
 use crate::key::ObjectKey;
 use crate::overdue::Due;
 
-/// A sync is late from this share of its period on, and from this time on.
+/// A sync is late if it is behind by both this share of its period and this time.
 const LATE_SHARE: f64 = 0.25;
 const LATE_MS: i64 = 1_000;
 /// So many late syncs in a row cause an event. Fewer are usual after a start.

@@ -109,7 +109,7 @@ impl Controller {
         &self.queue
     }
 
-    /// Stops. No new sync begins; this waits for those in progress.
+    /// Stops. No new sync begins; this waits for those in progress, unless they wait for a slow backend or a rate limit.
     pub async fn stop(&self) {
         self.stop.cancel();
         self.tasks.wait().await;

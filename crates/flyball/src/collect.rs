@@ -81,7 +81,7 @@ pub(crate) async fn autoscalers(
         };
         all.extend(items.into_iter().map(|mut item| {
             item["apiVersion"] = format!("{group}/{version}").into();
-            // They are larger than all the rest, and nobody reads more than their managers.
+            // The lists of managed fields are larger than the rest of the object, and nothing reads them.
             let entries = item
                 .pointer_mut("/metadata/managedFields")
                 .and_then(Value::as_array_mut);

@@ -5,7 +5,8 @@
 //! 2. Slow backends together get half of the seats, or all but one if nobody else is waiting. Among them, the backend with the
 //!    fewest pending requests goes first.
 //! 3. A request that has taken a second loses its seat if a request to a fast backend needs it, or one to a slow backend with
-//!    fewer pending requests. When it is sent again, it may keep its seat twice as long.
+//!    fewer pending requests. When it is sent again, it may keep its seat twice as long. The oldest requests, up to half of the
+//!    seats, never make room for a fast backend.
 //! 4. A backend without any response for 15 seconds gets only one request at a time. Other requests to it fail at once, so that
 //!    their syncs can use their other metrics.
 //!
