@@ -3,3 +3,28 @@
 pub mod annotations;
 pub mod v1;
 pub mod v2;
+
+use serde::Deserialize as _;
+use serde_json::Value;
+
+/// The `apiVersion` of the twin: a copy of the kind with additional fields, for any cluster.
+pub const TWIN: &str = "autoscaling.flyball.dev/v2";
+
+/// An autoscaler of version 1 or 2 as an API server would store it: in version 2, with defaults and a namespace.
+///
+/// # Errors
+/// A field has a wrong type. The rules of validation are not checked.
+pub fn stored(manifest: &Value) -> serde_json::Result<v2::HorizontalPodAutoscaler> {
+    let mut hpa = if manifest["apiVersion"] == "autoscaling/v1" {
+        let mut old = v1::HorizontalPodAutoscaler::deserialize(manifest)?;
+        v1::apply_defaults(&mut old);
+        v1::convert::to_v2(old)
+    } else {
+        v2::HorizontalPodAutoscaler::deserialize(manifest)?
+    };
+    if hpa.metadata.namespace.is_empty() {
+        "default".clone_into(&mut hpa.metadata.namespace);
+    }
+    crate::defaults::apply(&mut hpa);
+    Ok(hpa)
+}

@@ -9,3 +9,4 @@ pub mod metrics_list;
 pub mod pod;
 pub mod raise;
 pub mod reading;
+pub mod settings;

@@ -3,16 +3,18 @@
 //!
 //! Source: pkg/controller/podautoscaler/config/v1alpha1/defaults.go, cmd/kube-controller-manager/app/options, v1.37.2.
 
+pub mod spread;
+
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use flyball_core::policy::{self, Options, Profile, Settings};
+use flyball_bridge::settings::{self, Controller};
+use flyball_core::policy::{Options, Profile, Settings};
 use flyball_core::time::Span;
 
-use crate::api_client::Rate;
-use crate::gates::{Gate, Gates};
-use crate::ownership::Ownership;
-use crate::spread::Spread;
+use self::spread::Spread;
+use crate::client::api_client::Rate;
+use crate::gates::Gates;
 
 /// Whether decisions are carried out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -22,6 +24,16 @@ pub enum Mode {
     Act,
     /// Writes nothing and only reports its decisions, while another controller acts.
     Shadow,
+}
+
+/// What to do if another controller owns the status of an HPA.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
+pub enum Ownership {
+    /// Leave it alone.
+    #[default]
+    Respect,
+    /// Act on it, because the other controller is turned off.
+    TakeOver,
 }
 
 /// How much a report contains.
@@ -73,7 +85,7 @@ impl Kind {
     pub fn api_version(self) -> &'static str {
         match self {
             Self::Native => "autoscaling/v2",
-            Self::Twin => "autoscaling.flyball.dev/v2",
+            Self::Twin => flyball_api::autoscaling::TWIN,
         }
     }
 }
@@ -125,13 +137,17 @@ pub struct Config {
 
 impl Default for Config {
     fn default() -> Self {
+        let Controller {
+            settings,
+            sync_period,
+        } = Controller::default();
         Self {
             workers: 5,
-            sync_period: Duration::from_secs(15),
-            downscale_stabilization: Duration::from_mins(5),
-            tolerance: 0.1,
-            cpu_initialization_period: Duration::from_mins(5),
-            initial_readiness_delay: Duration::from_secs(30),
+            sync_period: duration(sync_period),
+            downscale_stabilization: duration(settings.downscale_window),
+            tolerance: settings.tolerance,
+            cpu_initialization_period: duration(settings.cpu_initialization),
+            initial_readiness_delay: duration(settings.readiness_delay),
             gates: Gates::default(),
             spread: Spread::default(),
             rate: Rate {
@@ -157,7 +173,6 @@ impl Config {
     /// feature gates.
     #[must_use]
     pub fn with_settings(self, settings: &Settings) -> Self {
-        let duration = |span: Span| Duration::from_millis(span.0.unsigned_abs());
         Self {
             tolerance: settings.tolerance,
             downscale_stabilization: duration(settings.downscale_window),
@@ -182,27 +197,15 @@ impl Config {
             downscale_window: span(self.downscale_stabilization),
             cpu_initialization: span(self.cpu_initialization_period),
             readiness_delay: span(self.initial_readiness_delay),
-            gates: self.decision_gates(),
+            gates: settings::gates(self.gates),
             profile: self.profile,
             options: self.options,
         }
     }
+}
 
-    fn decision_gates(&self) -> policy::Gates {
-        let pairs = [
-            (Gate::ScaleToZero, policy::Gate::ScaleToZero),
-            (
-                Gate::ConfigurableTolerance,
-                policy::Gate::ConfigurableTolerance,
-            ),
-            (Gate::Generation, policy::Gate::Generation),
-            (Gate::PodLevelResources, policy::Gate::PodLevelResources),
-        ];
-        let off = pairs.iter().filter(|(gate, _)| !self.gates.enabled(*gate));
-        off.fold(policy::Gates::default(), |gates, (_, gate)| {
-            gates.without(*gate)
-        })
-    }
+fn duration(span: Span) -> Duration {
+    Duration::from_millis(span.0.unsigned_abs())
 }
 
 fn span(duration: Duration) -> Span {
@@ -211,7 +214,10 @@ fn span(duration: Duration) -> Span {
 
 #[cfg(test)]
 mod tests {
+    use flyball_core::policy;
+
     use super::*;
+    use crate::gates::Gate;
 
     #[test]
     fn the_defaults_decide_as_the_core_does_by_default() {

@@ -2,7 +2,18 @@
 
 use std::fmt;
 
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+
 use crate::config::Kind;
+
+/// The kind of an HPA. In lists, only native ones have no `apiVersion`.
+pub fn kind_of(hpa: &HorizontalPodAutoscaler) -> Kind {
+    if hpa.api_version == Kind::Twin.api_version() {
+        Kind::Twin
+    } else {
+        Kind::Native
+    }
+}
 
 /// Namespace, name and kind of an HPA.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

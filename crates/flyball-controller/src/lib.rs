@@ -1,53 +1,34 @@
 //! The controller: watches HorizontalPodAutoscalers, reads what a decision needs, lets
 //! `flyball-core` decide, and writes the result.
 
-pub mod act;
-pub mod admin;
-pub mod api_client;
-pub mod api_error;
+mod cache;
+mod client;
 pub mod config;
-pub mod consistency;
-pub mod event;
-pub mod event_correlator;
-pub mod event_sink;
-pub mod gather;
-pub mod hpa_cache;
+mod events;
 pub mod key;
-pub mod labelled;
-pub mod lanes;
-mod lateness;
-pub mod lease;
-pub mod lru;
-pub mod metrics_client;
-pub mod monitor;
-pub mod overdue;
-pub mod ownership;
-pub mod path;
-pub mod period;
-pub mod pod_index;
-pub mod queue;
-pub mod queue_metrics;
-pub mod reconcile;
-pub mod remembered;
-pub mod replica;
-pub mod report;
-pub mod rest_mapper;
+mod leader;
+mod metrics;
 pub mod rights;
-pub mod rival;
 pub mod run;
-pub mod scale_client;
-pub mod selector_store;
+mod scale;
+mod schedule;
 pub mod shadow;
-pub mod source;
-pub mod spread;
-pub mod status_pace;
-pub mod term;
-pub mod token_bucket;
-pub mod transport;
-mod watched_scales;
-pub mod workqueue;
+mod sync;
+mod telemetry;
+
+// The folders are private. Their public modules keep the paths under which they were released.
+pub use cache::{consistency, hpa_cache, labelled, pod_index, selector_store, watch as source};
+pub use client::{api_client, api_error, path, rest_mapper, token_bucket, transport};
+pub use config::spread;
+pub use events::{correlator as event_correlator, event, lru, sink as event_sink};
+pub use leader::{lease, lifecycle as replica, term};
+pub use metrics::apis as metrics_client;
+pub use scale::client as scale_client;
+pub use schedule::{lanes, overdue, period, queue, queue_metrics, workqueue};
+pub use sync::{
+    act, gather, other_controller as ownership, reconcile, remembered, report, status_pace,
+    twin_conflict as rival,
+};
+pub use telemetry::{admin, monitor};
 
 pub use flyball_api::gates;
-
-#[cfg(test)]
-mod scripted;

@@ -14,31 +14,31 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use crate::act::Actor;
-use crate::api_client::{ApiClient, ClientMetrics, Rate};
+use crate::cache::hpa_cache::{HpaCache, HpaHandler, Records};
+use crate::cache::pod_index::SharedPodIndex;
+use crate::cache::selector_store::{Search, SelectorStore};
+use crate::cache::watch::{Change, Sink, Source};
+use crate::client::api_client::{ApiClient, ClientMetrics, Rate};
+use crate::client::path;
+use crate::client::rest_mapper::RestMapper;
+use crate::client::transport::Transport;
 use crate::config::{Config, Kind, Mode};
-use crate::event_sink::{self, EventSink};
+use crate::events::sink::{self, EventSink};
 use crate::gates::Gate;
-use crate::gather::Gatherer;
-use crate::hpa_cache::{HpaCache, HpaHandler, Records};
 use crate::key::ObjectKey;
-use crate::lanes::Lanes;
-use crate::lanes::health::Health;
-use crate::metrics_client::MetricsClient;
-use crate::monitor::Monitor;
-use crate::path;
-use crate::pod_index::SharedPodIndex;
-use crate::queue_metrics::QueueMetrics;
-use crate::reconcile::Reconciler;
-use crate::report::Observer;
-use crate::rest_mapper::RestMapper;
-use crate::scale_client::ScaleClient;
-use crate::selector_store::{Search, SelectorStore};
+use crate::metrics::apis::MetricsClient;
+use crate::scale::client::ScaleClient;
+use crate::schedule::lanes::Lanes;
+use crate::schedule::lanes::health::Health;
+use crate::schedule::queue_metrics::QueueMetrics;
+use crate::schedule::workqueue::WorkQueue;
 use crate::shadow::watching::Watching;
-use crate::source::{Change, Sink, Source};
-use crate::status_pace::StatusPace;
-use crate::transport::Transport;
-use crate::workqueue::WorkQueue;
+use crate::sync::act::Actor;
+use crate::sync::gather::Gatherer;
+use crate::sync::reconcile::Reconciler;
+use crate::sync::report::Observer;
+use crate::sync::status_pace::StatusPace;
+use crate::telemetry::monitor::Monitor;
 use feed::Feed;
 use scale_watches::ScaleWatches;
 use syncs::Syncs;
@@ -50,7 +50,7 @@ const MAPPER_RESET: Duration = Duration::from_secs(30);
 /// two periods.
 const REPORTS_A_PERIOD: u32 = 3;
 
-/// For clients whose requests are limited by [`crate::lanes`].
+/// For clients whose requests are limited by [`crate::schedule::lanes`].
 const UNLIMITED: Rate = Rate {
     per_second: -1.0,
     burst: 1,
@@ -153,7 +153,7 @@ impl Parts {
         if config.shares_reads() {
             metrics = metrics.with_shared_reads(&clock, config.rate, config.namespaces.is_empty());
         }
-        let (recorder, sink) = event_sink::channel(client(config.rate), clock.clone());
+        let (recorder, sink) = sink::channel(client(config.rate), clock.clone());
         let handler = handler(&config, &clock, queue_metrics, monitor.clone());
         let records = handler.records.clone();
         let pods = SharedPodIndex::default();

@@ -21,11 +21,11 @@ use flyball_core::outcome::Metrics;
 use flyball_core::policy::Settings;
 use flyball_core::time::{Instant, Span};
 
+use crate::cache::hpa_cache::key_of;
+use crate::cache::watch::Change;
 use crate::config::{Config, Kind};
-use crate::hpa_cache::key_of;
 use crate::key::ObjectKey;
-use crate::report::{Course, SyncReport};
-use crate::source::Change;
+use crate::sync::report::{Course, SyncReport};
 
 pub mod cause;
 pub mod page;

@@ -2,16 +2,17 @@
 //! deciding again, so one step less gives the same size as now.
 
 mod load;
+pub mod safer;
 mod setting;
 
 use flyball_core::step::Hold;
 use flyball_core::time::Instant;
 use serde::Serialize;
 
-use crate::inputs::Inputs;
+use crate::input::inputs::Inputs;
+use crate::sentences::window::clock;
 use crate::statement::Statement;
 use crate::view::View;
-use crate::window::clock;
 
 /// Something that gives another size.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -88,7 +89,7 @@ fn time(view: &View<'_>) -> Option<Change> {
         .flat_map(|end| [*end, end + 1])
         .find_map(|end| Some((end, different(end)?)));
     let (value, replicas) = found?;
-    let period = view.situation.controller.sync_period.0.max(1);
+    let period = view.situation.sync_period().0.max(1);
     let syncs = -(inputs.now.0 - value).div_euclid(period);
     let text = format!(
         "if the load stays as it is, the size goes to {replicas} with the sync at about {}",

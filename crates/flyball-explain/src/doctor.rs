@@ -10,7 +10,7 @@ use std::fmt::{self, Write as _};
 
 use serde::Serialize;
 
-use crate::text::{Style, paragraph};
+use crate::style::{Style, paragraph};
 
 /// Version of the JSON form. Fields may be added to a version, nothing else changes.
 const SCHEMA: u32 = 1;

@@ -5,18 +5,18 @@ use std::collections::BTreeSet;
 use flyball_api::time::Time;
 use serde::Serialize;
 
-use crate::answer::answer;
+use crate::change::safer::{Safer, rules};
 use crate::change::{Change, changes};
-use crate::inputs::{Inputs, Verdict};
+use crate::input::inputs::{Inputs, Verdict};
+use crate::input::served::Answer;
+use crate::input::situation::{Memory, Situation};
 use crate::notes::notes;
 use crate::pods::{self, PodRow};
-use crate::safer::{Safer, rules};
-use crate::served::Answer;
-use crate::situation::{Memory, Situation};
+use crate::sentences::answer::answer;
+use crate::sentences::steps::{Step, steps};
 use crate::startup::DeadTime;
 use crate::state::State;
 use crate::statement::Statement;
-use crate::steps::{Step, steps};
 use crate::view::View;
 
 /// Version of the JSON form. Fields may be added to a version, nothing else changes.

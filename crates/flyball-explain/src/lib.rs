@@ -4,40 +4,31 @@
 //! what the core reads of it, made as the controller makes them, and an [`Explanation`] is what the core decided, in
 //! sentences. Everything that "would" happen was decided by the core as well. There is no I/O and no clock here.
 
-mod answer;
-pub mod bundle;
 pub mod change;
-pub mod describe;
 pub mod doctor;
 pub mod explanation;
-mod failure;
-pub mod inputs;
-mod limits;
-mod memory;
+mod input;
 mod notes;
-pub mod overview;
-mod owner;
 pub mod pods;
-pub mod question;
+mod print;
 pub mod replay;
-mod rescales;
-pub mod safer;
-pub mod served;
-pub mod share;
-pub mod situation;
+mod sentences;
 pub mod startup;
 pub mod state;
 pub mod statement;
-pub mod steps;
-pub mod syncs;
-pub mod text;
+mod style;
 mod view;
-mod window;
 mod words;
 
-pub use bundle::{Bundle, BundleError};
+// The folders are private. Their public modules keep the paths under which they were released.
+pub use change::safer;
+pub use input::{bundle, describe, inputs, question, served, share, situation};
+pub use print::{overview, text};
+pub use sentences::{steps, syncs};
+
 pub use explanation::Explanation;
-pub use inputs::{Inputs, Verdict};
-pub use situation::{Controller, Memory, Situation};
+pub use input::bundle::{Bundle, BundleError};
+pub use input::inputs::{Inputs, Verdict};
+pub use input::situation::{Controller, Memory, Situation};
 pub use state::State;
 pub use statement::Statement;

@@ -1,6 +1,8 @@
 //! Further statements: known traps that are at work in this decision, each with the field to change. What the answer and the
 //! steps say already isn't repeated.
 
+pub(crate) mod memory_metric;
+pub(crate) mod owner;
 mod pods;
 mod requests;
 mod rules;
@@ -11,7 +13,6 @@ use std::collections::BTreeSet;
 
 pub(crate) use pods::percent;
 
-use crate::memory;
 use crate::statement::Statement;
 use crate::view::View;
 
@@ -25,7 +26,7 @@ pub(crate) fn notes(view: &View<'_>, said: &BTreeSet<&'static str>) -> Vec<State
         status::before(view),
         pods::whose(view),
         requests::notes(view),
-        memory::notes(view).into_iter().collect(),
+        memory_metric::notes(view).into_iter().collect(),
         values::notes(view),
         pods::load(view),
         view.situation.around.rescales.note().into_iter().collect(),

@@ -14,7 +14,7 @@ use flyball_trace::{DecisionRecord, convert};
 use serde::Deserialize as _;
 use thiserror::Error;
 
-use crate::inputs::Inputs;
+use crate::input::inputs::Inputs;
 
 /// Why a decision can't be computed again.
 #[derive(Debug, Error)]

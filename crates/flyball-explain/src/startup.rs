@@ -10,7 +10,7 @@ use flyball_core::time::{Instant, Span};
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::text::{Style, paragraph};
+use crate::style::{Style, paragraph};
 use crate::words::span;
 
 /// Starts that are measured, the newest ones.

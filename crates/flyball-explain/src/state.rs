@@ -7,7 +7,7 @@ use flyball_core::behavior::bounds::Limit;
 use flyball_core::step::Hold;
 use serde::Serialize;
 
-use crate::served::Answer;
+use crate::input::served::Answer;
 use crate::view::View;
 
 /// What is wrong with an autoscaler, the most urgent first.

@@ -15,9 +15,9 @@ use flyball_core::ratio::Band;
 use flyball_core::step::{Hold, Measure, PodCounts, Step};
 use flyball_core::time::{Instant, Span};
 
-use crate::inputs::{Inputs, Verdict};
-use crate::served::Answer;
-use crate::situation::Situation;
+use crate::input::inputs::{Inputs, Verdict};
+use crate::input::served::Answer;
+use crate::input::situation::Situation;
 use crate::words::Unit;
 
 /// A situation, the decision on it, and what the decision looked at.

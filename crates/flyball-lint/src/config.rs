@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use flyball_bridge::settings;
 use flyball_core::policy::Settings;
 use flyball_core::time::Span;
-use flyball_explain as explain;
 use serde::Deserialize;
 use thiserror::Error;
 
@@ -48,16 +48,17 @@ pub struct Controller {
 
 impl Default for Controller {
     fn default() -> Self {
+        let usual = settings::Controller::default();
         Self {
-            sync_period_seconds: 15.0,
-            tolerance: 0.1,
+            sync_period_seconds: usual.sync_period.0 as f64 / 1000.0,
+            tolerance: usual.settings.tolerance,
         }
     }
 }
 
 impl Controller {
-    pub(crate) fn settings(self) -> explain::Controller {
-        explain::Controller {
+    pub(crate) fn settings(self) -> settings::Controller {
+        settings::Controller {
             settings: Settings {
                 tolerance: self.tolerance,
                 ..Settings::default()

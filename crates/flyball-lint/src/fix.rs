@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_sim::manifests::Contents;
+use flyball_manifest::objects::Contents;
 use serde_json::Value;
 use similar::TextDiff;
 

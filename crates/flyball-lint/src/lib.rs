@@ -24,8 +24,8 @@ use std::io;
 use std::sync::Arc;
 
 use flyball_api::gates::Gates;
+use flyball_manifest::objects::{Contents, NO_KIND, NO_KIND_HELP};
 use flyball_manifest::{Checker, Fault};
-use flyball_sim::manifests::{Contents, NO_KIND, NO_KIND_HELP};
 use rayon::prelude::*;
 
 use finding::Found;

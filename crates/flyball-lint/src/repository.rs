@@ -6,9 +6,10 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
+use flyball_manifest::keda::{self, SCALED_OBJECT};
+use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::yaml;
 use flyball_manifest::{Checker, Problem, Target};
-use flyball_sim::manifests::keda::{self, SCALED_OBJECT};
-use flyball_sim::manifests::{Contents, Object};
 use serde_json::Value;
 
 use crate::suppress::{self, Comment};
@@ -116,10 +117,7 @@ impl Item {
             problems: Vec::new(),
         };
         if item.is_autoscaler() {
-            let mut whole = object.value.clone();
-            // The elements of a typed list may leave both out.
-            whole["apiVersion"] = object.api_version.as_str().into();
-            whole["kind"] = object.kind.as_str().into();
+            let whole = object.whole();
             item.problems = if whole == object.value {
                 checker.object(object.node())
             } else {
@@ -341,7 +339,7 @@ fn shared_folders(one: &str, other: &str) -> usize {
 /// An autoscaler of the first beta as autoscaling/v2.
 fn converted(checker: &Checker, object: &Value) -> Option<Value> {
     let converted = checker.convert(object.to_string().as_bytes(), Target::V2);
-    serde_saphyr::from_str(&converted.ok()?.text).ok()
+    yaml::read(converted.ok()?.text.as_bytes(), yaml::Options::default()).ok()
 }
 
 /// The object without what no rule reads.

@@ -14,6 +14,7 @@ mod metric_name_unknown;
 mod metric_order_changes_through_v1;
 mod min_above_max;
 mod no_room_to_scale;
+mod option_invalid;
 mod percent_from_zero;
 mod period_above_limit;
 mod policy_allows_everything;
@@ -101,6 +102,7 @@ pub const ALL: &[&Rule] = &[
     &tolerance_negative::RULE,
     &short_period_without_behavior::RULE,
     &sync_period_below_metric_window::RULE,
+    &option_invalid::RULE,
     &target_api_group::RULE,
     &target_kind_case::RULE,
     &target_not_found::RULE,

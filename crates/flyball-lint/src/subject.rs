@@ -5,9 +5,10 @@ use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscaler, HpaScalingRules, MetricSpec, MetricTarget,
 };
 use flyball_api::defaults;
+use flyball_api::options::Options;
 use flyball_api::pod::{PodContainer, PodSpec};
 use flyball_manifest::Fault;
-use flyball_sim::manifests::keda::SCALED_OBJECT;
+use flyball_manifest::keda::SCALED_OBJECT;
 use serde::Deserialize as _;
 use serde_json::Value;
 
@@ -95,6 +96,11 @@ impl<'r> Subject<'r> {
     /// `spec.maxReplicas`.
     pub(crate) fn max(&self) -> i32 {
         self.complete.spec.max_replicas
+    }
+
+    /// What it asks of Flyball beyond Kubernetes.
+    pub(crate) fn options(&self) -> Options<'_> {
+        Options::of(&self.written)
     }
 
     /// The metrics with their defaults.

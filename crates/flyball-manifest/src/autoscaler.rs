@@ -1,6 +1,7 @@
 //! Finds the autoscalers in a document, and the problems of each that an API server would report.
 
 use flyball_api::field::FieldError;
+use flyball_api::list;
 use serde_json::Value;
 
 use super::node::{Node, Place};
@@ -39,8 +40,9 @@ pub(super) fn autoscalers(root: &Node) -> Vec<Found<'_>> {
             or_inherited("apiVersion", api_version),
             or_inherited("kind", kind),
         );
-        if let (Some(of), Some(items)) = (kind.strip_suffix("List"), node.get("items")) {
-            let api_version = if of.is_empty() { "" } else { api_version };
+        if let Some(((api_version, of), items)) =
+            list::item_type(api_version, kind).zip(node.get("items"))
+        {
             open.extend(
                 items
                     .elements()

@@ -12,13 +12,14 @@ use super::{Fault, KIND, Problem, TWIN, advice};
 use crate::field::FieldError;
 use crate::structural::schema::Schema;
 use crate::structural::{self, list_type, validate};
+use crate::yaml;
 
 /// A symbolic link to the file in `deploy/crds`, because `cargo package` only includes files of the
 /// crate.
 const DEFINITION: &str = include_str!("definition.yaml");
 
 static SCHEMA: LazyLock<Option<Schema>> = LazyLock::new(|| {
-    let definition: Value = serde_saphyr::from_str(DEFINITION).ok()?;
+    let definition: Value = yaml::read(DEFINITION.as_bytes(), yaml::Options::default()).ok()?;
     let version = definition.pointer("/spec/versions/0/schema/openAPIV3Schema")?;
     Some(Schema::of(version))
 });

@@ -198,7 +198,7 @@ fn are_alike(elements: &[Node], wanted: &[Value]) -> bool {
 }
 
 fn yaml(value: &Value) -> String {
-    let text = serde_saphyr::to_string(value).unwrap_or_else(|_| value.to_string());
+    let text = crate::yaml::write(value);
     text.trim_end().to_owned()
 }
 

@@ -28,6 +28,15 @@ const FIELDS: [(&str, [&str; 2]); 11] = [
     ("target", ["describedObject", ""]),
 ];
 
+/// Gives an autoscaler of autoscaling/v2beta1 the fields of autoscaling/v2, so that it can be read. Other objects stay as
+/// they are.
+pub fn upgrade(object: &mut Value) {
+    if object["apiVersion"] == VERSION {
+        to_second(object);
+        object["apiVersion"] = "autoscaling/v2".into();
+    }
+}
+
 /// Rewrites the metrics of `spec` and `status`.
 pub(super) fn to_second(autoscaler: &mut Value) {
     for (place, list) in [("spec", "metrics"), ("status", "currentMetrics")] {

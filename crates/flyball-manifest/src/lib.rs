@@ -1,7 +1,9 @@
-//! Validates and converts the HorizontalPodAutoscalers in manifests, with the decoder, defaults and
-//! rules of the plane. It reports the problems that an API server would report, but all at once,
-//! each with its place and what to do. Objects of other kinds are skipped, and the caller reads the
-//! files.
+//! Reads manifests for every command, and validates and converts their HorizontalPodAutoscalers with the decoder,
+//! defaults and rules of the plane. It reports the problems that an API server would report, but all at once, each with
+//! its place and what to do.
+//!
+//! `stream` splits a file into documents, `node` parses one, and `objects` lists what they contain. No other crate may
+//! split or parse manifests itself. The caller reads the files.
 
 mod advice;
 mod autoscaler;
@@ -10,17 +12,22 @@ mod definition;
 mod edit;
 pub mod field;
 mod first_beta;
+pub mod keda;
 pub mod kind;
 pub mod kinds;
 pub mod metadata;
 mod node;
+pub mod objects;
 pub mod schema;
 mod stream;
 pub mod structural;
 mod version;
+#[doc(hidden)]
+pub mod yaml;
 
 use std::fmt;
 
+use flyball_api::autoscaling::TWIN;
 use flyball_api::field::FieldErrorKind;
 use flyball_api::gates::{Gate, Gates};
 use flyball_api::object;
@@ -33,6 +40,7 @@ use stream::Document;
 
 pub use autoscaler::is_autoscaler;
 pub use convert::Converted;
+pub use first_beta::upgrade;
 pub use node::{Node, Place};
 pub use version::Target;
 
@@ -40,12 +48,10 @@ pub use version::Target;
 /// applied as one file.
 pub const BYTES_MAX: usize = 16 << 20;
 
-/// The highest number of documents in one file.
-const DOCUMENTS_MAX: usize = 10_000;
+/// The highest number of documents in one file. Real manifests reach [`BYTES_MAX`] first.
+const DOCUMENTS_MAX: usize = 100_000;
 
 const KIND: &str = "HorizontalPodAutoscaler";
-/// The `apiVersion` of the twin: a copy of the kind with additional fields, for any cluster.
-const TWIN: &str = "autoscaling.flyball.dev/v2";
 /// Versions that were removed from Kubernetes, with the release that removed them.
 const REMOVED: [(&str, &str); 2] = [
     ("autoscaling/v2beta1", "1.25"),

@@ -5,9 +5,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use flyball_manifest::objects::Contents;
+use flyball_manifest::yaml;
 use flyball_plane::manifest::Problem;
 use flyball_sim::InputError;
-use flyball_sim::manifests::Contents;
 use flyball_sim::roll::{self, Alike};
 use flyball_sim::scenario::of_manifests::{self, Missing};
 use flyball_sim::scenario::{Document, Scenario, Wish};
@@ -220,8 +221,7 @@ pub(crate) fn autoscalers(question: &Question) -> Option<String> {
     let workloads = prepared.value["workloads"].as_array()?;
     let manifests = workloads.iter().map(|workload| &workload["hpa"]);
     let manifests = manifests.filter(|manifest| !manifest.is_null());
-    let texts: Result<Vec<_>, _> = manifests.map(serde_saphyr::to_string).collect();
-    Some(texts.ok()?.join("---\n"))
+    Some(manifests.map(yaml::write).collect::<Vec<_>>().join("---\n"))
 }
 
 impl Explained {
@@ -288,8 +288,7 @@ fn pasted(text: &str) -> Option<Result<String, Vec<Trouble>>> {
     let threefold = Wish::parse("x3", &no_files).ok()?;
     let made = of_manifests::scenario(&contents.objects, &[threefold]);
     Some(match made {
-        Ok(made) => serde_saphyr::to_string(&made.scenario)
-            .map_err(|error| vec![Trouble::whole(error.to_string())]),
+        Ok(made) => Ok(yaml::write(&made.scenario)),
         Err(Missing::Refused(problems)) => Err(troubles(
             problems.into_iter().map(|(_, problem)| problem).collect(),
         )),

@@ -185,7 +185,7 @@ pub(crate) fn json(media_type: &str, bytes: &Bytes) -> Result<Bytes, Refusal> {
 /// A YAML document as a value. kubectl and upstream read YAML 1.1, hence the octal numbers.
 pub(crate) fn yaml(bytes: &[u8]) -> Result<Value, Refusal> {
     let options = serde_saphyr::options! { legacy_octal_numbers: true };
-    serde_saphyr::from_slice_with_options(bytes, options)
+    flyball_manifest::yaml::read(bytes, options)
         .map_err(|error| Refusal::bad_request(format!("error converting YAML to JSON: {error}")))
 }
 

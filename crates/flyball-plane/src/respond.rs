@@ -142,7 +142,7 @@ fn encoded(value: &Value, encoding: Encoding) -> (Bytes, &'static str) {
     match encoding {
         Encoding::Json => (line(value), "application/json"),
         Encoding::Yaml => {
-            let text = serde_saphyr::to_string(value).unwrap_or_else(|_| value.to_string());
+            let text = flyball_manifest::yaml::write(value);
             (text.into(), "application/yaml")
         }
         Encoding::Protobuf => match protobuf::encode(value) {

@@ -24,39 +24,28 @@
     )
 )]
 
-pub mod budget;
-pub mod carry;
-mod demand;
-pub mod figures;
-mod fleet;
-mod input;
+mod engine;
+#[doc(hidden)]
 pub mod manifests;
 pub mod measured;
 pub mod merge;
 mod number;
+mod output;
 pub mod part;
-mod readings;
-pub mod recording;
-pub mod report;
-pub mod roll;
-pub mod run;
-mod scaler;
 pub mod scenario;
-pub mod seen;
 pub mod sweep;
-pub mod table;
-pub mod text;
 pub mod tune;
-mod utilization;
-pub mod world;
 
-pub use figures::Figures;
+// The folders are private. Their public modules keep the paths under which they were released.
+pub use engine::{carry, figures, recording, run, seen, table, world};
+pub use output::{budget, pod_details as roll, report, text};
+
+pub use engine::figures::Figures;
+pub use engine::recording::Recording;
+pub use engine::world::World;
 pub use flyball_api::InputError;
-pub use recording::Recording;
-pub use report::Report;
-pub use run::run;
+pub use output::report::Report;
 pub use scenario::Scenario;
-pub use world::World;
 
 /// Seconds since the scenario's start; negative before it.
 pub type Second = i32;

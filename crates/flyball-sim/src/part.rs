@@ -9,6 +9,55 @@
 use std::fmt;
 use std::str::FromStr;
 
+use thiserror::Error;
+
+/// Why the parts can't be joined.
+#[derive(Clone, Debug, Error, PartialEq, Eq)]
+pub enum MergeError {
+    /// The first line is not the header of a part.
+    #[error(
+        "line {line} does not belong to a part: each part begins with a line such as {{\"flyball\":\"tune\",...}}"
+    )]
+    NoPart {
+        /// The number of the line in the whole text, from 1.
+        line: usize,
+    },
+    /// A line can't be read.
+    #[error("a line of part {part} can't be read: {why}")]
+    Line {
+        /// The part that contains it.
+        part: Part,
+        /// What is wrong.
+        why: String,
+    },
+    /// The end of a part is missing.
+    #[error("part {part} has only {found} of its {rows} lines: copy the whole file")]
+    Cut {
+        /// The part.
+        part: Part,
+        /// The number of lines that it has.
+        found: usize,
+        /// The number of lines according to its header.
+        rows: usize,
+    },
+    /// The parts are from different runs.
+    #[error(
+        "part {part} and part {first} are from different runs: their first lines may only differ in the number of the part"
+    )]
+    Unlike {
+        /// The part that differs.
+        part: Part,
+        /// The part that it was compared with.
+        first: Part,
+    },
+    /// A part occurs twice.
+    #[error("part {0} occurs twice: give each part once")]
+    Twice(Part),
+    /// A part is missing.
+    #[error("part {0} is missing")]
+    Missing(Part),
+}
+
 /// One part of a split run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Part {

@@ -6,7 +6,7 @@
 mod annotate;
 mod build;
 pub mod csv;
-mod doubt;
+pub mod load_argument;
 mod metric;
 mod model;
 pub mod of_manifests;
@@ -16,17 +16,19 @@ pub mod scaled;
 mod size;
 mod split;
 pub mod unit;
-pub mod wish;
+mod unused_settings;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 pub use self::build::BuildError;
+#[doc(hidden)]
+pub use self::load_argument as wish;
+pub use self::load_argument::Wish;
 pub use self::place::Placed;
 pub use self::read::{Document, Refused};
 use self::unit::{Seconds, Wait};
-pub use self::wish::Wish;
 
 /// A complete simulation: workloads, loads and settings.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]

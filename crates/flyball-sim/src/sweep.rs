@@ -8,13 +8,13 @@ use rayon::prelude::*;
 use serde_json::{Number, Value, json};
 use thiserror::Error;
 
-use crate::figures::Figures;
+use crate::engine::figures::Figures;
+use crate::engine::run::{Nobody, run};
+use crate::engine::world::World;
 use crate::number::{integer, integer32};
 use crate::part::Part;
-use crate::run::{Nobody, run};
 use crate::scenario::unit::Seconds;
 use crate::scenario::{BuildError, Document, Refused, Scenario};
-use crate::world::World;
 
 /// One field and its values.
 #[derive(Clone, Debug, PartialEq)]

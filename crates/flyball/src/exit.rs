@@ -26,8 +26,8 @@ use flyball_plane::PlaneError;
 use flyball_plane::metrics_server::MetricsServerError;
 use flyball_sim::merge::MergeError;
 use flyball_sim::scenario::BuildError;
+use flyball_sim::scenario::load_argument::WishError;
 use flyball_sim::scenario::of_manifests::Missing;
-use flyball_sim::scenario::wish::WishError;
 use flyball_sim::tune::TuneError;
 use thiserror::Error;
 

@@ -10,8 +10,8 @@ mod exit;
 mod go_flag;
 mod journal;
 mod leader;
+mod live_panel;
 mod manifest_files;
-mod onlookers;
 mod output;
 mod progress;
 #[cfg(test)]

@@ -6,7 +6,9 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use flyball_api::gates::Gates;
-use flyball_plane::manifest::{BYTES_MAX, Checker, Node, Problem};
+use flyball_api::list;
+use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::{BYTES_MAX, Checker, Problem};
 use flyball_sim::scenario::Refused;
 use serde_json::Value;
 
@@ -127,11 +129,21 @@ fn walk(folder: &Path, files: &mut Vec<PathBuf>) {
     }
 }
 
-/// The documents of a file as JSON. If it is not YAML, the problems are printed, and the returned error has no message of its own.
+/// The objects of a file as JSON, with lists unpacked. If it is not YAML, the problems are printed, and the returned error has no message of its own.
 pub(crate) fn documents(path: &Path, bytes: &[u8]) -> anyhow::Result<Vec<Value>> {
-    let documents = Node::all_of_file(bytes)
-        .map_err(|report| print_problems(path, &Refused(report.problems)))?;
-    Ok(documents.iter().map(Node::to_value).collect())
+    // A dump of thousands of pods is JSON, which needs no limits against aliases.
+    let mut objects = if let Ok(dump) = serde_json::from_slice(bytes) {
+        list::objects(dump)
+    } else {
+        let contents = Contents::read(&path.display().to_string(), bytes);
+        contents.notes.iter().for_each(output::talk);
+        if !contents.problems.is_empty() {
+            return Err(print_problems(path, &Refused(contents.problems)));
+        }
+        contents.objects.iter().map(Object::whole).collect()
+    };
+    objects.iter_mut().for_each(flyball_manifest::upgrade);
+    Ok(objects)
 }
 
 /// Why a file with manifests or a dump can't be read.

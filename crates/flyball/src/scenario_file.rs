@@ -3,10 +3,10 @@
 
 use std::path::{Path, PathBuf};
 
+use flyball_manifest::objects::{Contents, Object};
 use flyball_plane::manifest::{Fault, Node, Problem, Report};
-use flyball_sim::manifests::{Contents, Object};
 use flyball_sim::scenario::of_manifests::{self, Missing};
-use flyball_sim::scenario::{Document, Refused, Scenario, Wish, wish};
+use flyball_sim::scenario::{Document, Refused, Scenario, Wish, load_argument};
 use flyball_sim::sweep;
 
 use crate::exit::{FileError, ManifestsRefused, UsageError};
@@ -195,7 +195,7 @@ pub(crate) fn sources(paths: &[PathBuf], load: &LoadArgs) -> anyhow::Result<Vec<
         } else {
             let mut document = read(&file, &bytes)?;
             for wish in &wishes {
-                wish::apply(&mut document, wish).map_err(|why| UsageError(why.0))?;
+                load_argument::apply(&mut document, wish).map_err(|why| UsageError(why.0))?;
             }
             sources.push(Source { document, origin });
         }

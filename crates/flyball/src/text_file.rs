@@ -1,4 +1,4 @@
-//! Reads text files of Windows and spreadsheets: UTF-16, or UTF-8 with a byte order mark; line ends
+//! Reads text files of Windows and spreadsheets: UTF-16, Latin-1, or UTF-8 with a byte order mark; line ends
 //! of old programs; and text that was copied with the marks of a code block.
 
 /// The text as UTF-8 without a byte order mark, with ordinary line ends. The marks of a code block
@@ -32,8 +32,24 @@ fn of_encoding(bytes: Vec<u8>) -> Vec<u8> {
         // Without a byte order mark: every second byte of Latin text is zero.
         [(1..), 0, (1..), 0, ..] => of_utf16(&bytes, u16::from_le_bytes),
         [0, (1..), 0, (1..), ..] => of_utf16(&bytes, u16::from_be_bytes),
+        _ if is_latin_1(&bytes) => {
+            // Windows has quotes and dashes where Latin-1 has control characters, which YAML refuses.
+            let letter = |byte: u8| match byte {
+                0x80..0xA0 => char::REPLACEMENT_CHARACTER,
+                _ => char::from(byte),
+            };
+            let text: String = bytes.into_iter().map(letter).collect();
+            text.into_bytes()
+        }
         _ => bytes,
     }
+}
+
+/// Whether it is text, but not UTF-8. Editors on Windows save it so; in manifests, such letters are in comments and
+/// descriptions.
+fn is_latin_1(bytes: &[u8]) -> bool {
+    let is_text = |byte: &u8| !byte.is_ascii_control() || byte.is_ascii_whitespace();
+    str::from_utf8(bytes).is_err() && bytes.iter().all(is_text)
 }
 
 fn of_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Vec<u8> {
@@ -66,6 +82,12 @@ mod tests {
         ] {
             assert_eq!(String::from_utf8(plain(bytes)).unwrap(), text);
         }
+    }
+
+    #[test]
+    fn latin_1_is_text_and_a_packed_file_is_not() {
+        assert_eq!(plain(b"# Gr\xF6\xDFe\n".to_vec()), "# Größe\n".as_bytes());
+        assert_eq!(plain(b"\x1F\x8B\x08\n".to_vec()), b"\x1F\x8B\x08\n");
     }
 
     #[test]

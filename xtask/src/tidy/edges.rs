@@ -134,7 +134,6 @@ const RULES: &[Rule] = &[
             "flyball-bridge",
             "flyball-explain",
             "flyball-manifest",
-            "flyball-sim",
         ],
         never: NO_CLUSTER,
     },
@@ -148,6 +147,7 @@ const RULES: &[Rule] = &[
         may: &[
             "flyball-core",
             "flyball-trace",
+            "flyball-manifest",
             "flyball-plane",
             "flyball-sim",
         ],

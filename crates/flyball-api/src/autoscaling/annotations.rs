@@ -23,7 +23,13 @@ const ROUND_TRIP: [&str; 6] = [
     "autoscaling.alpha.kubernetes.io/scale-up-tolerance",
 ];
 
-/// Removes these annotations. An API server does this whenever it reads or writes an object as
+/// Whether the annotation with this name is a part of the spec, or an option of Flyball.
+pub fn decides(name: &str) -> bool {
+    name.starts_with(crate::options::PREFIX)
+        || ROUND_TRIP.contains(&name) && ![CURRENT_METRICS, CONDITIONS].contains(&name)
+}
+
+/// Removes the annotations of `autoscaling/v1`. An API server does this whenever it reads or writes an object as
 /// `autoscaling/v2`.
 pub fn drop_round_trip(meta: &mut ObjectMeta) {
     meta.annotations

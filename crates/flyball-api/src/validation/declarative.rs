@@ -8,11 +8,9 @@
 
 use crate::autoscaling::v2::HorizontalPodAutoscaler;
 use crate::field::{FieldError, FieldPath};
+use crate::options::SYNC_PERIOD_SECONDS;
 use crate::scale::Scale;
 use std::collections::BTreeSet;
-
-/// Shortest and longest sync period of an HPA in seconds. KEP-6003.
-const SYNC_PERIOD_SECONDS: (i32, i32) = (3, 3600);
 
 /// Problems of `minReplicas`, `maxReplicas` and the sync period. An update is checked only where it
 /// changes them.
@@ -40,8 +38,8 @@ pub fn check(
         && let Some(period) = new.sync_period_seconds
     {
         let path = path.child("syncPeriodSeconds");
-        problems.extend(at_least(period, SYNC_PERIOD_SECONDS.0, &path));
-        problems.extend(at_most(period, SYNC_PERIOD_SECONDS.1, &path));
+        problems.extend(at_least(period, *SYNC_PERIOD_SECONDS.start(), &path));
+        problems.extend(at_most(period, *SYNC_PERIOD_SECONDS.end(), &path));
     }
     problems
 }

@@ -14,7 +14,7 @@ use tower::{BoxError, service_fn};
 
 use super::request::Asked;
 use super::{Reach, Right, Role, Source};
-use crate::transport::{Body, Transport};
+use crate::client::transport::{Body, Transport};
 
 /// **Bound:** missing permissions that are remembered: those in the table, and one or two for each
 /// other kind that is scaled.
@@ -208,7 +208,7 @@ fn is_missing_permission(body: &[u8]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scripted::{Scripted, failure};
+    use crate::client::scripted::{Scripted, failure};
     use serde_json::{Value, json};
 
     const SCALE: &str = "/apis/apps/v1/namespaces/shop/deployments/web/scale";

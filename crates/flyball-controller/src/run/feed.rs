@@ -11,10 +11,10 @@ use http_body_util::{BodyExt, Full};
 use tokio::sync::watch;
 use tower::{BoxError, service_fn};
 
-use crate::api_error::WireStatus;
+use crate::cache::watch::{Change, Sink};
+use crate::client::api_error::WireStatus;
+use crate::client::transport::{Body, Transport};
 use crate::config::Kind;
-use crate::source::{Change, Sink};
-use crate::transport::{Body, Transport};
 
 /// How long syncs wait for a list that has failed. A server that restarts is back by then. A list
 /// that is only slow is waited for without a limit.

@@ -10,13 +10,13 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tower::{BoxError, service_fn};
 
-use crate::api_client::{ApiClient, ClientMetrics, Rate};
+use crate::cache::hpa_cache::HpaCache;
+use crate::cache::watch::Source;
+use crate::client::api_client::{ApiClient, ClientMetrics, Rate};
+use crate::client::path;
+use crate::client::transport::Transport;
 use crate::config::Kind;
-use crate::hpa_cache::HpaCache;
-use crate::path;
-use crate::source::Source;
-use crate::transport::Transport;
-use crate::watched_scales::{self, WatchedScales};
+use crate::scale::watched::{self, WatchedScales};
 
 /// What the watches need.
 pub(super) struct ScaleWatches {
@@ -45,7 +45,7 @@ impl ScaleWatches {
             .into_iter()
             .flat_map(|kind| self.cache.all(kind))
         {
-            if let Some(resource) = watched_scales::resource(&hpa.spec.scale_target_ref) {
+            if let Some(resource) = watched::resource(&hpa.spec.scale_target_ref) {
                 *targets.entry(resource).or_default() += 1;
             }
         }

@@ -3,15 +3,15 @@
 use std::sync::Arc;
 
 use super::Loops;
-use crate::act::regarding;
+use crate::cache::hpa_cache::HpaHandler;
 use crate::config::Mode;
-use crate::hpa_cache::HpaHandler;
 use crate::key::ObjectKey;
-use crate::lanes::{self, Lanes, Seat};
-use crate::lateness::Lateness;
-use crate::queue::{Origin, Run};
-use crate::reconcile::Reconciler;
-use crate::workqueue::Next;
+use crate::schedule::lanes::{self, Lanes, Seat};
+use crate::schedule::lateness::Lateness;
+use crate::schedule::queue::{Origin, Run};
+use crate::schedule::workqueue::Next;
+use crate::sync::act::regarding;
+use crate::sync::reconcile::Reconciler;
 
 pub(super) struct Syncs {
     handler: HpaHandler,

@@ -6,12 +6,12 @@ use flyball_core::message::Reason;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::api_client::Rate;
+use crate::client::api_client::Rate;
+use crate::client::scripted::{Scripted, failure};
+use crate::config::spread::Spread;
 use crate::gates::Gates;
-use crate::ownership::Ownership;
-use crate::report::{Course, SyncReport};
-use crate::scripted::{Scripted, failure};
-use crate::spread::Spread;
+use crate::sync::other_controller::Ownership;
+use crate::sync::report::{Course, SyncReport};
 
 mod backends;
 mod rights;

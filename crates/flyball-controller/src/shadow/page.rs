@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use flyball_api::words::grouped;
 use serde::{Deserialize, Serialize};
 
 use crate::shadow::cause::Cause;
@@ -106,19 +107,6 @@ fn percent(part: u64, whole: u64) -> String {
     } else {
         format!("{}.{} %", tenths / 10, tenths % 10)
     }
-}
-
-/// The number with a comma before each group of three digits.
-fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
 }
 
 impl fmt::Display for Page {

@@ -8,12 +8,12 @@ use flyball_core::history::History;
 use flyball_core::outcome::Slot;
 use flyball_core::time::{Instant, Span};
 
-use crate::gather::Gathered;
 use crate::shadow::cause::Cause;
 use crate::shadow::past::Past;
 use crate::shadow::published::{Influence, Published};
 use crate::shadow::replay::{PodsBetween, Question, Sight};
 use crate::shadow::settings::Evidence;
+use crate::sync::gather::Gathered;
 
 /// **Bound:** how many states of the pods between two syncs are tried.
 const PODS_TRIED_MAX: i64 = 12;

@@ -12,8 +12,8 @@ use flyball_core::snapshot::{Previous, Reading};
 use flyball_core::time::{Instant, Span};
 use flyball_core::{History, Policy, ScaleView, Snapshot, WriteResult, conclude, decide};
 
-use crate::gather::{Gathered, TimedReading};
 use crate::shadow::published::{Influence, Published};
+use crate::sync::gather::{Gathered, TimedReading};
 
 /// **Bound:** the number of samples without a pod that are added.
 const STRAYS_MAX: i64 = 100;

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::cause::Cause;
 use super::*;
-use crate::gather::{Gathered, TimedReading};
+use crate::sync::gather::{Gathered, TimedReading};
 
 /// Time from a sync of the other controller to the next one of the shadow.
 const LATER: Duration = Duration::from_secs(6);

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 
-use crate::report::Observer;
-use crate::source::{Change, Sink};
+use crate::cache::watch::{Change, Sink};
+use crate::sync::report::Observer;
 
 /// A sink that calls an observer first.
 pub struct Watching<S> {

@@ -4,7 +4,7 @@ use flyball_bridge::reading::Gathered;
 use flyball_core::metric::Aim;
 
 use super::{Change, Kind};
-use crate::inputs::Inputs;
+use crate::input::inputs::Inputs;
 use crate::statement::Statement;
 use crate::view::{MetricView, View};
 use crate::words::{Unit, amount};

@@ -15,12 +15,13 @@ use flyball_core::metric::Aim;
 use flyball_core::step::Hold;
 
 use super::{Change, Kind};
-use crate::inputs::Inputs;
+use crate::input::inputs::Inputs;
+use crate::notes::memory_metric;
+use crate::sentences::window;
 use crate::statement::Statement;
 use crate::view::{MetricView, View};
-use crate::window;
+use crate::words;
 use crate::words::quantity;
-use crate::{memory, words};
 
 type Set = Box<dyn Fn(&mut HorizontalPodAutoscaler, i64)>;
 
@@ -70,7 +71,9 @@ fn knobs(view: &View<'_>) -> Vec<Knob> {
         }
         (Some(Hold::SameCount), _) => view.winner().and_then(target).into_iter().collect(),
         (Some(Hold::StabilizationWindow), _) => stabilization(view).into_iter().collect(),
-        (_, Some(Limit::Max)) if !memory::is_floor_above_target(view) => vec![bound(view, true)],
+        (_, Some(Limit::Max)) if !memory_metric::is_floor_above_target(view) => {
+            vec![bound(view, true)]
+        }
         (_, Some(Limit::Min)) if view.from() > view.recommended.unwrap_or_default() => {
             vec![bound(view, false)]
         }

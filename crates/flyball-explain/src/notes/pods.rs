@@ -9,7 +9,7 @@ use flyball_core::safer::SaferRule;
 use flyball_core::step::Hold;
 use flyball_core::time::Instant;
 
-use crate::owner;
+use crate::notes::owner;
 use crate::statement::Statement;
 use crate::view::{MetricView, View};
 use crate::words::{count, list, number};

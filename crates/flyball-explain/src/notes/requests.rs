@@ -8,7 +8,7 @@ use flyball_api::pod::{Pod, PodContainer};
 use flyball_api::quantity::Format;
 use flyball_core::metric::Aim;
 
-use crate::inputs::Inputs;
+use crate::input::inputs::Inputs;
 use crate::statement::Statement;
 use crate::view::{MetricView, View};
 use crate::words::{Unit, amount, number, quantity};

@@ -7,12 +7,12 @@ use flyball_core::behavior::stabilize::Held;
 use flyball_core::policy::{PolicyKind, Profile, Rules};
 use flyball_core::step::Hold;
 
-use crate::inputs::Inputs;
-use crate::limits::written;
-use crate::situation::Memory;
+use crate::input::inputs::Inputs;
+use crate::input::situation::Memory;
+use crate::sentences::limits::written;
+use crate::sentences::window;
 use crate::statement::Statement;
 use crate::view::View;
-use crate::window;
 use crate::words::{count, number, span};
 
 pub(super) fn notes(view: &View<'_>) -> Vec<Statement> {
@@ -123,7 +123,7 @@ fn unset_and_default(view: &View<'_>) -> Option<Statement> {
 }
 
 fn short_window(view: &View<'_>) -> Option<Statement> {
-    let period = view.situation.controller.sync_period;
+    let period = view.situation.sync_period();
     let grows = view.recommended? > view.from();
     let (held, side) = if grows {
         (Held::Up, "scaleUp")
@@ -180,7 +180,7 @@ fn full_memory(view: &View<'_>) -> Option<Statement> {
     };
     let (window, period) = (
         window::length(view, Held::Down),
-        view.situation.controller.sync_period,
+        view.situation.sync_period(),
     );
     let kept = history.recommendations().len() as i64;
     let most = window.0 / period.0.max(1) + 2;

@@ -6,9 +6,9 @@ use flyball_core::metric::Aim;
 use flyball_core::policy::Profile;
 use flyball_core::time::Span;
 
-use crate::answer::is_fetch;
-use crate::inputs::Inputs;
-use crate::served::Answer;
+use crate::input::inputs::Inputs;
+use crate::input::served::Answer;
+use crate::sentences::answer::is_fetch;
 use crate::statement::Statement;
 use crate::view::{MetricView, View};
 use crate::words::{amount, number, span};
@@ -169,7 +169,7 @@ fn cut_percent(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
 fn read_again(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
     let samples = metric.samples()?;
     let every = samples.values().map(|sample| sample.window).max()?;
-    let period = view.situation.controller.sync_period;
+    let period = view.situation.sync_period();
     if every.0 <= period.0 || period.0 <= 0 {
         return None;
     }

@@ -1,6 +1,6 @@
 //! An autoscaler that KEDA manages is changed by hand.
 
-use flyball_sim::manifests::keda::SCALED_OBJECT;
+use flyball_manifest::keda::SCALED_OBJECT;
 
 use super::{Check, Found, Rule, Severity, Subject};
 

@@ -31,8 +31,7 @@ spec:
 
 fn check<'r>(subject: &Subject<'r>) -> Vec<Found<'r>> {
     let period = subject
-        .written
-        .spec
+        .options()
         .sync_period_seconds
         .filter(|period| *period < 15);
     let found = period.filter(|_| subject.written.spec.behavior.is_none()).map(|period| {

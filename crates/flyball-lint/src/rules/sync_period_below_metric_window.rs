@@ -1,5 +1,7 @@
 //! The sync period is shorter than the time between two values of the metric.
 
+use flyball_api::options::sync_period_path;
+
 use super::{Check, Found, Rule, Severity, Subject};
 
 pub(super) const RULE: Rule = Rule {
@@ -28,14 +30,13 @@ const MEASURED: i32 = 15;
 
 fn check<'r>(subject: &Subject<'r>) -> Vec<Found<'r>> {
     let period = subject
-        .written
-        .spec
+        .options()
         .sync_period_seconds
         .filter(|period| *period < MEASURED);
     let has_resources_only = subject.metrics().all(|metric| metric.resource().is_some());
     let found = period.filter(|_| has_resources_only).map(|period| {
         let text = format!("there is a sync every {period} s, but cpu and memory are measured every {MEASURED} s at best");
-        Found::new("spec.syncPeriodSeconds", text)
+        Found::new(sync_period_path(&subject.written), text)
             .help(format!("write {MEASURED}, or add a metric that changes faster"))
     });
     found.into_iter().collect()

@@ -1,6 +1,6 @@
 //! Two autoscalers have the same target.
 
-use flyball_sim::manifests::keda::SCALED_OBJECT;
+use flyball_manifest::keda::SCALED_OBJECT;
 
 use super::{Check, Found, Item, Rule, Severity, Subject};
 use crate::repository::Key;

@@ -1,8 +1,8 @@
 //! A VerticalPodAutoscaler changes the requests that the utilization depends on.
 
-use serde_json::Value;
+use flyball_api::vertical::conflicts;
 
-use super::{Check, Found, Item, Rule, Severity, Subject};
+use super::{Check, Found, Rule, Severity, Subject};
 use crate::repository::Key;
 
 pub(super) const RULE: Rule = Rule {
@@ -36,18 +36,20 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Found<'r>> {
             && item
                 .text("/spec/targetRef/kind")
                 .eq_ignore_ascii_case(&reference.kind)
-            && item.text("/spec/updatePolicy/updateMode") != "Off"
     });
+    let containers = subject
+        .target
+        .iter()
+        .flat_map(|target| &target.pod.containers);
+    let containers: Vec<_> = containers.map(|one| one.name.as_str()).collect();
     let mut all = Vec::new();
     for vertical in own {
-        for metric in subject
-            .metrics()
-            .filter(|metric| metric.percent().is_some())
-        {
-            let resource = metric.resource().unwrap_or_default();
-            if !controls(vertical, resource, metric.container()) {
+        let conflicts = conflicts(&vertical.value, &subject.complete.spec.metrics, &containers);
+        for metric in subject.metrics() {
+            let Some((_, resource)) = conflicts.iter().find(|(index, _)| *index == metric.index)
+            else {
                 continue;
-            }
+            };
             let text = format!(
                 "{} changes the {resource} requests, which the utilization depends on",
                 vertical.title()
@@ -59,26 +61,4 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Found<'r>> {
         }
     }
     all
-}
-
-/// Whether it changes requests for this resource. Without a policy it changes those for cpu and memory.
-fn controls(vertical: &Item, resource: &str, container: Option<&str>) -> bool {
-    let policies = vertical
-        .value
-        .pointer("/spec/resourcePolicy/containerPolicies");
-    let policies: Vec<_> = policies
-        .and_then(|all| all.as_array())
-        .into_iter()
-        .flatten()
-        .collect();
-    let is_controlled = |policy: &&Value| {
-        let listed = policy["controlledResources"].as_array();
-        policy["mode"] != "Off" && listed.is_none_or(|all| all.iter().any(|one| one == resource))
-    };
-    let is_meant = |policy: &&&Value| {
-        let name = policy["containerName"].as_str().unwrap_or("*");
-        name == "*" || container.is_none_or(|container| container == name)
-    };
-    let mut meant = policies.iter().filter(is_meant).peekable();
-    meant.peek().is_none() || meant.any(is_controlled)
 }

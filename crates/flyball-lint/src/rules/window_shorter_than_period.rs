@@ -19,7 +19,7 @@ spec: {behavior: {scaleUp: {stabilizationWindowSeconds: 60}}}
 };
 
 fn check<'r>(subject: &Subject<'r>) -> Vec<Found<'r>> {
-    let own = subject.written.spec.sync_period_seconds.map(f64::from);
+    let own = subject.options().sync_period_seconds.map(f64::from);
     let period = own.unwrap_or(subject.controller.sync_period_seconds);
     let found = subject.directions().filter_map(|(side, rules)| {
         let window = rules.stabilization_window_seconds?;

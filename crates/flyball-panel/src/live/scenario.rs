@@ -61,7 +61,7 @@ pub(super) fn of(
             "hpa": as_applied(hpa),
         }],
     });
-    serde_saphyr::to_string(&scenario).map_err(InputError::new)
+    Ok(flyball_manifest::yaml::write(&scenario))
 }
 
 /// The usage of the first resource metric in a decision.

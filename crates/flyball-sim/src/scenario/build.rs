@@ -4,9 +4,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_api::autoscaling::v1::{self, convert::to_v2};
-use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::defaults;
+use flyball_api::autoscaling::{self, v2::HorizontalPodAutoscaler};
+use flyball_api::options::Options;
 use flyball_api::pod::{Pod, PodSpec};
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_api::wire::nullable;
@@ -22,13 +21,9 @@ use thiserror::Error;
 use super::unit::Seconds;
 use super::{Controller, Document, MissingPods, Profile, Scenario};
 use crate::Second;
-use crate::manifests::is_kind;
+use crate::engine::table::{Loads, Series, Table};
+use crate::engine::world::{Autoscaler, Container, Workload, World, instant};
 use crate::number::second;
-use crate::table::{Loads, Series, Table};
-use crate::world::{Autoscaler, Container, Workload, World, instant};
-
-/// The default of `--horizontal-pod-autoscaler-sync-period`, in seconds.
-const PERIOD: Second = 15;
 
 /// Why a scenario can't be run although its manifests are valid.
 #[derive(Debug, Error)]
@@ -119,9 +114,10 @@ fn autoscalers<'m>(
     workloads: &[Arc<Workload>],
 ) -> Result<Vec<Autoscaler>, BuildError> {
     let settings = controller.settings();
+    let usual = flyball_bridge::settings::Controller::default().sync_period;
     let period = controller
         .sync_period
-        .map_or(PERIOD, |period| period.0.max(1));
+        .map_or_else(|| second(usual.whole_seconds()), |period| period.0.max(1));
     let read = |(index, manifest)| {
         let unreadable = |cause| BuildError::Manifest {
             kind: "HorizontalPodAutoscaler",
@@ -129,7 +125,7 @@ fn autoscalers<'m>(
             cause,
         };
         autoscaler(
-            read_autoscaler(manifest).map_err(unreadable)?,
+            autoscaling::stored(manifest).map_err(unreadable)?,
             workloads,
             (&settings, period),
         )
@@ -165,18 +161,9 @@ impl Controller {
     }
 }
 
-/// Reads an autoscaler of any version and applies defaults.
-fn read_autoscaler(manifest: &Value) -> serde_json::Result<HorizontalPodAutoscaler> {
-    let mut hpa = if manifest["apiVersion"] == "autoscaling/v1" {
-        to_v2(v1::HorizontalPodAutoscaler::deserialize(manifest)?)
-    } else {
-        HorizontalPodAutoscaler::deserialize(manifest)?
-    };
-    defaults::apply(&mut hpa);
-    if hpa.metadata.namespace.is_empty() {
-        "default".clone_into(&mut hpa.metadata.namespace);
-    }
-    Ok(hpa)
+/// Whether a reference means this kind. Servers also find a kind in lower case.
+pub(super) fn is_kind(written: &str, kind: &str) -> bool {
+    written == kind || written == kind.to_lowercase()
 }
 
 fn autoscaler(
@@ -203,7 +190,9 @@ fn autoscaler(
         }
     })?;
     Ok(Autoscaler {
-        period: hpa.spec.sync_period_seconds.unwrap_or(default_period),
+        period: Options::of(&hpa)
+            .sync_period_seconds
+            .unwrap_or(default_period),
         hpa: Arc::new(hpa),
         policy,
         default_period,

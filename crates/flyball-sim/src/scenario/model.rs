@@ -12,8 +12,8 @@ use serde_json::{Map, Value, json};
 
 use super::unit::{Seconds, Wait};
 use super::{OddPod, Stage, Stages, Startup, Workload};
+use crate::engine::world::START;
 use crate::number::{float, index};
-use crate::world::START;
 
 impl Workload {
     /// Its load, if it has one.

@@ -3,17 +3,20 @@
 
 use std::sync::Arc;
 
+use flyball_api::autoscaling::{TWIN, annotations};
+use flyball_manifest::keda;
+use flyball_manifest::objects::Object;
 use flyball_manifest::{Problem, Target, is_autoscaler};
 use flyball_world::load::curve::amount;
 use serde_json::{Map, Value, json};
 use thiserror::Error;
 
+use super::build::is_kind;
+use super::load_argument::{WATCHED, Wish};
 use super::metric::Metric;
 use super::read::SERVER;
 use super::scaled::{thousandths, written};
 use super::unit::Seconds;
-use super::wish::{WATCHED, Wish};
-use crate::manifests::{Object, is_kind, keda};
 use crate::number::{float, integer};
 
 /// A scenario, with notes on assumed values.
@@ -111,10 +114,8 @@ fn autoscalers(objects: &[Object]) -> Result<Vec<Autoscaler<'_>>, Missing> {
 
 /// The autoscaler as autoscaling/v2, without the fields that a server adds.
 fn second_version(object: &Object) -> Result<Value, Vec<Problem>> {
-    let mut value = plain(&object.value);
-    value["kind"] = object.kind.clone().into();
-    value["apiVersion"] = object.api_version.clone().into();
-    let is_current = ["autoscaling/v2", "autoscaling.flyball.dev/v2"];
+    let value = plain(&object.whole());
+    let is_current = ["autoscaling/v2", TWIN];
     let text = value.to_string();
     let shifted = |problems: Vec<Problem>| {
         let problems = problems.into_iter();
@@ -146,7 +147,14 @@ fn plain(value: &Value) -> Value {
         fields.remove("status");
     }
     if let Some(metadata) = value["metadata"].as_object_mut() {
+        let annotations = metadata.remove("annotations");
         metadata.retain(|name, _| ["name", "namespace", "labels"].contains(&name.as_str()));
+        if let Some(Value::Object(mut annotations)) = annotations {
+            annotations.retain(|name, _| annotations::decides(name));
+            if !annotations.is_empty() {
+                metadata.insert("annotations".to_owned(), annotations.into());
+            }
+        }
     }
     value
 }

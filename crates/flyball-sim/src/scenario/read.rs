@@ -5,13 +5,13 @@ use std::sync::{Arc, LazyLock};
 
 use flyball_api::InputError;
 use flyball_api::gates::{Gate, Gates};
-use flyball_manifest::{Checker, Fault, Node, Problem, field};
+use flyball_manifest::{Checker, Fault, Node, Problem, field, yaml};
 use serde_json::Value;
 use thiserror::Error;
 
 use super::size::LOAD_DAYS_MAX;
 use super::{Scenario, csv};
-use crate::fleet::PODS_MAX;
+use crate::engine::fleet::PODS_MAX;
 
 /// Kept in a static, because creating it takes longer than a short run. The feature gate is on,
 /// because many scenarios are about the sync period of an autoscaler.
@@ -71,7 +71,7 @@ impl Document {
 
     /// The first duplicate field. Only the last one of them is used.
     pub(super) fn twice(&self) -> Option<Problem> {
-        let read = serde_saphyr::from_slice::<Value>(&self.text);
+        let read = yaml::read(&self.text, yaml::Options::default());
         let error = read.err()?;
         let text = error.to_string();
         let name = text.split("duplicate mapping key").nth(1)?;

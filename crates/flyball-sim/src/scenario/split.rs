@@ -5,7 +5,7 @@ use flyball_core::metric::Source;
 
 use super::unit::Seconds;
 use super::{BuildError, Scenario};
-use crate::world::{Autoscaler, Workload, World};
+use crate::engine::world::{Autoscaler, Workload, World};
 
 impl Scenario {
     /// Scenarios with the same results, which together have all workloads in their order.

@@ -1,9 +1,9 @@
 //! Finds metrics that call for more pods than `maxReplicas` allows.
 
 use crate::World;
-use crate::demand::Demand;
+use crate::engine::demand::Demand;
 use crate::number::{float, integer, integer32};
-use crate::report::summary;
+use crate::output::report::summary;
 
 /// A metric that calls for more pods than allowed.
 #[derive(Clone, Debug, PartialEq, Eq)]

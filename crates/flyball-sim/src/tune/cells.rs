@@ -1,5 +1,7 @@
 //! Formats results and values briefly, and aligns columns.
 
+use flyball_api::words;
+pub(super) use flyball_api::words::grouped;
 use serde_json::Value;
 
 /// A result before and after a change.
@@ -28,42 +30,14 @@ pub fn brief(value: &Value) -> String {
     policies.join(" or ")
 }
 
-/// Writes `4159` as `4,159`.
-pub(super) fn grouped(number: i64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) && !text.ends_with('-') {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
-}
-
 /// Aligned columns. The first `left` of them are aligned to the left, the others to the right. A
 /// row with one cell is a heading.
 pub(super) fn table(rows: impl Iterator<Item = Vec<String>>, left: usize) -> String {
     let rows: Vec<_> = rows.collect();
-    let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
-    let width = |column: usize| {
-        let cells = rows.iter().filter(|row| row.len() > 1);
-        let widths = cells.filter_map(|row| Some(row.get(column)?.chars().count()));
-        widths.max().unwrap_or(0)
+    let widths = words::widths(rows.iter().filter(|row| row.len() > 1));
+    let line = |row: &Vec<String>| match row.as_slice() {
+        [heading] => format!("  {}\n", heading.trim_end()),
+        _ => format!("    {}\n", words::row(row, &widths, left).trim_end()),
     };
-    let widths: Vec<_> = (0..columns).map(width).collect();
-    let mut text = String::new();
-    for row in &rows {
-        let cells = row.iter().zip(&widths).enumerate();
-        let cells = cells.map(|(column, (cell, width))| match column {
-            _ if row.len() == 1 => cell.clone(),
-            _ if column < left => format!("  {cell:<width$}"),
-            _ => format!("  {cell:>width$}"),
-        });
-        let line: String = cells.collect();
-        text.push_str("  ");
-        text.push_str(line.trim_end());
-        text.push('\n');
-    }
-    text
+    rows.iter().map(line).collect()
 }

@@ -7,9 +7,10 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 
 use super::problem::{Options, TuneError};
 use super::score::{Pain, Score};
-use crate::run::Nobody;
+use crate::engine::run;
+use crate::engine::run::Nobody;
 use crate::scenario::{Scenario, Workload};
-use crate::{Figures, World, run};
+use crate::{Figures, World};
 
 /// The number of days with a slightly different load on which settings are tested as well.
 const VARIATIONS: u64 = 2;

@@ -10,8 +10,7 @@ use serde_json::{Error, Value};
 use super::front::Front;
 use super::problem::Problem;
 use super::score::{Pain, Score};
-use crate::merge::MergeError;
-use crate::part::Part;
+use crate::part::{MergeError, Part};
 
 /// The version of this format. Later releases may add fields to a version, but don't change or
 /// remove any.

@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use super::alone::Group;
 use super::ceiling::Ceiling;
-use crate::world::Autoscaler;
+use crate::engine::world::Autoscaler;
 
 /// The number of knobs.
 pub(super) const KNOBS: usize = 10 + MORE_TARGETS;

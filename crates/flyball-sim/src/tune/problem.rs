@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::defaults;
+use flyball_api::options::{SYNC_PERIOD, sync_period_path};
 use flyball_core::request::PodLevel;
 use flyball_core::step::Hold;
 use flyball_world::pod_life::probes;
@@ -16,11 +17,11 @@ use super::ceiling::Ceiling;
 use super::days::Days;
 use super::knob::{Knob, Room, Setting, knobs};
 use super::score::{Pain, Score};
-use crate::demand::Demand;
+use crate::engine::demand::Demand;
+use crate::engine::world::Workload;
 use crate::number;
 use crate::scenario::unit::Wait;
 use crate::scenario::{BuildError, Scenario, Startup};
-use crate::world::Workload;
 use crate::{Figures, Second, World};
 
 /// Options of a search.
@@ -168,7 +169,10 @@ impl Problem {
             ceilings: &ceilings,
             cpu_percent,
             replicas_max: today.iter().map(|day| day.replicas_max).max().unwrap_or(0),
-            has_period: options.has_period || autoscaler.hpa.spec.sync_period_seconds.is_some(),
+            has_period: options.has_period
+                || flyball_api::options::Options::of(&autoscaler.hpa)
+                    .sync_period_seconds
+                    .is_some(),
         };
         Ok(Self {
             knobs: knobs(&autoscaler, room),
@@ -247,7 +251,12 @@ impl Problem {
             manifest["spec"]["metrics"] = serde_json::json!(self.hpa.spec.metrics);
         }
         for (field, value) in fields {
-            *below(manifest, field) = value.clone();
+            // Where the period is an annotation, the API server doesn't know the field.
+            if field == "spec.syncPeriodSeconds" && sync_period_path(&self.hpa) != *field {
+                manifest["metadata"]["annotations"][SYNC_PERIOD] = value.to_string().into();
+            } else {
+                *below(manifest, field) = value.clone();
+            }
         }
     }
 

@@ -7,9 +7,9 @@ use flyball_manifest::Node;
 use serde_json::{Value, json};
 
 use super::*;
+use crate::engine::run::Nobody;
 use crate::merge::merge;
 use crate::part::{Part, WHOLE};
-use crate::run::Nobody;
 use crate::scenario::{Document, Scenario};
 
 const RAMP: &str = include_str!("../../../../scenarios/article-ramp.yaml");
@@ -145,7 +145,7 @@ fn the_changed_file_has_the_printed_results() {
                 }
                 .world()
                 .unwrap();
-                crate::run(&world, &mut Nobody).remove(0)
+                crate::engine::run(&world, &mut Nobody).remove(0)
             });
             let mut days: Vec<_> = days.collect();
             let setting = problem.setting(&point.set).unwrap();

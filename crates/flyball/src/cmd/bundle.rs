@@ -52,6 +52,6 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
         redact(&mut objects);
     }
     let list = json!({"apiVersion": "v1", "kind": "List", "items": objects});
-    output::text(&serde_saphyr::to_string(&list)?)?;
+    output::text(&flyball_manifest::yaml::write(&list))?;
     Ok(())
 }

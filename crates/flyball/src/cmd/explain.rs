@@ -146,10 +146,6 @@ fn print(explanations: &[Explanation], form: Form) -> anyhow::Result<()> {
 pub(super) fn read(path: &Path) -> anyhow::Result<Vec<Value>> {
     let bytes = manifest_files::read_up_to(DUMP_BYTES_MAX, path)
         .map_err(|source| manifest_files::unreadable(path, source))?;
-    // A dump of thousands of pods is JSON, which needs no limits against aliases.
-    if let Ok(object) = serde_json::from_slice(&bytes) {
-        return Ok(vec![object]);
-    }
     let described = describe::objects(&String::from_utf8_lossy(&bytes));
     if !described.is_empty() {
         return Ok(described);

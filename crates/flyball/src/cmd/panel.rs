@@ -16,7 +16,7 @@ use prometheus::Registry;
 use tokio::net::TcpListener;
 
 use crate::cmd::controller::AutoscalerArgs;
-use crate::onlookers::Onlookers;
+use crate::live_panel::LivePanel;
 use crate::scenario_file::{self, LoadArgs, Source};
 use crate::socket::listen;
 use crate::{cluster, output, signal};
@@ -81,7 +81,7 @@ async fn watch(
 ) -> anyhow::Result<()> {
     let clock = Clock::system();
     let client = cluster::connect(kubeconfig).await?;
-    let onlookers = Onlookers::new(listener, Token::generate()?, (client, clock.now_ms()));
+    let live_panel = LivePanel::new(listener, Token::generate()?, (client, clock.now_ms()));
     let config = Config {
         mode: Mode::Shadow,
         detail: Detail::Steps,
@@ -91,11 +91,11 @@ async fn watch(
         transport: Transport::connect_from(Some(kubeconfig), &std::env::vars_os().collect())?,
         clock,
         registry: Registry::new(),
-        observer: Arc::new(Shown(onlookers.live())),
+        observer: Arc::new(Shown(live_panel.live())),
     };
     let _shadow = Controller::start(config, surroundings)?;
-    introduce(onlookers.address()?)?;
-    Ok(onlookers.serve().await?)
+    introduce(live_panel.address()?)?;
+    Ok(live_panel.serve().await?)
 }
 
 fn introduce(address: impl std::fmt::Display) -> std::io::Result<()> {

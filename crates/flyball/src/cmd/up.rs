@@ -22,7 +22,7 @@ use tokio_util::sync::CancellationToken;
 use crate::cluster::ClusterError;
 use crate::cmd::controller::{AutoscalerArgs, Replica};
 use crate::cmd::plane::ServerArgs;
-use crate::onlookers::Onlookers;
+use crate::live_panel::LivePanel;
 use crate::{collect, data_dir, output, sample, scenario_file, signal, socket, staging};
 
 /// **Bound:** decisions that wait to be printed. If the terminal is paused, lines are lost, but syncs continue.
@@ -87,7 +87,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     let mut serving = tokio::spawn(plane.serve(listener));
     let client = kube::Client::new(plane.service(), "default");
     let story = populate(&client, &clock, scenario.as_ref()).await?;
-    let onlookers = Onlookers::invite(&folder, args.panel_port, (client, clock.now_ms())).await?;
+    let live_panel = LivePanel::listen(&folder, args.panel_port, (client, clock.now_ms())).await?;
     let metrics = socket::listen_again(&folder.join("metrics-port"), args.metrics_port).await?;
 
     let (printer, decisions) = mpsc::channel(UNPRINTED_MAX);
@@ -104,19 +104,19 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
         stop: end.clone(),
         observer: Arc::new(Printer {
             terminal: printer,
-            panel: onlookers.live(),
+            panel: live_panel.live(),
         }),
     };
     output::talk(Introduction {
         server: format!("https://{address}"),
-        panel: onlookers.address()?,
+        panel: live_panel.address()?,
         metrics: format!("http://{}/metrics", metrics.local_addr()?),
         folder,
         gates,
         story,
         is_sample: scenario.is_none(),
     });
-    let mut showing = tokio::spawn(onlookers.serve());
+    let mut showing = tokio::spawn(live_panel.serve());
     let mut scaling = tokio::spawn(replica.serve(config, metrics, None));
     let ended = tokio::select! {
         biased;

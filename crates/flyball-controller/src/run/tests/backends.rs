@@ -12,7 +12,7 @@ use http_body_util::{BodyExt, Full, StreamBody};
 use tower::service_fn;
 
 use super::*;
-use crate::transport::Body;
+use crate::client::transport::Body;
 
 /// What a backend does instead of responding.
 #[derive(Clone, Copy)]

@@ -1,5 +1,9 @@
 //! A VerticalPodAutoscaler that changes the requests of which an autoscaler computes a percentage.
 
+use std::collections::BTreeSet;
+
+use flyball_api::autoscaling;
+use flyball_api::vertical::conflicts;
 use serde_json::Value;
 
 use super::{Finding, text, title};
@@ -7,29 +11,23 @@ use crate::words::list;
 
 /// The problem, if both use the same resource of the target.
 pub(super) fn finding(hpa: &Value, vertical: &Value, target: Option<&Value>) -> Option<Finding> {
-    if text(&vertical["spec"]["updatePolicy"]["updateMode"]) == "Off" {
-        return None;
-    }
-    let metrics = hpa["spec"]["metrics"].as_array().into_iter().flatten();
-    let mut resources: Vec<&str> = Vec::new();
-    for metric in metrics {
-        let source = match text(&metric["type"]) {
-            "Resource" => &metric["resource"],
-            "ContainerResource" => &metric["containerResource"],
-            _ => continue,
-        };
-        let (resource, container) = (text(&source["name"]), source["container"].as_str());
-        if source["target"]["type"] == "Utilization"
-            && !resources.contains(&resource)
-            && is_changed(vertical, target, resource, container)
-        {
-            resources.push(resource);
-        }
-    }
+    let metrics = autoscaling::stored(hpa).ok()?.spec.metrics;
+    let containers =
+        target.and_then(|target| target["spec"]["template"]["spec"]["containers"].as_array());
+    let containers: Vec<_> = containers
+        .into_iter()
+        .flatten()
+        .map(|one| text(&one["name"]))
+        .collect();
+    let conflicts = conflicts(vertical, &metrics, &containers).into_iter();
+    let resources: BTreeSet<_> = conflicts.map(|(_, resource)| resource).collect();
     if resources.is_empty() {
         return None;
     }
-    let (name, resources) = (text(&vertical["metadata"]["name"]), list(&resources));
+    let (name, resources) = (
+        text(&vertical["metadata"]["name"]),
+        list(&Vec::from_iter(resources)),
+    );
     let text = format!(
         "VerticalPodAutoscaler {name} in namespace {} changes the {resources} requests of which {} computes its percentage.",
         text(&vertical["metadata"]["namespace"]),
@@ -41,34 +39,6 @@ pub(super) fn finding(hpa: &Value, vertical: &Value, target: Option<&Value>) -> 
     Some(Finding::problem("vertical", text, next))
 }
 
-/// Whether the VerticalPodAutoscaler sets the request of a container, of any if none is given.
-fn is_changed(
-    vertical: &Value,
-    target: Option<&Value>,
-    resource: &str,
-    only: Option<&str>,
-) -> bool {
-    let policies = vertical["spec"]["resourcePolicy"]["containerPolicies"].as_array();
-    let policies = policies.map_or(&[][..], Vec::as_slice);
-    let named = |name: &str| policies.iter().find(|one| one["containerName"] == name);
-    let changes = |container: &str| {
-        let Some(policy) = named(container).or_else(|| named("*")) else {
-            return matches!(resource, "cpu" | "memory");
-        };
-        let controlled = policy["controlledResources"].as_array();
-        policy["mode"] != "Off"
-            && controlled.is_none_or(|all| all.iter().any(|one| one == resource))
-    };
-    if let Some(container) = only {
-        return changes(container);
-    }
-    let containers = target.map(|target| &target["spec"]["template"]["spec"]["containers"]);
-    match containers.and_then(Value::as_array) {
-        Some(containers) => containers.iter().any(|one| changes(text(&one["name"]))),
-        None => changes(""),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -76,7 +46,7 @@ mod tests {
 
     #[test]
     fn only_a_request_that_both_use_is_a_problem() {
-        let metric = |kind: &str| json!({"type": "Resource", "resource": {"name": "cpu", "target": {"type": kind}}});
+        let metric = |kind: &str| json!({"type": "Resource", "resource": {"name": "cpu", "target": {"type": kind, "averageUtilization": (kind == "Utilization").then_some(50)}}});
         let target = json!({"spec": {"template": {"spec": {"containers": [{"name": "app"}, {"name": "log"}]}}}});
         let policy = |container: &str, rest: &Value| {
             let mut policy = rest.clone();

@@ -5,9 +5,9 @@ use flyball_core::policy::Rules;
 use serde_json::{Value, json};
 
 use super::{Aim, Knob, Part, Room, Way, target};
+use crate::engine::world::Autoscaler;
 use crate::number::float;
 use crate::scenario::scaled::written;
-use crate::world::Autoscaler;
 
 impl Part {
     /// The knob with its values for this autoscaler.
@@ -142,7 +142,7 @@ fn rules(autoscaler: &Autoscaler, way: Way) -> Option<&Rules> {
 fn tolerances(autoscaler: &Autoscaler, way: Way) -> Choices {
     let given = rules(autoscaler, way).and_then(|rules| rules.tolerance);
     let today = given.unwrap_or(autoscaler.policy.settings.tolerance);
-    let is_twin = autoscaler.hpa.api_version == "autoscaling.flyball.dev/v2";
+    let is_twin = autoscaler.hpa.api_version == flyball_api::autoscaling::TWIN;
     // In the usual form. The schema of a twin only allows strings.
     let written = |value: f64| match value {
         value if is_twin => value.to_string().into(),

@@ -5,8 +5,9 @@ use std::fs;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
+use flyball_manifest::keda;
+use flyball_manifest::objects::{AUTOSCALER, Object};
 use flyball_plane::manifest::{Node, Report};
-use flyball_sim::manifests::{Object, keda};
 use flyball_sim::scenario::Refused;
 use flyball_sim::tune::Problem;
 use serde_json::{Value, json};
@@ -58,9 +59,7 @@ fn of_manifest(
     objects: &[Object],
     set: &Fields,
 ) -> anyhow::Result<Option<(PathBuf, String, String)>> {
-    let is_tuned = |object: &&Object| {
-        object.kind == flyball_sim::manifests::AUTOSCALER && object.name() == problem.name()
-    };
+    let is_tuned = |object: &&Object| object.kind == AUTOSCALER && object.name() == problem.name();
     let Some(object) = objects.iter().find(is_tuned) else {
         let is_keda = objects
             .iter()

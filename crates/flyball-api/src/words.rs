@@ -1,0 +1,108 @@
+//! Lays out text for a terminal in the same way in every command: wrapped lines, columns, grouped digits.
+//!
+//! It chooses no words, and knows nothing about autoscalers.
+
+use std::fmt::Display;
+
+/// Columns of a line.
+pub const WIDTH: usize = 80;
+
+/// The text without control characters. Names come from files and clusters, and must not send commands to a terminal.
+pub fn harmless(text: &str) -> String {
+    text.replace(char::is_control, "\u{fffd}")
+}
+
+/// Harmless lines of at most `width` characters. A longer word has a line of its own.
+pub fn wrap(text: &str, width: usize) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in harmless(text).split(' ') {
+        match lines.last_mut() {
+            Some(line) if line.chars().count() + 1 + word.chars().count() <= width => {
+                line.push(' ');
+                line.push_str(word);
+            }
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    lines
+}
+
+/// The text in lines of [`WIDTH`], each with a line end. The first line starts with `first`, the others with as many spaces.
+pub fn indented(first: &str, text: &str) -> String {
+    let indent = " ".repeat(first.chars().count());
+    let lines = wrap(text, WIDTH.saturating_sub(indent.len()));
+    let starts = std::iter::once(first).chain(std::iter::repeat(indent.as_str()));
+    let lines = starts.zip(lines);
+    lines
+        .map(|(start, line)| [start, &line, "\n"].concat())
+        .collect()
+}
+
+/// An integer with a comma before each group of three digits: `4,159`.
+pub fn grouped(integer: impl Display) -> String {
+    let digits = integer.to_string();
+    let mut text = String::new();
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) && !text.ends_with('-') {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+/// The width of each column: that of its longest cell, in characters.
+pub fn widths<'r>(rows: impl IntoIterator<Item = &'r Vec<String>>) -> Vec<usize> {
+    let mut widths = Vec::new();
+    for row in rows {
+        widths.resize(widths.len().max(row.len()), 0);
+        for (width, cell) in widths.iter_mut().zip(row) {
+            *width = cell.chars().count().max(*width);
+        }
+    }
+    widths
+}
+
+/// Cells in columns of these widths, two spaces apart. The first `left` are aligned to the left, the others to the right.
+pub fn row(cells: &[String], widths: &[usize], left: usize) -> String {
+    let cells = cells.iter().zip(widths).enumerate();
+    let cells = cells.map(|(column, (cell, width))| {
+        if column < left {
+            format!("{cell:<width$}")
+        } else {
+            format!("{cell:>width$}")
+        }
+    });
+    cells.collect::<Vec<_>>().join("  ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lines_end_before_the_last_column() {
+        assert_eq!(wrap("one two three", 7), ["one two", "three"]);
+        assert_eq!(wrap("a-very-long-word b", 5), ["a-very-long-word", "b"]);
+        assert_eq!(wrap("\u{1b}[2J", 5), ["\u{fffd}[2J"]);
+        let long = "x".repeat(77);
+        assert_eq!(
+            indented("- ", &format!("{long} y")),
+            format!("- {long}\n  y\n")
+        );
+    }
+
+    #[test]
+    fn digits_are_grouped_from_the_right() {
+        let texts = [0, 999, 1000, -100, -4159, 1_234_567].map(grouped);
+        assert_eq!(texts, ["0", "999", "1,000", "-100", "-4,159", "1,234,567"]);
+    }
+
+    #[test]
+    fn a_column_is_as_wide_as_its_longest_cell() {
+        let rows = [["größe", "1"], ["a", "100"]].map(|row| row.map(String::from).to_vec());
+        let widths = widths(&rows);
+        assert_eq!(row(&rows[0], &widths, 1), "größe    1");
+        assert_eq!(row(&rows[1], &widths, 1), "a      100");
+    }
+}

@@ -1,0 +1,212 @@
+//! The connection to an API server, as one service that can be cloned. Each call of
+//! [`Transport::send`] is one attempt; [`crate::client::api_client`] repeats them.
+
+mod connection;
+mod credentials;
+pub mod environment;
+mod kubeconfig;
+mod plugin;
+mod proxy;
+mod server;
+mod tls;
+
+use std::fmt;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use bytes::Bytes;
+use flyball_clock::Clock;
+use http::{Request, Response};
+use http_body_util::combinators::UnsyncBoxBody;
+use http_body_util::{BodyExt, Full};
+use thiserror::Error;
+use tower::util::BoxCloneSyncService;
+use tower::{BoxError, Service, ServiceExt, service_fn};
+
+pub use kubeconfig::KubeconfigError;
+pub(crate) use server::CredentialsRenewed;
+pub use server::ServerError;
+
+use environment::Environment;
+
+/// A response body, streamed.
+pub type Body = UnsyncBoxBody<Bytes, BoxError>;
+
+/// A connection to one API server. Cheap to clone.
+#[derive(Clone)]
+pub struct Transport {
+    service: BoxCloneSyncService<Request<Full<Bytes>>, Response<Body>, BoxError>,
+    namespace: Arc<str>,
+}
+
+/// Why no connection to an API server can be set up.
+#[derive(Debug, Error)]
+pub enum ConnectError {
+    /// The kubeconfig cannot be read, or has no cluster that can be used.
+    #[error("cannot use kubeconfig {path:?}; name another one with --kubeconfig")]
+    Kubeconfig {
+        /// The file.
+        path: String,
+        /// The problem.
+        #[source]
+        source: KubeconfigError,
+    },
+    /// There is neither a kubeconfig nor a service account.
+    #[error("no cluster found{}; name a kubeconfig with --kubeconfig or run inside a cluster", in_files(.files))]
+    NoCluster {
+        /// The kubeconfig files that were tried. Each is missing or empty.
+        files: Vec<PathBuf>,
+    },
+    /// The configuration cannot be turned into a client, e.g. because of its certificates.
+    #[error("cannot make a client for {server}")]
+    Client {
+        /// The server's URL.
+        server: String,
+        /// The problem.
+        #[source]
+        source: ServerError,
+    },
+}
+
+impl Transport {
+    /// A transport to a service in the same process.
+    pub fn in_process<S, B>(service: S) -> Self
+    where
+        S: Service<Request<Full<Bytes>>, Response = Response<B>> + Clone + Send + Sync + 'static,
+        S::Future: Send + 'static,
+        S::Error: Into<BoxError>,
+        B: http_body::Body<Data = Bytes> + Send + 'static,
+        B::Error: Into<BoxError>,
+    {
+        let service = service.map_err(Into::into).map_response(boxed);
+        Self {
+            service: BoxCloneSyncService::new(service),
+            namespace: "default".into(),
+        }
+    }
+
+    /// The namespace that a user means without naming one: that of the kubeconfig's context.
+    pub fn namespace(&self) -> &str {
+        &self.namespace
+    }
+
+    /// A transport that uses a `kube` client with its address, TLS settings and credentials.
+    pub fn from_client(client: kube::Client) -> Self {
+        let service = service_fn(move |request: Request<Full<Bytes>>| {
+            let client = client.clone();
+            async move {
+                let (parts, body) = request.into_parts();
+                let body = body.collect().await.unwrap_or_default().to_bytes();
+                client.send(Request::from_parts(parts, body.into())).await
+            }
+        });
+        Self::in_process(service)
+    }
+
+    /// A transport to the cluster of `kubeconfig`. Without one, this process's environment decides:
+    /// the files in `KUBECONFIG` or the default kubeconfig, else the service account of the pod.
+    #[expect(clippy::unused_async, reason = "callers await it")]
+    pub async fn connect(kubeconfig: Option<&Path>) -> Result<Self, ConnectError> {
+        Self::connect_from(kubeconfig, &std::env::vars_os().collect())
+    }
+
+    /// The same, with the given environment. It does not connect yet.
+    pub fn connect_from(
+        kubeconfig: Option<&Path>,
+        environment: &Environment,
+    ) -> Result<Self, ConnectError> {
+        let access = kubeconfig::find(kubeconfig, environment)?;
+        let server = access.config.cluster_url.to_string();
+        let namespace = access.config.default_namespace.as_str().into();
+        let transport = server::service(access, Clock::system())
+            .map_err(|source| ConnectError::Client { server, source })?;
+        Ok(Self {
+            namespace,
+            ..transport
+        })
+    }
+
+    /// Sends one request.
+    pub async fn send(&self, request: Request<Full<Bytes>>) -> Result<Response<Body>, BoxError> {
+        self.service.clone().oneshot(request).await
+    }
+}
+
+impl fmt::Debug for Transport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Transport").finish_non_exhaustive()
+    }
+}
+
+fn in_files(files: &[PathBuf]) -> String {
+    let names: Vec<_> = files
+        .iter()
+        .map(|file| file.display().to_string())
+        .collect();
+    if names.is_empty() {
+        return String::new();
+    }
+    format!(" in {}", names.join(", "))
+}
+
+fn boxed<B>(response: Response<B>) -> Response<Body>
+where
+    B: http_body::Body<Data = Bytes> + Send + 'static,
+    B::Error: Into<BoxError>,
+{
+    response.map(|body| body.map_err(Into::into).boxed_unsync())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::net::TcpListener;
+
+    /// Accepts one connection, returns `answer`, and returns the request.
+    async fn serve_once(listener: TcpListener, answer: &str) -> String {
+        let (mut stream, _) = listener.accept().await.expect("a connection");
+        let mut asked = vec![0; 4096];
+        let read = stream.read(&mut asked).await.expect("a request");
+        stream.write_all(answer.as_bytes()).await.expect("sent");
+        String::from_utf8_lossy(&asked[..read]).into_owned()
+    }
+
+    #[tokio::test]
+    async fn a_kube_client_carries_requests_to_the_server_of_its_configuration() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let server = format!(
+            "http://{}/prefix",
+            listener.local_addr().expect("an address")
+        );
+        let config = kube::Config::new(server.parse().expect("a URL"));
+        let client = kube::Client::try_from(config).expect("no TLS is needed");
+        let answer = "HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: close\r\n\r\nok";
+        let asked = tokio::spawn(serve_once(listener, answer));
+        let request = Request::get("/api/v1/pods?limit=500").body(Full::default());
+        let response = Transport::from_client(client)
+            .send(request.expect("a request"))
+            .await;
+        let body = response
+            .expect("an answer")
+            .into_body()
+            .collect()
+            .await
+            .expect("a body");
+        assert_eq!(body.to_bytes(), "ok");
+        let asked = asked.await.expect("no panic");
+        assert!(
+            asked.starts_with("GET /prefix/api/v1/pods?limit=500 HTTP/1.1"),
+            "{asked}"
+        );
+    }
+
+    #[tokio::test]
+    async fn the_error_names_a_missing_kubeconfig() {
+        let path = Path::new("/nonexistent/kubeconfig");
+        let error = Transport::connect(Some(path)).await.expect_err("no file");
+        let text =
+            "cannot use kubeconfig \"/nonexistent/kubeconfig\"; name another one with --kubeconfig";
+        assert_eq!(error.to_string(), text);
+    }
+}

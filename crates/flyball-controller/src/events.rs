@@ -1,0 +1,8 @@
+//! Kubernetes events about autoscalers: their form, how repeated ones are combined, and how they are written.
+//!
+//! A sync never waits for an event. If the server is slow, events are dropped.
+
+pub mod correlator;
+pub mod event;
+pub mod lru;
+pub mod sink;

@@ -1,0 +1,6 @@
+//! The size of a target: read and written through its `scale` subresource, or taken from a watch.
+//!
+//! Nothing here decides a size.
+
+pub mod client;
+pub(crate) mod watched;

@@ -1,0 +1,11 @@
+//! When each autoscaler is synced, and which sync may send a request next.
+//!
+//! The rules are state machines that take the time as an argument. They must not read an autoscaler's metrics or size.
+
+pub mod lanes;
+pub(crate) mod lateness;
+pub mod overdue;
+pub mod period;
+pub mod queue;
+pub mod queue_metrics;
+pub mod workqueue;

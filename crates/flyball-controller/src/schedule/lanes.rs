@@ -1,0 +1,355 @@
+//! Queues for requests ("lanes"), one for each backend and namespace, so that a slow backend delays only the HPAs that need it.
+//!
+//! `--concurrent-horizontal-pod-autoscaler-syncs` is the number of seats. A sync needs a seat to
+//! work and to send requests, so there are never more requests than seats. If its backend is slow,
+//! a sync waits without a seat. A request that takes long loses its seat if others need it; it is
+//! cancelled and sent again later. That is safe for every request of a sync: reads change nothing,
+//! and writes contain the resourceVersion they are based on.
+//!
+//! [`schedule`] has the rules.
+
+pub mod health;
+mod place;
+mod record;
+mod schedule;
+
+use std::fmt;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use flyball_api::autoscaling::v2::CrossVersionObjectReference;
+use flyball_clock::{Clock, UnixMs};
+use thiserror::Error;
+use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
+
+use crate::client::api_client::Rate;
+use crate::schedule::overdue::Due;
+use place::Place;
+use schedule::{Schedule, SyncId};
+
+/// The time limit of a request. The API server itself ends requests after 60 s.
+const TIME_LIMIT: Duration = Duration::from_secs(65);
+
+/// A server, or a part of one, that responds to requests.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Backend {
+    /// A metrics API.
+    Metrics(MetricsApi),
+    /// Reads of the scale of a kind.
+    ReadScale(TargetKind),
+    /// Writes of the scale of a kind. Admission webhooks can slow them down while reads are fast.
+    WriteScale(TargetKind),
+    /// Writes of the status of HPAs.
+    WriteStatus,
+}
+
+/// One of the three metrics APIs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum MetricsApi {
+    /// `metrics.k8s.io`
+    Resource,
+    /// `custom.metrics.k8s.io`
+    Custom,
+    /// `external.metrics.k8s.io`
+    External,
+}
+
+impl fmt::Display for MetricsApi {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Resource => "resource",
+            Self::Custom => "custom",
+            Self::External => "external",
+        })
+    }
+}
+
+impl MetricsApi {
+    /// The API that has metrics of a type (`spec.metrics[*].type`).
+    pub fn of_type(metric_type: &str) -> Self {
+        match metric_type {
+            "Pods" | "Object" => Self::Custom,
+            "External" => Self::External,
+            _ => Self::Resource,
+        }
+    }
+}
+
+/// The kind of a scale target, as `spec.scaleTargetRef` has it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct TargetKind {
+    /// `apiVersion`
+    pub api_version: String,
+    /// `kind`
+    pub kind: String,
+}
+
+impl From<&CrossVersionObjectReference> for TargetKind {
+    fn from(target: &CrossVersionObjectReference) -> Self {
+        Self {
+            api_version: target.api_version.clone(),
+            kind: target.kind.clone(),
+        }
+    }
+}
+
+impl Backend {
+    /// The lane for requests about HPAs in `namespace`.
+    pub fn lane(self, namespace: &str) -> Lane {
+        Lane {
+            backend: self,
+            namespace: namespace.to_owned(),
+        }
+    }
+}
+
+/// A backend and a namespace. Requests of one lane are expected to be equally fast.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Lane {
+    /// The backend.
+    pub backend: Backend,
+    /// The namespace of the HPA.
+    pub namespace: String,
+}
+
+/// Why a request got no response.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
+pub enum Unanswered {
+    /// It was sent, but there was no response in time.
+    #[error("no answer within {} s", TIME_LIMIT.as_secs())]
+    TooLate,
+    /// It was not sent, because the backend responds to nobody.
+    #[error("not requested, because other requests have had no response for {seconds} s")]
+    NotAsked {
+        /// Seconds since the first request without a response.
+        seconds: i64,
+    },
+}
+
+/// The seats, and the syncs that wait for one. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct Lanes {
+    shared: Arc<Shared>,
+}
+
+#[derive(Debug)]
+struct Shared {
+    schedule: Mutex<Schedule>,
+    clock: Clock,
+    /// Notified when a sync waits that may continue after some time, even if nothing else happens.
+    waiting: Notify,
+}
+
+tokio::task_local! {
+    /// The seat of the sync in this task.
+    static SEAT: Arc<Seat>;
+}
+
+impl Lanes {
+    /// Makes `seats` seats. `rate` applies to each backend separately, so that a failing one does
+    /// not use up the limit of the others.
+    pub fn new(seats: usize, rate: Rate, clock: Clock) -> Self {
+        let shared = Shared {
+            schedule: Mutex::new(Schedule::new(seats, rate)),
+            clock,
+            waiting: Notify::new(),
+        };
+        Self {
+            shared: Arc::new(shared),
+        }
+    }
+
+    /// Waits for a seat for a new sync.
+    pub async fn seat(&self) -> Seat {
+        let bell = Arc::new(Notify::new());
+        let id = self.schedule(|schedule, now_ms| schedule.begin(bell.clone(), now_ms));
+        let seat = Seat {
+            lanes: self.clone(),
+            id,
+            bell,
+            due: Due {
+                at_ms: 0,
+                period_ms: 0,
+            },
+            abandoned: CancellationToken::new(),
+        };
+        // A new sync has not sent a request yet, so it cannot be refused.
+        let _ = seat.turn().await;
+        seat
+    }
+
+    /// Lets waiting syncs continue when their time has come. Never returns.
+    pub async fn run(&self) {
+        loop {
+            let next_ms = self.schedule(Schedule::settle);
+            tokio::select! {
+                biased;
+                () = self.shared.waiting.notified() => {}
+                () = self.sleep_until(next_ms) => {}
+            }
+        }
+    }
+
+    /// Called when the controller stops: syncs that wait for a slow backend or a rate limit end.
+    pub fn close(&self) {
+        self.schedule(Schedule::close);
+    }
+
+    async fn sleep_until(&self, at_ms: Option<UnixMs>) {
+        match at_ms {
+            Some(at_ms) => self.shared.clock.sleep_until(at_ms).await,
+            None => std::future::pending().await,
+        }
+    }
+
+    /// Changes the schedule, and notifies [`Lanes::run`] if it has more to wait for.
+    fn schedule<T>(&self, change: impl FnOnce(&mut Schedule, UnixMs) -> T) -> T {
+        let now_ms = self.shared.clock.now_ms();
+        let mut schedule = self.lock();
+        let waits = schedule.waits();
+        let result = change(&mut schedule, now_ms);
+        if schedule.waits() > waits {
+            self.shared.waiting.notify_one();
+        }
+        result
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Schedule> {
+        let schedule = self.shared.schedule.lock();
+        schedule.unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Allows one sync to send requests. Dropping it ends the sync.
+pub struct Seat {
+    lanes: Lanes,
+    id: SyncId,
+    /// Notified when the place of the sync has changed.
+    bell: Arc<Notify>,
+    /// Set by [`Seat::hold`].
+    due: Due,
+    abandoned: CancellationToken,
+}
+
+impl Seat {
+    /// Runs a sync whose requests go through [`ask`]. Returns `None` if the controller stopped
+    /// while the sync was waiting.
+    pub async fn hold<T>(mut self, due: Due, sync: impl Future<Output = T>) -> Option<T> {
+        self.due = due;
+        let abandoned = self.abandoned.clone();
+        tokio::select! {
+            biased;
+            result = SEAT.scope(Arc::new(self), sync) => Some(result),
+            () = abandoned.cancelled() => None,
+        }
+    }
+
+    async fn ask<T, F>(&self, lane: Lane, request: impl Fn() -> F) -> Result<T, Unanswered>
+    where
+        F: Future<Output = T>,
+    {
+        self.lanes
+            .schedule(|schedule, now_ms| schedule.ask(self.id, lane, self.due, now_ms));
+        loop {
+            self.turn().await?;
+            let answer = tokio::select! {
+                biased;
+                // The future of a request is large. Most syncs send none, and thousands can wait for their turn.
+                answer = Box::pin(request()) => Ok(answer),
+                () = self.lost() => {
+                    self.lanes.schedule(|schedule, now_ms| schedule.leave(self.id, self.due, now_ms));
+                    continue;
+                }
+                () = self.lanes.shared.clock.sleep(TIME_LIMIT) => Err(Unanswered::TooLate),
+            };
+            self.lanes
+                .schedule(|schedule, now_ms| schedule.finish(self.id, answer.is_ok(), now_ms));
+            return answer;
+        }
+    }
+
+    /// Waits for a seat.
+    async fn turn(&self) -> Result<(), Unanswered> {
+        loop {
+            match self.place() {
+                Place::Seated => return Ok(()),
+                Place::Refused { seconds } => return Err(Unanswered::NotAsked { seconds }),
+                Place::Abandoned => {
+                    self.abandoned.cancel();
+                    // `hold` drops this future.
+                    std::future::pending::<()>().await;
+                }
+                Place::Displaced => self
+                    .lanes
+                    .schedule(|schedule, now_ms| schedule.leave(self.id, self.due, now_ms)),
+                Place::InLine => self.bell.notified().await,
+            }
+        }
+    }
+
+    /// Waits until the sync must give up its seat.
+    async fn lost(&self) {
+        while self.place() == Place::Seated {
+            self.bell.notified().await;
+        }
+    }
+
+    fn place(&self) -> Place {
+        self.lanes.lock().place(self.id)
+    }
+}
+
+impl Drop for Seat {
+    fn drop(&mut self) {
+        self.lanes
+            .schedule(|schedule, now_ms| schedule.end(self.id, now_ms));
+    }
+}
+
+impl fmt::Debug for Seat {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Seat")
+            .field("id", &self.id)
+            .finish_non_exhaustive()
+    }
+}
+
+/// Sends a request as soon as the sync of this task may send one, and again if it was cancelled to
+/// make room for others. Without a [`Seat`] in this task the request is sent at once.
+pub async fn ask<T, F>(lane: Lane, request: impl Fn() -> F) -> Result<T, Unanswered>
+where
+    F: Future<Output = T>,
+{
+    match SEAT.try_with(Arc::clone) {
+        Ok(seat) => Box::pin(seat.ask(lane, request)).await,
+        Err(_) => Ok(Box::pin(request()).await),
+    }
+}
+
+/// Waits for something that is not a request of this sync, and leaves its seat to others meanwhile.
+pub(crate) async fn without_seat<T>(wait: impl Future<Output = T>) -> T {
+    let Ok(seat) = SEAT.try_with(Arc::clone) else {
+        return wait.await;
+    };
+    seat.lanes
+        .schedule(|schedule, now_ms| schedule.step_aside(seat.id, now_ms));
+    let result = wait.await;
+    seat.lanes
+        .schedule(|schedule, now_ms| schedule.come_back(seat.id, now_ms));
+    // It has no request that could be refused.
+    let _ = seat.turn().await;
+    result
+}
+
+/// Whether a request of this sync would have to wait for the rate limit of a backend for more than a moment.
+pub(crate) fn is_busy(backend: &Backend) -> bool {
+    SEAT.try_with(|seat| seat.lanes.lock().is_busy(backend))
+        .unwrap_or(false)
+}
+
+/// How long the sync of this task has waited for rate limits so far.
+pub(crate) fn throttled_ms() -> i64 {
+    SEAT.try_with(|seat| seat.lanes.lock().throttled_ms(seat.id))
+        .unwrap_or(0)
+}

@@ -1,0 +1,246 @@
+//! Reports slow and failing backends to operators: a log line at the start and at the end, and a
+//! metric while it lasts.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use flyball_clock::{Clock, UnixMs};
+use http::{Method, Request, Response};
+use tower::{BoxError, service_fn};
+
+use super::record::PROMPT_MS;
+use crate::client::transport::{Body, Transport};
+use crate::telemetry::monitor::Monitor;
+pub use crate::telemetry::monitor::Trouble;
+
+/// **Bound:** namespaces that are reported by name.
+const NAMESPACES_MAX: usize = 1_000;
+
+/// The name of a backend for operators, and a namespace; an empty one means all.
+pub(super) type Place = (String, String);
+
+/// Observes the responses to requests. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct Health {
+    tally: Arc<Mutex<Tally>>,
+    clock: Clock,
+    monitor: Monitor,
+}
+
+#[derive(Debug, Default)]
+struct Tally {
+    /// Responses since the last report.
+    counts: BTreeMap<Place, Counts>,
+    /// Requests without a response so far, by number.
+    in_flight: BTreeMap<u64, (Place, UnixMs)>,
+    sent: u64,
+    /// The last good responses. Older requests are no longer counted as a problem.
+    good_ms: BTreeMap<Place, UnixMs>,
+    troubles: BTreeMap<Place, Trouble>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Counts {
+    good: u32,
+    slow: u32,
+    failed: u32,
+}
+
+impl Counts {
+    fn trouble(self) -> Option<Trouble> {
+        let trouble = if self.slow >= self.failed {
+            Trouble::Slow
+        } else {
+            Trouble::Failing
+        };
+        (self.slow + self.failed > self.good).then_some(trouble)
+    }
+}
+
+impl Health {
+    /// Reports problems in `monitor`.
+    pub fn new(clock: Clock, monitor: Monitor) -> Self {
+        Self {
+            tally: Arc::default(),
+            clock,
+            monitor,
+        }
+    }
+
+    /// The same transport, with its responses observed.
+    #[must_use]
+    pub fn watch(&self, transport: Transport) -> Transport {
+        let health = self.clone();
+        Transport::in_process(service_fn(move |request: Request<_>| {
+            let (health, transport) = (health.clone(), transport.clone());
+            async move {
+                let place = place(request.method(), request.uri().path());
+                let watched = place.map(|place| health.sent(place));
+                let answer = transport.send(request).await;
+                if let Some(watched) = watched {
+                    watched.answered(&answer);
+                }
+                answer
+            }
+        }))
+    }
+
+    /// Logs and reports what has changed since the last report.
+    pub fn report(&self) {
+        let now_ms = self.clock.now_ms();
+        let mut tally = self.lock();
+        for (backend, _) in tally.counts.keys() {
+            self.monitor.show_backend(backend);
+        }
+        let found = tally.troubles(now_ms);
+        let before = std::mem::replace(&mut tally.troubles, found.clone());
+        drop(tally);
+        for ((backend, namespace), trouble) in &before {
+            let place = (backend.clone(), namespace.clone());
+            if found.get(&place) != Some(trouble) {
+                self.monitor
+                    .observe_trouble((backend, namespace), *trouble, false);
+            }
+            if !found.contains_key(&place) {
+                tracing::info!(backend, namespace, "Backend works again");
+            }
+        }
+        for ((backend, namespace), trouble) in &found {
+            let place = (backend.clone(), namespace.clone());
+            if before.get(&place) != Some(trouble) {
+                self.monitor
+                    .observe_trouble((backend, namespace), *trouble, true);
+                tracing::warn!(backend, namespace, %trouble, "Backend has a problem; HPAs that need it are delayed");
+            }
+        }
+    }
+
+    fn sent(&self, place: Place) -> Watched {
+        let sent_ms = self.clock.now_ms();
+        let mut tally = self.lock();
+        tally.sent += 1;
+        let number = tally.sent;
+        tally.in_flight.insert(number, (place, sent_ms));
+        Watched {
+            health: self.clone(),
+            number,
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Tally> {
+        self.tally.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Tally {
+    fn ended(&mut self, number: u64, failed: bool, now_ms: UnixMs) {
+        let Some((mut place, sent_ms)) = self.in_flight.remove(&number) else {
+            return;
+        };
+        if self.counts.len() >= NAMESPACES_MAX && !self.counts.contains_key(&place) {
+            place.1.clear();
+        }
+        let is_late = now_ms - sent_ms >= PROMPT_MS;
+        if !failed && !is_late {
+            if self.good_ms.len() >= NAMESPACES_MAX {
+                self.good_ms.clear();
+            }
+            self.good_ms.insert(place.clone(), now_ms);
+        }
+        let counts = self.counts.entry(place).or_default();
+        if failed {
+            counts.failed += 1;
+        } else if is_late {
+            counts.slow += 1;
+        } else {
+            counts.good += 1;
+        }
+    }
+
+    /// The present problems. A backend without new requests keeps its state.
+    fn troubles(&mut self, now_ms: UnixMs) -> BTreeMap<Place, Trouble> {
+        let mut counts = std::mem::take(&mut self.counts);
+        for (place, sent_ms) in self.in_flight.values() {
+            let is_old_news = self.good_ms.get(place) > Some(sent_ms);
+            if now_ms - sent_ms >= PROMPT_MS && !is_old_news {
+                counts.entry(place.clone()).or_default().slow += 1;
+            }
+        }
+        let mut backends: BTreeMap<String, Vec<(String, Counts)>> = BTreeMap::new();
+        for ((backend, namespace), counts) in counts {
+            backends
+                .entry(backend)
+                .or_default()
+                .push((namespace, counts));
+        }
+        let mut troubles = self.troubles.clone();
+        for (backend, namespaces) in backends {
+            let asked: BTreeSet<_> = namespaces.iter().map(|(namespace, _)| namespace).collect();
+            troubles.retain(|(other, namespace), _| {
+                *other != backend || !namespace.is_empty() && !asked.contains(namespace)
+            });
+            let bad = namespaces
+                .iter()
+                .filter_map(|(namespace, counts)| Some((namespace, counts.trouble()?)));
+            let bad: Vec<_> = bad.collect();
+            if bad.len() * 2 > namespaces.len() {
+                // If most namespaces are affected, the backend itself has the problem. The worst
+                // one is reported.
+                troubles.retain(|(other, _), _| *other != backend);
+                let worst = bad.iter().map(|(_, trouble)| *trouble).max();
+                troubles.extend(worst.map(|trouble| ((backend, String::new()), trouble)));
+            } else {
+                let bad = bad.into_iter();
+                troubles.extend(
+                    bad.map(|(namespace, trouble)| ((backend.clone(), namespace.clone()), trouble)),
+                );
+            }
+        }
+        troubles
+    }
+}
+
+/// A request that is being observed.
+struct Watched {
+    health: Health,
+    number: u64,
+}
+
+impl Watched {
+    fn answered(self, answer: &Result<Response<Body>, BoxError>) {
+        let code = answer.as_ref().map_or(0, |answer| answer.status().as_u16());
+        let failed = matches!(code, 0 | 429 | 500..);
+        let now_ms = self.health.clock.now_ms();
+        self.health.lock().ended(self.number, failed, now_ms);
+    }
+}
+
+impl Drop for Watched {
+    /// A request that was cancelled counts with the time it took.
+    fn drop(&mut self) {
+        let now_ms = self.health.clock.now_ms();
+        self.health.lock().ended(self.number, false, now_ms);
+    }
+}
+
+/// The backend and namespace of a request; `None` if no sync waits for it.
+pub(super) fn place(method: &Method, path: &str) -> Option<Place> {
+    let mut parts = path.strip_prefix("/apis/")?.split('/');
+    let group = parts.next()?;
+    let (_version, rest) = (parts.next(), parts.collect::<Vec<_>>());
+    let (namespace, rest) = match rest.as_slice() {
+        ["namespaces", namespace, rest @ ..] => (*namespace, rest),
+        rest => ("", rest),
+    };
+    let verb = if method == Method::GET {
+        "get"
+    } else {
+        "update"
+    };
+    let backend = match rest {
+        _ if group == "metrics.k8s.io" || group.ends_with(".metrics.k8s.io") => group.to_owned(),
+        [resource, _, part @ ("scale" | "status")] => format!("{verb} {resource}.{group}/{part}"),
+        _ => return None,
+    };
+    Some((backend, namespace.to_owned()))
+}

@@ -1,0 +1,404 @@
+//! Decides which sync may send a request and which has to wait. Time is passed in; nothing waits here.
+//!
+//! Rules, in this order:
+//! 1. Syncs whose backend is fast go first, the oldest sync first.
+//! 2. Slow backends together get half of the seats, or all but one if nobody else is waiting. Among them, the backend with the
+//!    fewest pending requests goes first.
+//! 3. A request that has taken a second loses its seat if a request to a fast backend needs it, or one to a slow backend with
+//!    fewer pending requests. When it is sent again, it may keep its seat twice as long. The oldest requests, up to half of the
+//!    seats, never make room for a fast backend.
+//! 4. A backend without any response for 15 seconds gets only one request at a time. Other requests to it fail at once, so that
+//!    their syncs can use their other metrics.
+//!
+//! Before all that, a request waits for the rate limit of its backend, without a seat and in the order of [`crate::schedule::overdue`].
+//!
+//! **Bound:** one entry for each sync, [`LANES_MAX`] records of namespaces, and one of each backend that was used in the last ten minutes.
+
+mod rate;
+mod turn;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use flyball_clock::UnixMs;
+use tokio::sync::Notify;
+
+use super::place::Place;
+use super::record::{Answer, PROMPT_MS, Record, Whole};
+use super::{Backend, Lane};
+use crate::client::api_client::Rate;
+use crate::client::token_bucket::TokenBucket;
+use crate::schedule::overdue::{Due, Overdue};
+
+/// How long only one request tries a backend that is down, before another may try.
+const PROBE_MS: i64 = 5_000;
+/// How soon to check again while a sync is waiting.
+const LOOK_AGAIN_MS: i64 = 250;
+
+/// Records of namespaces; when there are more, all of them are removed.
+const LANES_MAX: usize = 10_000;
+
+/// The number of a sync; older syncs have lower numbers.
+pub(super) type SyncId = u64;
+
+#[derive(Debug)]
+struct Sync {
+    bell: Arc<Notify>,
+    place: Place,
+    /// The lane of its request; `None` between requests.
+    lane: Option<Arc<Lane>>,
+    /// Its position in the queue.
+    order: u64,
+    /// How long its requests have waited for rate limits.
+    throttled_ms: i64,
+    /// When the request was sent.
+    sent_ms: UnixMs,
+    /// How often the request was cancelled for others.
+    displaced: u32,
+}
+
+#[derive(Debug)]
+struct Served {
+    bucket: TokenBucket,
+    /// The syncs that wait for the rate limit, and since when.
+    throttled: Overdue<(SyncId, UnixMs)>,
+    whole: Whole,
+    asked_ms: UnixMs,
+}
+
+/// The state of all syncs and backends.
+#[derive(Debug)]
+pub(super) struct Schedule {
+    seats: usize,
+    rate: Rate,
+    syncs: BTreeMap<SyncId, Sync>,
+    seated: BTreeSet<SyncId>,
+    /// The waiting syncs by lane; a new sync has none yet.
+    line: BTreeMap<Option<Arc<Lane>>, BTreeMap<u64, SyncId>>,
+    backends: BTreeMap<Backend, Served>,
+    /// Lanes without a fast response since they were last used.
+    lanes: BTreeMap<Arc<Lane>, Record>,
+    last_order: u64,
+    closed: bool,
+}
+
+impl Schedule {
+    pub(super) fn new(seats: usize, rate: Rate) -> Self {
+        Self {
+            seats: seats.max(1),
+            rate,
+            syncs: BTreeMap::new(),
+            seated: BTreeSet::new(),
+            line: BTreeMap::new(),
+            backends: BTreeMap::new(),
+            lanes: BTreeMap::new(),
+            last_order: 0,
+            closed: false,
+        }
+    }
+
+    /// Adds a new sync, which needs a seat. `bell` is notified whenever its place changes.
+    pub(super) fn begin(&mut self, bell: Arc<Notify>, now_ms: UnixMs) -> SyncId {
+        let order = self.next_order();
+        let sync = Sync {
+            bell,
+            place: Place::InLine,
+            lane: None,
+            order,
+            throttled_ms: 0,
+            sent_ms: now_ms,
+            displaced: 0,
+        };
+        self.syncs.insert(order, sync);
+        if self.line.is_empty() && self.seated.len() < self.seats {
+            self.take_seat(order, now_ms);
+        } else {
+            self.stand_in_line(order);
+            self.settle(now_ms);
+        }
+        order
+    }
+
+    /// A sync wants to send a request. If the backend is fast, it keeps its seat.
+    pub(super) fn ask(&mut self, id: SyncId, lane: Lane, due: Due, now_ms: UnixMs) {
+        let is_slow = self.is_slow(&lane, now_ms);
+        let lane = Arc::new(lane);
+        let verdict = is_slow.then(|| self.verdict(&lane, now_ms)).flatten();
+        if let Some(verdict) = verdict {
+            // It keeps its seat, and the rate limit is not used.
+            self.put(id, verdict);
+            return;
+        }
+        let Some(sync) = self.syncs.get_mut(&id) else {
+            return;
+        };
+        sync.lane = Some(lane);
+        sync.displaced = 0;
+        if self.throttle(id, due, now_ms) {
+            self.settle(now_ms);
+        } else if self.seated.contains(&id) && !is_slow {
+            self.take_seat(id, now_ms);
+        } else {
+            self.stand_in_line(id);
+            self.settle(now_ms);
+        }
+    }
+
+    /// The request of a sync has ended, with a response or without one.
+    pub(super) fn finish(&mut self, id: SyncId, answered: bool, now_ms: UnixMs) {
+        let Some(sync) = self.syncs.get_mut(&id) else {
+            return;
+        };
+        let (lane, sent_ms) = (sync.lane.take(), sync.sent_ms);
+        // Even if it was about to lose its seat, it keeps it: its next request may go to a fast
+        // backend.
+        sync.place = Place::Seated;
+        let Some(lane) = lane.filter(|_| answered) else {
+            return;
+        };
+        if Answer::after(now_ms - sent_ms) == Answer::Prompt
+            && self.silence(&lane, now_ms).is_some()
+        {
+            self.send_again(&lane, now_ms);
+        }
+        if let Some(served) = self.backends.get_mut(&lane.backend) {
+            served.whole.answered(&lane, sent_ms, now_ms);
+        }
+        if let Some(record) = self.lanes.get_mut(&lane) {
+            record.answered(Answer::after(now_ms - sent_ms));
+            if !record.is_slow(now_ms) {
+                self.lanes.remove(&lane);
+            }
+        }
+        if !self.line.is_empty() {
+            self.settle(now_ms);
+        }
+    }
+
+    /// A backend that was down responds again. Requests it accepted earlier may never get a
+    /// response, so they are sent again.
+    fn send_again(&mut self, lane: &Lane, now_ms: UnixMs) {
+        let lost = self.seated.iter().copied().filter(|id| {
+            let sync = self.syncs.get(id);
+            sync.is_some_and(|sync| {
+                let same = sync
+                    .lane
+                    .as_ref()
+                    .is_some_and(|other| other.backend == lane.backend);
+                same && now_ms - sync.sent_ms >= PROBE_MS
+            })
+        });
+        for id in lost.collect::<Vec<_>>() {
+            self.put(id, Place::Displaced);
+        }
+    }
+
+    /// A sync has ended.
+    pub(super) fn end(&mut self, id: SyncId, now_ms: UnixMs) {
+        self.seated.remove(&id);
+        if let Some(sync) = self.syncs.remove(&id) {
+            self.leave_line(sync.lane.as_ref(), sync.order);
+        }
+        if !self.line.is_empty() {
+            self.settle(now_ms);
+        }
+    }
+
+    /// The controller stops: syncs no longer wait for slow backends or for rate limits.
+    pub(super) fn close(&mut self, now_ms: UnixMs) {
+        self.closed = true;
+        self.settle(now_ms);
+    }
+
+    pub(super) fn place(&self, id: SyncId) -> Place {
+        self.syncs
+            .get(&id)
+            .map_or(Place::Abandoned, |sync| sync.place)
+    }
+
+    /// The number of things that syncs wait for: a seat, and the rate limit of each backend.
+    pub(super) fn waits(&self) -> usize {
+        usize::from(!self.line.is_empty()) + self.throttling().count()
+    }
+
+    /// A sync gives up its seat while it waits for something that is not its own request.
+    pub(super) fn step_aside(&mut self, id: SyncId, now_ms: UnixMs) {
+        self.seated.remove(&id);
+        self.settle(now_ms);
+    }
+
+    /// It needs a seat again.
+    pub(super) fn come_back(&mut self, id: SyncId, now_ms: UnixMs) {
+        if let Some(sync) = self.syncs.get_mut(&id) {
+            sync.lane = None;
+        }
+        self.stand_in_line(id);
+        self.settle(now_ms);
+    }
+
+    /// Applies the rules until nothing changes. Returns when to check again, if a sync is waiting.
+    pub(super) fn settle(&mut self, now_ms: UnixMs) -> Option<UnixMs> {
+        self.release(now_ms);
+        while !self.line.is_empty() {
+            self.dismiss(now_ms);
+            let (heads, slow) = (self.heads(now_ms), self.slow_in_flight(now_ms));
+            if let Some(next) = self.next(&heads, slow) {
+                self.take_seat(next, now_ms);
+            } else if let Some(slowest) = self.in_the_way(&heads, slow, now_ms) {
+                self.put(slowest, Place::Displaced);
+            } else {
+                break;
+            }
+        }
+        let tokens = self.throttling().map(|served| served.bucket.next_ms());
+        let again = (!self.line.is_empty()).then_some(now_ms + LOOK_AGAIN_MS);
+        tokens.chain(again).min().map(|at_ms| at_ms.max(now_ms + 1))
+    }
+
+    /// A sync has cancelled its request to make room, and now waits behind the others of its lane.
+    pub(super) fn leave(&mut self, id: SyncId, due: Due, now_ms: UnixMs) {
+        let order = self.next_order();
+        let Some(sync) = self.syncs.get_mut(&id) else {
+            return;
+        };
+        sync.order = order;
+        sync.displaced += 1;
+        if !self.throttle(id, due, now_ms) {
+            self.stand_in_line(id);
+        }
+        self.settle(now_ms);
+    }
+
+    /// Refuses waiting requests that have no chance now: their backend is down and another request
+    /// is already trying it, or the controller is stopping.
+    fn dismiss(&mut self, now_ms: UnixMs) {
+        let lanes = self.line.keys().flatten();
+        let verdicts = lanes.filter_map(|lane| Some((lane.clone(), self.verdict(lane, now_ms)?)));
+        for (lane, verdict) in verdicts.collect::<Vec<_>>() {
+            for id in self
+                .line
+                .remove(&Some(lane))
+                .unwrap_or_default()
+                .into_values()
+            {
+                self.put(id, verdict);
+            }
+        }
+    }
+
+    fn verdict(&self, lane: &Arc<Lane>, now_ms: UnixMs) -> Option<Place> {
+        if self.closed && self.is_slow(lane, now_ms) {
+            return Some(Place::Abandoned);
+        }
+        let (silent_ms, is_whole) = self.silence(lane, now_ms)?;
+        let is_asked = self.seated.iter().any(|id| {
+            let sync = self.syncs.get(id);
+            let asks = |sync: &Sync| {
+                let other = sync.lane.as_ref();
+                other
+                    .is_some_and(|other| other == lane || is_whole && other.backend == lane.backend)
+            };
+            sync.is_some_and(|sync| asks(sync) && now_ms - sync.sent_ms < PROBE_MS)
+        });
+        let seconds = silent_ms / 1000;
+        is_asked.then_some(Place::Refused { seconds })
+    }
+
+    /// How long a lane has been down, and whether its whole backend is.
+    fn silence(&self, lane: &Lane, now_ms: UnixMs) -> Option<(i64, bool)> {
+        let whole = self.backends.get(&lane.backend);
+        let whole = whole.map(|served| (&served.whole.record, true));
+        let lane = self.lanes.get(lane).map(|record| (record, false));
+        let mut records = [whole, lane].into_iter().flatten();
+        let (record, is_whole) = records.find(|(record, _)| record.is_down(now_ms))?;
+        Some((record.silent_ms(now_ms), is_whole))
+    }
+
+    fn is_slow(&self, lane: &Lane, now_ms: UnixMs) -> bool {
+        let backend = self.backends.get(&lane.backend);
+        backend.is_some_and(|served| served.whole.record.is_slow(now_ms))
+            || self
+                .lanes
+                .get(lane)
+                .is_some_and(|record| record.is_slow(now_ms))
+    }
+
+    /// Pending requests that are slow, or whose backend is.
+    fn slow_in_flight(&self, now_ms: UnixMs) -> usize {
+        let seated = self.seated.iter().filter_map(|id| self.syncs.get(id));
+        let slow = seated.filter(|sync| {
+            let lane = sync.lane.as_deref();
+            lane.is_some_and(|lane| {
+                now_ms - sync.sent_ms >= PROMPT_MS || self.is_slow(lane, now_ms)
+            })
+        });
+        slow.count()
+    }
+
+    /// Pending requests to the backend, and those of this namespace.
+    fn in_flight(&self, lane: &Lane) -> (usize, usize) {
+        let seated = self.seated.iter();
+        let others = seated.filter_map(|id| self.syncs.get(id)?.lane.as_deref());
+        let same: Vec<_> = others
+            .filter(|other| other.backend == lane.backend)
+            .collect();
+        let here = same.iter().filter(|other| **other == lane).count();
+        (same.len(), here)
+    }
+
+    fn take_seat(&mut self, id: SyncId, now_ms: UnixMs) {
+        let Some(sync) = self.syncs.get_mut(&id) else {
+            return;
+        };
+        sync.sent_ms = now_ms;
+        let (lane, order) = (sync.lane.clone(), sync.order);
+        self.leave_line(lane.as_ref(), order);
+        self.seated.insert(id);
+        if let Some(lane) = lane {
+            if let Some(served) = self.backends.get_mut(&lane.backend) {
+                served.whole.sent(&lane, now_ms);
+            }
+            if self.lanes.len() >= LANES_MAX {
+                self.lanes.clear();
+            }
+            self.lanes.entry(lane).or_default().sent(now_ms);
+        }
+        self.put(id, Place::Seated);
+    }
+
+    fn stand_in_line(&mut self, id: SyncId) {
+        self.seated.remove(&id);
+        if let Some(sync) = self.syncs.get(&id) {
+            let waiting = self.line.entry(sync.lane.clone()).or_default();
+            waiting.insert(sync.order, id);
+        }
+        self.put(id, Place::InLine);
+    }
+
+    fn leave_line(&mut self, lane: Option<&Arc<Lane>>, order: u64) {
+        if self.line.is_empty() {
+            return;
+        }
+        let lane = lane.cloned();
+        if let Some(waiting) = self.line.get_mut(&lane) {
+            waiting.remove(&order);
+            if waiting.is_empty() {
+                self.line.remove(&lane);
+            }
+        }
+    }
+
+    fn put(&mut self, id: SyncId, place: Place) {
+        if let Some(sync) = self.syncs.get_mut(&id)
+            && sync.place != place
+        {
+            sync.place = place;
+            sync.bell.notify_one();
+        }
+    }
+
+    fn next_order(&mut self) -> u64 {
+        self.last_order += 1;
+        self.last_order
+    }
+}

@@ -1,0 +1,84 @@
+//! The rate limit of each backend, and the syncs that wait for it.
+
+use flyball_clock::UnixMs;
+
+use super::super::place::Place;
+use super::super::record::Whole;
+use super::{Backend, Schedule, Served, SyncId};
+use crate::client::token_bucket::TokenBucket;
+use crate::schedule::overdue::{Due, Overdue};
+
+/// A backend that has not been used for this time is forgotten.
+const FORGET_MS: i64 = 600_000;
+
+impl Schedule {
+    /// Uses the rate limit for the request of a sync. Returns whether the sync has to wait for it.
+    pub(super) fn throttle(&mut self, id: SyncId, due: Due, now_ms: UnixMs) -> bool {
+        let Some(lane) = self.syncs.get(&id).and_then(|sync| sync.lane.as_ref()) else {
+            return false;
+        };
+        if !self.backends.contains_key(&lane.backend) {
+            self.backends.retain(|_, served| {
+                now_ms - served.asked_ms < FORGET_MS || !served.throttled.is_empty()
+            });
+        }
+        let served = self
+            .backends
+            .entry(lane.backend.clone())
+            .or_insert_with(|| Served {
+                bucket: TokenBucket::new(self.rate.per_second, self.rate.burst.max(1), now_ms),
+                throttled: Overdue::default(),
+                whole: Whole::default(),
+                asked_ms: now_ms,
+            });
+        served.asked_ms = now_ms;
+        let has_no_limit = self.rate.per_second <= 0.0;
+        if has_no_limit || served.throttled.is_empty() && served.bucket.try_take(now_ms) {
+            return false;
+        }
+        served.throttled.push((id, now_ms), due);
+        self.seated.remove(&id);
+        self.put(id, Place::InLine);
+        true
+    }
+
+    /// Lets as many syncs continue as the rate limits allow now.
+    pub(super) fn release(&mut self, now_ms: UnixMs) {
+        let mut released = Vec::new();
+        for served in self.backends.values_mut() {
+            while !served.throttled.is_empty() && (self.closed || served.bucket.try_take(now_ms)) {
+                released.extend(served.throttled.pop(now_ms));
+            }
+        }
+        for (id, since_ms) in released {
+            if let Some(sync) = self.syncs.get_mut(&id) {
+                sync.throttled_ms += now_ms - since_ms;
+            }
+            if self.closed {
+                self.put(id, Place::Abandoned);
+            } else {
+                self.stand_in_line(id);
+            }
+        }
+    }
+
+    /// Whether a new request would wait for the rate limit for half a second or more.
+    pub(in crate::schedule::lanes) fn is_busy(&self, backend: &Backend) -> bool {
+        let waiting = self
+            .backends
+            .get(backend)
+            .map_or(0, |served| served.throttled.len());
+        waiting > 0 && waiting as f64 >= self.rate.per_second / 2.0
+    }
+
+    pub(in crate::schedule::lanes) fn throttled_ms(&self, id: SyncId) -> i64 {
+        self.syncs.get(&id).map_or(0, |sync| sync.throttled_ms)
+    }
+
+    /// The backends for whose rate limit a sync waits.
+    pub(super) fn throttling(&self) -> impl Iterator<Item = &Served> {
+        self.backends
+            .values()
+            .filter(|served| !served.throttled.is_empty())
+    }
+}

@@ -1,0 +1,284 @@
+//! Writes the result of a decision: the scale, the status, the events.
+//!
+//! Source: pkg/controller/podautoscaler/horizontal.go (reconcileAutoscaler, updateStatus), v1.37.2.
+//! Differs from upstream: the wait between attempts on a conflict has no jitter.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus, KIND};
+use flyball_clock::Clock;
+use flyball_core::message;
+use flyball_core::outcome::{Effect, OnFailure, Outcome, WriteResult};
+use http::Method;
+use serde::Deserialize;
+
+use crate::cache::hpa_cache::{Records, key_of, kind_of};
+use crate::client::api_client::{ApiClient, Call};
+use crate::client::api_error::{ApiError, Asked};
+use crate::client::path;
+use crate::config::Mode;
+use crate::events::event::{Event, EventType, Regarding};
+use crate::events::sink::EventRecorder;
+use crate::scale::client::{ScaleClient, ScaleTarget};
+use crate::schedule::lanes::{self, Backend};
+use crate::sync::gather::FoundScale;
+use crate::sync::report::SyncReport;
+use crate::sync::status_pace::StatusPace;
+
+/// Attempts to write a scale if others change it at the same time, and the wait between them (client-go retry.DefaultRetry).
+const SCALE_ATTEMPTS: u32 = 5;
+const CONFLICT_WAIT: Duration = Duration::from_millis(10);
+
+/// A status could not be written. The text is upstream's.
+#[derive(Debug, thiserror::Error)]
+#[error("failed to update status for {name}: {why}")]
+pub struct StatusError {
+    name: String,
+    why: String,
+}
+
+/// The clients that write. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct Actor {
+    /// Scales.
+    pub scales: ScaleClient,
+    /// Statuses.
+    pub statuses: ApiClient,
+    /// Events.
+    pub recorder: EventRecorder,
+    /// Records status writes, for the stale-cache check.
+    pub records: Records,
+    /// Waits between attempts.
+    pub clock: Clock,
+    /// Whether to write anything.
+    pub mode: Mode,
+    /// How often a status is written that differs only in its usage.
+    pub pace: StatusPace,
+}
+
+impl Actor {
+    /// Writes the new replica count. After a conflict it reads the scale again and retries; other
+    /// errors are returned.
+    pub async fn set_scale(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        found: FoundScale,
+        replicas: i32,
+        report: &mut SyncReport,
+    ) -> WriteResult {
+        if self.mode == Mode::Shadow {
+            return WriteResult::Written;
+        }
+        let FoundScale { mapping, mut scale } = found;
+        let reference = &hpa.spec.scale_target_ref;
+        let namespace = &hpa.metadata.namespace;
+        let target = ScaleTarget {
+            mapping: &mapping,
+            namespace,
+            name: &reference.name,
+        };
+        let mut attempt = 1;
+        loop {
+            scale.spec.replicas = replicas;
+            report.scale_puts += 1;
+            let lane = Backend::WriteScale(reference.into()).lane(namespace);
+            let error = match lanes::ask(lane, || self.scales.put(target, &scale)).await {
+                Ok(Ok(())) => {
+                    report.replicas_after = Some(replicas);
+                    return WriteResult::Written;
+                }
+                Ok(Err(error)) => error,
+                Err(unanswered) => return WriteResult::Failed(unanswered.to_string().into()),
+            };
+            let lane = Backend::ReadScale(reference.into()).lane(namespace);
+            match lanes::ask(lane, || self.scales.get(target)).await {
+                Ok(Ok(latest)) => scale = latest,
+                Err(unanswered) => return WriteResult::Failed(unanswered.to_string().into()),
+                Ok(Err(error)) => report.errors.push(format!(
+                    "error getting latest scale for {}/{namespace}/{} during conflict retry: {error}",
+                    reference.kind, reference.name
+                )),
+            }
+            if attempt == SCALE_ATTEMPTS || !error.is_conflict() {
+                return WriteResult::Failed(error.to_string().into());
+            }
+            attempt += 1;
+            self.clock.sleep(CONFLICT_WAIT).await;
+        }
+    }
+
+    /// Carries out the effects of an outcome, in order. Returns the error of a status write if it
+    /// must be the error of the sync.
+    pub async fn try_perform(
+        &self,
+        hpa: &Arc<HorizontalPodAutoscaler>,
+        outcome: &Outcome,
+        report: &mut SyncReport,
+    ) -> Result<(), StatusError> {
+        for effect in &outcome.effects {
+            match effect {
+                Effect::Emit(event) => self.emit(hpa, lower_event(event), report),
+                Effect::PatchStatus(on_failure) => {
+                    match (self.write_status(hpa, outcome, report).await, on_failure) {
+                        (Ok(()), _) => {}
+                        (Err(error), OnFailure::Report) => report.errors.push(error.to_string()),
+                        (Err(error), OnFailure::Return) => return Err(error),
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// [`Self::try_perform`] with the error as text.
+    pub async fn perform(
+        &self,
+        hpa: &Arc<HorizontalPodAutoscaler>,
+        outcome: &Outcome,
+        report: &mut SyncReport,
+    ) -> Result<(), String> {
+        self.try_perform(hpa, outcome, report)
+            .await
+            .map_err(|error| error.to_string())
+    }
+
+    fn emit(&self, hpa: &HorizontalPodAutoscaler, event: Event, report: &mut SyncReport) {
+        if self.mode == Mode::Act {
+            self.recorder.record(&regarding(hpa), event.clone());
+        }
+        report.events.push(event);
+    }
+
+    /// Writes the next status, unless it equals the stored one.
+    async fn write_status(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        outcome: &Outcome,
+        report: &mut SyncReport,
+    ) -> Result<(), StatusError> {
+        let status = flyball_bridge::raise::status(&outcome.status, &hpa.spec, &hpa.status);
+        if status == hpa.status || self.mode == Mode::Shadow {
+            return Ok(());
+        }
+        let change = (&hpa.status, &status);
+        if self
+            .pace
+            .can_wait(&key_of(hpa), change, self.clock.elapsed())
+        {
+            return Ok(());
+        }
+        let lane = Backend::WriteStatus.lane(&hpa.metadata.namespace);
+        let written = lanes::ask(lane, || self.put_status(hpa, &status)).await;
+        let written = written
+            .map_err(|unanswered| unanswered.to_string())
+            .and_then(|written| written.map_err(|error| error.to_string()));
+        match written {
+            Ok(written) => {
+                let Meta {
+                    uid,
+                    resource_version,
+                } = written.metadata;
+                self.records
+                    .consistency()
+                    .wrote(&key_of(hpa), &uid, &resource_version);
+                self.pace.wrote(key_of(hpa), self.clock.elapsed());
+                tracing::debug!(hpa = %key_of(hpa), "Successfully updated status");
+                report.status_written = Some(status);
+                Ok(())
+            }
+            Err(message) => {
+                let error = StatusError {
+                    name: hpa.metadata.name.clone(),
+                    why: message.clone(),
+                };
+                let reason = message::Reason::FailedUpdateStatus.name().to_owned();
+                let event = Event {
+                    event_type: EventType::Warning,
+                    reason,
+                    message,
+                };
+                self.emit(hpa, event, report);
+                Err(error)
+            }
+        }
+    }
+
+    async fn put_status(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        status: &HorizontalPodAutoscalerStatus,
+    ) -> Result<Written, ApiError> {
+        let kind = kind_of(hpa);
+        let mut object = HorizontalPodAutoscaler {
+            api_version: kind.api_version().to_owned(),
+            kind: KIND.to_owned(),
+            status: status.clone(),
+            ..hpa.clone()
+        };
+        // The cache has only a part of them. A server keeps its own if a request has none.
+        object.metadata.managed_fields.clear();
+        let metadata = &hpa.metadata;
+        let resource = "horizontalpodautoscalers";
+        let all = path::collection(kind.group(), "v2", &metadata.namespace, resource);
+        let path = format!("{all}/{}/status", path::segment(&metadata.name));
+        let resource = format!("{resource}.{}", kind.group());
+        let asked = Asked {
+            resource: &resource,
+            name: &metadata.name,
+        };
+        // Serializing cannot fail: the object was read from JSON.
+        let body = Some((
+            "application/json",
+            serde_json::to_vec(&object).unwrap_or_default(),
+        ));
+        self.statuses
+            .object(Call {
+                method: Method::PUT,
+                path: &path,
+                asked,
+                body,
+            })
+            .await
+    }
+}
+
+pub(crate) fn regarding(hpa: &HorizontalPodAutoscaler) -> Regarding {
+    let metadata = &hpa.metadata;
+    Regarding {
+        api_version: kind_of(hpa).api_version().to_owned(),
+        kind: KIND.to_owned(),
+        namespace: metadata.namespace.clone(),
+        name: metadata.name.clone(),
+        uid: metadata.uid.clone(),
+        resource_version: metadata.resource_version.clone(),
+    }
+}
+
+fn lower_event(event: &message::Event) -> Event {
+    let event_type = match event.kind {
+        message::EventKind::Normal => EventType::Normal,
+        message::EventKind::Warning => EventType::Warning,
+    };
+    let (reason, message) = (event.reason.name().to_owned(), event.message.to_string());
+    Event {
+        event_type,
+        reason,
+        message,
+    }
+}
+
+/// The fields that are read from the response to a status write.
+#[derive(Deserialize)]
+struct Written {
+    metadata: Meta,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Meta {
+    #[serde(default)]
+    uid: String,
+    #[serde(default)]
+    resource_version: String,
+}

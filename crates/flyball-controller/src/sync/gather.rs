@@ -1,0 +1,331 @@
+//! Reads everything that a decision needs: the scale, the pods, the metrics.
+//!
+//! Source: pkg/controller/podautoscaler/horizontal.go (reconcileAutoscaler, scaleForResourceMappings,
+//! validateAndParseSelector, computeStatusFor*Metric) and replica_calculator.go, v1.37.2: what is read, and in which order.
+
+use std::time::Duration;
+
+use flyball_api::autoscaling::v2::{
+    CrossVersionObjectReference, HorizontalPodAutoscaler, MetricIdentifier, MetricSpec,
+};
+use flyball_api::scale::Scale;
+use flyball_api::selector::{LabelSelector, Selector};
+use flyball_bridge::reading;
+use flyball_clock::Clock;
+use flyball_core::Policy;
+use flyball_core::failure::{ComputeError, ScaleProblem};
+use flyball_core::groups::Groups;
+use flyball_core::metric::{Aim, Metric};
+use flyball_core::policy::Text;
+use flyball_core::time::Instant;
+
+use crate::cache::hpa_cache::{Records, key_of};
+use crate::cache::pod_index::SharedPodIndex;
+use crate::client::rest_mapper::{Mapping, RestMapper};
+use crate::metrics::apis::{Described, MetricsClient, MetricsError, Query, Samples};
+use crate::scale::client::{ScaleClient, ScaleTarget};
+
+pub use flyball_bridge::reading::Gathered;
+pub(crate) use flyball_bridge::reading::{group_of, needs_pods};
+
+/// How many HPAs a search for ambiguous selectors looks for; two are enough.
+const AMBIGUOUS_FROM: usize = 2;
+
+/// The clients that read. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct Gatherer {
+    /// Maps kinds to resources.
+    pub mapper: RestMapper,
+    /// Scales.
+    pub scales: ScaleClient,
+    /// Metrics.
+    pub metrics: MetricsClient,
+    /// The pods in the cache.
+    pub pods: SharedPodIndex,
+    /// The selectors of all HPAs.
+    pub records: Records,
+    /// For the age of samples.
+    pub clock: Clock,
+}
+
+/// A scale, and the resource it was read from.
+#[derive(Clone, Debug)]
+pub struct FoundScale {
+    /// The resource to write it to.
+    pub mapping: Mapping,
+    /// The scale.
+    pub scale: Scale,
+}
+
+/// One metric, and how long reading it took.
+#[derive(Debug)]
+pub struct TimedReading {
+    /// The reading.
+    pub gathered: Gathered,
+    /// The time from request to result.
+    pub took: Duration,
+}
+
+impl Gatherer {
+    /// Reads the scale of an HPA's target. If several resources have this kind, the first one that
+    /// responds is used.
+    pub async fn scale(&self, hpa: &HorizontalPodAutoscaler) -> Result<FoundScale, ScaleProblem> {
+        let target = &hpa.spec.scale_target_ref;
+        let group = group_of(&target.api_version)
+            .map_err(|error| ScaleProblem::ApiVersion(error.0.into()))?;
+        let mappings = self.mapper.mappings(group, &target.kind).await;
+        let mappings =
+            mappings.map_err(|error| ScaleProblem::NoMapping(error.to_string().into()))?;
+        let mut first_error: Option<Text> = None;
+        for mapping in &mappings {
+            // Request the preferred version of each resource; it is the first in the list.
+            let preferred = mappings
+                .iter()
+                .find(|other| other.resource == mapping.resource)
+                .unwrap_or(mapping);
+            let namespace = &hpa.metadata.namespace;
+            let target = ScaleTarget {
+                mapping: preferred,
+                namespace,
+                name: &target.name,
+            };
+            match self.scales.get(target).await {
+                Ok(scale) => {
+                    return Ok(FoundScale {
+                        mapping: preferred.clone(),
+                        scale,
+                    });
+                }
+                Err(error) => {
+                    first_error.get_or_insert_with(|| error.to_string().into());
+                }
+            }
+        }
+        Err(ScaleProblem::Unreadable(
+            first_error.unwrap_or_else(|| "unrecognized resource".into()),
+        ))
+    }
+
+    /// Checks and registers the selector of a scale. It must exist, be valid, and match no pods
+    /// that the selector of another HPA matches.
+    pub fn selector(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        text: &str,
+    ) -> Result<Selector, ComputeError> {
+        if text.is_empty() {
+            return Err(ComputeError::SelectorMissing);
+        }
+        let selector = Selector::parse(text)
+            .map_err(|error| ComputeError::SelectorInvalid(error.to_string().into()))?;
+        let key = key_of(hpa);
+        if self.records.selectors().is_alone_with(&key, &selector) {
+            return Ok(selector);
+        }
+        let label_sets = self.pods.lock().label_sets(&key.namespace, &selector);
+        let mut selectors = self.records.selectors();
+        if !selectors.put_if_present(&key, selector.clone()) {
+            let (namespace, name) = (key.namespace.into(), key.name.into());
+            return Err(ComputeError::Deleted { namespace, name });
+        }
+        let claimants = selectors.matching(&key.namespace, &label_sets, AMBIGUOUS_FROM);
+        if claimants.len() > 1 {
+            let autoscalers = claimants.iter().map(|key| key.to_string().into()).collect();
+            return Err(ComputeError::Ambiguous {
+                selector: text.into(),
+                autoscalers,
+            });
+        }
+        Ok(selector)
+    }
+
+    /// Reads every metric of an HPA, one after the other.
+    pub async fn readings(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        policy: &Policy,
+        selector: &Selector,
+    ) -> Vec<TimedReading> {
+        let pods = selector.to_string();
+        let mut readings = Vec::with_capacity(policy.metrics.len());
+        for (spec, metric) in hpa.spec.metrics.iter().zip(&policy.metrics) {
+            let started = self.clock.elapsed();
+            let asked = Question {
+                hpa,
+                policy,
+                selector,
+                pods: &pods,
+            };
+            let gathered = match self.reading(asked, spec, metric).await {
+                Ok(gathered) => gathered,
+                Err(Absent::BadSelector(text)) => Gathered::BadSelector(text),
+                Err(Absent::Unavailable(text)) => Gathered::Unavailable(text),
+            };
+            let took = self.clock.elapsed().saturating_sub(started);
+            readings.push(TimedReading { gathered, took });
+        }
+        readings
+    }
+
+    /// The reading of the only metric of an HPA, if it needs no request of its own.
+    pub async fn shared_reading(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        policy: &Policy,
+        selector: &Selector,
+    ) -> Option<Gathered> {
+        let metric = policy
+            .metrics
+            .first()
+            .filter(|metric| metric.aim() != Aim::Nothing)?;
+        let asked = Question {
+            hpa,
+            policy,
+            selector,
+            // Only requests need the selector as text.
+            pods: "",
+        };
+        if metric.is_external() {
+            let external = &hpa.spec.metrics.first()?.external.as_ref()?.metric;
+            let series = compile(external).ok()?;
+            let values = self
+                .metrics
+                .known_external(asked.query(&external.name, &series))?;
+            return Some(Gathered::External(
+                values,
+                self.groups(asked, metric, &Samples::new()),
+            ));
+        }
+        let usage = (&**metric.resource()?, metric.container().map(AsRef::as_ref));
+        let (lists, pods) = (self.metrics.lists()?, (&*hpa.metadata.namespace, selector));
+        let read = || Some(self.groups(asked, metric, &lists.samples(pods, usage)?));
+        let groups = match read() {
+            Some(groups) => groups,
+            None => Box::pin(lists.after_refresh(pods, read)).await?,
+        };
+        // The list may have pods that were deleted since it was read. A request would not return them.
+        (groups.stray().count == 0).then_some(Gathered::PerPod(groups))
+    }
+
+    async fn reading(
+        &self,
+        asked: Question<'_>,
+        spec: &MetricSpec,
+        metric: &Metric,
+    ) -> Result<Gathered, Absent> {
+        let (aim, none) = (metric.aim(), Samples::new());
+        if let Some(pods) = &spec.pods
+            && spec.r#type == "Pods"
+        {
+            let selector = compile(&pods.metric)?;
+            let query = asked.query(&pods.metric.name, &selector);
+            let samples = fetch(aim, self.metrics.pods(query)).await?;
+            return Ok(Gathered::PerPod(self.groups(asked, metric, &samples)));
+        }
+        if let Some(object) = &spec.object
+            && spec.r#type == "Object"
+        {
+            let selector = compile(&object.metric)?;
+            let query = Query {
+                pods: "",
+                ..asked.query(&object.metric.name, &selector)
+            };
+            let described = described(&object.described_object);
+            let value = fetch(aim, self.metrics.object(query, described)).await?;
+            return Ok(Gathered::Object(value, self.groups(asked, metric, &none)));
+        }
+        if let Some(external) = &spec.external
+            && spec.r#type == "External"
+        {
+            let selector = compile(&external.metric)?;
+            let query = asked.query(&external.metric.name, &selector);
+            let values = fetch(aim, self.metrics.external(query)).await?;
+            return Ok(Gathered::External(
+                values,
+                self.groups(asked, metric, &none),
+            ));
+        }
+        let Some(resource) = metric.resource() else {
+            return Err(Absent::unasked());
+        };
+        let query = asked.query(resource, "");
+        let container = metric.container().map(AsRef::as_ref);
+        let samples = fetch(aim, self.metrics.resource(query, container)).await?;
+        Ok(Gathered::PerPod(self.groups(asked, metric, &samples)))
+    }
+
+    /// The pods that match the selector now, sorted and summed; empty if the metric does not need
+    /// the pods.
+    fn groups(&self, asked: Question<'_>, metric: &Metric, samples: &Samples) -> Groups {
+        let index = self.pods.lock();
+        let pods = index.select(&asked.hpa.metadata.namespace, asked.selector);
+        let pods = pods.map(|pod| (&pod.facts, &*pod.detail));
+        let now = Instant(self.clock.now_ms());
+        reading::groups(metric, asked.policy, pods, samples, now)
+    }
+}
+
+/// What all metrics of one sync have in common.
+#[derive(Clone, Copy)]
+struct Question<'a> {
+    hpa: &'a HorizontalPodAutoscaler,
+    policy: &'a Policy,
+    selector: &'a Selector,
+    pods: &'a str,
+}
+
+impl<'a> Question<'a> {
+    fn query(self, name: &'a str, metric: &'a str) -> Query<'a> {
+        Query {
+            namespace: &self.hpa.metadata.namespace,
+            name,
+            pods: self.pods,
+            metric,
+        }
+    }
+}
+
+/// Why there is no value.
+enum Absent {
+    BadSelector(Text),
+    Unavailable(Text),
+}
+
+impl Absent {
+    /// Not requested, because the core reports the error in the specification first.
+    fn unasked() -> Self {
+        Self::Unavailable("not requested".into())
+    }
+}
+
+/// Sends a request, unless the metric has no target to compare the value with.
+async fn fetch<T>(
+    aim: Aim,
+    question: impl Future<Output = Result<T, MetricsError>>,
+) -> Result<T, Absent> {
+    if aim == Aim::Nothing {
+        return Err(Absent::unasked());
+    }
+    question
+        .await
+        .map_err(|error| Absent::Unavailable(error.to_string().into()))
+}
+
+/// The metric's selector in the form of the query.
+fn compile(metric: &MetricIdentifier) -> Result<String, Absent> {
+    let selector = LabelSelector::compile(metric.selector.as_ref());
+    let selector = selector.map_err(|error| Absent::BadSelector(error.to_string().into()))?;
+    Ok(selector.to_string())
+}
+
+/// As in upstream, an `apiVersion` that cannot be parsed counts as the core group.
+fn described(reference: &CrossVersionObjectReference) -> Described<'_> {
+    Described {
+        group: group_of(&reference.api_version).unwrap_or_default(),
+        kind: &reference.kind,
+        name: &reference.name,
+    }
+}
+
+#[cfg(test)]
+mod tests;

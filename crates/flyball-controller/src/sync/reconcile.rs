@@ -1,0 +1,484 @@
+//! One sync: read, decide, write, report. This file has only the order of the steps.
+//!
+//! Source: pkg/controller/podautoscaler/horizontal.go (reconcileKey, reconcileAutoscaler), v1.37.2.
+
+mod readings;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::selector::Selector;
+use flyball_clock::Clock;
+use flyball_core::failure::{ComputeError, ScaleProblem};
+use flyball_core::message::{Event, Message, Reason};
+use flyball_core::outcome::{Action, Effect, Fault, Outcome, WriteResult};
+use flyball_core::policy::Settings;
+use flyball_core::snapshot::Previous;
+use flyball_core::step::Steps;
+use flyball_core::time::Instant;
+use flyball_core::{
+    Decider, Decision, Needs, Policy, ScaleView, Snapshot, conclude, decide, decide_with, needs,
+};
+use flyball_trace::{DecisionRecord, Inputs};
+use serde_json::json;
+
+use crate::cache::consistency::StaleCache;
+use crate::cache::hpa_cache::{HpaCache, Records, key_of, kind_of};
+use crate::config::{Detail, Kind, Mode};
+use crate::gates::{Gate, Gates};
+use crate::key::ObjectKey;
+use crate::scale::watched::WatchedScale;
+use crate::schedule::lanes::{self, Backend};
+use crate::schedule::period;
+use crate::schedule::workqueue::Next;
+use crate::sync::act::Actor;
+use crate::sync::gather::{FoundScale, Gatherer, TimedReading};
+use crate::sync::other_controller::{ForeignStatus, Ownership, foreign_status};
+use crate::sync::remembered::{Gist, Remembered};
+use crate::sync::report::{Course, Observer, SyncReport};
+use crate::sync::twin_conflict::first_of_other_kind;
+use crate::telemetry::monitor::Monitor;
+
+/// A scale that was read longer ago is read again before the decision, because a slow metrics API
+/// can take minutes.
+const SCALE_AGE_MAX: Duration = Duration::from_secs(5);
+
+/// Everything that a sync uses.
+pub struct Reconciler {
+    /// The HPAs.
+    pub cache: HpaCache,
+    /// Selectors and status writes.
+    pub records: Records,
+    /// Reads scales, pods and metrics.
+    pub gatherer: Gatherer,
+    /// Writes scales, statuses and events.
+    pub actor: Actor,
+    /// The kinds that are synced.
+    pub kinds: BTreeSet<Kind>,
+    /// The settings that decisions read.
+    pub settings: Settings,
+    /// What to do if another controller owns the status of an HPA.
+    pub ownership: Ownership,
+    /// How much a report contains.
+    pub detail: Detail,
+    /// Whether an event explains each new decision.
+    pub explain_events: bool,
+    /// For `StaleControllerConsistencyHPA`, which switches the stale-cache check on, and
+    /// `HPAConfigurableSyncPeriod`.
+    pub gates: Gates,
+    /// The controller's metrics.
+    pub monitor: Monitor,
+    /// The clock.
+    pub clock: Clock,
+    /// Receives the reports.
+    pub observer: Arc<dyn Observer>,
+    /// What earlier syncs have left. **Bound:** one entry for each HPA; the first sync that finds
+    /// the HPA gone removes it.
+    pub remembered: Mutex<BTreeMap<ObjectKey, Remembered>>,
+}
+
+/// How a decision came about.
+struct Trace {
+    steps: Steps,
+    inputs: Option<Inputs>,
+}
+
+/// What one sync read, decided and did.
+struct Pass {
+    at: Instant,
+    gist: Gist,
+    trace: Option<Trace>,
+    outcome: Outcome,
+    readings: Vec<TimedReading>,
+}
+
+/// Where a scale may come from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Read {
+    /// From a watch, if there is one.
+    Watched,
+    /// From the API server.
+    Now,
+}
+
+/// The scale of a target.
+enum Found {
+    Watched(Arc<WatchedScale>),
+    Read(Box<FoundScale>),
+}
+
+impl Found {
+    fn view(&self) -> ScaleView {
+        match self {
+            Self::Watched(scale) => scale.replicas,
+            Self::Read(found) => ScaleView {
+                spec: found.scale.spec.replicas,
+                status: found.scale.status.replicas,
+            },
+        }
+    }
+
+    fn selector(&self) -> &str {
+        match self {
+            Self::Watched(scale) => &scale.selector,
+            Self::Read(found) => &found.scale.status.selector,
+        }
+    }
+}
+
+/// What a decision is based on.
+struct Seen {
+    scale: Result<Found, ScaleProblem>,
+    selection: Result<(), ComputeError>,
+    readings: Vec<TimedReading>,
+    /// Whether reading the metrics took so long that the scale was read again.
+    is_late: bool,
+}
+
+impl Seen {
+    fn view(&self) -> Result<ScaleView, ScaleProblem> {
+        self.scale.as_ref().map(Found::view).map_err(Clone::clone)
+    }
+}
+
+impl Reconciler {
+    /// Runs one sync and reports it; returns whether to schedule another one.
+    pub async fn sync(&self, key: &ObjectKey) -> Next {
+        let started_ms = self.clock.now_ms();
+        if let Err(stale) = self.check_cache(key) {
+            self.monitor.observe_stale_skip();
+            let mut report = SyncReport::new(key.clone(), started_ms, Course::Stale);
+            report.errors.push(stale.to_string());
+            self.publish(report);
+            return Next::AfterInterval;
+        }
+        let Some(hpa) = self.cache.get(key) else {
+            tracing::info!(hpa = %key, "Horizontal Pod Autoscaler has been deleted");
+            self.records.consistency().clear_any(key);
+            self.remembered().remove(key);
+            self.actor.pace.forget(key);
+            self.publish(SyncReport::new(key.clone(), started_ms, Course::Gone));
+            return Next::Nothing;
+        };
+        if let Some(foreign) = self.foreign(&hpa) {
+            let mut report = SyncReport::new(key.clone(), started_ms, Course::Foreign);
+            report.errors.push(foreign.to_string());
+            self.publish(report);
+            return Next::AfterInterval;
+        }
+        let report = SyncReport::new(key.clone(), started_ms, Course::Reconciled);
+        let report = self.reconcile(&hpa, report).await;
+        self.publish(report);
+        Next::AfterInterval
+    }
+
+    async fn reconcile(
+        &self,
+        hpa: &Arc<HorizontalPodAutoscaler>,
+        mut report: SyncReport,
+    ) -> SyncReport {
+        let started = self.clock.elapsed();
+        let policy = flyball_bridge::lower::policy(hpa, &self.settings);
+        let previous = flyball_bridge::lower::previous(&hpa.status);
+        let mut remembered = self.remembered().get(&report.hpa).cloned();
+        let remembered = remembered.get_or_insert_default();
+        if let Some(history) = self.observer.history(&report.hpa) {
+            remembered.history = history;
+        }
+        let Pass {
+            at,
+            gist,
+            trace,
+            mut outcome,
+            readings,
+        } = self
+            .pass(hpa, (&policy, &previous, remembered), &mut report)
+            .await;
+        // This goes first, because a failed status write can skip the remaining effects.
+        let complaint = period::complaint(hpa, self.gates).map(Effect::Emit);
+        outcome.effects.splice(..0, complaint);
+        let mut record = trace.map(|Trace { steps, inputs }| DecisionRecord {
+            inputs: inputs.map(Box::new),
+            ..flyball_trace::convert::record(&policy, at, &outcome, &steps)
+        });
+        if self.explain_events
+            && remembered.last != Some(gist)
+            && let Some(record) = &record
+        {
+            let text = flyball_trace::text::line(record).to_string();
+            let event = Event::normal(Reason::Explained, Message::Verbatim(text.into()));
+            outcome.effects.push(Effect::Emit(event));
+        }
+        remembered.history.copy(&outcome.history);
+        remembered.last = Some(gist);
+        self.remembered()
+            .insert(report.hpa.clone(), std::mem::take(remembered));
+        let result = self.actor.try_perform(hpa, &outcome, &mut report).await;
+        let fault = match (&result, &outcome.error) {
+            (Ok(()), None) => Fault::None,
+            (Ok(()), Some(error)) if error.is_spec_error() => Fault::Spec,
+            _ => Fault::Internal,
+        };
+        let error = result
+            .err()
+            .map(|error| error.to_string())
+            .or_else(|| outcome.error.as_ref().map(ToString::to_string));
+        report.errors.extend(error);
+        let took = self.clock.elapsed().saturating_sub(started);
+        self.monitor
+            .observe_reconciliation(outcome.action, fault, took);
+        self.count(&report.hpa, &policy, (&outcome, &readings));
+        if let Some(record) = &mut record {
+            record.error = report.errors.last().cloned();
+        }
+        report.record = record;
+        report.outcome = Some(outcome);
+        report.readings = Arc::new(readings);
+        report
+    }
+
+    /// Reads, decides, and writes the replica count.
+    async fn pass(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        (policy, previous, remembered): (&Policy, &Previous, &Remembered),
+        report: &mut SyncReport,
+    ) -> Pass {
+        let decide = |seen: &Seen| {
+            let references: Vec<_> = seen
+                .readings
+                .iter()
+                .map(|timed| timed.gathered.as_reading())
+                .collect();
+            let snapshot = Snapshot {
+                now: self.now(),
+                scale: seen.view(),
+                previous,
+                generation: hpa.metadata.generation,
+                selection: seen.selection.clone(),
+                readings: &references,
+            };
+            let (decision, steps) = self.decide(policy, &snapshot, remembered);
+            let gist = Gist::new(&snapshot, &decision);
+            let trace = steps.map(|steps| Trace {
+                steps,
+                inputs: (self.detail == Detail::Inputs).then(|| {
+                    Inputs::new(
+                        recorded(hpa),
+                        &policy.settings,
+                        &snapshot,
+                        &remembered.history,
+                    )
+                }),
+            });
+            (snapshot.now, gist, decision, trace)
+        };
+        let mut seen = self.look(hpa, (policy, previous), Read::Watched).await;
+        let (mut at, mut gist, mut decision, mut trace) = decide(&seen);
+        if decision.scale_to.is_some() && matches!(seen.scale, Ok(Found::Watched(_))) {
+            // A watch can be late, and a write must follow from the current scale.
+            seen = self.look(hpa, (policy, previous), Read::Now).await;
+            (at, gist, decision, trace) = decide(&seen);
+        }
+        report.scale = seen.view().ok();
+        report.replicas_before = report.scale.map(|scale| scale.spec);
+        report.replicas_after = report.replicas_before;
+        let written = match (decision.scale_to, seen.scale) {
+            (Some(_), _) if seen.is_late && self.has_changed(hpa) => {
+                WriteResult::Failed("the autoscaler was changed during the sync".into())
+            }
+            (Some(replicas), Ok(Found::Read(found))) => {
+                Box::pin(self.actor.set_scale(hpa, *found, replicas, report)).await
+            }
+            _ => WriteResult::NotAsked,
+        };
+        let written_at = self.now();
+        let outcome = conclude(decision, &written, written_at);
+        if let Some(inputs) = trace.as_mut().and_then(|trace| trace.inputs.as_mut()) {
+            inputs.written_at = written_at;
+            if let WriteResult::Failed(error) = written {
+                inputs.write_error = Some(error);
+            }
+        }
+        Pass {
+            at,
+            gist,
+            trace,
+            outcome,
+            readings: seen.readings,
+        }
+    }
+
+    /// Reads the scale, and the metrics if they are needed.
+    async fn look(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        (policy, previous): (&Policy, &Previous),
+        read: Read,
+    ) -> Seen {
+        let mut scale = self.scale(hpa, read).await;
+        let metrics_needed =
+            |found: &&Found| needs(policy, &found.view(), previous) == Needs::Metrics;
+        let started = self.clock.elapsed();
+        let (selection, readings) = match scale.as_ref().ok().filter(metrics_needed) {
+            Some(found) => self.metrics(hpa, policy, found.selector()).await,
+            None => (Ok(()), Vec::new()),
+        };
+        let is_late = self.clock.elapsed().saturating_sub(started) >= SCALE_AGE_MAX;
+        if is_late && let Ok(latest) = self.scale(hpa, read).await {
+            scale = Ok(latest);
+        }
+        Seen {
+            scale,
+            selection,
+            readings,
+            is_late,
+        }
+    }
+
+    /// Whether the HPA was deleted or its specification changed since this sync began, which can be
+    /// minutes ago. If so, its next sync is already due.
+    fn has_changed(&self, hpa: &HorizontalPodAutoscaler) -> bool {
+        let latest = self.cache.get(&key_of(hpa));
+        latest.is_none_or(|latest| latest.metadata.generation != hpa.metadata.generation)
+    }
+
+    /// The scale, unless an HPA of the other kind scales the target.
+    async fn scale(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        read: Read,
+    ) -> Result<Found, ScaleProblem> {
+        let others = self.cache.mixed(&hpa.metadata.namespace);
+        let is_ours = |other: &HorizontalPodAutoscaler| {
+            self.kinds.contains(&kind_of(other)) && self.foreign(other).is_none()
+        };
+        let Some(first) = first_of_other_kind(hpa, &others, is_ours) else {
+            let (namespace, target) = (&hpa.metadata.namespace, &hpa.spec.scale_target_ref);
+            let watched = self.gatherer.scales.watched();
+            if read == Read::Watched
+                && let Some(scale) = watched.get(namespace, target)
+            {
+                return Ok(Found::Watched(scale));
+            }
+            let lane = Backend::ReadScale(target.into()).lane(namespace);
+            let found = lanes::ask(lane, || self.gatherer.scale(hpa)).await;
+            let found = found
+                .unwrap_or_else(|error| Err(ScaleProblem::Unreadable(error.to_string().into())));
+            return found.map(|found| Found::Read(Box::new(found)));
+        };
+        // An HPA that does not scale its target must not make the selectors of others ambiguous.
+        let mut selectors = self.records.selectors();
+        selectors.put_if_present(&key_of(hpa), Selector::nothing());
+        let first = format!("{}/{}", kind_of(first).short_name(), first.metadata.name);
+        Err(ScaleProblem::Taken(first.into()))
+    }
+
+    fn decide(
+        &self,
+        policy: &Policy,
+        snapshot: &Snapshot<'_>,
+        Remembered { history, last }: &Remembered,
+    ) -> (Decision, Option<Steps>) {
+        if matches!(self.detail, Detail::Outcome | Detail::Changes) {
+            let decision = decide(policy, snapshot, history);
+            let is_asked = self.detail == Detail::Changes || self.explain_events;
+            if !is_asked || *last == Some(Gist::new(snapshot, &decision)) {
+                return (decision, None);
+            }
+        }
+        let (mut decider, mut steps) = (Decider::default(), Steps::default());
+        let decision = decide_with(&mut decider, &mut steps, policy, snapshot, history);
+        (decision, Some(steps))
+    }
+
+    /// The other controller that owns the status, if the HPA has to be left alone. A shadow writes
+    /// nothing, and a twin has no other controller.
+    fn foreign(&self, hpa: &HorizontalPodAutoscaler) -> Option<ForeignStatus> {
+        let minds = self.ownership == Ownership::Respect
+            && self.actor.mode == Mode::Act
+            && kind_of(hpa) == Kind::Native;
+        minds.then(|| foreign_status(&hpa.metadata)).flatten()
+    }
+
+    fn check_cache(&self, key: &ObjectKey) -> Result<(), StaleCache> {
+        if !self.gates.enabled(Gate::StaleCacheCheck) {
+            return Ok(());
+        }
+        let read = self.cache.version_in(key.kind, &key.namespace);
+        self.records.consistency().check(key, &read)
+    }
+
+    fn count(
+        &self,
+        key: &ObjectKey,
+        policy: &Policy,
+        (outcome, readings): (&Outcome, &[TimedReading]),
+    ) {
+        for computation in &outcome.computations {
+            let metric = policy.metrics.get(computation.metric);
+            let type_name = metric.map_or("", |metric| metric.type_name());
+            let took = readings
+                .get(computation.metric)
+                .map(|timed| timed.took)
+                .unwrap_or_default();
+            let result = (computation.action, computation.fault);
+            self.monitor.observe_computation(type_name, result, took);
+        }
+        if outcome.settled {
+            self.monitor
+                .observe_desired_replicas(key, outcome.status.desired);
+        }
+    }
+
+    fn publish(&self, report: SyncReport) {
+        for error in &report.errors {
+            tracing::error!(hpa = %report.hpa, error);
+        }
+        log_decision(&report);
+        self.observer.synced(report);
+    }
+
+    fn now(&self) -> Instant {
+        Instant(self.clock.now_ms())
+    }
+
+    fn remembered(&self) -> MutexGuard<'_, BTreeMap<ObjectKey, Remembered>> {
+        self.remembered
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// What a record keeps of an HPA.
+fn recorded(hpa: &HorizontalPodAutoscaler) -> serde_json::Value {
+    let metadata = &hpa.metadata;
+    json!({
+        "metadata": {
+            "namespace": metadata.namespace,
+            "name": metadata.name,
+            "generation": metadata.generation,
+        },
+        "spec": hpa.spec,
+        "status": hpa.status,
+    })
+}
+
+/// Logs the decision with upstream's messages.
+fn log_decision(report: &SyncReport) {
+    let Some(outcome) = &report.outcome else {
+        return;
+    };
+    let (hpa, desired) = (&report.hpa, outcome.status.desired);
+    if let Some((proposed, metric)) = report.proposal() {
+        tracing::debug!(%hpa, proposed, metric, "Proposing desired replicas");
+    }
+    match outcome.action {
+        Action::None => tracing::debug!(%hpa, desired, "Decided not to scale"),
+        Action::ScaleUp | Action::ScaleDown => {
+            tracing::info!(%hpa, current = outcome.status.current, desired, "Successfully rescaled");
+        }
+    }
+}

@@ -1,0 +1,6 @@
+//! What operators read from a running controller: Prometheus metrics and probes.
+//!
+//! Nothing here may delay or change a sync.
+
+pub mod admin;
+pub mod monitor;

@@ -1,0 +1,40 @@
+//! What each safer rule that is off would have made of this sync.
+
+use flyball_core::safer::{SaferRule, SaferRules};
+use serde::Serialize;
+
+use crate::input::inputs::Inputs;
+use crate::input::situation::Situation;
+use crate::view::View;
+
+/// A rule and the size that it would give.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct Safer {
+    /// The name of the rule, as `--safer-rules` takes it.
+    pub rule: &'static str,
+    /// The size.
+    pub replicas: i32,
+}
+
+/// The rules that would give another size.
+pub(crate) fn rules(view: &View<'_>) -> Vec<Safer> {
+    let on = view.inputs.policy.settings.options.safer;
+    let off = SaferRule::ALL.into_iter().filter(|rule| !on.has(*rule));
+    let sizes = off.filter_map(|rule| {
+        let replicas = size(view.situation, on.with(rule))?;
+        Some(Safer {
+            rule: rule.name(),
+            replicas,
+        })
+    });
+    sizes
+        .filter(|safer| view.verdict.to != Some(safer.replicas))
+        .collect()
+}
+
+/// The size after a sync of a controller with these rules.
+pub fn size(situation: &Situation, rules: SaferRules) -> Option<i32> {
+    let mut settings = situation.controller.settings.clone();
+    settings.options.safer = rules;
+    Inputs::under(situation, &situation.hpa, &settings).size()
+}

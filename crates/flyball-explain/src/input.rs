@@ -1,0 +1,12 @@
+//! What an explanation is made from: objects from files, pasted output of kubectl, and the responses of the metrics APIs.
+//!
+//! Everything arrives as values. Nothing here reads a file or sends a request.
+
+pub mod bundle;
+pub mod describe;
+pub mod inputs;
+pub mod question;
+pub(crate) mod rescales;
+pub mod served;
+pub mod share;
+pub mod situation;

@@ -1,0 +1,426 @@
+//! Objects from files as situations: what `kubectl get -o yaml` prints, and answers of the metrics APIs beside them.
+
+mod answers;
+
+use std::collections::BTreeMap;
+
+use flyball_api::autoscaling::{self, v2::HorizontalPodAutoscaler};
+use flyball_api::pod::{Pod, PodSpec};
+use flyball_api::scale::{Scale, ScaleSpec, ScaleStatus};
+use flyball_api::selector::{LabelSelector, Selector};
+use flyball_api::time::Time;
+use flyball_api::{list, vertical, wire::nullable};
+use flyball_bridge::reading::group_of;
+use flyball_core::failure::ScaleProblem;
+use flyball_core::time::Instant;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use thiserror::Error;
+
+use crate::input::rescales::Rescales;
+use crate::input::share::COLLECTED;
+use crate::input::situation::{Around, Controller, Memory, Situation};
+
+const KIND: &str = "HorizontalPodAutoscaler";
+/// Fields that say when something was seen. A time of deletion can lie in the future.
+const SEEN: [&str; 5] = [
+    "timestamp",
+    "creationTimestamp",
+    "lastTransitionTime",
+    "lastScaleTime",
+    "startTime",
+];
+
+/// Why a bundle gives no situation.
+#[derive(Debug, Error)]
+pub enum BundleError {
+    /// There is no autoscaler.
+    #[error("there is no HorizontalPodAutoscaler in it")]
+    NoAutoscaler,
+    /// The one that is meant isn't there.
+    #[error("there is no HorizontalPodAutoscaler {0} in it")]
+    NotFound(String),
+    /// An object can't be read.
+    #[error("{kind} {name} can't be read: {cause}")]
+    Unreadable {
+        /// Its kind.
+        kind: String,
+        /// Its name.
+        name: String,
+        /// What is wrong.
+        cause: serde_json::Error,
+    },
+}
+
+/// Objects by kind. Lists are taken apart.
+#[derive(Clone, Debug, Default)]
+pub struct Bundle {
+    kinds: BTreeMap<String, Vec<Value>>,
+    lacks_targets: bool,
+}
+
+/// What is read of a workload, whatever its kind.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct Workload {
+    #[serde(deserialize_with = "nullable")]
+    spec: WorkloadSpec,
+    #[serde(deserialize_with = "nullable")]
+    status: WorkloadStatus,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct WorkloadSpec {
+    replicas: Option<i32>,
+    selector: Option<Value>,
+    template: Option<Template>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct Template {
+    #[serde(deserialize_with = "nullable")]
+    spec: PodSpec,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct WorkloadStatus {
+    #[serde(deserialize_with = "nullable")]
+    replicas: i32,
+}
+
+impl Bundle {
+    /// The objects of these documents.
+    pub fn new(documents: impl IntoIterator<Item = Value>) -> Self {
+        let mut bundle = Self::default();
+        for document in documents {
+            bundle.add(document);
+        }
+        bundle
+    }
+
+    fn add(&mut self, document: Value) {
+        for object in list::objects(document) {
+            let kind = text(&object, "/kind");
+            if !kind.is_empty() {
+                self.kinds.entry(kind.to_owned()).or_default().push(object);
+            }
+        }
+    }
+
+    /// The objects of files. If these have no workloads, that does not mean that the targets don't exist: their sizes are
+    /// then taken from the statuses. Their selectors are not known, so pods and metrics can't be used.
+    pub fn of_files(documents: impl IntoIterator<Item = Value>) -> Self {
+        let mut bundle = Self::new(documents);
+        let is_workload = |one: &Value| {
+            one["spec"]["template"].is_object() || one["spec"]["replicas"].is_number()
+        };
+        bundle.lacks_targets = bundle.subject().is_none() && !bundle.objects().any(is_workload);
+        if bundle.lacks_targets {
+            bundle
+                .kinds
+                .retain(|kind, _| kind == KIND || kind == "Event");
+            let targets: Vec<_> = bundle
+                .hpas()
+                .flatten()
+                .filter_map(|hpa| target_in_status(&hpa))
+                .collect();
+            for target in targets {
+                bundle.add(target);
+            }
+        }
+        bundle
+    }
+
+    /// All objects, sorted by kind.
+    pub fn objects(&self) -> impl Iterator<Item = &Value> + Clone {
+        self.kinds.values().flatten()
+    }
+
+    /// The autoscalers as the API server would store them, in the order of the files. An error is one that can't be read.
+    pub fn hpas(&self) -> impl Iterator<Item = Result<HorizontalPodAutoscaler, BundleError>> {
+        self.of(KIND).iter().map(autoscaler)
+    }
+
+    /// The autoscalers, as `namespace/name`, in the order of the files.
+    pub fn autoscalers(&self) -> Vec<String> {
+        self.of(KIND).iter().map(key).collect()
+    }
+
+    /// The autoscaler that the objects were collected for, if a file names it.
+    pub fn subject(&self) -> Option<&str> {
+        Some(text(self.of(COLLECTED).first()?, "/metadata/name"))
+    }
+
+    /// The newest time that the objects speak of, which is close to when they were read.
+    pub fn newest_time(&self) -> Option<Instant> {
+        self.objects().filter_map(newest).max()
+    }
+
+    /// What a sync of the autoscaler `wanted` (`namespace/name`, or a name alone) sees at `now`.
+    ///
+    /// # Errors
+    /// There is no such autoscaler, or one of the objects that it needs can't be read.
+    pub fn situation(
+        &self,
+        wanted: Option<&str>,
+        now: Instant,
+        controller: Controller,
+        memory: Memory,
+    ) -> Result<Situation, BundleError> {
+        let hpa = self.autoscaler(wanted)?;
+        let namespace = hpa.metadata.namespace.clone();
+        let scale = self.scale(&hpa);
+        let selector = scale.as_ref().ok().map(|scale| &scale.status.selector);
+        let selector =
+            selector.and_then(|text| Selector::parse(text).ok().filter(|_| !text.is_empty()));
+        let mut pods = Vec::new();
+        for pod in self.of("Pod") {
+            if selector.as_ref().is_some_and(|one| matches(one, pod))
+                && in_namespace(pod, &namespace)
+            {
+                pods.push(read::<Pod>(pod)?);
+            }
+        }
+        pods.sort_by(|a, b| a.metadata.name.cmp(&b.metadata.name));
+        let served = self.served(&namespace, selector.as_ref())?;
+        let around = self.around(&hpa, &pods, now);
+        Ok(Situation {
+            now,
+            hpa,
+            controller,
+            memory,
+            scale,
+            pods,
+            served,
+            around,
+        })
+    }
+
+    /// The autoscaler `wanted` as the API server would store it; without a name the first one.
+    ///
+    /// # Errors
+    /// There is no such autoscaler, or it can't be read.
+    pub fn autoscaler(&self, wanted: Option<&str>) -> Result<HorizontalPodAutoscaler, BundleError> {
+        let mut all = self.of(KIND).iter();
+        let found = match wanted {
+            None => all.next().ok_or(BundleError::NoAutoscaler)?,
+            Some(wanted) => {
+                let is_meant =
+                    |hpa: &&Value| key(hpa) == wanted || text(hpa, "/metadata/name") == wanted;
+                all.find(is_meant)
+                    .ok_or_else(|| BundleError::NotFound(wanted.to_owned()))?
+            }
+        };
+        autoscaler(found)
+    }
+
+    fn of(&self, kind: &str) -> &[Value] {
+        self.kinds.get(kind).map_or(&[], Vec::as_slice)
+    }
+
+    /// The object that an autoscaler scales. The API server knows each kind in lower case, too.
+    fn target(&self, hpa: &HorizontalPodAutoscaler, group: &str) -> Option<&Value> {
+        let target = &hpa.spec.scale_target_ref;
+        let kind = |kind: &&String| **kind == target.kind || kind.to_lowercase() == target.kind;
+        let mut objects = self
+            .kinds
+            .iter()
+            .filter(|(name, _)| kind(name))
+            .flat_map(|(_, all)| all);
+        objects.find(|object| {
+            text(object, "/metadata/name") == target.name
+                && in_namespace(object, &hpa.metadata.namespace)
+                && group_of(text(object, "/apiVersion")) == Ok(group)
+        })
+    }
+
+    /// The scale subresource: given as an object of its own, or made of the target.
+    fn scale(&self, hpa: &HorizontalPodAutoscaler) -> Result<Scale, ScaleProblem> {
+        let reference = &hpa.spec.scale_target_ref;
+        let group = group_of(&reference.api_version)
+            .map_err(|error| ScaleProblem::ApiVersion(error.0.into()))?;
+        let absent = || {
+            let place = if group.is_empty() {
+                "the core group"
+            } else {
+                group
+            };
+            let text = format!(
+                "there is no {} {} in {place}",
+                reference.kind, reference.name
+            );
+            ScaleProblem::Unreadable(text.into())
+        };
+        let target = self.target(hpa, group).ok_or_else(absent)?;
+        let unreadable = |error: BundleError| ScaleProblem::Unreadable(error.to_string().into());
+        let given = self.of("Scale").iter().find(|scale| {
+            text(scale, "/metadata/name") == reference.name
+                && in_namespace(scale, &hpa.metadata.namespace)
+        });
+        if let Some(given) = given {
+            return read(given).map_err(unreadable);
+        }
+        let Workload { spec, status } = read(target).map_err(unreadable)?;
+        let selector = spec.selector.unwrap_or_default();
+        let selector = if text(target, "/kind") == "ReplicationController" {
+            json!({"matchLabels": selector})
+        } else {
+            selector
+        };
+        let selector: Option<LabelSelector> = serde_json::from_value(selector).unwrap_or_default();
+        let selector = LabelSelector::compile(selector.as_ref())
+            .map_err(|error| ScaleProblem::Unreadable(error.to_string().into()))?;
+        Ok(Scale {
+            spec: ScaleSpec {
+                replicas: spec.replicas.unwrap_or(1),
+                ..ScaleSpec::default()
+            },
+            status: ScaleStatus {
+                replicas: status.replicas,
+                selector: selector.to_string(),
+                ..ScaleStatus::default()
+            },
+            ..Scale::default()
+        })
+    }
+
+    fn around(&self, hpa: &HorizontalPodAutoscaler, pods: &[Pod], now: Instant) -> Around {
+        let namespace = &hpa.metadata.namespace;
+        let target = &hpa.spec.scale_target_ref;
+        let claims = |other: &&Value| {
+            let Ok(other) = autoscaler(other) else {
+                return false;
+            };
+            let Ok(scale) = self.scale(&other) else {
+                return false;
+            };
+            let selector = Selector::parse(&scale.status.selector).ok();
+            let selector = selector.filter(|_| !scale.status.selector.is_empty());
+            other.metadata.namespace == *namespace
+                && selector
+                    .is_some_and(|one| pods.iter().any(|pod| one.matches(&pod.metadata.labels)))
+        };
+        let mut claimants: Vec<_> = self.of(KIND).iter().filter(claims).map(key).collect();
+        claimants.sort();
+        let own_group = group_of(&target.api_version).unwrap_or_default();
+        let found = self.target(hpa, own_group);
+        let template = found.and_then(|found| read::<Workload>(found).ok()?.spec.template);
+        let elsewhere = || {
+            let others = self.kinds.get(&target.kind)?.iter();
+            let mut others = others.filter(|one| {
+                text(one, "/metadata/name") == target.name && in_namespace(one, namespace)
+            });
+            Some(text(others.next()?, "/apiVersion").to_owned())
+        };
+        let containers = template
+            .iter()
+            .flat_map(|template| &template.spec.containers);
+        let containers: Vec<_> = containers.map(|one| one.name.as_str()).collect();
+        let verticals = self.of("VerticalPodAutoscaler").iter().filter(|one| {
+            text(one, "/spec/targetRef/name") == target.name
+                && text(one, "/spec/targetRef/kind") == target.kind
+                && in_namespace(one, namespace)
+                && !vertical::conflicts(one, &hpa.spec.metrics, &containers).is_empty()
+        });
+        let verticals = verticals.map(|one| text(one, "/metadata/name").to_owned());
+        let verticals = verticals.collect();
+        let owned = self.of("ReplicaSet").iter().filter_map(|set| {
+            let owner = set.pointer("/metadata/ownerReferences/0")?;
+            let owner = format!("{}/{}", text(owner, "/kind"), text(owner, "/name"));
+            Some((text(set, "/metadata/name").to_owned(), owner))
+        });
+        Around {
+            claimants,
+            lacks_targets: self.lacks_targets,
+            template: template.map(|template| template.spec),
+            verticals,
+            replica_sets: owned.collect(),
+            other_group: if found.is_none() { elsewhere() } else { None },
+            rescales: Rescales::of(self.of("Event"), (namespace, &hpa.metadata.name), now),
+        }
+    }
+}
+
+/// The target as the last sync has found it; `None` if there was none, or if it could not read the scale.
+fn target_in_status(hpa: &HorizontalPodAutoscaler) -> Option<Value> {
+    let (status, target) = (&hpa.status, &hpa.spec.scale_target_ref);
+    let size = status.current_replicas;
+    let is_synced = size > 0 || !status.conditions.is_empty();
+    let has_failed = status
+        .conditions
+        .iter()
+        .any(|one| one.reason == "FailedGetScale");
+    (is_synced && !has_failed).then(|| {
+        json!({
+            "apiVersion": target.api_version,
+            "kind": target.kind,
+            "metadata": {"name": target.name, "namespace": hpa.metadata.namespace},
+            "spec": {"replicas": size, "selector": {"matchLabels": {"app": target.name}}},
+            "status": {"replicas": size},
+        })
+    })
+}
+
+/// The autoscaler as the API server would store it.
+fn autoscaler(object: &Value) -> Result<HorizontalPodAutoscaler, BundleError> {
+    autoscaling::stored(object).map_err(|cause| unreadable(object, cause))
+}
+
+fn read<'a, T: Deserialize<'a>>(object: &'a Value) -> Result<T, BundleError> {
+    T::deserialize(object).map_err(|cause| unreadable(object, cause))
+}
+
+fn unreadable(object: &Value, cause: serde_json::Error) -> BundleError {
+    BundleError::Unreadable {
+        kind: text(object, "/kind").to_owned(),
+        name: text(object, "/metadata/name").to_owned(),
+        cause,
+    }
+}
+
+fn text<'a>(object: &'a Value, pointer: &str) -> &'a str {
+    object
+        .pointer(pointer)
+        .and_then(Value::as_str)
+        .unwrap_or_default()
+}
+
+fn key(object: &Value) -> String {
+    let namespace = Some(text(object, "/metadata/namespace")).filter(|one| !one.is_empty());
+    format!(
+        "{}/{}",
+        namespace.unwrap_or("default"),
+        text(object, "/metadata/name")
+    )
+}
+
+/// Manifests often leave the namespace out.
+fn in_namespace(object: &Value, namespace: &str) -> bool {
+    let own = text(object, "/metadata/namespace");
+    own.is_empty() || own == namespace
+}
+
+fn matches(selector: &Selector, object: &Value) -> bool {
+    selector.matches_with(|label| object["metadata"]["labels"][label].as_str())
+}
+
+fn newest(value: &Value) -> Option<Instant> {
+    match value {
+        Value::Array(items) => items.iter().filter_map(newest).max(),
+        Value::Object(fields) => {
+            let times = fields
+                .iter()
+                .filter_map(|(name, value)| match value.as_str() {
+                    Some(text) if SEEN.contains(&name.as_str()) => {
+                        Time::parse(text).ok().map(|time| Instant(time.millis()))
+                    }
+                    _ => newest(value),
+                });
+            times.max()
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,298 @@
+//! What the core reads of a situation, made as the controller makes it, and the decision on it. A question of the kind "what
+//! would happen if" changes the inputs, or the situation they are made of, and decides again.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use flyball_api::Quantity;
+use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, MetricValueStatus};
+use flyball_api::selector::Selector;
+use flyball_bridge::pod::PodDetail;
+use flyball_bridge::reading::{self, Gathered};
+use flyball_bridge::{lower, pod};
+use flyball_core::failure::{ComputeError, ScaleProblem};
+use flyball_core::groups::{Class, GroupRule, Groups, Member};
+use flyball_core::metric::{Aim, Metric};
+use flyball_core::outcome::{Outcome, WriteResult};
+use flyball_core::pod::PodFacts;
+use flyball_core::policy::Settings;
+use flyball_core::snapshot::Previous;
+use flyball_core::step::{Recorder, Silent, Step, Steps};
+use flyball_core::time::Instant;
+use flyball_core::{
+    Decider, Decision, History, Policy, ScaleView, Snapshot, conclude, decide_with,
+};
+
+use crate::input::served::Answer;
+use crate::input::situation::Situation;
+
+/// What the core reads.
+#[derive(Clone, Debug)]
+pub struct Inputs {
+    /// When the sync runs.
+    pub now: Instant,
+    /// What the autoscaler wants.
+    pub policy: Policy,
+    /// What the last sync left in the status.
+    pub previous: Previous,
+    /// `metadata.generation`.
+    pub generation: i64,
+    /// The two counts of the scale.
+    pub scale: Result<ScaleView, ScaleProblem>,
+    /// Why the pods can't be told apart, if so.
+    pub selection: Result<(), ComputeError>,
+    /// One reading a metric.
+    pub readings: Vec<Gathered>,
+    /// What the controller remembers.
+    pub history: History,
+}
+
+/// A decision with its steps.
+#[derive(Clone, Debug)]
+pub struct Verdict {
+    /// `spec.replicas` of the target before; `None` if it can't be read.
+    pub from: Option<i32>,
+    /// The same after the sync.
+    pub to: Option<i32>,
+    /// What the decision looked at, in order.
+    pub steps: Vec<Step>,
+    /// The outcome after the write.
+    pub outcome: Outcome,
+}
+
+impl Inputs {
+    /// The inputs of the next sync.
+    pub fn new(situation: &Situation) -> Self {
+        Self::with(situation, &situation.hpa)
+    }
+
+    /// The inputs of the next sync if the autoscaler were `hpa`.
+    pub fn with(situation: &Situation, hpa: &HorizontalPodAutoscaler) -> Self {
+        Self::under(situation, hpa, &situation.controller.settings)
+    }
+
+    /// The inputs of the next sync if the controller had these settings, too.
+    pub fn under(
+        situation: &Situation,
+        hpa: &HorizontalPodAutoscaler,
+        settings: &Settings,
+    ) -> Self {
+        let Situation { now, .. } = situation;
+        let policy = lower::policy(hpa, settings);
+        let scale = situation.scale.as_ref().map_err(Clone::clone);
+        let view = scale.clone().map(|scale| ScaleView {
+            spec: scale.spec.replicas,
+            status: scale.status.replicas,
+        });
+        let pods = situation.lowered();
+        let answers = situation.answers(hpa, &policy);
+        // The averages in a status are those of the pods before the last change of the size.
+        let replicas = match situation.hpa.status.current_replicas {
+            0 => view.as_ref().map_or(0, |view| view.status),
+            measured => measured,
+        };
+        let readings = policy.metrics.iter().zip(&answers).map(|(metric, answer)| {
+            let groups = |samples| {
+                let pods = pods.iter().map(|(facts, detail)| (facts, detail));
+                reading::groups(metric, &policy, pods, samples, *now)
+            };
+            let none = BTreeMap::default();
+            match answer {
+                Answer::PerPod(samples) => Gathered::PerPod(groups(samples)),
+                Answer::Object(value, _) => Gathered::Object(*value, groups(&none)),
+                Answer::External(series) => {
+                    Gathered::External(series.iter().map(|one| one.value).collect(), groups(&none))
+                }
+                Answer::BadSelector(text) => Gathered::BadSelector(text.clone()),
+                Answer::Unavailable(text) => Gathered::Unavailable(text.clone()),
+                Answer::InStatus(figure) => of_status(metric, &policy, figure, replicas),
+                Answer::Unknown => Gathered::Unavailable("nobody has asked for it".into()),
+            }
+        });
+        let readings = readings.collect();
+        Self {
+            now: *now,
+            previous: lower::previous(&hpa.status),
+            generation: hpa.metadata.generation,
+            selection: situation.selection(),
+            scale: view,
+            readings,
+            history: situation.memory.history(),
+            policy,
+        }
+    }
+
+    /// The decision with its steps, as if the size could be written.
+    pub fn decide(&self) -> Verdict {
+        self.decide_and_write(&WriteResult::Written, self.now)
+    }
+
+    /// The decision with its steps. `written` is what became of the write, and `at` when that was known.
+    pub fn decide_and_write(&self, written: &WriteResult, at: Instant) -> Verdict {
+        let mut steps = Steps::default();
+        let decision = self.pass(&mut steps);
+        let from = self.scale.as_ref().ok().map(|scale| scale.spec);
+        Verdict {
+            from,
+            to: decision.scale_to.or(from),
+            steps: steps.0,
+            outcome: conclude(decision, written, at),
+        }
+    }
+
+    /// The size after the sync alone.
+    pub fn size(&self) -> Option<i32> {
+        let from = self.scale.as_ref().ok().map(|scale| scale.spec);
+        self.pass(&mut Silent).scale_to.or(from)
+    }
+
+    /// The names of the samples of one metric whose pod doesn't exist.
+    pub fn extraneous(&self, situation: &Situation, metric: usize) -> Vec<String> {
+        let answers = situation.answers(&situation.hpa, &self.policy);
+        let Some(Answer::PerPod(samples)) = answers.get(metric) else {
+            return Vec::new();
+        };
+        let exists = |name: &str| situation.pods.iter().any(|pod| pod.metadata.name == name);
+        let names = samples.keys().filter(|name| !exists(name));
+        names.map(ToString::to_string).collect()
+    }
+
+    /// What each pod counts as for one metric, by the name of the pod; nothing if the metric has no samples of pods.
+    pub fn sorted(&self, situation: &Situation, metric: usize) -> Vec<(String, Class)> {
+        let answers = situation.answers(&situation.hpa, &self.policy);
+        let facts: Vec<_> = situation.facts().collect();
+        let Some((metric, answer)) = self.policy.metrics.get(metric).zip(answers.get(metric))
+        else {
+            return Vec::new();
+        };
+        let names = facts.iter().map(|pod| pod.name.to_string());
+        names.zip(self.classes(metric, answer, &facts)).collect()
+    }
+
+    pub(crate) fn classes(
+        &self,
+        metric: &Metric,
+        answer: &Answer,
+        facts: &[PodFacts],
+    ) -> Vec<Class> {
+        let Answer::PerPod(samples) = answer else {
+            return Vec::new();
+        };
+        let rule = GroupRule::new(metric, &self.policy.settings);
+        let class = |pod: &PodFacts| rule.classify(pod, samples.get(&pod.name), self.now).0;
+        facts.iter().map(class).collect()
+    }
+
+    fn pass(&self, recorder: &mut impl Recorder) -> Decision {
+        let readings: Vec<_> = self.readings.iter().map(Gathered::as_reading).collect();
+        let snapshot = Snapshot {
+            now: self.now,
+            scale: self.scale.clone(),
+            previous: &self.previous,
+            generation: self.generation,
+            selection: self.selection.clone(),
+            readings: &readings,
+        };
+        decide_with(
+            &mut Decider::default(),
+            recorder,
+            &self.policy,
+            &snapshot,
+            &self.history,
+        )
+    }
+}
+
+impl Situation {
+    /// The answers to the metrics of `hpa`, whose policy this is, in order.
+    pub(crate) fn answers(&self, hpa: &HorizontalPodAutoscaler, policy: &Policy) -> Vec<Answer> {
+        let (specs, statuses) = (&hpa.spec.metrics, &hpa.status.current_metrics);
+        let metrics = specs.iter().zip(&policy.metrics).enumerate();
+        let answers = metrics
+            .map(|(index, (spec, metric))| self.served.answer(spec, metric, statuses.get(index)));
+        answers.collect()
+    }
+
+    /// The pods with what safer rules read of them.
+    fn lowered(&self) -> Vec<(PodFacts, PodDetail)> {
+        let lower = |one| {
+            let requests = pod::requests(one);
+            let detail = PodDetail::new(one, &requests);
+            (pod::lower(one, Arc::new(requests)), detail)
+        };
+        self.pods.iter().map(lower).collect()
+    }
+
+    /// The pods as the core reads them.
+    pub fn facts(&self) -> impl Iterator<Item = PodFacts> {
+        self.pods
+            .iter()
+            .map(|one| pod::lower(one, Arc::new(pod::requests(one))))
+    }
+
+    /// Whether the pods of the target can be told apart, by the rules of the controller.
+    fn selection(&self) -> Result<(), ComputeError> {
+        let Ok(scale) = &self.scale else {
+            return Ok(());
+        };
+        let text = &scale.status.selector;
+        if text.is_empty() {
+            return Err(ComputeError::SelectorMissing);
+        }
+        Selector::parse(text)
+            .map_err(|error| ComputeError::SelectorInvalid(error.to_string().into()))?;
+        if self.around.claimants.len() > 1 {
+            return Err(ComputeError::Ambiguous {
+                selector: text.as_str().into(),
+                autoscalers: self
+                    .around
+                    .claimants
+                    .iter()
+                    .map(|one| one.as_str().into())
+                    .collect(),
+            });
+        }
+        Ok(())
+    }
+}
+
+/// The reading that the status of the autoscaler speaks of. It has averages only, so every replica counts as a pod at the
+/// average.
+fn of_status(
+    metric: &Metric,
+    policy: &Policy,
+    figure: &MetricValueStatus,
+    replicas: i32,
+) -> Gathered {
+    let milli = |quantity: &Option<Quantity>| quantity.as_ref().map(Quantity::milli_value);
+    let rule = GroupRule::new(metric, &policy.settings);
+    let mut groups = Groups::new(rule);
+    let usage = match metric.aim() {
+        Aim::Utilization(_) => figure
+            .average_utilization
+            .map(|percent| i64::from(percent) * 1000),
+        _ => milli(&figure.average_value),
+    };
+    let member = Member {
+        name: "one of the replicas".into(),
+        class: Class::Counted,
+        valid_until: None,
+        usage,
+        request: Ok(100_000),
+        running_and_ready: true,
+    };
+    groups.add_alike(&member, i64::from(replicas));
+    let total = || {
+        let average =
+            milli(&figure.average_value).map(|average| average.saturating_mul(i64::from(replicas)));
+        milli(&figure.value).or(average)
+    };
+    let found = if metric.is_object() {
+        total().map(|value| Gathered::Object(value, groups))
+    } else if metric.is_external() {
+        total().map(|value| Gathered::External(vec![value], groups))
+    } else {
+        usage.map(|_| Gathered::PerPod(groups))
+    };
+    found.unwrap_or_else(|| Gathered::Unavailable("the status has no figure of it".into()))
+}

@@ -1,0 +1,31 @@
+//! Who owns a pod, in the eyes of the target.
+
+use flyball_api::pod::Pod;
+use flyball_bridge::pod::{PodDetail, requests};
+use flyball_core::safer::owned_pods::made_by;
+
+use crate::input::situation::Situation;
+use crate::view::View;
+
+/// Whether the target owns the pod.
+pub(crate) fn is_own(view: &View<'_>, pod: &Pod) -> bool {
+    PodDetail::new(pod, &requests(pod)).is_owned_by(&view.inputs.policy.target)
+}
+
+/// The owner that people know: `Deployment/importer`, `Job/sync`, `nobody`.
+pub(crate) fn name(situation: &Situation, pod: &Pod) -> String {
+    let Some(owner) = pod.metadata.controller() else {
+        return "nobody".to_owned();
+    };
+    if owner.kind == "ReplicaSet" {
+        if let Some(known) = situation.around.replica_sets.get(&owner.name) {
+            return known.clone();
+        }
+        if let Some(hash) = pod.metadata.labels.get("pod-template-hash")
+            && let Some(name) = made_by(&owner.name, Some(hash))
+        {
+            return format!("Deployment/{name}");
+        }
+    }
+    format!("{}/{}", owner.kind, owner.name)
+}

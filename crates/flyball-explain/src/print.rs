@@ -1,0 +1,6 @@
+//! Explanations as text for a terminal, for one autoscaler or for many.
+//!
+//! It only arranges sentences, so that text and JSON say the same.
+
+pub mod overview;
+pub mod text;

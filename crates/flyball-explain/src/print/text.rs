@@ -1,0 +1,117 @@
+//! An explanation as text for a terminal: 80 columns, with and without colour.
+
+use std::fmt::Write as _;
+
+use flyball_api::words::{WIDTH, harmless, indented, wrap};
+
+use crate::explanation::Explanation;
+use crate::startup;
+use crate::statement::Statement;
+pub use crate::style::Style;
+use crate::style::paragraph;
+
+/// The widest name in front of a step; longer ones get a line of their own.
+const NAME_MAX: usize = 14;
+
+/// The explanation, ending with a newline.
+pub fn text(explanation: &Explanation, style: Style) -> String {
+    let mut out = String::new();
+    let bold = |text: &str| style.bold(text);
+    for line in wrap(&explanation.answer.text, WIDTH) {
+        let _ = writeln!(out, "{}", bold(&line));
+    }
+    if let Some(field) = &explanation.answer.field {
+        paragraph(&mut out, "  ", &format!("Field: {field}"));
+    }
+    if !explanation.steps.is_empty() {
+        let _ = writeln!(out, "\n{}", bold("How it was decided"));
+        steps(&mut out, explanation);
+    }
+    let changes: Vec<_> = explanation
+        .changes
+        .iter()
+        .map(|change| &change.said)
+        .collect();
+    let notes: Vec<_> = explanation.notes.iter().collect();
+    for (title, statements) in [("What would change it", changes), ("Worth knowing", notes)] {
+        if !statements.is_empty() {
+            let _ = writeln!(out, "\n{}", bold(title));
+        }
+        for said in statements {
+            item(&mut out, said);
+        }
+    }
+    if !explanation.safer.is_empty() {
+        let _ = writeln!(
+            out,
+            "\n{}",
+            bold("With a safer rule of Flyball's controller")
+        );
+        for safer in &explanation.safer {
+            paragraph(
+                &mut out,
+                "- ",
+                &format!("--safer-rules {} gives {}", safer.rule, safer.replicas),
+            );
+        }
+    }
+    if !explanation.pods.is_empty() {
+        let _ = writeln!(out, "\n{}", bold("Pods"));
+        pods(&mut out, explanation);
+        startup::section(&mut out, explanation.dead_time.as_ref(), style);
+    }
+    if !explanation.missing.is_empty() {
+        let _ = writeln!(out, "\n{}", bold("Not known"));
+        for one in &explanation.missing {
+            paragraph(&mut out, "- ", one);
+        }
+    }
+    out
+}
+
+fn steps(out: &mut String, explanation: &Explanation) {
+    let names = explanation
+        .steps
+        .iter()
+        .map(|step| step.about.chars().count());
+    let width = names.filter(|width| *width <= NAME_MAX).max().unwrap_or(0);
+    let mut last = "";
+    for step in &explanation.steps {
+        let about = if step.about == last {
+            ""
+        } else {
+            step.about.as_str()
+        };
+        last = &step.about;
+        let first = if about.chars().count() > width {
+            let _ = writeln!(out, "  {about}");
+            " ".repeat(width + 4)
+        } else {
+            format!("  {about:width$}  ")
+        };
+        out.push_str(&indented(&first, &step.said.text));
+    }
+}
+
+/// One line for each pod: the usage is what people look for, so it isn't wrapped.
+fn pods(out: &mut String, explanation: &Explanation) {
+    let names = explanation.pods.iter().map(|row| row.pod.chars().count());
+    let width = names.max().unwrap_or(0);
+    for row in &explanation.pods {
+        let metrics = row.metrics.iter().map(|one| match &one.used {
+            Some(used) => format!("{} {used}: {}", one.metric, one.counts),
+            None => format!("{}: {}", one.metric, one.counts),
+        });
+        let metrics = metrics.collect::<Vec<_>>().join("; ");
+        let line = format!("  {:width$}  {metrics}", row.pod);
+        let _ = writeln!(out, "{}", harmless(&line).trim_end());
+    }
+}
+
+fn item(out: &mut String, said: &Statement) {
+    let mut text = said.text.clone();
+    if let Some(field) = said.field.as_ref().filter(|field| !text.contains(*field)) {
+        let _ = write!(text, " [{field}]");
+    }
+    paragraph(out, "- ", &text);
+}

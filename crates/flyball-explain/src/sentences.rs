@@ -1,0 +1,10 @@
+//! The decision in sentences: the first line, and one line for each step that leads to it.
+//!
+//! The numbers come from the steps that the core has recorded. Nothing here computes a size.
+
+pub(crate) mod answer;
+pub(crate) mod failure;
+pub(crate) mod limits;
+pub mod steps;
+pub mod syncs;
+pub(crate) mod window;

@@ -1,0 +1,409 @@
+//! The first line: what becomes of the size and why, in one sentence with numbers.
+
+use flyball_core::behavior::bounds::Limit;
+use flyball_core::failure::{ComputeError, Failure, ScaleProblem, SyncError};
+use flyball_core::metric::Aim;
+use flyball_core::needs::Needs;
+use flyball_core::policy::Policy;
+use flyball_core::step::{Hold, Measure};
+
+use crate::input::served::Answer;
+use crate::sentences::failure;
+use crate::statement::Statement;
+use crate::view::{MetricView, View};
+use crate::words::{self, amount, count, number, span};
+
+/// The answer to "why did it (not) scale?".
+pub(crate) fn answer(view: &View<'_>) -> Statement {
+    let name = view.name();
+    let Some(from) = view.verdict.from else {
+        return unreadable(view);
+    };
+    let to = view.to();
+    let mut reason = if from == to {
+        stays(view)
+    } else {
+        changes(view)
+    };
+    let is_unknown = |metric: &MetricView<'_>| matches!(metric.answer, Answer::Unknown);
+    let begin = if from == to && reason.ids.is_empty() && view.metrics.iter().any(is_unknown) {
+        format!("{name} is at {from}, and its next size is not known")
+    } else if from == to {
+        format!("{name} stays at {to}")
+    } else {
+        format!("{name} goes from {from} to {to}")
+    };
+    reason.text = format!("{begin}: {}.", reason.text);
+    reason
+}
+
+fn unreadable(view: &View<'_>) -> Statement {
+    let problem = match view.verdict.outcome.error.as_deref() {
+        Some(SyncError::Scale { problem, .. }) => problem.text().to_string(),
+        _ => "its target can't be read".to_owned(),
+    };
+    let target = &view.situation.hpa.spec.scale_target_ref;
+    let around = &view.situation.around;
+    if around.lacks_targets {
+        let mut conditions = view.situation.hpa.status.conditions.iter();
+        let (name, kind) = (view.name(), &target.kind);
+        let Some(failed) = conditions.find(|one| one.reason == "FailedGetScale") else {
+            let text = format!(
+                "{name} can't be explained: it has no status, and {kind} {} is not in the files.",
+                target.name
+            );
+            return Statement::of(&[], text);
+        };
+        let text = format!("{name} scales nothing: {}.", failed.message);
+        return Statement::new("target-unreadable", text).field("spec.scaleTargetRef");
+    }
+    let (hint, field) = match (&around.other_group, &view.situation.scale) {
+        (Some(version), _) => {
+            let hint = format!("; {version} has {} {}", target.kind, target.name);
+            (hint, "spec.scaleTargetRef.apiVersion")
+        }
+        (None, Err(ScaleProblem::ApiVersion(_))) => {
+            (String::new(), "spec.scaleTargetRef.apiVersion")
+        }
+        _ => (String::new(), "spec.scaleTargetRef.name"),
+    };
+    let text = format!("{} scales nothing: {problem}{hint}.", view.name());
+    Statement::new("target-unreadable", text).field(field)
+}
+
+/// Why the size changes.
+fn changes(view: &View<'_>) -> Statement {
+    let policy = &view.inputs.policy;
+    let (from, to) = (view.from(), view.to());
+    match view.needs {
+        Some(Needs::NothingAboveMax) => {
+            let text = format!("maxReplicas is {}", policy.replicas_max);
+            return Statement::new("clamped-to-max", text).field("spec.maxReplicas");
+        }
+        Some(Needs::NothingBelowMin) => {
+            let text = format!("minReplicas is {}", policy.min());
+            return Statement::new("clamped-to-min", text).field("spec.minReplicas");
+        }
+        _ => {}
+    }
+    let Some(metric) = view.winner().filter(|metric| metric.first.is_some()) else {
+        let text = format!(
+            "no metric asks for pods, and minReplicas is {}",
+            policy.min()
+        );
+        return Statement::new("clamped-to-min", text);
+    };
+    let wanted = view.recommended.unwrap_or(to);
+    let ratio = metric.ratio().unwrap_or(1.0);
+    let mut text = compare(metric);
+    if let Some(failed) = view.metrics.iter().find(|one| one.failure.is_some()) {
+        text = format!(
+            "{text}, and a failing metric ({}) doesn't stop growth",
+            failed.name()
+        );
+    }
+    let mut said = Statement::of(&[], text);
+    if wanted == to {
+        said = said.also(to > from && ratio > 1.0, "load-above-target");
+        let is_low = to < from && ratio < 1.0 && ratio > 0.01;
+        said = said.also(is_low, "load-below-target");
+    }
+    if (to > from) != (ratio > 1.0) || wanted != to {
+        said.text = format!("{}, and {}", said.text, product(metric, wanted));
+    }
+    if wanted != to {
+        let obstacle = match view.limited.map(|limited| limited.by) {
+            Some(Limit::UpRate) => format!("one step may go to {to} at most"),
+            Some(Limit::DownRate) => format!("one step may shrink to {to}"),
+            Some(Limit::Max) => format!("maxReplicas is {}", policy.replicas_max),
+            Some(Limit::Min) => format!("minReplicas is {}", policy.min()),
+            _ => format!("{to} is the highest size that was needed lately"),
+        };
+        said.text = format!("{}, but {obstacle}", said.text);
+    }
+    said
+}
+
+/// Why the size stays.
+fn stays(view: &View<'_>) -> Statement {
+    let policy = &view.inputs.policy;
+    let from = view.from();
+    let Some(hold) = view.hold() else {
+        return Statement::of(&[], "there is nothing to change");
+    };
+    let metric = view.winner();
+    let compared = metric.map(compare).unwrap_or_default();
+    let wanted = view.recommended.unwrap_or(from);
+    match hold {
+        Hold::InsideTolerance => {
+            let text = format!(
+                "{compared}, and changes below {} are ignored",
+                metric.map(tolerance).unwrap_or_default()
+            );
+            Statement::new("inside-tolerance", text)
+        }
+        Hold::InsideToleranceAfterRefill | Hold::DirectionFlip | Hold::CountGuard => {
+            let text = metric
+                .map(|metric| kept_by_silent_pods(metric, hold))
+                .unwrap_or_default();
+            Statement::of(&[], text)
+        }
+        Hold::SaferRule => {
+            Statement::of(&[], format!("{compared}, and a safer rule keeps the size"))
+        }
+        Hold::SameCount => {
+            let text = metric
+                .map(|metric| product(metric, wanted))
+                .unwrap_or_default();
+            Statement::of(&[], format!("{compared}, and {text}"))
+        }
+        // The earlier recommendation is only assumed then, and the end of its window would change nothing.
+        Hold::StabilizationWindow
+            if wanted < from
+                && from == policy.min()
+                && matches!(view.situation.memory, crate::Memory::Unknown) =>
+        {
+            forbidden(policy, Hold::BoundMin, &compared, wanted, from)
+        }
+        Hold::StabilizationWindow => held_by_window(view, wanted),
+        Hold::RateLimit => {
+            let text = format!(
+                "{compared}, which asks for {wanted}, but the scaling policies allow no step yet"
+            );
+            Statement::new("rate-limit-policy", text)
+        }
+        Hold::Disabled | Hold::BoundMin | Hold::BoundMax => {
+            forbidden(policy, hold, &compared, wanted, from)
+        }
+        Hold::MetricsFailed => {
+            let failed = view.metrics.iter().find(|one| one.failure.is_some());
+            failed.map_or_else(Statement::default, |metric| failure::of(view, metric))
+        }
+        Hold::PartialFailure => partial(view),
+        Hold::Selector => selector(view),
+        Hold::ScaleUnreadable | Hold::TargetTaken => {
+            Statement::of(&[], "another autoscaler scales its target")
+        }
+        Hold::Paused => Statement::new(
+            "paused-at-zero",
+            "somebody else set the target to 0 replicas, which switches autoscaling off",
+        ),
+    }
+}
+
+/// The size stays because the specification allows no other one.
+fn forbidden(policy: &Policy, hold: Hold, compared: &str, wanted: i32, from: i32) -> Statement {
+    match hold {
+        Hold::BoundMin => {
+            let min = policy.min();
+            let text = format!("{compared}, which needs {wanted}, and minReplicas is {min}");
+            Statement::of(&["clamped-to-min", "at-minimum"], text).field("spec.minReplicas")
+        }
+        Hold::BoundMax => {
+            let max = policy.replicas_max;
+            let text = format!("{compared}, which asks for {wanted}, but maxReplicas is {max}");
+            Statement::new("clamped-to-max", text)
+        }
+        _ => {
+            let (direction, rules) = if wanted > from {
+                ("up", "scaleUp")
+            } else {
+                ("down", "scaleDown")
+            };
+            let text = format!(
+                "{compared}, which asks for {wanted}, but selectPolicy Disabled switches scaling {direction} off"
+            );
+            Statement::new("direction-disabled", text)
+                .field(format!("spec.behavior.{rules}.selectPolicy"))
+        }
+    }
+}
+
+fn partial(view: &View<'_>) -> Statement {
+    let Some(failed) = view.metrics.iter().find(|one| one.failure.is_some()) else {
+        return Statement::default();
+    };
+    let asked = view
+        .metrics
+        .iter()
+        .filter_map(|one| Some((one.name(), one.replicas?)));
+    let asked: Vec<_> = asked
+        .map(|(name, replicas)| format!("{name} asks for {replicas}"))
+        .collect();
+    let mut said = failure::of(view, failed);
+    said.text = format!(
+        "{}, and while a metric fails the size can grow but not shrink; {}",
+        said.text,
+        words::list(&asked)
+    );
+    said.also(true, "partial-failure-blocks-scale-down")
+}
+
+fn selector(view: &View<'_>) -> Statement {
+    let Some(SyncError::Compute { cause, .. }) = view.verdict.outcome.error.as_deref() else {
+        return Statement::of(&[], "its pods can't be told apart");
+    };
+    match cause {
+        ComputeError::Ambiguous { autoscalers, .. } => {
+            let namespace = format!("{}/", view.situation.hpa.metadata.namespace);
+            let names: Vec<_> = autoscalers
+                .iter()
+                .map(|one| one.trim_start_matches(&namespace))
+                .collect();
+            let text = format!(
+                "the autoscalers {} select the same pods, and that stops all of them",
+                words::list(&names)
+            );
+            Statement::new("ambiguous-selector", text).field("spec.scaleTargetRef")
+        }
+        ComputeError::SelectorMissing => {
+            let text = "the scale of its target has no selector, so nobody can tell which pods belong to it";
+            Statement::new("selector-missing", text)
+        }
+        other => Statement::of(&["selector-missing"], other.to_string()),
+    }
+}
+
+fn held_by_window(view: &View<'_>, wanted: i32) -> Statement {
+    let Some(by) = view.stabilized.and_then(|stabilized| stabilized.by) else {
+        return Statement::default();
+    };
+    let (by, from) = (crate::sentences::window::newest(view, by), view.from());
+    let (age, until) = (view.age(by.at), crate::sentences::window::until(view, by));
+    let text = if wanted < from {
+        let needed = by.replicas;
+        format!(
+            "{wanted} would do now, but {needed} were needed {} ago, and it may not shrink before {until}",
+            span(age)
+        )
+    } else {
+        format!(
+            "{wanted} are needed now, but {} were enough {} ago, and it may not grow before {until}",
+            by.replicas,
+            span(age)
+        )
+    };
+    Statement::new("stabilization-window-holds", text)
+}
+
+/// `cpu is at 83 % of 80 %`.
+pub(crate) fn compare(metric: &MetricView<'_>) -> String {
+    let name = metric.name();
+    let Some(Measure {
+        usage,
+        value,
+        target,
+        entries,
+        ..
+    }) = metric.first
+    else {
+        return format!("{name} is unknown");
+    };
+    let unit = metric.unit();
+    let target_text = amount(target as f64, unit);
+    let is_total = metric.metric.is_object() || metric.metric.is_external();
+    match metric.metric.aim() {
+        Aim::Utilization(_) => format!("{name} is at {} % of {target} %", number(value)),
+        Aim::AverageValue(_) if is_total && entries > 0 => {
+            let (total, each) = (amount(usage as f64, unit), amount(value, unit));
+            format!("{name} is at {total}, or {each} per pod, with a target of {target_text}")
+        }
+        Aim::AverageValue(_) if is_total => {
+            format!(
+                "{name} is at {}, with a target of {target_text} per pod",
+                amount(usage as f64, unit)
+            )
+        }
+        Aim::AverageValue(_) => format!(
+            "{name} is at {} per pod, with a target of {target_text}",
+            amount(value, unit)
+        ),
+        _ => format!(
+            "{name} is at {}, with a target of {target_text}",
+            amount(value, unit)
+        ),
+    }
+}
+
+/// How many pods a metric asks for, and the arithmetic: `0.817 x 3 pods is 2.45, rounded up to 3`.
+pub(crate) fn product(metric: &MetricView<'_>, wanted: i32) -> String {
+    let (Some(measure), Some(exact)) = (metric.last(), metric.exact) else {
+        return format!("that asks for {wanted}");
+    };
+    let rounded = if exact.fract() == 0.0 {
+        String::new()
+    } else {
+        format!(", rounded up to {wanted}")
+    };
+    let exact = number(exact);
+    match metric.metric.aim() {
+        Aim::AverageValue(target) if metric.metric.is_object() || metric.metric.is_external() => {
+            let unit = metric.unit();
+            let (total, target) = (
+                amount(measure.usage as f64, unit),
+                amount(target as f64, unit),
+            );
+            format!("{total} / {target} is {exact}{rounded}")
+        }
+        _ => format!(
+            "{} x {} is {exact}{rounded}",
+            number(measure.ratio),
+            multiplied(metric)
+        ),
+    }
+}
+
+/// What the ratio is multiplied by: `3 pods`, `0 ready pods`.
+fn multiplied(metric: &MetricView<'_>) -> String {
+    let is_total = metric.metric.is_object() || metric.metric.is_external();
+    let ratio = metric.last().map_or(1.0, |measure| measure.ratio);
+    let pods = metric.exact.map_or(0.0, |exact| (exact / ratio).round());
+    count(pods as i64, if is_total { "ready pod" } else { "pod" })
+}
+
+fn kept_by_silent_pods(metric: &MetricView<'_>, hold: Hold) -> String {
+    let Some((refill, target)) = metric.refill.zip(metric.first.map(|first| first.target)) else {
+        return String::new();
+    };
+    let unit = metric.unit();
+    let show = |value: f64| {
+        if metric.is_utilization() {
+            format!("{} %", number(value))
+        } else {
+            amount(value, unit)
+        }
+    };
+    let silent = refill.missing + refill.unready;
+    let pods = count(silent, "pod");
+    let report = if silent == 1 { "doesn't" } else { "don't" };
+    let compared = compare(metric);
+    let again = show(refill.measure.value);
+    let end = match hold {
+        Hold::InsideToleranceAfterRefill => {
+            format!("and changes below {} are ignored", tolerance(metric))
+        }
+        Hold::CountGuard => {
+            let would_be = metric.exact.map_or(0.0, f64::ceil);
+            format!(
+                "where {} pods would be the answer to a load below the target",
+                number(would_be)
+            )
+        }
+        _ => format!("on the other side of {}", show(target as f64)),
+    };
+    format!("{compared}, but with {pods} that {report} report it is at {again}, {end}")
+}
+
+/// The tolerance in the direction of the ratio: `10 %`.
+fn tolerance(metric: &MetricView<'_>) -> String {
+    let above = metric.last().is_some_and(|measure| measure.ratio > 1.0);
+    let band = metric
+        .band
+        .map_or(0.1, |band| if above { band.up } else { band.down });
+    format!("{} %", number(band * 100.0))
+}
+
+/// Whether a failure is that of an API or of what it serves.
+pub(crate) const fn is_fetch(failure: &Failure) -> bool {
+    matches!(failure, Failure::Fetch { .. })
+}

@@ -1,0 +1,119 @@
+//! The stabilization windows in words: how long they are, which recommendation they hold, and until when.
+
+use flyball_api::time::Time;
+use flyball_core::behavior::stabilize::{Held, Stabilized, Windows};
+use flyball_core::history::Recommendation;
+use flyball_core::time::{Instant, Span};
+
+use crate::input::situation::Memory;
+use crate::statement::Statement;
+use crate::view::View;
+use crate::words::span;
+
+/// The time of day, as clusters write it.
+pub(crate) fn clock(at: Instant) -> String {
+    let text = Time::from_millis(at.0).to_string();
+    let time = text.split_once('T').map_or(text.as_str(), |(_, time)| time);
+    format!("{} UTC", time.trim_end_matches('Z'))
+}
+
+/// The length of the window that holds back growth or shrinking.
+pub(crate) fn length(view: &View<'_>, held: Held) -> Span {
+    let policy = &view.inputs.policy;
+    let downscale = policy.settings.downscale_window;
+    let windows = policy
+        .behavior
+        .as_ref()
+        .map(|behavior| Windows::of(behavior, downscale));
+    match (windows, held) {
+        (Some(windows), Held::Up) => windows.up,
+        (Some(windows), Held::Down) => windows.down,
+        (None, Held::Up) => Span(0),
+        (None, Held::Down) => downscale,
+    }
+}
+
+/// The newest recommendation of the same size: the window counts from there.
+pub(crate) fn newest(view: &View<'_>, by: Recommendation) -> Recommendation {
+    let made = view.inputs.history.recommendations().iter();
+    let same = made.filter(|one| one.replicas == by.replicas);
+    same.max_by_key(|one| one.at).copied().unwrap_or(by)
+}
+
+/// When the window lets go of a recommendation.
+pub(crate) fn until(view: &View<'_>, by: Recommendation) -> String {
+    let held = view
+        .stabilized
+        .and_then(|one| one.held)
+        .unwrap_or(Held::Down);
+    let end = clock(by.at.plus(length(view, held)));
+    match view.situation.memory {
+        Memory::Known(_) => end,
+        Memory::Unknown => format!("{end} at the latest"),
+    }
+}
+
+/// What the window did to the recommendation.
+pub(crate) fn step(view: &View<'_>, stabilized: &Stabilized) -> Statement {
+    let wanted = view.recommended.unwrap_or_default();
+    let (Some(held), Some(by)) = (stabilized.held, stabilized.by) else {
+        return unheld(view, wanted);
+    };
+    let (by, window) = (newest(view, by), length(view, held));
+    let (which, still) = match held {
+        Held::Down => ("highest", "shrink"),
+        Held::Up => ("lowest", "grow"),
+    };
+    let edge = if view.has_behavior() {
+        ""
+    } else {
+        " (inclusive)"
+    };
+    let mut text = format!(
+        "{} is the {which} recommendation of the last {}, made {} ago at {}; the window counts from there, so nothing may {still} because of it until {}{edge}",
+        by.replicas,
+        span(window),
+        span(view.age(by.at)),
+        clock(by.at),
+        until(view, by),
+    );
+    let is_cold = begins_within(view, window);
+    if let Some(first) = is_cold {
+        text = format!(
+            "{text}; the controller's memory begins at {} with {}, the size at that time",
+            clock(first.at),
+            first.replicas
+        );
+    }
+    Statement::of(
+        &["stabilization-window-holds", "window-counts-from-last-high"],
+        text,
+    )
+    .also(!view.has_behavior(), "window-edge")
+    .also(is_cold.is_some(), "window-is-cold")
+}
+
+fn unheld(view: &View<'_>, wanted: i32) -> Statement {
+    let shrinks = wanted < view.from();
+    let window = length(view, if shrinks { Held::Down } else { Held::Up });
+    let text = if window.0 == 0 {
+        "growth has no window to wait for".to_owned()
+    } else {
+        let other = if shrinks { "higher" } else { "lower" };
+        format!(
+            "nothing {other} than {wanted} was recommended in the last {}",
+            span(window)
+        )
+    };
+    Statement::of(&[], text)
+}
+
+/// The first recommendation, if the controller began to remember within the window.
+fn begins_within(view: &View<'_>, window: Span) -> Option<Recommendation> {
+    let Memory::Known(history) = &view.situation.memory else {
+        return None;
+    };
+    let oldest = history.recommendations().iter().min_by_key(|one| one.at)?;
+    let is_first = history.recommendations().first() == Some(oldest);
+    (is_first && view.age(oldest.at).0 <= window.0).then_some(*oldest)
+}

@@ -1,0 +1,18 @@
+//! Runs a prepared world second by second: pods, metrics, syncs and the figures of the result.
+//!
+//! Sweeps and searches run this code millions of times, so it must not parse, format or allocate in each second.
+
+pub mod carry;
+pub(crate) mod demand;
+pub mod figures;
+pub(crate) mod fleet;
+pub(crate) mod input;
+pub(crate) mod readings;
+pub mod recording;
+pub mod run;
+pub(crate) mod scaler;
+pub mod seen;
+pub mod table;
+pub mod world;
+
+pub use run::run;

@@ -1,0 +1,196 @@
+//! The demand for each second: how much of a metric the ready pods have to handle, and how much the
+//! target allows. Metric targets, charts and results all use these values. What a metrics API
+//! reports is in `readings`.
+
+use std::borrow::Cow;
+
+use flyball_api::autoscaling::v2::MetricSpec;
+use flyball_core::metric::{Aim, Metric, Source};
+use flyball_core::request::PodLevel;
+
+use crate::Second;
+use crate::engine::carry::Carried;
+use crate::engine::input::{object_key, selector};
+use crate::engine::table::{Series, Table};
+use crate::engine::world::{Autoscaler, Workload};
+use crate::number::float;
+
+/// The demand of one metric on the pods of one workload.
+pub(crate) struct Demand<'w> {
+    /// Loads that the ready pods share.
+    shared: Vec<&'w Table>,
+    /// What each ready pod uses in addition.
+    each: Option<&'w Table>,
+    left: Left<'w>,
+    /// Whether the target is for all pods together (`Value`), and not for one pod.
+    is_total: bool,
+    /// What the target allows for each pod (or for all, see `is_total`), in hundredths of a
+    /// thousandth: the unit of `whole` times percent.
+    pub allowed: i64,
+    /// 100 percent: the request, or the target if that is not a utilization; in thousandths.
+    pub whole: i64,
+}
+
+/// What earlier seconds add to the demand, see `carry`.
+#[derive(Clone, Copy)]
+enum Left<'w> {
+    Nothing,
+    /// Cpu for retried requests.
+    Retried,
+    /// The length of the queue of this name.
+    Queue(&'w str),
+}
+
+impl<'w> Demand<'w> {
+    /// The demand of each metric, with the metric's index. Metrics without a load or a target are
+    /// left out.
+    pub(crate) fn all(autoscaler: &Autoscaler, workload: &'w Workload) -> Vec<(usize, Self)> {
+        let metrics = autoscaler.policy.metrics.iter().enumerate();
+        let demands = metrics.zip(&autoscaler.hpa.spec.metrics);
+        let demands = demands.filter_map(|((index, metric), spec)| {
+            Some((index, Self::of_metric(metric, spec, workload)?))
+        });
+        demands.collect()
+    }
+
+    /// The highest total demand that the target allows for `ready` pods.
+    pub(crate) fn limit(&self, ready: i64) -> f64 {
+        float(self.allowed * self.sharers(ready) / 100)
+    }
+
+    /// The divisor of the demand before it is compared with the target.
+    pub(crate) const fn sharers(&self, ready: i64) -> i64 {
+        if self.is_total { 1 } else { ready }
+    }
+
+    /// The demand for cpu. A pod may use as much as it can serve.
+    pub(crate) fn of_cpu(workload: &'w Workload) -> Option<Self> {
+        let whole = workload.cpu_capacity();
+        let mut cpu = Self::of_resource("cpu", workload)?;
+        (cpu.allowed, cpu.whole) = (whole * 100, whole);
+        Some(cpu)
+    }
+
+    fn of_metric(metric: &Metric, spec: &MetricSpec, workload: &'w Workload) -> Option<Self> {
+        let loads = &workload.loads;
+        let mut demand = match &metric.source {
+            Source::Resource { resource } | Source::ContainerResource { resource, .. } => {
+                Self::of_resource(resource, workload)?
+            }
+            Source::Pods { name } => Self::of_series(spec, loads.pods.get(&**name)?)?,
+            Source::External { name, .. } => {
+                if let Some(series) = loads.external.get(&**name) {
+                    Self::of_series(spec, series)?
+                } else {
+                    let queues = &workload.carries.as_ref()?.queues;
+                    let (queue, _) = queues.get_key_value(&**name)?;
+                    Self {
+                        left: Left::Queue(queue),
+                        ..Self::nothing()
+                    }
+                }
+            }
+            Source::Object { name, .. } => {
+                let object = object_key(spec, &workload.namespace);
+                Self::of_series(spec, loads.objects.get(&object)?.get(&**name)?)?
+            }
+            Source::Unknown { .. } => return None,
+        };
+        (demand.allowed, demand.whole) = match metric.aim() {
+            Aim::Utilization(percent) => {
+                let whole = workload
+                    .requests
+                    .of(metric.resource()?, metric.container(), PodLevel::Honoured)
+                    .ok()?;
+                (whole * i64::from(percent), whole)
+            }
+            Aim::AverageValue(target) => (target * 100, target),
+            Aim::Value(target) => {
+                demand.is_total = true;
+                (target * 100, target)
+            }
+            Aim::Nothing => return None,
+        };
+        Some(demand)
+    }
+
+    fn of_resource(resource: &str, workload: &'w Workload) -> Option<Self> {
+        let loads = &workload.loads;
+        let (shared, each) = (loads.resources.get(resource), loads.each.get(resource));
+        shared.or(each)?;
+        let is_retried = resource == "cpu"
+            && workload
+                .carries
+                .as_ref()
+                .is_some_and(|load| load.retries.is_some());
+        Some(Self {
+            shared: shared.into_iter().map(|table| &**table).collect(),
+            each: each.map(|table| &**table),
+            left: if is_retried {
+                Left::Retried
+            } else {
+                Left::Nothing
+            },
+            ..Self::nothing()
+        })
+    }
+
+    /// `None` if the metric's selector matches no series.
+    fn of_series(spec: &MetricSpec, series: &'w [Series]) -> Option<Self> {
+        let selector = selector(spec);
+        let meant = series
+            .iter()
+            .filter(|one| selector.matches_with(|key| one.labels.get(key)?.as_str()));
+        let shared: Vec<_> = meant.map(|one| &*one.table).collect();
+        (!shared.is_empty()).then(|| Self {
+            shared,
+            ..Self::nothing()
+        })
+    }
+
+    const fn nothing() -> Self {
+        Self {
+            shared: Vec::new(),
+            each: None,
+            left: Left::Nothing,
+            is_total: false,
+            allowed: 0,
+            whole: 0,
+        }
+    }
+
+    /// An upper limit of the demand in any second with `ready` pods; infinite if earlier seconds
+    /// add to it.
+    pub(crate) fn most(&self, ready: i64) -> f64 {
+        if let Left::Nothing = self.left {
+            let each = self.each.map_or(0.0, Table::most) * float(ready);
+            self.shared.iter().map(|table| table.most()).sum::<f64>() + each
+        } else {
+            f64::INFINITY
+        }
+    }
+
+    /// The total demand on `ready` pods at each second from `from` up to `to`.
+    pub(crate) fn between(
+        &self,
+        carried: Option<&Carried>,
+        ready: i32,
+        from: Second,
+        to: Second,
+    ) -> Cow<'w, [f64]> {
+        if let (&[only], None, Left::Nothing) = (&*self.shared, self.each, self.left) {
+            return Cow::Borrowed(only.between(from, to));
+        }
+        let left = |at| match (self.left, carried) {
+            (Left::Retried, Some(carried)) => carried.retried_at(at),
+            (Left::Queue(queue), Some(carried)) => carried.backlog_at(queue, at),
+            _ => 0,
+        };
+        let bear = |at| {
+            let shared: i64 = self.shared.iter().map(|table| table.at(at)).sum();
+            let each = self.each.map_or(0, |table| table.at(at));
+            float(shared + left(at) + each * i64::from(ready))
+        };
+        (from..to).map(bear).collect()
+    }
+}

@@ -1,0 +1,101 @@
+//! Records everything that happens in a run: the pods for each second, and each decision with its
+//! explanation.
+
+use std::ops::Range;
+
+use flyball_core::step::Steps;
+use flyball_core::time::Instant;
+use flyball_trace::{DecisionRecord, convert};
+
+use crate::Second;
+use crate::engine::carry::Carried;
+use crate::engine::figures::Figures;
+use crate::engine::run::{Pods, Sync, Watcher, run};
+use crate::engine::world::{World, instant};
+
+/// Everything that happened in a run.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Recording {
+    /// The results, in the order of the autoscalers.
+    pub figures: Vec<Figures>,
+    /// The pods of each workload: consecutive time ranges in which their number did not change.
+    pub pods: Vec<Vec<(Range<Second>, Pods)>>,
+    /// Queues and retried requests of each workload; `None` if its load has neither.
+    pub carried: Vec<Option<Carried>>,
+    /// The syncs of each autoscaler.
+    pub syncs: Vec<Vec<Decided>>,
+}
+
+/// One sync.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Decided {
+    /// The second of the sync.
+    pub at: Second,
+    /// The pods of the target before the sync.
+    pub pods: Pods,
+    /// The decision with its explanation.
+    pub record: DecisionRecord,
+}
+
+impl Recording {
+    /// Runs a world and records everything.
+    pub fn of(world: &World) -> Self {
+        let mut syncs = vec![Vec::new(); world.autoscalers.len()];
+        let rest =
+            Self::without_syncs(world, |autoscaler, decided| syncs[autoscaler].push(decided));
+        Self { syncs, ..rest }
+    }
+
+    /// The same, but each sync is passed to `synced`, with the index of its autoscaler, and not kept.
+    pub(crate) fn without_syncs(world: &World, mut synced: impl FnMut(usize, Decided)) -> Self {
+        let mut notes = Notes {
+            world,
+            pods: vec![Vec::new(); world.workloads.len()],
+            carried: vec![None; world.workloads.len()],
+            synced: &mut synced,
+        };
+        Self {
+            figures: run(world, &mut notes),
+            pods: notes.pods,
+            carried: notes.carried,
+            syncs: Vec::new(),
+        }
+    }
+}
+
+struct Notes<'w> {
+    world: &'w World,
+    pods: Vec<Vec<(Range<Second>, Pods)>>,
+    carried: Vec<Option<Carried>>,
+    synced: &'w mut dyn FnMut(usize, Decided),
+}
+
+impl Watcher for Notes<'_> {
+    type Voice = Steps;
+
+    fn passed(&mut self, workload: usize, from: Second, to: Second, pods: Pods) {
+        let spans = &mut self.pods[workload];
+        match spans.last_mut() {
+            Some((last, before)) if *before == pods => last.end = to,
+            _ => spans.push((from..to, pods)),
+        }
+    }
+
+    fn carried(&mut self, workload: usize, carried: &Carried) {
+        self.carried[workload] = Some(carried.clone());
+    }
+
+    fn synced(&mut self, sync: Sync<'_, Steps>) {
+        let Sync {
+            at,
+            autoscaler,
+            pods,
+            outcome,
+            voice,
+        } = sync;
+        let policy = &self.world.autoscalers[autoscaler].policy;
+        let now: Instant = instant(at);
+        let record = convert::record(policy, now, outcome, &voice);
+        (self.synced)(autoscaler, Decided { at, pods, record });
+    }
+}

@@ -1,0 +1,381 @@
+//! Runs a world, one second after another. In each second, pods change first, then the results are
+//! updated, then autoscalers sync.
+
+use flyball_core::failure::ComputeError;
+use flyball_core::outcome::{Action, Outcome};
+use flyball_core::step::Recorder;
+use flyball_core::{Needs, ScaleView};
+use serde::Serialize;
+
+use crate::Second;
+use crate::engine::carry::Carried;
+use crate::engine::figures::{Figures, Meter};
+use crate::engine::fleet::Fleet;
+use crate::engine::scaler::Scaler;
+use crate::engine::seen::Seen;
+use crate::engine::world::World;
+
+/// Receives what happens in a run. The results are computed without it.
+pub trait Watcher {
+    /// Records the steps of each decision.
+    type Voice: Recorder + Default;
+
+    /// The pods of a workload from second `from` up to `to`.
+    fn passed(&mut self, _workload: usize, _from: Second, _to: Second, _pods: Pods) {}
+
+    /// Called at the end with the queues and retried requests of a workload.
+    fn carried(&mut self, _workload: usize, _carried: &Carried) {}
+
+    /// Called at the end of a sync; `look` computes what the sync has read.
+    fn saw(&mut self, _look: impl FnOnce() -> Seen) {}
+
+    /// Called after a sync.
+    fn synced(&mut self, _sync: Sync<'_, Self::Voice>) {}
+}
+
+/// The number of pods in each state.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Pods {
+    /// Pods that are not being deleted.
+    pub existing: i32,
+    /// Pods of these that are ready.
+    pub ready: i32,
+    /// Pods of these that run but are not ready.
+    pub starting: i32,
+    /// Pods that are being deleted.
+    pub leaving: i32,
+}
+
+/// One sync.
+pub struct Sync<'a, V> {
+    /// The second of the sync.
+    pub at: Second,
+    /// The index of the autoscaler.
+    pub autoscaler: usize,
+    /// The pods of its target before the sync.
+    pub pods: Pods,
+    /// The outcome.
+    pub outcome: &'a Outcome,
+    /// The recorded steps.
+    pub voice: V,
+}
+
+/// Records nothing. Conditions and events are not made either.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Nobody;
+
+/// Records neither steps nor messages.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Mute;
+
+impl Recorder for Mute {
+    const ON: bool = false;
+    const STATUS: bool = false;
+
+    fn step(&mut self, _make: impl FnOnce() -> flyball_core::step::Step) {}
+}
+
+impl Watcher for Nobody {
+    type Voice = Mute;
+}
+
+/// Runs a world to its end and returns the results in the order of the autoscalers.
+pub fn run<W: Watcher>(world: &World, watcher: &mut W) -> Vec<Figures> {
+    let mut run = Run {
+        fleets: world
+            .workloads
+            .iter()
+            .map(|workload| Fleet::new(workload))
+            .collect(),
+        scalers: world
+            .autoscalers
+            .iter()
+            .map(|autoscaler| Scaler::new(world, autoscaler))
+            .collect(),
+        meters: world
+            .autoscalers
+            .iter()
+            .map(|autoscaler| {
+                let measure = autoscaler.measure.as_deref().unwrap_or(autoscaler);
+                Meter::new(measure, &world.workloads[autoscaler.target])
+            })
+            .collect(),
+        watcher,
+        counted: 0,
+        rivals: Vec::new(),
+    };
+    if run.scalers.len() > 1 {
+        run.rivals = rivals(&run.scalers);
+    }
+    let mut now = 0;
+    while now <= world.end {
+        run.advance(now);
+        run.sync(now);
+        now = run.due();
+    }
+    run.count(world.end + 1);
+    for (index, fleet) in run.fleets.iter().enumerate() {
+        if let Some(carried) = fleet.carried() {
+            run.watcher.carried(index, carried);
+        }
+    }
+    run.meters
+        .into_iter()
+        .zip(world.autoscalers.iter())
+        .map(|(meter, autoscaler)| meter.finish(&run.fleets[autoscaler.target]))
+        .collect()
+}
+
+/// For each autoscaler, those that select one of its workloads, including itself.
+fn rivals(scalers: &[Scaler<'_>]) -> Vec<Vec<usize>> {
+    let of_one = |own: &Scaler<'_>| {
+        let overlaps = |other: &usize| {
+            scalers[*other]
+                .selected
+                .iter()
+                .any(|one| own.selected.contains(one))
+        };
+        (0..scalers.len()).filter(overlaps).collect()
+    };
+    scalers.iter().map(of_one).collect()
+}
+
+struct Run<'w, 'r, W> {
+    fleets: Vec<Fleet<'w>>,
+    scalers: Vec<Scaler<'w>>,
+    meters: Vec<Meter<'w>>,
+    /// See [`rivals`]; empty if there is only one autoscaler.
+    rivals: Vec<Vec<usize>>,
+    watcher: &'r mut W,
+    /// The first second that is not in the results yet. Seconds are added before the pods change.
+    counted: Second,
+}
+
+impl<W: Watcher> Run<'_, '_, W> {
+    /// The next second at which something happens.
+    fn due(&self) -> Second {
+        let fleets = self.fleets.iter().map(Fleet::due);
+        fleets
+            .chain(self.scalers.iter().map(|scaler| scaler.due))
+            .min()
+            .unwrap_or(Second::MAX)
+    }
+
+    /// Brings pods to the stages that they have reached.
+    fn advance(&mut self, now: Second) {
+        let is_due = |fleet: &Fleet<'_>| fleet.due() <= now || fleet.carried().is_some();
+        if self.fleets.iter().any(is_due) {
+            self.count(now);
+            // A workload can free places that one before it needs.
+            let is_shared = |fleet: &Fleet<'_>| fleet.workload.pool.is_some();
+            let rounds = if self.fleets.iter().any(is_shared) {
+                2
+            } else {
+                1
+            };
+            let all = 0..self.fleets.len();
+            for index in (0..rounds).flat_map(|_| all.clone()) {
+                self.share(index, now);
+                self.fleets[index].advance(now);
+            }
+        }
+    }
+
+    /// Counts the places that other workloads have on the nodes of this one.
+    fn share(&mut self, index: usize, now: Second) {
+        let workload = self.fleets[index].workload;
+        if workload.pool.is_none() {
+            return;
+        }
+        let fleets = self.fleets.iter().enumerate();
+        let others =
+            fleets.filter(|(other, fleet)| *other != index && fleet.workload.pool == workload.pool);
+        let taken = others.map(|(_, fleet)| fleet.placed(now)).sum();
+        self.fleets[index].share(taken, now);
+    }
+
+    /// Adds the seconds up to `to`, in which the pods did not change.
+    fn count(&mut self, to: Second) {
+        let from = self.counted;
+        if from >= to {
+            return;
+        }
+        self.counted = to;
+        for fleet in &mut self.fleets {
+            fleet.pass(from, to);
+        }
+        for (meter, scaler) in self.meters.iter_mut().zip(&self.scalers) {
+            meter.pass(&self.fleets[scaler.autoscaler.target], from, to);
+        }
+        for (index, fleet) in self.fleets.iter().enumerate() {
+            self.watcher.passed(index, from, to, fleet.count());
+        }
+    }
+
+    /// Runs the syncs that are due, one after another: each sees the changes of the previous ones.
+    fn sync(&mut self, now: Second) {
+        for index in 0..self.scalers.len() {
+            if self.scalers[index].due > now {
+                continue;
+            }
+            let target = self.scalers[index].autoscaler.target;
+            let scale = self.fleets[target].scale();
+            let selection = self.selection(index, scale);
+            let mut voice = W::Voice::default();
+            let scaler = &mut self.scalers[index];
+            let outcome = scaler.sync((&self.fleets, now), scale, selection, &mut voice);
+            scaler.due = now + scaler.autoscaler.period;
+            if outcome.action != Action::None {
+                self.count(now + 1);
+            }
+            self.meters[index].sync(&outcome, now);
+            self.watcher
+                .saw(|| self.scalers[index].saw(&self.fleets, now));
+            let pods = self.fleets[target].count();
+            if outcome.action != Action::None {
+                self.share(target, now);
+                self.fleets[target].resize(outcome.status.desired, now);
+            }
+            self.watcher.synced(Sync {
+                at: now,
+                autoscaler: index,
+                pods,
+                outcome: &outcome,
+                voice,
+            });
+            self.scalers[index].remember(outcome);
+        }
+    }
+
+    /// Checks that no other autoscaler selects the same pods. Upstream: horizontal.go
+    /// `validateAndParseSelector`, 1.37.2.
+    fn selection(&mut self, index: usize, scale: ScaleView) -> Result<(), ComputeError> {
+        let is_alone = self.rivals.get(index).is_none_or(|all| all.len() < 2);
+        if is_alone || self.scalers[index].needs(scale) != Needs::Metrics {
+            return Ok(());
+        }
+        self.scalers[index].is_known = true;
+        let mine = &self.scalers[index];
+        let shares = |other: &&Scaler<'_>| {
+            other.is_known
+                && other.selected.iter().any(|workload| {
+                    let pods = self.fleets[*workload].count();
+                    mine.selected.contains(workload) && pods.existing + pods.leaving > 0
+                })
+        };
+        let name = |scaler: &Scaler<'_>| {
+            let target = &scaler.autoscaler.policy.target;
+            format!("{}/{}", target.namespace, target.autoscaler).into()
+        };
+        let rivals = self.rivals[index].iter().map(|other| &self.scalers[*other]);
+        let mut claimants: Vec<_> = rivals.filter(shares).map(name).collect();
+        if claimants.len() < 2 {
+            return Ok(());
+        }
+        // The controller reports two autoscalers, in the order of their names.
+        claimants.sort();
+        claimants.truncate(2);
+        Err(ComputeError::Ambiguous {
+            selector: self.fleets[mine.autoscaler.target]
+                .workload
+                .selector
+                .to_string()
+                .into(),
+            autoscalers: claimants,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use crate::Recording;
+    use crate::scenario::{Document, Scenario};
+
+    fn workload(name: &str, more: &[(&str, Value)]) -> Value {
+        let labels = json!({"app": "web"});
+        let containers =
+            json!([{"name": "app", "image": "v1", "resources": {"requests": {"cpu": "1"}}}]);
+        let mut workload = json!({
+            "load": {"cpu": "8"},
+            "startup": 0,
+            "deployment": {
+                "apiVersion": "apps/v1",
+                "kind": "Deployment",
+                "metadata": {"name": name},
+                "spec": {
+                    "replicas": 10,
+                    "selector": {"matchLabels": labels},
+                    "template": {"metadata": {"labels": labels}, "spec": {"containers": containers}},
+                },
+            },
+            "hpa": {
+                "apiVersion": "autoscaling/v2",
+                "kind": "HorizontalPodAutoscaler",
+                "metadata": {"name": name},
+                "spec": {
+                    "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": name},
+                    "maxReplicas": 10,
+                    "metrics": [{"type": "Resource", "resource": {"name": "cpu", "target": {"type": "Utilization", "averageUtilization": 80}}}],
+                },
+            },
+        });
+        for (field, value) in more {
+            workload[*field] = value.clone();
+        }
+        workload
+    }
+
+    fn record(workloads: &[Value]) -> Recording {
+        let document = json!({"duration": 60, "workloads": workloads}).to_string();
+        let read = Document::read(document.as_bytes(), &|_| Err("no file".to_owned()));
+        let scenario: Scenario = read.unwrap().scenario().unwrap();
+        Recording::of(&scenario.world().unwrap())
+    }
+
+    #[test]
+    fn a_rollout_of_pods_that_are_ready_immediately_takes_no_time() {
+        let room = [
+            ("rollouts", json!([20])),
+            ("nodes", json!({"places": 40})),
+            ("shutdown", json!(0)),
+        ];
+        let recording = record(&[workload("web", &room)]);
+        let ready = recording.pods[0].iter().map(|(_, pods)| pods.ready);
+        assert_eq!(ready.collect::<Vec<_>>(), [10]);
+    }
+
+    #[test]
+    fn pods_whose_readiness_probe_fails_take_no_load_for_that_time() {
+        let unready = json!([{"only": [0, 3], "unready": [["10s", "40s"]]}]);
+        let mut workload = workload("web", &[("oddPods", unready)]);
+        workload["hpa"]["spec"]["minReplicas"] = json!(10);
+        let recording = record(&[workload]);
+        let ready = recording.pods[0].iter();
+        let ready: Vec<_> = ready.map(|(at, pods)| (at.start, pods.ready)).collect();
+        assert_eq!(ready, [(0, 10), (10, 8), (40, 10)]);
+    }
+
+    #[test]
+    fn a_deleted_pod_without_a_node_is_gone_immediately() {
+        let full = [
+            ("load", json!({"cpu": "1"})),
+            ("nodes", json!({"places": 8})),
+            ("shutdown", json!(20)),
+        ];
+        let mut workload = workload("web", &full);
+        workload["hpa"]["spec"]["maxReplicas"] = json!(5);
+        let recording = record(&[workload]);
+        let leaving = recording.pods[0].iter().map(|(_, pods)| pods.leaving);
+        // Two of the five deleted pods had no node.
+        assert_eq!(leaving.max(), Some(3));
+    }
+
+    #[test]
+    fn autoscalers_that_share_pods_are_reported_in_the_order_of_their_names() {
+        let recording = record(&["c", "a", "b"].map(|name| workload(name, &[])));
+        let text = flyball_trace::text::steps(&recording.syncs[0][1].record).to_string();
+        assert!(text.contains("[default/a default/b]"), "{text}");
+    }
+}

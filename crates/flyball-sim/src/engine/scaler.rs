@@ -1,0 +1,153 @@
+//! Runs the syncs of one autoscaler: reads its metrics, calls the core, and keeps what the next
+//! sync needs.
+
+use flyball_core::condition::{Condition, ConditionKind, ConditionState};
+use flyball_core::failure::ComputeError;
+use flyball_core::groups::{GroupRule, Groups};
+use flyball_core::outcome::Outcome;
+use flyball_core::snapshot::{Previous, Reading};
+use flyball_core::step::Recorder;
+use flyball_core::{
+    Decider, History, Needs, ScaleView, Snapshot, WriteResult, conclude, decide_with, needs,
+};
+
+use crate::Second;
+use crate::engine::fleet::Fleet;
+use crate::engine::input::{Found, Input};
+use crate::engine::seen::{Seen, SeenMetric};
+use crate::engine::world::{Autoscaler, Workload, World, instant};
+
+/// An autoscaler and its state between syncs.
+pub(crate) struct Scaler<'w> {
+    pub autoscaler: &'w Autoscaler,
+    /// The second of its next sync.
+    pub due: Second,
+    /// Whether it has read its pods before. Other autoscalers know its selector from then on.
+    pub is_known: bool,
+    /// The indices of the workloads whose pods match its selector.
+    pub selected: Vec<usize>,
+    inputs: Vec<Input<'w>>,
+    groups: Vec<Groups>,
+    previous: Previous,
+    history: History,
+    decider: Decider,
+    found: Vec<Found>,
+}
+
+impl<'w> Scaler<'w> {
+    pub(crate) fn new(world: &'w World, autoscaler: &'w Autoscaler) -> Self {
+        let policy = &autoscaler.policy;
+        let namespace = &policy.target.namespace;
+        let finds = |workload: &Workload| {
+            workload.namespace == *namespace
+                && world.workloads[autoscaler.target]
+                    .selector
+                    .matches(&workload.labels)
+        };
+        let selected: Vec<usize> = (0..world.workloads.len())
+            .filter(|index| finds(&world.workloads[*index]))
+            .collect();
+        let groups = policy
+            .metrics
+            .iter()
+            .map(|metric| Groups::new(GroupRule::new(metric, &policy.settings)));
+        Self {
+            autoscaler,
+            due: 0,
+            is_known: false,
+            inputs: (0..policy.metrics.len())
+                .map(|index| Input::of(world, autoscaler, &selected, index))
+                .collect(),
+            selected,
+            groups: groups.collect(),
+            previous: Previous::default(),
+            history: History::default(),
+            decider: Decider::default(),
+            found: Vec::new(),
+        }
+    }
+
+    /// Whether metrics are needed, as the core decides it.
+    pub(crate) fn needs(&self, scale: ScaleView) -> Needs {
+        needs(&self.autoscaler.policy, &scale, &self.previous)
+    }
+
+    /// Runs one sync.
+    pub(crate) fn sync<R: Recorder>(
+        &mut self,
+        (fleets, now): (&[Fleet<'w>], Second),
+        scale: ScaleView,
+        selection: Result<(), ComputeError>,
+        voice: &mut R,
+    ) -> Outcome {
+        self.found.clear();
+        if self.needs(scale) == Needs::Metrics && selection.is_ok() {
+            for (input, groups) in self.inputs.iter_mut().zip(&mut self.groups) {
+                self.found.push(input.read(groups, fleets, now));
+            }
+        }
+        let (policy, history, decider) =
+            (&self.autoscaler.policy, &self.history, &mut self.decider);
+        let decide = |readings: &[Reading<'_>]| {
+            let snapshot = Snapshot {
+                now: instant(now),
+                scale: Ok(scale),
+                previous: &self.previous,
+                generation: 1,
+                selection,
+                readings,
+            };
+            decide_with(decider, voice, policy, &snapshot, history)
+        };
+        let mut readings = self
+            .found
+            .iter()
+            .zip(&self.groups)
+            .map(|(found, groups)| found.with(groups));
+        // Most autoscalers have one metric. This avoids an allocation for them.
+        let decision = match (readings.next(), readings.len()) {
+            (Some(only), 0) => decide(&[only]),
+            (first, _) => decide(&first.into_iter().chain(readings).collect::<Vec<_>>()),
+        };
+        let mut outcome = conclude(decision, &WriteResult::Written, instant(now));
+        if !R::STATUS {
+            outcome.status.conditions.retain(is_memory);
+        }
+        outcome
+    }
+
+    /// What the sync at `now` has read. Its new replica count is not written yet.
+    pub(crate) fn saw(&self, fleets: &[Fleet<'w>], now: Second) -> Seen {
+        let read = self.found.iter().zip(&self.inputs);
+        let metrics = read.map(|(found, input)| SeenMetric {
+            pods: input.pods(fleets, now),
+            totals: match found {
+                Found::Object(value) => vec![*value],
+                Found::External(values) => values.clone(),
+                Found::PerPod | Found::Nothing(_) => Vec::new(),
+            },
+        });
+        Seen {
+            scale: fleets[self.autoscaler.target].scale(),
+            metrics: metrics.collect(),
+        }
+    }
+
+    /// Keeps what the next sync needs.
+    pub(crate) fn remember(&mut self, mut outcome: Outcome) {
+        let (status, previous) = (&mut outcome.status, &mut self.previous);
+        previous.current = status.current;
+        previous.desired = status.desired;
+        previous.last_scale = status.last_scale;
+        previous.observed_generation = status.observed_generation;
+        std::mem::swap(&mut previous.conditions, &mut status.conditions);
+        std::mem::swap(&mut self.history, &mut outcome.history);
+        self.decider.recycle(outcome);
+    }
+}
+
+/// Whether later decisions read this condition: only `ScaledToZero` of an autoscaler that has
+/// scaled to zero.
+fn is_memory(condition: &Condition) -> bool {
+    condition.kind == ConditionKind::ScaledToZero && condition.state == ConditionState::True
+}

@@ -1,0 +1,349 @@
+//! Prints a report for people: results, two charts, the syncs, and the parts of the delay. All
+//! values are taken from the report.
+
+mod chart;
+pub mod grid;
+
+use std::fmt::{self, Write as _};
+
+use crate::Second;
+use crate::number::index;
+use crate::output::report::{AutoscalerReport, FiguresReport, MetricReport, Report, SyncReport};
+use chart::Chart;
+
+/// Which syncs are printed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Log {
+    /// All.
+    All,
+    /// Those that did not scale.
+    Holds,
+    /// None.
+    None,
+}
+
+/// A time as `m:ss`, or as `h:mm:ss` from one hour on.
+pub fn clock(second: Second) -> impl fmt::Display {
+    fmt::from_fn(move |f| {
+        let (hours, minutes, seconds) = (second / 3600, second / 60 % 60, second % 60);
+        match hours {
+            0 => write!(f, "{minutes}:{seconds:02}"),
+            _ => write!(f, "{hours}:{minutes:02}:{seconds:02}"),
+        }
+    })
+}
+
+/// The names of results about the load in relation to the targets.
+const USE: &[&str] = &[
+    "above target",
+    "peak utilization",
+    "95th percentile",
+    "median",
+    "time to react",
+];
+
+/// The whole report. `width` is the width of the charts in characters.
+pub fn report(report: &Report, log: Log, width: usize) -> String {
+    part(report, (log, width), 0, report.autoscalers.len())
+}
+
+/// The same for a part of a scenario that has `all` autoscalers, of which `before` are in earlier parts.
+pub fn part(report: &Report, (log, width): (Log, usize), before: usize, all: usize) -> String {
+    let mut text = String::new();
+    for (index, autoscaler) in report.autoscalers.iter().enumerate() {
+        if before + index > 0 {
+            text.push('\n');
+        }
+        if all > 1 {
+            let _ = write!(text, "{}: ", autoscaler.name);
+        }
+        let _ = write_autoscaler(&mut text, report, autoscaler, (log, width));
+    }
+    text
+}
+
+/// The results of two runs next to each other, for the first autoscaler of each.
+pub fn compared(one: &Report, other: &Report) -> String {
+    let results = |report: &Report| {
+        report
+            .autoscalers
+            .first()
+            .map(|first| (first.name.clone(), figures(&first.figures)))
+    };
+    let (Some((_, one)), Some((_, other))) = (results(one), results(other)) else {
+        return "there is no autoscaler to compare\n".to_owned();
+    };
+    let mut text = format!("{:<22} {:>18} {:>18}\n", "", "this", "the other");
+    for ((mine, name, _), (theirs, ..)) in one.iter().zip(&other) {
+        let mark = if mine == theirs { "" } else { "  differs" };
+        let _ = writeln!(text, "{name:<22} {mine:>18} {theirs:>18}{mark}");
+    }
+    text
+}
+
+/// The first row of [`csv`].
+pub const CSV_HEADER: &str =
+    "autoscaler,second,from,to,recommendation,ratio,reporting,existing,hold\n";
+
+/// One row for each sync, below a row with the names of the columns.
+pub fn csv(report: &Report) -> String {
+    let mut text = CSV_HEADER.to_owned();
+    for autoscaler in &report.autoscalers {
+        for sync in &autoscaler.syncs {
+            let SyncReport {
+                at,
+                from,
+                to,
+                existing,
+                ..
+            } = sync;
+            let reporting = sync
+                .reporting
+                .map(|pods| pods.to_string())
+                .unwrap_or_default();
+            let recommended = sync
+                .recommendation
+                .map(|recommended| recommended.to_string())
+                .unwrap_or_default();
+            let ratio = sync
+                .ratio
+                .map(|ratio| ratio.to_string())
+                .unwrap_or_default();
+            let hold = sync.hold.as_deref().unwrap_or_default();
+            let _ = writeln!(
+                text,
+                "{},{at},{from},{to},{recommended},{ratio},{reporting},{existing},{hold}",
+                autoscaler.name
+            );
+        }
+    }
+    text
+}
+
+fn write_autoscaler(
+    text: &mut String,
+    report: &Report,
+    autoscaler: &AutoscalerReport,
+    (log, width): (Log, usize),
+) -> fmt::Result {
+    let rules = if autoscaler.has_behavior {
+        "from spec.behavior"
+    } else {
+        "the controller's defaults, because spec.behavior is not set"
+    };
+    writeln!(text, "{}\n", autoscaler.summary)?;
+    writeln!(
+        text,
+        "{} for {}, a sync every {} s, profile {}",
+        autoscaler.name,
+        clock(report.seconds),
+        autoscaler.period_seconds,
+        report.profile
+    )?;
+    writeln!(text, "windows and limits: {rules}")?;
+    let mut syncs = autoscaler.syncs.iter();
+    if log == Log::None && syncs.all(|sync| sync.recommendation.is_none()) {
+        // The first line only has the end of a long reason.
+        let first = autoscaler.syncs.first();
+        let sentence = first.map_or("", |sync| &sync.text);
+        writeln!(text, "{sentence}")?;
+    }
+    writeln!(text)?;
+    write_figures(text, autoscaler)?;
+    write_charts(text, report, autoscaler, width)?;
+    write_log(text, &autoscaler.syncs, log)?;
+    write_budget(text, autoscaler)
+}
+
+/// The results, one line each: value, name, explanation.
+pub fn figures(figures: &FiguresReport) -> Vec<(String, &'static str, &'static str)> {
+    let percent =
+        |value: Option<f64>| value.map_or_else(|| "-".to_owned(), |value| format!("{value} %"));
+    vec![
+        (
+            format!("{} s", figures.seconds_above_target),
+            "above target",
+            "time with the load per pod above a target",
+        ),
+        (
+            format!("{} %", figures.peak_percent),
+            "peak utilization",
+            "highest load, in percent of request or target",
+        ),
+        (
+            percent(figures.p95_percent),
+            "95th percentile",
+            "load not exceeded in 95 % of the time",
+        ),
+        (
+            percent(figures.median_percent),
+            "median",
+            "load not exceeded in half of the time",
+        ),
+        (
+            figures.pod_seconds.to_string(),
+            "pod-seconds",
+            "pods, summed over all seconds: the cost",
+        ),
+        (
+            format!("{}", figures.unserved_core_seconds),
+            "unserved core-seconds",
+            "demand that the ready pods could not serve",
+        ),
+        (
+            figures.scaling_actions.to_string(),
+            "scaling actions",
+            "changes of the replica count",
+        ),
+        (
+            figures.flaps.to_string(),
+            "flaps",
+            "changes reversed within 10 minutes",
+        ),
+        (
+            format!("{} s", figures.reaction_seconds),
+            "time to react",
+            "longest time above a target before a scale-up",
+        ),
+        (
+            figures.max_replicas.to_string(),
+            "max replicas",
+            "highest replica count",
+        ),
+        (
+            figures.final_replicas.to_string(),
+            "final replicas",
+            "replica count at the end",
+        ),
+    ]
+}
+
+fn write_figures(text: &mut String, autoscaler: &AutoscalerReport) -> fmt::Result {
+    // If no metric reads a load, the utilization is unknown.
+    let unknown = if autoscaler.metrics.is_empty() {
+        USE
+    } else {
+        &[]
+    };
+    for (value, name, what) in figures(&autoscaler.figures) {
+        let value = if unknown.contains(&name) { "?" } else { &value };
+        writeln!(text, "{value:>10}  {name:<21}  {what}")?;
+    }
+    if autoscaler.metrics.len() > 1 {
+        for metric in &autoscaler.metrics {
+            let MetricReport {
+                name,
+                seconds_above_target: above,
+                peak_percent: peak,
+                target_percent: target,
+            } = metric;
+            writeln!(
+                text,
+                "{above:>8} s  above target: {name}, highest load {peak} %, target {target} %"
+            )?;
+        }
+    }
+    for (hold, syncs) in &autoscaler.figures.holds {
+        writeln!(text, "{syncs:>10}  did not scale: {hold}")?;
+    }
+    Ok(())
+}
+
+fn write_charts(
+    text: &mut String,
+    report: &Report,
+    autoscaler: &AutoscalerReport,
+    width: usize,
+) -> fmt::Result {
+    let utilization: Vec<f64> = autoscaler
+        .utilization_percent
+        .iter()
+        .map(|percent| percent.unwrap_or(0.0))
+        .collect();
+    if autoscaler.target_percent.is_some() {
+        let load = autoscaler.load.as_deref().unwrap_or("load");
+        let title = format!("{load} per ready pod, in percent of request or target");
+        let chart = Chart {
+            title: &title,
+            values: &utilization,
+            line: autoscaler.target_percent,
+            width,
+        };
+        write!(text, "\n{chart}")?;
+    }
+    let spans = &report.workloads[autoscaler.workload].pods;
+    let ready = |at: Second| {
+        spans
+            .iter()
+            .rev()
+            .find(|span| span.at <= at)
+            .map_or(0, |span| span.pods.ready)
+    };
+    let seconds = (0..=report.seconds).step_by(index(report.step_seconds));
+    let pods: Vec<f64> = seconds.map(|at| f64::from(ready(at))).collect();
+    let chart = Chart {
+        title: "ready pods",
+        values: &pods,
+        line: None,
+        width,
+    };
+    write!(text, "\n{chart}")?;
+    writeln!(
+        text,
+        "{:>8}{:>2$}",
+        "0:00",
+        clock(report.seconds).to_string(),
+        width.saturating_sub(1)
+    )
+}
+
+fn write_log(text: &mut String, syncs: &[SyncReport], log: Log) -> fmt::Result {
+    if log == Log::None {
+        return Ok(());
+    }
+    writeln!(
+        text,
+        "\n{:>8}  {:>9}  {:>5}  decision",
+        "time", "reporting", "asked"
+    )?;
+    for sync in syncs
+        .iter()
+        .filter(|sync| log == Log::All || sync.from == sync.to)
+    {
+        let pods = sync.reporting.map_or_else(
+            || "-".to_owned(),
+            |reporting| format!("{reporting}/{}", sync.existing),
+        );
+        let recommended = sync
+            .recommendation
+            .map_or_else(|| "-".to_owned(), |recommended| recommended.to_string());
+        writeln!(
+            text,
+            "{:>8}  {pods:>9}  {recommended:>5}  {}",
+            clock(sync.at).to_string(),
+            sync.text
+        )?;
+    }
+    Ok(())
+}
+
+fn write_budget(text: &mut String, autoscaler: &AutoscalerReport) -> fmt::Result {
+    let budget = &autoscaler.budget;
+    let parts = budget.parts().map(|(name, seconds)| match seconds {
+        Some(seconds) => format!("{name} {seconds} s"),
+        None => format!("{name} without end"),
+    });
+    writeln!(
+        text,
+        "\ntypical time from a rise in load until new pods are ready:\n{}",
+        parts.join(" + ")
+    )?;
+    match budget.total() {
+        Some(total) => writeln!(
+            text,
+            "{total} s in total; the longest part is the {}",
+            budget.dominant
+        ),
+        None => writeln!(text, "new pods never become ready"),
+    }
+}

@@ -1,0 +1,91 @@
+//! The panel of a running controller: its socket, the token for the page, and the manifests that it
+//! may simulate.
+
+use std::io;
+use std::path::Path;
+
+use flyball_panel::{Live, Manifests, Sights};
+use flyball_plane::Token;
+use serde_json::json;
+use tokio::net::TcpListener;
+
+use crate::cluster::{self, ClusterError};
+use crate::socket;
+
+/// The subfolder of the data directory for token and port, so that an open page still works after a restart.
+const FOLDER: &str = "panel";
+
+/// A panel that can be opened in a browser.
+pub(crate) struct LivePanel {
+    listener: TcpListener,
+    token: Token,
+    live: Live,
+}
+
+impl LivePanel {
+    /// Listens on a port of this machine; 0 means the last one, or any free one. `client` reads manifests; `now_ms` is the present time.
+    pub(crate) async fn listen(
+        data: &Path,
+        port: u16,
+        (client, now_ms): (kube::Client, i64),
+    ) -> anyhow::Result<Self> {
+        let folder = data.join(FOLDER);
+        std::fs::create_dir_all(&folder)?;
+        let token = Token::of_folder(&folder)?;
+        let listener = socket::listen_again(&folder.join("port"), port).await?;
+        Ok(Self::new(listener, token, (client, now_ms)))
+    }
+
+    /// The same with this socket and a new token.
+    pub(crate) fn new(
+        listener: TcpListener,
+        token: Token,
+        (client, now_ms): (kube::Client, i64),
+    ) -> Self {
+        let read = move |namespace, name| {
+            let client = client.clone();
+            Box::pin(async move { manifests(&client, namespace, name).await }) as _
+        };
+        Self {
+            listener,
+            live: Live::new(token.clone(), now_ms, Box::new(read)),
+            token,
+        }
+    }
+
+    /// Receives the decisions.
+    pub(crate) fn live(&self) -> Live {
+        self.live.clone()
+    }
+
+    /// The address of the page, with the token after the `#`, because browsers do not send that part to the server.
+    pub(crate) fn address(&self) -> io::Result<String> {
+        let (address, token) = (self.listener.local_addr()?, self.token.text());
+        Ok(format!("http://{address}/#live={token}"))
+    }
+
+    /// Serves the page.
+    pub(crate) async fn serve(self) -> io::Result<()> {
+        let sights = Sights {
+            live: Some(self.live),
+            ..Sights::default()
+        };
+        flyball_panel::serve(self.listener, sights).await
+    }
+}
+
+async fn manifests(client: &kube::Client, namespace: String, name: String) -> Manifests {
+    let text_of = |error: ClusterError| error.to_string();
+    let path =
+        format!("/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers/{name}");
+    let hpa = cluster::read(client, &path).await.map_err(text_of)?;
+    let reference = &hpa["spec"]["scaleTargetRef"];
+    let target = match (reference["kind"].as_str(), reference["name"].as_str()) {
+        (Some("Deployment"), Some(name)) => {
+            let path = format!("/apis/apps/v1/namespaces/{namespace}/deployments/{name}");
+            cluster::read(client, &path).await.map_err(text_of)?
+        }
+        (kind, _) => json!({"kind": kind}),
+    };
+    Ok((hpa, target))
+}
