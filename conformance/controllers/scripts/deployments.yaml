@@ -281,7 +281,8 @@ scripts:
     body: {use: web, spec: {replicas: 1}}
   - settle: plays
   - do: POST /apis/apps/v1/namespaces/{ns}/deployments
-    body: {use: web, metadata: {name: rival}, spec: {replicas: 1}}
+    # Of two ReplicaSets with its template it keeps the older, and within one second the first by name. Both must be that of web.
+    body: {use: web, metadata: {name: younger}, spec: {replicas: 1}}
   - settle: plays
   - do: DELETE /apis/apps/v1/namespaces/{ns}/deployments/web
     body: {propagationPolicy: Orphan}

@@ -149,7 +149,8 @@ scripts:
     body: {use: web, spec: {replicas: 2}}
   - settle: plays
   - do: POST /apis/apps/v1/namespaces/{ns}/replicasets
-    body: {use: web, metadata: {name: rival}, spec: {replicas: 1}}
+    # Without a cost, it could delete its own pod or the adopted ones, as it likes.
+    body: {use: web, metadata: {name: rival}, spec: {replicas: 1, template: {metadata: {annotations: {controller.kubernetes.io/pod-deletion-cost: "1"}}}}}
   - settle: plays
   - do: DELETE /apis/apps/v1/namespaces/{ns}/replicasets/web
     body: {propagationPolicy: Orphan}

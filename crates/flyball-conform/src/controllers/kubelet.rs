@@ -52,9 +52,14 @@ pub fn live(name: &str, life: Life) -> Vec<Step> {
     }
 }
 
-/// The requests of a step for the pod `name`.
-pub fn requests(name: &str, act: &Act) -> Vec<Step> {
-    let mut requests = Vec::new();
+/// The requests of a step for the pod at this position in the state.
+pub fn requests(state: &State, index: usize, act: &Act) -> Vec<Step> {
+    let (name, mut requests) = (&state.pods[index].name, Vec::new());
+    if act.rank {
+        // Above zero, which is the cost of pods that are created later.
+        let cost = json!({"controller.kubernetes.io/pod-deletion-cost": (index + 1).to_string()});
+        requests.push(patch(name, "", json!({"metadata": {"annotations": cost}})));
+    }
     if let Some(given) = &act.patch {
         requests.push(patch(name, "", given.clone()));
     }

@@ -66,6 +66,14 @@ pub fn script(seed: u64, number: u64) -> Placed {
     let mut writer = Writer { dice, subject };
     let mut steps = vec![writer.create()];
     for _ in 0..HAPPENINGS {
+        // Upstream chooses at random between pods that are equally good to delete. A StatefulSet deletes by ordinal.
+        if subject.kind != "StatefulSet" {
+            steps.push(pods(Act {
+                rank: true,
+                up_to: Some(usize::MAX),
+                ..Act::default()
+            }));
+        }
         steps.push(settle(Kubelet::Still));
         steps.push(writer.happening());
     }
@@ -82,12 +90,6 @@ pub fn script(seed: u64, number: u64) -> Placed {
 /// Whether a script was made by [`script`].
 pub fn is_random(placed: &Placed) -> bool {
     placed.file.to_string_lossy().starts_with(FLAG)
-}
-
-/// True when the same script may end otherwise the next time: upstream draws lots between pods that have been ready for about as long
-/// when it chooses which to delete. The pods of a StatefulSet go by number, and written scripts leave no such choice.
-pub fn draws_lots(placed: &Placed) -> bool {
-    is_random(placed) && placed.script.name != "StatefulSet"
 }
 
 fn settle(kubelet: Kubelet) -> Step {

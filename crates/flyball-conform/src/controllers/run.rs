@@ -35,8 +35,6 @@ const LAST_QUIET_MS: UnixMs = 1500;
 const LIMIT_S: u64 = 20;
 /// The time between two checks.
 const PAUSE: Duration = Duration::from_millis(50);
-/// At most one script in this many may need a second attempt to agree.
-const DRAWN_ONE_IN: usize = 20;
 /// The most actions of a kubelet in one step; if one needs more, it does not end.
 const ACTS_MAX: usize = 200;
 
@@ -82,21 +80,17 @@ struct Outcome {
 /// # Errors
 /// A server that cannot be reached.
 pub async fn scripts(pair: &Pair, scripts: &[Placed], out: &mut impl Write) -> Result<Tally> {
-    let (mut tally, mut drawn) = (Tally::default(), 0);
+    let mut tally = Tally::default();
     let mut plays = stream::iter(scripts.iter().enumerate())
         .map(|(index, placed)| async move {
             let namespace = format!("k{}-{index}", pair.run);
-            (placed, fair(pair, &namespace, placed).await)
+            (placed, script(pair, &namespace, &placed.script).await)
         })
         .buffered(AT_ONCE);
     while let Some((placed, outcome)) = plays.next().await {
         let place = format!("{}: {}", placed.file.display(), placed.script.name);
-        let (outcome, is_drawn) = outcome.with_context(|| place.clone())?;
+        let outcome = outcome.with_context(|| place.clone())?;
         tally.passed += outcome.agreed;
-        if is_drawn {
-            drawn += 1;
-            writeln!(out, "agreed the second time: {place}")?;
-        }
         if let Some((step, difference)) = outcome.difference {
             tally.failed += 1;
             writeln!(out, "FAILED {place}\n  {step}\n{difference}")?;
@@ -105,25 +99,7 @@ pub async fn scripts(pair: &Pair, scripts: &[Placed], out: &mut impl Write) -> R
             }
         }
     }
-    if drawn * DRAWN_ONE_IN > scripts.len() {
-        tally.failed += drawn;
-        writeln!(out, "FAILED too many that agreed only the second time")?;
-    }
     Ok(tally)
-}
-
-/// Plays a script, and a second time if it differs and upstream may have chosen at random. Returns
-/// whether it agreed only the second time.
-async fn fair(pair: &Pair, namespace: &str, placed: &Placed) -> Result<(Outcome, bool)> {
-    let first = script(pair, namespace, &placed.script).await?;
-    if first.difference.is_none() || !random::draws_lots(placed) {
-        return Ok((first, false));
-    }
-    let second = script(pair, &format!("{namespace}-2"), &placed.script).await?;
-    Ok(match second.difference {
-        None => (second, true),
-        Some(_) => (first, false),
-    })
 }
 
 /// The first steps of a script, in the format of a script file.
@@ -298,7 +274,7 @@ impl Play<'_> {
             )));
         }
         for index in chosen {
-            let requests = |state: &State| kubelet::requests(&state.pods[index].name, act);
+            let requests = |state: &State| kubelet::requests(state, index, act);
             self.send(requests(&states.0), requests(&states.1)).await?;
         }
         Ok(Verdict::Passed)

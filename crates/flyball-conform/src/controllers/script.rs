@@ -112,6 +112,9 @@ pub struct Act {
     /// A merge patch of the pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub patch: Option<Value>,
+    /// Gives each of them another deletion cost, so that a controller has no choice which to delete.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub rank: bool,
 }
 
 /// A phase that a kubelet brings a pod into.
