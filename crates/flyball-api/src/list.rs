@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-/// Responses of the metrics APIs. Their items mean nothing without the list, so they are not unpacked.
+/// Responses of the metrics APIs. A decision reads each as a whole: an empty one means something, too.
 const RESPONSES: [&str; 3] = [
     "PodMetricsList",
     "MetricValueList",
@@ -10,21 +10,21 @@ const RESPONSES: [&str; 3] = [
 ];
 
 /// The `apiVersion` and `kind` of those items of a list that have none: an API server leaves both out in the list of one
-/// kind. Both are empty for a `List`. `None` if this is no list of objects.
+/// kind. Both are empty for a `List`. `None` if this is no list.
 pub fn item_type<'t>(api_version: &'t str, kind: &'t str) -> Option<(&'t str, &'t str)> {
-    let of = kind
-        .strip_suffix("List")
-        .filter(|_| !RESPONSES.contains(&kind))?;
+    let of = kind.strip_suffix("List")?;
     Some((if of.is_empty() { "" } else { api_version }, of))
 }
 
 /// The objects of a document in their order, each with `apiVersion` and `kind` if its list names them. Lists may be nested.
+/// Responses of the metrics APIs stay whole.
 pub fn objects(document: Value) -> Vec<Value> {
     let (mut open, mut found) = (vec![document], Vec::new());
     while let Some(mut object) = open.pop() {
         let text = |field: &str| object[field].as_str().unwrap_or_default().to_owned();
         let (api_version, kind) = (text("apiVersion"), text("kind"));
-        match (item_type(&api_version, &kind), object.get_mut("items")) {
+        let of = item_type(&api_version, &kind).filter(|_| !RESPONSES.contains(&kind.as_str()));
+        match (of, object.get_mut("items")) {
             (Some((api_version, kind)), Some(Value::Array(items))) => {
                 for mut item in items.drain(..).rev() {
                     fill_in(&mut item, "apiVersion", api_version);

@@ -1,5 +1,7 @@
 //! What would change it: the smallest change of load, of a setting or of the time that gives another size. Each is found by
 //! deciding again, so one step less gives the same size as now.
+//!
+//! Nothing here may compute a size with a formula of its own.
 
 mod load;
 pub mod safer;

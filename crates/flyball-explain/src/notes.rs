@@ -1,5 +1,7 @@
 //! Further statements: known traps that are at work in this decision, each with the field to change. What the answer and the
 //! steps say already isn't repeated.
+//!
+//! A note must be about this autoscaler now. General advice belongs in the manual, or in a rule of the linter.
 
 pub(crate) mod memory_metric;
 pub(crate) mod owner;

@@ -1,4 +1,6 @@
 //! Computes recorded decisions again: as they were, or with another specification.
+//!
+//! It uses only what a record contains, and never the present state of a cluster.
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec};
 use flyball_bridge::lower;

@@ -224,8 +224,7 @@ fn each<'a>(
     objects.into_iter().flat_map(move |object| {
         let own = object["kind"].as_str().unwrap_or_default();
         let items = object["items"].as_array().filter(|_| {
-            own.strip_suffix("List")
-                .is_some_and(|of| of == kind || of.is_empty())
+            flyball_api::list::item_type("", own).is_some_and(|(_, of)| of == kind || of.is_empty())
         });
         let items = items.into_iter().flatten();
         // The API server leaves the kind out in the list of one kind.

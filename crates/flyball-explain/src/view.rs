@@ -1,4 +1,6 @@
 //! A decision by metric: the steps of the core put beside the objects they are about. Every sentence is made from this.
+//!
+//! It only looks numbers up. A number that the core has not recorded must not be computed here.
 
 use std::collections::BTreeMap;
 

@@ -58,8 +58,25 @@ pub struct Contents {
 impl Contents {
     /// Reads the text of a file. `file` is its name for messages.
     pub fn read(file: &str, text: &[u8]) -> Self {
-        let mut contents = Self::default();
+        let (roots, mut contents) = Self::parse(file, text);
         let name: Arc<str> = file.into();
+        for (root, start) in roots {
+            contents.add(&name, &Arc::new(root), start);
+        }
+        contents
+    }
+
+    /// The documents of a file as values, for callers that need no lines. The contents have only problems and notes.
+    pub fn documents(file: &str, text: &[u8]) -> (Vec<Value>, Self) {
+        let (roots, contents) = Self::parse(file, text);
+        (
+            roots.iter().map(|(root, _)| root.to_value()).collect(),
+            contents,
+        )
+    }
+
+    fn parse(file: &str, text: &[u8]) -> (Vec<(Node, Place)>, Self) {
+        let (mut roots, mut contents) = (Vec::new(), Self::default());
         let documents = documents(text).unwrap_or_else(|refused| {
             contents.problems = refused.problems;
             Vec::new()
@@ -67,7 +84,7 @@ impl Contents {
         for document in documents.iter().filter(|one| !is_empty(one.text)) {
             match Node::read(document) {
                 Ok(root) if root.is_null() => {}
-                Ok(root) => contents.add(&name, &Arc::new(root), document.start),
+                Ok(root) => roots.push((root, document.start)),
                 Err(_) if is_template(document.text) => {
                     let line = document.start.line;
                     contents.notes.push(format!(
@@ -77,7 +94,7 @@ impl Contents {
                 Err(problem) => contents.problems.push(unreadable(problem)),
             }
         }
-        contents
+        (roots, contents)
     }
 
     /// A problem for each document without a kind. Treat it as an error only in a file that the user has named: folders have other files, too.

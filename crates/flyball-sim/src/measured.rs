@@ -11,6 +11,8 @@
 //!
 //! The format, the columns, the unit of time and the order are detected. [`Measured::understood`]
 //! describes the result in one line.
+//!
+//! It must not guess between two readings of a file: what is ambiguous is an error that names the cause.
 
 mod cells;
 mod columns;

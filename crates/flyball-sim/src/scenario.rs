@@ -2,6 +2,8 @@
 //! behave. The simulator, `flyball tune`, the panel and `flyball up --scenario` all use it.
 //!
 //! The simulator and the plane use the same rules (`flyball_world`). The plane gets the settings as annotations of the Deployment.
+//!
+//! Nothing here runs a simulation or opens a file: the caller passes a function that reads measured loads.
 
 mod annotate;
 mod build;

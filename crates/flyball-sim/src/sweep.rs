@@ -1,5 +1,7 @@
 //! Runs a scenario with many values of some fields, in parallel. Only the results are kept, in the
 //! order of the grid.
+//!
+//! The results must not depend on the number of threads.
 
 use std::ops::Range;
 

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use flyball_api::gates::Gates;
 use flyball_api::list;
-use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::objects::Contents;
 use flyball_manifest::{BYTES_MAX, Checker, Problem};
 use flyball_sim::scenario::Refused;
 use serde_json::Value;
@@ -132,16 +132,15 @@ fn walk(folder: &Path, files: &mut Vec<PathBuf>) {
 /// The objects of a file as JSON, with lists unpacked. If it is not YAML, the problems are printed, and the returned error has no message of its own.
 pub(crate) fn documents(path: &Path, bytes: &[u8]) -> anyhow::Result<Vec<Value>> {
     // A dump of thousands of pods is JSON, which needs no limits against aliases.
-    let mut objects = if let Ok(dump) = serde_json::from_slice(bytes) {
-        list::objects(dump)
-    } else {
-        let contents = Contents::read(&path.display().to_string(), bytes);
-        contents.notes.iter().for_each(output::talk);
-        if !contents.problems.is_empty() {
-            return Err(print_problems(path, &Refused(contents.problems)));
-        }
-        contents.objects.iter().map(Object::whole).collect()
+    let (documents, contents) = match serde_json::from_slice(bytes) {
+        Ok(dump) => (vec![dump], Contents::default()),
+        Err(_) => Contents::documents(&path.display().to_string(), bytes),
     };
+    contents.notes.iter().for_each(output::talk);
+    if !contents.problems.is_empty() {
+        return Err(print_problems(path, &Refused(contents.problems)));
+    }
+    let mut objects: Vec<_> = documents.into_iter().flat_map(list::objects).collect();
     objects.iter_mut().for_each(flyball_manifest::upgrade);
     Ok(objects)
 }
