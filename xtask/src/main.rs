@@ -32,8 +32,9 @@ use std::process::ExitCode;
 const USAGE: &str = "\
 usage: cargo xtask COMMAND
 
-  test [--quick]        run all checks and tests; --quick leaves out the slow ones
-  test STEP...          run only these steps of it, such as clippy unit
+  test                  run the checks and tests that need only Rust
+  test --full           also those with genuine servers, a browser or privileges; it says what it will install
+  test STEP...          run only these steps, such as clippy unit
   gen                   regenerate docs/reference, deploy/crds and deploy/rbac; tests fail if they are outdated
   tidy                  check source rules that clippy does not know, such as dependencies between crates
   conform [DIR]         compare function results with Kubernetes (default: fixtures/vectors)
@@ -70,8 +71,9 @@ fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
     let words: Vec<&str> = args.iter().map(String::as_str).collect();
     let result = match words.as_slice() {
-        ["test", "--quick"] => test::run(test::Extent::Quick, &[]),
-        ["test", steps @ ..] => test::run(test::Extent::Whole, steps),
+        ["test"] | ["test", "--quick"] => test::small(),
+        ["test", "--full"] => test::full(),
+        ["test", steps @ ..] => test::only(steps),
         ["gen"] => test::write_reference(),
         ["tidy"] => tidy::run(),
         ["conform", "plane", rest @ ..] => conform::PLANE.run(rest),

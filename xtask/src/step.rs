@@ -1,11 +1,13 @@
 //! Runs a list of steps and prints one line for each: name, result, time. The output of a step goes
 //! to a log file. If a step fails, the messages of its failed tests are printed, or else the end of the
-//! log. Later steps still run after a failure.
+//! log. A long step shows twice a minute how far it is. Later steps still run after a failure.
 
 use std::fs::{self, File};
 use std::path::PathBuf;
 use std::process::{Command, ExitCode, Stdio};
-use std::time::Instant;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::thread;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
 
@@ -13,6 +15,9 @@ use crate::project;
 
 /// Most lines of a failing step's log that are shown.
 const SHOWN_LINES: usize = 80;
+
+/// The time between two lines of progress.
+const PROGRESS: Duration = Duration::from_secs(30);
 
 /// Runs steps and remembers how they ended.
 pub(crate) struct Steps {
@@ -27,6 +32,8 @@ struct Ended {
     /// Why it failed; `None` if it passed.
     error: Option<String>,
     seconds: f64,
+    /// The number of tests and comparisons that passed.
+    passed_tests: usize,
     /// Names of the tests that failed.
     failed_tests: Vec<String>,
 }
@@ -66,17 +73,30 @@ impl Steps {
         };
         File::create(&log.path)?;
         let start = Instant::now();
-        let result = work(&log);
+        let result = thread::scope(|scope| {
+            let (running, ended) = mpsc::channel::<()>();
+            let log = &log;
+            scope.spawn(move || {
+                while ended.recv_timeout(PROGRESS) == Err(RecvTimeoutError::Timeout) {
+                    let seconds = start.elapsed().as_secs();
+                    println!("  {name}, {seconds} s: {}", log.last_line());
+                }
+            });
+            let result = work(log);
+            drop(running);
+            result
+        });
+        let text = log.text()?;
         let seconds = start.elapsed().as_secs_f64();
         let mut ended = Ended {
             name,
             error: result.as_ref().err().map(|error| format!("{error:#}")),
             seconds,
+            passed_tests: passed_tests(&text),
             failed_tests: Vec::new(),
         };
         println!("{}", ended.line());
         if let Some(error) = &ended.error {
-            let text = log.text()?;
             println!(
                 "{}{error}
 (complete log: {})",
@@ -94,7 +114,7 @@ impl Steps {
         self.ended.iter().any(|ended| ended.error.is_some())
     }
 
-    /// Prints every step again in one line, and the total time; returns the exit code.
+    /// Prints every step again in one line, and the counts; returns the exit code.
     pub(crate) fn finish(self) -> ExitCode {
         if self.ended.is_empty() {
             println!("there is no step {}", self.only.join(" or "));
@@ -118,7 +138,18 @@ impl Steps {
             .iter()
             .filter(|ended| ended.error.is_some())
             .count();
-        println!("{} passed, {failed} failed", self.ended.len() - failed);
+        let tests = self.ended.iter();
+        let (passed, failed_tests) = tests.fold((0, 0), |(passed, failed), ended| {
+            (
+                passed + ended.passed_tests,
+                failed + ended.failed_tests.len(),
+            )
+        });
+        println!("tests: {passed} passed, {failed_tests} failed");
+        println!(
+            "steps: {} passed, {failed} failed",
+            self.ended.len() - failed
+        );
         if failed == 0 {
             ExitCode::SUCCESS
         } else {
@@ -160,9 +191,29 @@ impl Log {
         Ok(File::options().append(true).open(&self.path)?)
     }
 
+    /// The start of the last line, without the folder that cargo names.
+    fn last_line(&self) -> String {
+        let text = self.text().unwrap_or_default();
+        let line = text.lines().map(str::trim).rfind(|line| !line.is_empty());
+        let line = line.and_then(|line| line.split(" (").next());
+        line.unwrap_or("running").chars().take(80).collect()
+    }
+
     fn text(&self) -> Result<String> {
         Ok(String::from_utf8_lossy(&fs::read(&self.path)?).into_owned())
     }
+}
+
+/// The sum of the closing lines of cargo's tests and of `flyball-conform`.
+fn passed_tests(log: &str) -> usize {
+    let count = |line: &str| {
+        let line = match line.strip_prefix("test result: ") {
+            Some(result) => result.split_once(". ")?.1,
+            None => line,
+        };
+        line.split_once(" passed")?.0.parse::<usize>().ok()
+    };
+    log.lines().filter_map(count).sum()
 }
 
 /// Names of the tests that a log of cargo reports as failed.
@@ -206,6 +257,13 @@ mod tests {
             excerpt(&log),
             "failures:\n\n---- bad stdout ----\n1 is not 2\n\nfailures:\n    bad\n\n"
         );
+    }
+
+    #[test]
+    fn tests_are_counted_once() {
+        let log = "test result: ok. 3 passed; 0 failed\ntest result: FAILED. 1 passed; 1 failed\n\
+                   zero.jsonl: 7 passed, 0 failed\n20 passed, 0 failed\n";
+        assert_eq!(passed_tests(log), 24);
     }
 
     #[test]

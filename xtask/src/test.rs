@@ -1,5 +1,7 @@
-//! `cargo xtask test`: every check of the project, the cheapest first. Continuous integration runs
-//! only this command.
+//! `cargo xtask test`: the checks of the project in two sizes, the cheapest first.
+//!
+//! The small run must need nothing but Rust and the crates: no root, no system package, no network. Whatever needs more
+//! belongs to the full run, which continuous integration uses.
 
 use std::process::{Command, ExitCode};
 
@@ -21,24 +23,45 @@ const KEPT_FATES: [&str; 4] = ["--seed", "1", "--random", "20"];
 /// The number of random scenarios for both engines of the simulator, and their seed. The plane needs almost a second of one processor for each.
 const KEPT_WORLDS: [&str; 2] = ["60", "1"];
 
-/// How much to run.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Extent {
-    /// Everything.
-    Whole,
-    /// The checks before each commit: without whole processes and instruction counts.
-    Quick,
+/// The tests of `flyball-e2e` that need only the program.
+const WITHOUT_TOOLS: [&str; 5] = [
+    "command_line::",
+    "first_minute::two_clusters",
+    "pages::",
+    "same_everywhere::",
+    "upgrade::files::",
+];
+
+pub(crate) fn small() -> Result<ExitCode> {
+    let mut steps = Steps::only(&[])?;
+    with_rust_alone(&mut steps)?;
+    let code = steps.finish();
+    println!("`cargo xtask test --full` adds the tests with genuine servers and a browser.");
+    Ok(code)
+}
+
+pub(crate) fn full() -> Result<ExitCode> {
+    println!("{}", tools::plan());
+    tools::components()?;
+    only(&[])
 }
 
 /// Runs the steps with these names; without names, all of them.
-pub(crate) fn run(extent: Extent, names: &[&str]) -> Result<ExitCode> {
+pub(crate) fn only(names: &[&str]) -> Result<ExitCode> {
     let mut steps = Steps::only(names)?;
-    steps.step("components", |_| tools::components())?;
+    if with_rust_alone(&mut steps)? {
+        with_tools(&mut steps)?;
+    }
+    Ok(steps.finish())
+}
+
+/// Returns whether it is worth going on.
+fn with_rust_alone(steps: &mut Steps) -> Result<bool> {
     steps.cargo("format", &["fmt", "--all", "--check"])?;
     steps.step("tidy", |_| tidy::check())?;
     if steps.failed() {
         // The steps so far take seconds, the others minutes.
-        return Ok(steps.finish());
+        return Ok(false);
     }
     steps.cargo(
         "clippy",
@@ -49,6 +72,17 @@ pub(crate) fn run(extent: Extent, names: &[&str]) -> Result<ExitCode> {
             "--",
             "-D",
             "warnings",
+        ],
+    )?;
+    steps.cargo(
+        "build",
+        &[
+            "test",
+            "--workspace",
+            "--no-run",
+            "--lib",
+            "--bins",
+            "--tests",
         ],
     )?;
     steps.cargo(
@@ -71,14 +105,13 @@ pub(crate) fn run(extent: Extent, names: &[&str]) -> Result<ExitCode> {
         log.run(&mut conform::vectors(&["lint"])?)?;
         log.run(&mut conform::vectors(&["panel"])?)
     })?;
-    if extent == Extent::Whole {
-        slow(&mut steps)?;
-    }
-    Ok(steps.finish())
+    let commands = [&conform::WHOLE_PROCESSES[..], &["--"], &WITHOUT_TOOLS];
+    steps.cargo("commands", &commands.concat())?;
+    Ok(true)
 }
 
-/// Comparisons with genuine programs, whole processes, and counts of instructions.
-fn slow(steps: &mut Steps) -> Result<()> {
+/// Comparisons with genuine programs, a browser, privileges, counts of instructions, and what takes minutes.
+fn with_tools(steps: &mut Steps) -> Result<()> {
     steps.step("oracle", |log| log.run(&mut conform::all_timelines()?))?;
     steps.step("timelines", oracle::check)?;
     steps.step("worlds", |log| {
@@ -131,10 +164,11 @@ fn slow(steps: &mut Steps) -> Result<()> {
         "--skip=neighbours::kube_state_metrics",
         "--test-threads=4",
     ];
-    steps.cargo(
-        "e2e",
-        &[&conform::WHOLE_PROCESSES[..], &without_genuine].concat(),
-    )
+    steps.step("e2e", |log| {
+        let mut command = project::cargo(&conform::WHOLE_PROCESSES);
+        command.args(without_genuine);
+        log.run(command.args(WITHOUT_TOOLS.map(|done| format!("--skip={done}"))))
+    })
 }
 
 /// Writes the reference manual and the definition of the twin, which tests compare with the program.

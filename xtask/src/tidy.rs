@@ -2,6 +2,7 @@
 //! returns what breaks it. clippy checks the size of functions (`clippy.toml`).
 
 mod edges;
+mod folders;
 mod links;
 mod map;
 mod rows;
@@ -28,6 +29,7 @@ pub(crate) fn check() -> Result<()> {
     findings.extend(edges::core_stands_alone()?);
     findings.extend(edges::simulator_is_small()?);
     findings.extend(source::check(&files));
+    findings.extend(folders::check(&files));
     findings.extend(rows::check(&files));
     findings.extend(map::check(&files));
     findings.extend(links::check(&files, &project::root()));

@@ -1,4 +1,5 @@
-//! Replays a part of the genuine controller's timelines. `cargo xtask test` replays all.
+//! Replays the genuine controller's timelines with the default settings. The full test run also replays them with shared
+//! reads and with fewer status writes.
 
 use std::fs;
 use std::path::Path;
@@ -7,10 +8,6 @@ use flyball_conform::report::Verdict;
 use flyball_conform::timeline::{replay, replay_all};
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../fixtures/oracle");
-
-/// Two of five lines are chosen by their hash: more than 200.
-const PICKED: u64 = 2;
-const OUT_OF: u64 = 5;
 
 fn lines() -> Vec<String> {
     let mut lines = Vec::new();
@@ -31,27 +28,12 @@ fn lines() -> Vec<String> {
     lines
 }
 
-/// FNV-1a, 64 bits.
-fn hash(line: &str) -> u64 {
-    let step = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
-    line.bytes().fold(0xcbf2_9ce4_8422_2325, step)
-}
-
 #[test]
 fn every_sync_equals_the_genuine_controllers() {
     let all = lines();
-    let picked: Vec<&str> = all
-        .iter()
-        .map(String::as_str)
-        .filter(|line| hash(line) % OUT_OF < PICKED)
-        .collect();
-    assert!(
-        picked.len() >= 200,
-        "{} of {} lines",
-        picked.len(),
-        all.len()
-    );
-    let differing: Vec<String> = replay_all(&picked)
+    let all: Vec<&str> = all.iter().map(String::as_str).collect();
+    assert!(all.len() >= 500, "{} lines", all.len());
+    let differing: Vec<String> = replay_all(&all)
         .into_iter()
         .filter_map(|(name, verdict)| match verdict {
             Verdict::Failed(difference) => Some(format!("{name}: {difference}")),

@@ -1,7 +1,6 @@
 //! The command line: exit codes, stdout and stderr, the data directory, and how commands end.
 
 use std::net::TcpListener;
-use std::os::unix::fs::PermissionsExt as _;
 use std::process::Command;
 
 use crate::kubectl::Cluster;
@@ -10,7 +9,7 @@ use crate::process::{flyball, run};
 /// Runs flyball, which must fail with this exit code, print `said` on stderr, and nothing on
 /// stdout.
 #[track_caller]
-fn refused(command: &mut Command, code: i32, said: &str) {
+pub(crate) fn refused(command: &mut Command, code: i32, said: &str) {
     let (found, out, err) = run(command);
     assert_eq!((found, out.as_str()), (Some(code), ""), "{err}");
     assert!(err.contains(said), "{said:?} is not in:\n{err}");
@@ -85,16 +84,6 @@ fn a_foreign_directory_is_refused_and_not_wiped() {
 }
 
 #[test]
-fn a_directory_in_use_is_refused_and_not_wiped() {
-    let cluster = Cluster::plane();
-    let mut command = flyball();
-    command.args(["up", "--data-dir"]).arg(cluster.data());
-    refused(&mut command, 4, "in use by another process");
-    refused(command.arg("--reset"), 4, "in use by another process");
-    assert!(cluster.ok("get namespaces").contains("default"));
-}
-
-#[test]
 fn an_unusable_kubeconfig_has_the_exit_code_for_the_cluster() {
     let directory = tempfile::tempdir().unwrap();
     let missing = directory.path().join("missing");
@@ -124,35 +113,6 @@ fn a_load_needs_an_existing_object() {
     load.args(["load", "deploy/web", "--cpu=6", "--data-dir"])
         .arg(cluster.data());
     refused(&mut load, 6, "deployments.apps \"web\" not found");
-}
-
-#[test]
-fn the_kubeconfig_is_private_and_stays_the_same() {
-    let mut cluster = Cluster::plane();
-    let kubeconfig = cluster.data().join("kubeconfig");
-    let before = std::fs::read_to_string(&kubeconfig).unwrap();
-    let mode = kubeconfig.metadata().unwrap().permissions().mode();
-    assert_eq!(mode & 0o777, 0o600);
-    cluster.ok("create configmap kept");
-    cluster.process().signal("TERM");
-    assert_eq!(cluster.take_process().wait().code(), Some(0));
-    cluster.serve_again();
-    assert_eq!(std::fs::read_to_string(&kubeconfig).unwrap(), before);
-    cluster.ok("get configmap kept");
-}
-
-#[test]
-fn a_reset_deletes_all_objects() {
-    let mut cluster = Cluster::plane();
-    cluster.ok("create configmap old");
-    cluster.process().signal("TERM");
-    assert_eq!(cluster.take_process().wait().code(), Some(0));
-    cluster.start(&["up", "--reset"]);
-    cluster.process().line_that(|line| line.starts_with("web "));
-    assert_eq!(
-        cluster.ok("get configmaps,hpa -o name"),
-        "horizontalpodautoscaler.autoscaling/web\n"
-    );
 }
 
 #[test]

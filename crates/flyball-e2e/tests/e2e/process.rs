@@ -137,8 +137,9 @@ impl Process {
     /// Sends a signal by name, such as `TERM`.
     pub(crate) fn signal(&self, name: &str) {
         let pid = self.child.id().to_string();
-        let sent = Command::new("kill")
-            .args(["-s", name, &pid])
+        let sent = Command::new("sh")
+            // The shell's own command, because small systems have no program `kill`.
+            .args(["-c", r#"kill -s "$0" "$1""#, name, &pid])
             .status()
             .unwrap();
         assert!(sent.success());

@@ -129,40 +129,45 @@ fn autoscalers_and_twins_of_an_earlier_version_go_on_scaling() {
     }
 }
 
-#[test]
-fn scenarios_of_an_earlier_version_give_the_same_results() {
-    let files = files();
-    for name in [
-        "flapping",
-        "nodes-full",
-        "retry-storm",
-        "rollout-under-load",
-    ] {
-        let [scenario, results] = ["yaml", "json"].map(|end| format!("scenarios/{name}.{end}"));
-        let now = values(&files, &["simulate", &scenario, "--output=json"]);
-        assert_keeps(name, &written(&files, &results).into(), &now.into());
+/// These need no kubectl.
+mod files {
+    use super::*;
+
+    #[test]
+    fn scenarios_of_an_earlier_version_give_the_same_results() {
+        let files = files();
+        for name in [
+            "flapping",
+            "nodes-full",
+            "retry-storm",
+            "rollout-under-load",
+        ] {
+            let [scenario, results] = ["yaml", "json"].map(|end| format!("scenarios/{name}.{end}"));
+            let now = values(&files, &["simulate", &scenario, "--output=json"]);
+            assert_keeps(name, &written(&files, &results).into(), &now.into());
+        }
     }
-}
 
-#[test]
-fn decision_records_of_an_earlier_version_are_read_whole() {
-    let files = files();
-    let now = values(&files, &["timeline", "records.jsonl", "--output=json"]);
-    assert_keeps("", &written(&files, "records.jsonl").into(), &now.into());
-}
+    #[test]
+    fn decision_records_of_an_earlier_version_are_read_whole() {
+        let files = files();
+        let now = values(&files, &["timeline", "records.jsonl", "--output=json"]);
+        assert_keeps("", &written(&files, "records.jsonl").into(), &now.into());
+    }
 
-#[test]
-fn parts_of_searches_and_sweeps_of_an_earlier_version_are_combined() {
-    let files = files();
-    for kind in ["sweep", "tune"] {
-        let [one, other] = [0, 1].map(|part| format!("parts/{kind}-{part}.json"));
-        let (code, out, err) = run(flyball().args(["merge", &other, &one]).current_dir(&files));
-        assert_eq!(code, Some(0), "{err}");
-        let before = written(&files, &format!("parts/{kind}.json"));
-        assert_keeps(kind, &before.into(), &lines(&out).into());
-        assert!(
-            err.contains("a file that was cut off is not noticed"),
-            "{err}"
-        );
+    #[test]
+    fn parts_of_searches_and_sweeps_of_an_earlier_version_are_combined() {
+        let files = files();
+        for kind in ["sweep", "tune"] {
+            let [one, other] = [0, 1].map(|part| format!("parts/{kind}-{part}.json"));
+            let (code, out, err) = run(flyball().args(["merge", &other, &one]).current_dir(&files));
+            assert_eq!(code, Some(0), "{err}");
+            let before = written(&files, &format!("parts/{kind}.json"));
+            assert_keeps(kind, &before.into(), &lines(&out).into());
+            assert!(
+                err.contains("a file that was cut off is not noticed"),
+                "{err}"
+            );
+        }
     }
 }

@@ -1,0 +1,193 @@
+//! What one command understands, every command understands in the same way: the options of an autoscaler, and the ways in
+//! which people save a file.
+
+use std::fs;
+use std::path::Path;
+
+use serde_json::{Value, json};
+
+use crate::process::{flyball, run};
+
+const ANNOTATION: &str = "autoscaling.flyball.dev/sync-period-seconds";
+
+fn deployment() -> Value {
+    let labels = json!({"app": "web"});
+    let container = json!({
+        "name": "app", "image": "web",
+        "resources": {"requests": {"cpu": "500m"}}, "readinessProbe": {"tcpSocket": {"port": 80}},
+    });
+    json!({
+        "apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"},
+        "spec": {
+            "replicas": 2, "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": {"containers": [container]}},
+        },
+    })
+}
+
+fn hpa() -> Value {
+    let target = json!({"type": "Utilization", "averageUtilization": 60});
+    json!({
+        "apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler", "metadata": {"name": "web"},
+        "spec": {
+            "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"},
+            "minReplicas": 2, "maxReplicas": 9,
+            "metrics": [{"type": "Resource", "resource": {"name": "cpu", "target": target}}],
+        },
+    })
+}
+
+/// The exit code and stdout of a command in `folder`, without the places of findings, which depend on the file's layout.
+fn result(folder: &Path, line: &str) -> (Option<i32>, String) {
+    let (code, out, errors) = run(flyball().args(line.split(' ')).current_dir(folder));
+    assert!(code < Some(2), "flyball {line}: {errors}{out}");
+    let is_place = |line: &&str| {
+        ["\"line\"", "\"column\"", "\"source\""]
+            .iter()
+            .any(|name| line.contains(name))
+    };
+    let lines: Vec<_> = out.lines().filter(|line| !is_place(line)).collect();
+    (code, lines.join("\n"))
+}
+
+#[test]
+fn a_file_that_one_command_reads_is_read_by_every_command() {
+    let (deployment, hpa) = (deployment(), hpa());
+    let clean = format!("{deployment}\n---\n{hpa}\n");
+    let list = json!({"apiVersion": "v1", "kind": "List", "items": [deployment, hpa]});
+    let mut untyped = hpa.clone();
+    untyped
+        .as_object_mut()
+        .unwrap()
+        .retain(|name, _| name != "kind" && name != "apiVersion");
+    let typed = json!({"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscalerList", "items": [untyped]});
+    let utf16 = format!("\u{feff}{clean}");
+    let files: [(&str, Vec<u8>); 13] = [
+        (
+            "an end marker between documents",
+            format!("{deployment}\n...\n{hpa}\n").into(),
+        ),
+        (
+            "a directive",
+            format!("%YAML 1.1\n---\n{clean}...\n").into(),
+        ),
+        (
+            "empty documents",
+            format!("---\n# none\n---\n{clean}---\nnull\n---\n").into(),
+        ),
+        (
+            "more than 10,000 documents",
+            format!("{}{clean}", "---\n# none\n".repeat(10_001)).into(),
+        ),
+        (
+            "JSON objects in a row",
+            format!("{deployment:#}{hpa:#}").into(),
+        ),
+        ("a list", format!("{list:#}").into()),
+        (
+            "a list in a list",
+            json!({"kind": "List", "items": [list]}).to_string().into(),
+        ),
+        (
+            "the list of one kind",
+            format!("{deployment}\n---\n{typed}").into(),
+        ),
+        ("line ends of Windows", clean.replace('\n', "\r\n").into()),
+        ("a byte order mark", format!("\u{feff}{clean}").into()),
+        (
+            "UTF-16",
+            utf16.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        ),
+        (
+            "Latin-1",
+            [b"# Gr\xF6\xDFe \x96\n", clean.as_bytes()].concat(),
+        ),
+        ("a code block", format!("```yaml\n{clean}```\n").into()),
+    ];
+    let commands = [
+        "validate web.yaml",
+        "lint web.yaml -o json",
+        "simulate web.yaml --load x3",
+        "explain -f web.yaml",
+        "capacity -f web.yaml",
+    ];
+    let folder = tempfile::tempdir().unwrap();
+    let results = |bytes: &[u8]| {
+        fs::write(folder.path().join("web.yaml"), bytes).unwrap();
+        // These two print the file again, or take long.
+        result(folder.path(), "convert --to v2 web.yaml");
+        result(folder.path(), "tune web.yaml --load x3 --runs 20");
+        commands.map(|line| result(folder.path(), line))
+    };
+    let expected = results(clean.as_bytes());
+    assert!(
+        expected[1].1.contains("replicas-in-manifest"),
+        "{expected:?}"
+    );
+    assert!(
+        expected[2..].iter().all(|(_, out)| !out.is_empty()),
+        "{expected:?}"
+    );
+    for (form, bytes) in files {
+        assert_eq!(results(&bytes), expected, "{form}");
+    }
+}
+
+/// A twin, because Kubernetes 1.37 refuses the field in its own kind. Its window is shorter than the period of the test.
+fn twin(field: Option<i32>, annotation: Option<&str>) -> Value {
+    let mut twin = hpa();
+    twin["apiVersion"] = json!("autoscaling.flyball.dev/v2");
+    twin["spec"]["behavior"] = json!({"scaleUp": {"stabilizationWindowSeconds": 60}});
+    if let Some(seconds) = field {
+        twin["spec"]["syncPeriodSeconds"] = json!(seconds);
+    }
+    if let Some(text) = annotation {
+        twin["metadata"]["annotations"] = json!({ANNOTATION: text});
+    }
+    twin
+}
+
+#[test]
+fn the_annotation_and_the_field_give_the_same_result_in_every_command() {
+    let folder = tempfile::tempdir().unwrap();
+    let results = |twin: Value| {
+        let pod = |name: &str| {
+            let since = "2026-01-01T00:00:00Z";
+            let ready = json!({"type": "Ready", "status": "True", "lastTransitionTime": since});
+            json!({
+                "apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "labels": {"app": "web"}},
+                "spec": deployment()["spec"]["template"]["spec"],
+                "status": {"phase": "Running", "startTime": since, "conditions": [ready]},
+            })
+        };
+        let usage = |name: &str| {
+            json!({
+                "metadata": {"name": name, "labels": {"app": "web"}}, "timestamp": "2026-01-02T00:00:00Z", "window": "15s",
+                "containers": [{"name": "app", "usage": {"cpu": "600m"}}],
+            })
+        };
+        let usage = json!({"apiVersion": "metrics.k8s.io/v1beta1", "kind": "PodMetricsList", "items": [usage("a"), usage("b")]});
+        let mut deployment = deployment();
+        fs::write(
+            folder.path().join("web.yaml"),
+            format!("{deployment}{twin}"),
+        )
+        .unwrap();
+        deployment["status"] = json!({"replicas": 2});
+        let dump = format!("{deployment}{twin}{}{}{usage}", pod("a"), pod("b"));
+        fs::write(folder.path().join("dump.json"), dump).unwrap();
+        [
+            "simulate web.yaml --load x3",
+            "lint web.yaml -o json",
+            "explain -f dump.json",
+            "capacity -f web.yaml",
+        ]
+        .map(|line| (line, result(folder.path(), line)))
+    };
+    let (neither, field) = (results(twin(None, None)), results(twin(Some(300), None)));
+    for (without, with) in neither.iter().zip(&field) {
+        assert_ne!(without, with, "the period has no effect");
+    }
+    assert_eq!(results(twin(None, Some("300"))), field);
+    assert_eq!(results(twin(Some(300), Some("5"))), field);
+}
