@@ -178,7 +178,7 @@ fn the_annotation_and_the_field_give_the_same_result_in_every_command() {
         fs::write(folder.path().join("dump.json"), dump).unwrap();
         [
             "simulate web.yaml --load x3",
-            "lint web.yaml -o json",
+            "lint web.yaml --show info -o json",
             "explain -f dump.json",
             "capacity -f web.yaml",
         ]
