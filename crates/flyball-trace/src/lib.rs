@@ -6,6 +6,7 @@
 
 pub mod convert;
 pub mod inputs;
+pub mod journal;
 pub mod real;
 pub mod record;
 pub mod step;

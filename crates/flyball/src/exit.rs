@@ -17,6 +17,8 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+use flyball_cluster::ClusterError;
+use flyball_cluster::handover::HandoverError;
 use flyball_controller::lease::UnsafeTimes;
 use flyball_controller::transport::ConnectError;
 use flyball_explain::BundleError;
@@ -31,15 +33,16 @@ use flyball_sim::scenario::of_manifests::Missing;
 use flyball_sim::tune::TuneError;
 use thiserror::Error;
 
-use crate::cluster::ClusterError;
 use crate::cmd::adopt::Kept;
 use crate::cmd::doctor::Problems;
 use crate::cmd::lint::Failed;
+use crate::cmd::load::LoadError;
 use crate::cmd::man::Unwritten;
 use crate::cmd::metrics_server::ProxyError;
 use crate::cmd::plane::GateOfLaterVersion;
 use crate::cmd::replay::Different;
 use crate::cmd::shadow::NoReport;
+use crate::connection::KubeconfigError;
 use crate::data_dir::DataDirError;
 use crate::journal::JournalError;
 use crate::leader::LeadershipLost;
@@ -162,6 +165,24 @@ fn code_of_server(cause: &(dyn std::error::Error + 'static)) -> Option<Exit> {
     None
 }
 
+/// The code for errors of the work on a cluster.
+fn code_of_cluster(cause: &(dyn std::error::Error + 'static)) -> Option<Exit> {
+    let request = match cause.downcast_ref() {
+        Some(HandoverError::Cluster(error)) => Some(error),
+        Some(_) => return Some(Exit::Object),
+        None => cause.downcast_ref(),
+    };
+    match request {
+        Some(ClusterError::NoAnswer(_)) => Some(Exit::Cluster),
+        Some(_) => Some(Exit::Object),
+        None => (cause.is::<ConnectError>()
+            || cause.is::<KubeconfigError>()
+            || cause.is::<LeadershipLost>()
+            || cause.is::<Problems>())
+        .then_some(Exit::Cluster),
+    }
+}
+
 fn is_usage(cause: &(dyn std::error::Error + 'static)) -> bool {
     cause.is::<ConfigError>()
         || cause.is::<GateOfLaterVersion>()
@@ -177,6 +198,7 @@ fn is_object(cause: &(dyn std::error::Error + 'static)) -> bool {
         || cause.is::<Different>()
         || cause.is::<ManifestsRefused>()
         || cause.is::<Kept>()
+        || cause.is::<LoadError>()
         || cause.is::<FileError>()
         || cause.is::<BuildError>()
         || cause.is::<TuneError>()
@@ -223,19 +245,8 @@ fn code_of_cause(cause: &(dyn std::error::Error + 'static)) -> Option<Exit> {
     if cause.is::<AddressError>() {
         return Some(Exit::Address);
     }
-    if cause.is::<ConnectError>() || cause.is::<LeadershipLost>() || cause.is::<Problems>() {
-        return Some(Exit::Cluster);
-    }
-    if let Some(error) = cause.downcast_ref::<ClusterError>() {
-        return Some(match error {
-            ClusterError::Kubeconfig { .. } | ClusterError::NoAnswer(_) => Exit::Cluster,
-            ClusterError::Exists
-            | ClusterError::Conflict(_)
-            | ClusterError::Refused(_)
-            | ClusterError::Earlier(_)
-            | ClusterError::Missing(_)
-            | ClusterError::Load { .. } => Exit::Object,
-        });
+    if let Some(exit) = code_of_cluster(cause) {
+        return Some(exit);
     }
     let closed = cause.downcast_ref::<io::Error>();
     closed

@@ -1,24 +1,23 @@
-//! Decisions on disk: a folder with files of records, one for each line. The oldest files are removed.
+//! The decisions of a controller for the commands: written in the background, and read from a folder or from a running controller.
+//! The files themselves are the job of `flyball_trace::journal`.
 
 pub(crate) mod choice;
 pub(crate) mod recent;
-pub(crate) mod source;
 
-use std::fs::{self, File};
-use std::io::{self, Write as _};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, SyncSender, TrySendError, sync_channel};
 
-use flyball_controller::admin::client::PageError;
+use flyball_clock::Clock;
+use flyball_controller::admin::client::{self, PageError};
 use flyball_trace::DecisionRecord;
+use flyball_trace::journal::{Reader, Writer};
 use thiserror::Error;
 
-/// **Bound:** bytes of one file.
-const FILE_BYTES: u64 = 16 << 20;
 /// **Bound:** records that wait for the disk. More are dropped, because a decision must not wait.
 const WAITING_MAX: usize = 10_000;
-const BEGIN: &str = "decisions-";
-const END: &str = ".jsonl";
+/// On a full disk a short record can still fit, so a failure is over only after writes have worked for this long.
+const RECOVERED_AFTER_MS: i64 = 60_000;
 
 /// Decisions can't be written or read.
 #[derive(Debug, Error)]
@@ -43,6 +42,32 @@ pub(crate) enum JournalError {
     },
 }
 
+/// Calls `read` with the records in `from`: a folder, one of its files, or the address of a controller's admin endpoint.
+pub(crate) async fn read<T>(
+    from: &Path,
+    read: impl FnOnce(Reader) -> io::Result<T>,
+) -> Result<T, JournalError> {
+    let address = from.to_string_lossy();
+    let reader = if address.starts_with("http://") {
+        let page = client::read(&address, recent::PATH, &Clock::system()).await;
+        let page = page.map_err(|source| JournalError::Endpoint {
+            address: address.into_owned(),
+            source,
+        })?;
+        Ok(Reader::of_values(
+            serde_json::from_slice(&page).unwrap_or_default(),
+        ))
+    } else {
+        Reader::open(from)
+    };
+    reader
+        .and_then(read)
+        .map_err(|source| JournalError::Folder {
+            folder: from.to_owned(),
+            source,
+        })
+}
+
 /// Writes records in a thread of its own.
 pub(crate) struct Journal(SyncSender<(i64, String)>);
 
@@ -52,98 +77,53 @@ impl Journal {
     /// # Errors
     /// The folder can't be made or written.
     pub(crate) fn open(folder: &Path, most: u64) -> Result<Self, JournalError> {
-        let unusable = |source| JournalError::Folder {
+        let writer = Writer::open(folder, most).map_err(|source| JournalError::Folder {
             folder: folder.to_owned(),
             source,
-        };
-        fs::create_dir_all(folder).map_err(unusable)?;
-        let probe = folder.join(".writable");
-        File::create(&probe).map_err(unusable)?;
-        fs::remove_file(probe).map_err(unusable)?;
+        })?;
         let (sender, records) = sync_channel(WAITING_MAX);
         let folder = folder.to_owned();
-        std::thread::spawn(move || write_all(&folder, most, &records));
+        std::thread::spawn(move || write_all(&folder, writer, &records));
         Ok(Self(sender))
     }
 
     /// Writes a record soon.
     pub(crate) fn write(&self, record: &DecisionRecord) {
-        let line = record.to_json_line() + "\n";
-        if let Err(TrySendError::Full(_)) = self.0.try_send((record.at_ms, line)) {
+        if let Err(TrySendError::Full(_)) = self.0.try_send((record.at_ms, record.to_json_line())) {
             tracing::warn!("a decision is not recorded, because the disk is too slow");
         }
     }
 }
 
-fn write_all(folder: &Path, most: u64, records: &Receiver<(i64, String)>) {
-    let (mut file, mut bytes, mut has_failed) = (None, 0, false);
+fn write_all(folder: &Path, mut writer: Writer, records: &Receiver<(i64, String)>) {
+    let (folder, mut outage) = (folder.display(), Outage::default());
     for (at_ms, line) in records {
-        if bytes > FILE_BYTES {
-            file = None;
-        }
-        let written = append(folder, most, &mut file, (at_ms, &line));
-        match &written {
-            Ok(true) => bytes = line.len() as u64,
-            Ok(false) => bytes += line.len() as u64,
-            Err(error) => {
-                // The next record begins a new file, so that half a line damages nothing.
-                file = None;
-                if !has_failed {
-                    let folder = folder.display();
-                    tracing::error!("decisions are not recorded in {folder}: {error}");
-                }
+        let written = writer.append(at_ms, &line);
+        if outage.begins_or_ends(at_ms, written.is_ok()) {
+            match written {
+                Ok(()) => tracing::warn!("decisions are recorded in {folder} again"),
+                Err(error) => tracing::error!(
+                    "decisions are not recorded in {folder}: {error}; scaling goes on, and recording resumes when it is possible"
+                ),
             }
         }
-        has_failed = written.is_err();
     }
 }
 
-/// Appends a line; returns whether it is the first one of a new file.
-fn append(
-    folder: &Path,
-    most: u64,
-    file: &mut Option<File>,
-    (at_ms, line): (i64, &str),
-) -> io::Result<bool> {
-    let is_new = file.is_none();
-    let file = if let Some(file) = file {
-        file
-    } else {
-        prune(folder, most.saturating_sub(FILE_BYTES))?;
-        let path = folder.join(format!("{BEGIN}{at_ms:015}{END}"));
-        file.insert(File::options().create(true).append(true).open(path)?)
-    };
-    file.write_all(line.as_bytes())?;
-    Ok(is_new)
+/// A time in which records are lost.
+#[derive(Default)]
+struct Outage {
+    last_failure_ms: Option<i64>,
 }
 
-/// Removes the oldest files until the others have at most `most` bytes.
-fn prune(folder: &Path, most: u64) -> io::Result<()> {
-    let mut bytes = 0;
-    for path in files(folder)?.into_iter().rev() {
-        bytes += fs::metadata(&path)?.len();
-        if bytes > most {
-            fs::remove_file(path)?;
+impl Outage {
+    fn begins_or_ends(&mut self, at_ms: i64, is_written: bool) -> bool {
+        if !is_written {
+            return self.last_failure_ms.replace(at_ms).is_none();
         }
+        let is_over = |last: &mut i64| at_ms.saturating_sub(*last) >= RECOVERED_AFTER_MS;
+        self.last_failure_ms.take_if(is_over).is_some()
     }
-    Ok(())
-}
-
-/// The files of a folder, the oldest first; or the one file that is named.
-fn files(path: &Path) -> io::Result<Vec<PathBuf>> {
-    if path.is_file() {
-        return Ok(vec![path.to_owned()]);
-    }
-    let mut files = Vec::new();
-    for entry in fs::read_dir(path)? {
-        let path = entry?.path();
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        if name.starts_with(BEGIN) && name.ends_with(END) {
-            files.push(path);
-        }
-    }
-    files.sort();
-    Ok(files)
 }
 
 #[cfg(test)]
@@ -151,26 +131,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_oldest_files_are_removed() {
-        let folder = tempfile::tempdir().unwrap();
-        let mut file = None;
-        for at_ms in 1..=3 {
-            file = None;
-            let line = "x".repeat(100) + "\n";
-            append(folder.path(), FILE_BYTES + 150, &mut file, (at_ms, &line)).unwrap();
+    fn a_full_disk_is_reported_once_even_if_some_records_still_fit() {
+        let mut outage = Outage::default();
+        for (second, is_written, is_reported) in [
+            (0, true, false),
+            (15, false, true),
+            (30, true, false),
+            (45, false, false),
+            (90, true, false),
+            (105, true, true),
+            (120, true, false),
+            (135, false, true),
+        ] {
+            let found = outage.begins_or_ends(second * 1000, is_written);
+            assert_eq!(found, is_reported, "{second}");
         }
-        assert!(file.is_some());
-        let names: Vec<_> = files(folder.path()).unwrap();
-        let names: Vec<_> = names
-            .iter()
-            .filter_map(|path| path.file_name()?.to_str())
-            .collect();
-        assert_eq!(
-            names,
-            [
-                "decisions-000000000000002.jsonl",
-                "decisions-000000000000003.jsonl"
-            ]
-        );
     }
 }

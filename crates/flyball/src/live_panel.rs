@@ -4,12 +4,12 @@
 use std::io;
 use std::path::Path;
 
+use flyball_cluster::{Cluster, ClusterError};
 use flyball_panel::{Live, Manifests, Sights};
 use flyball_plane::Token;
 use serde_json::json;
 use tokio::net::TcpListener;
 
-use crate::cluster::{self, ClusterError};
 use crate::socket;
 
 /// The subfolder of the data directory for token and port, so that an open page still works after a restart.
@@ -23,28 +23,28 @@ pub(crate) struct LivePanel {
 }
 
 impl LivePanel {
-    /// Listens on a port of this machine; 0 means the last one, or any free one. `client` reads manifests; `now_ms` is the present time.
+    /// Listens on a port of this machine; 0 means the last one, or any free one. `cluster` reads manifests; `now_ms` is the present time.
     pub(crate) async fn listen(
         data: &Path,
         port: u16,
-        (client, now_ms): (kube::Client, i64),
+        (cluster, now_ms): (Cluster, i64),
     ) -> anyhow::Result<Self> {
         let folder = data.join(FOLDER);
         std::fs::create_dir_all(&folder)?;
         let token = Token::of_folder(&folder)?;
         let listener = socket::listen_again(&folder.join("port"), port).await?;
-        Ok(Self::new(listener, token, (client, now_ms)))
+        Ok(Self::new(listener, token, (cluster, now_ms)))
     }
 
     /// The same with this socket and a new token.
     pub(crate) fn new(
         listener: TcpListener,
         token: Token,
-        (client, now_ms): (kube::Client, i64),
+        (cluster, now_ms): (Cluster, i64),
     ) -> Self {
         let read = move |namespace, name| {
-            let client = client.clone();
-            Box::pin(async move { manifests(&client, namespace, name).await }) as _
+            let cluster = cluster.clone();
+            Box::pin(async move { manifests(&cluster, namespace, name).await }) as _
         };
         Self {
             listener,
@@ -74,16 +74,16 @@ impl LivePanel {
     }
 }
 
-async fn manifests(client: &kube::Client, namespace: String, name: String) -> Manifests {
+async fn manifests(cluster: &Cluster, namespace: String, name: String) -> Manifests {
     let text_of = |error: ClusterError| error.to_string();
     let path =
         format!("/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers/{name}");
-    let hpa = cluster::read(client, &path).await.map_err(text_of)?;
+    let hpa = cluster.read(&path).await.map_err(text_of)?;
     let reference = &hpa["spec"]["scaleTargetRef"];
     let target = match (reference["kind"].as_str(), reference["name"].as_str()) {
         (Some("Deployment"), Some(name)) => {
             let path = format!("/apis/apps/v1/namespaces/{namespace}/deployments/{name}");
-            cluster::read(client, &path).await.map_err(text_of)?
+            cluster.read(&path).await.map_err(text_of)?
         }
         (kind, _) => json!({"kind": kind}),
     };

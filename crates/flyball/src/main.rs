@@ -1,9 +1,8 @@
 //! The `flyball` command: parses the command line, runs one subcommand, and turns its result into
 //! an exit code ([`exit`]). Data goes to stdout, messages to stderr.
 
-mod cluster;
 mod cmd;
-mod collect;
+mod connection;
 mod data_dir;
 mod drawing;
 mod exit;
@@ -20,7 +19,6 @@ mod sample;
 mod scenario_file;
 mod signal;
 mod socket;
-mod staging;
 mod text_file;
 mod when;
 

@@ -61,7 +61,7 @@ pub(crate) enum Voice {
 /// each sync from 4 on, everything from 6 on.
 pub(crate) fn log(voice: Voice, verbosity: u8) {
     let directives = match (verbosity, voice) {
-        (0, Voice::Terminal) => "warn,flyball_controller::reconcile=off",
+        (0, Voice::Terminal) => "warn,flyball_controller::sync::reconcile=off",
         (0..4, _) => "warn,flyball=info",
         (4..6, _) => "info,flyball=debug",
         _ => "debug,flyball=trace",

@@ -2,11 +2,9 @@
 
 use flyball_api::time::Time;
 use flyball_clock::Clock;
+use flyball_cluster::{Cluster, ClusterError, staging};
 use flyball_plane::workload::load::LOAD;
 use serde_json::{Value, json};
-
-use crate::cluster::{self, ClusterError};
-use crate::staging;
 
 /// The description of the sample.
 const STORY: &str =
@@ -69,22 +67,19 @@ fn autoscaler() -> Value {
 
 /// Creates missing objects of the sample and restarts its load. If a user has changed the load, it is kept. Returns what will
 /// happen, in lines.
-pub(crate) async fn begin(
-    client: &kube::Client,
-    clock: &Clock,
-) -> Result<Vec<String>, ClusterError> {
+pub(crate) async fn begin(cluster: &Cluster, clock: &Clock) -> Result<Vec<String>, ClusterError> {
     let web = format!("{DEPLOYMENTS}/web");
-    staging::make(client, DEPLOYMENTS, &deployment(&load(clock.now_ms()))).await?;
-    staging::first_pods(client, clock, std::slice::from_ref(&web)).await?;
-    let found = cluster::read(client, &web).await?;
+    staging::make(cluster, DEPLOYMENTS, &deployment(&load(clock.now_ms()))).await?;
+    staging::first_pods(cluster, std::slice::from_ref(&web)).await?;
+    let found = cluster.read(&web).await?;
     let is_ours = is_ours(&found);
     if is_ours {
         let annotations = json!({LOAD: load(clock.now_ms()).to_string()});
         let patch = json!({"metadata": {"annotations": annotations}});
-        cluster::merge(client, &web, &patch).await?;
+        cluster.merge(&web, &patch).await?;
     }
     // Created last, so that its first sync finds pods.
-    staging::make(client, AUTOSCALERS, &autoscaler()).await?;
+    staging::make(cluster, AUTOSCALERS, &autoscaler()).await?;
     let story = if is_ours {
         [STORY, "it is back at 2 pods in the third minute"]
     } else {

@@ -44,6 +44,7 @@ const ALL: &[&str] = &[
     "flyball-panel",
     "flyball-explain",
     "flyball-lint",
+    "flyball-cluster",
 ];
 
 /// Ordered so that a crate depends only on crates before it.
@@ -136,6 +137,18 @@ const RULES: &[Rule] = &[
             "flyball-manifest",
         ],
         never: NO_CLUSTER,
+    },
+    Rule {
+        name: "flyball-cluster",
+        may: &[
+            "flyball-core",
+            "flyball-api",
+            "flyball-clock",
+            "flyball-controller",
+            "flyball-explain",
+            "flyball-sim",
+        ],
+        never: &["redb", "clap", "anyhow"],
     },
     Rule {
         name: "flyball-wasm",

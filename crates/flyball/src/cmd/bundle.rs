@@ -4,11 +4,11 @@ use std::path::PathBuf;
 
 use flyball_api::time::Time;
 use flyball_clock::Clock;
+use flyball_cluster::collect;
 use flyball_explain::share::{COLLECTED, redact, share};
 use serde_json::json;
 
-use crate::collect::{self, Collector};
-use crate::{cluster, output};
+use crate::{connection, output};
 
 /// Print everything that decides an autoscaler, for `flyball explain -f FILE`.
 ///
@@ -34,19 +34,17 @@ pub(crate) struct Args {
 }
 
 pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
-    let client = cluster::connect_to(args.kubeconfig.as_deref()).await?;
+    let cluster = connection::connect(args.kubeconfig.as_deref())?;
     let own = args.namespace.as_deref();
-    let namespace = own.unwrap_or_else(|| client.default_namespace());
+    let namespace = own.unwrap_or_else(|| cluster.transport().namespace());
     let name = super::explain::name_of(&args.autoscaler);
-    let autoscaler = collect::autoscaler(&client, namespace, name).await?;
-    let collector = Collector::around(&client, namespace, &autoscaler).await;
+    let objects = collect::one(&cluster, namespace, name).await?.into_iter();
     let time = Time::from_millis(Clock::system().now_ms()).to_string();
     let collected = json!({
         "apiVersion": "flyball.dev/v1",
         "kind": COLLECTED,
         "metadata": {"name": name, "namespace": namespace, "creationTimestamp": time},
     });
-    let objects = collector.objects(&autoscaler).await.into_iter();
     let mut objects: Vec<_> = [collected].into_iter().chain(objects.map(share)).collect();
     if args.redact {
         redact(&mut objects);

@@ -1,22 +1,14 @@
 //! `flyball capacity`: which limits a controller needs for all its autoscalers, and how many more fit.
 
-mod arithmetic;
-mod text;
-
 use std::path::PathBuf;
 use std::time::Duration;
 
-use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_controller::config::Kind;
-use flyball_controller::gates::{Gate, Gates};
-use flyball_controller::hpa_cache::kind_of;
-use flyball_controller::period;
-use flyball_explain::{Bundle, BundleError};
+use flyball_cluster::capacity::Capacity;
+use flyball_cluster::collect;
 use serde_json::Value;
 
 use crate::output::{self, Form};
-use crate::{cluster, collect, go_flag, manifest_files};
-use arithmetic::{Autoscaler, Controller, Demand, Limits};
+use crate::{connection, go_flag, manifest_files};
 
 /// Add up the requests that all autoscalers cause, and say which limits a controller needs for them.
 ///
@@ -66,27 +58,23 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     } else {
         of_files(&args.filename)?
     };
-    let limits = Limits {
-        requests: args.kube_api_qps,
-        workers: args.concurrent_horizontal_pod_autoscaler_syncs.into(),
-    };
-    let autoscalers = autoscalers(found)?;
+    let workers = args.concurrent_horizontal_pod_autoscaler_syncs.into();
     let period = args.horizontal_pod_autoscaler_sync_period;
-    let demands = Controller::BOTH.map(|one| Demand::new(one, &autoscalers, period));
-    let duration = args.request_duration;
+    let limits = (args.kube_api_qps, workers);
+    let capacity = Capacity::new(found, period, limits, args.request_duration)?;
     match args.output {
-        Form::Text => output::text(&text::text(&demands, limits, duration))?,
-        Form::Json => output::data(format_args!("{:#}", text::json(&demands, limits, duration)))?,
+        Form::Text => output::text(&capacity.text())?,
+        Form::Json => output::data(format_args!("{:#}", capacity.json()))?,
     }
     Ok(())
 }
 
 async fn of_cluster(args: &Args) -> anyhow::Result<Vec<Value>> {
-    let client = cluster::connect_to(args.kubeconfig.as_deref()).await?;
+    let cluster = connection::connect(args.kubeconfig.as_deref())?;
     let own = args.namespace.as_deref();
-    let namespace = own.unwrap_or_else(|| client.default_namespace());
+    let namespace = own.unwrap_or_else(|| cluster.transport().namespace());
     let namespace = Some(namespace).filter(|_| !args.all_namespaces);
-    Ok(collect::autoscalers(&client, namespace).await?)
+    Ok(collect::autoscalers(&cluster, namespace).await?)
 }
 
 fn of_files(paths: &[PathBuf]) -> anyhow::Result<Vec<Value>> {
@@ -97,56 +85,4 @@ fn of_files(paths: &[PathBuf]) -> anyhow::Result<Vec<Value>> {
         found.extend(manifest_files::documents(&path, &bytes)?);
     }
     Ok(found)
-}
-
-/// The autoscalers among these objects.
-fn autoscalers(objects: Vec<Value>) -> Result<Vec<Autoscaler>, BundleError> {
-    let bundle = Bundle::new(objects);
-    bundle.hpas().map(|hpa| Ok(demanding(&hpa?))).collect()
-}
-
-/// What of an autoscaler decides how many requests it causes.
-fn demanding(hpa: &HorizontalPodAutoscaler) -> Autoscaler {
-    let gates = Gates::default().with(Gate::ConfigurableSyncPeriod, true);
-    let target = &hpa.spec.scale_target_ref;
-    let metrics = hpa.spec.metrics.iter();
-    Autoscaler {
-        is_twin: kind_of(hpa) == Kind::Twin,
-        own_period: period::sync_period(hpa, gates),
-        target: (target.api_version.clone(), target.kind.clone()),
-        metrics: metrics.map(|metric| metric.r#type.clone()).collect(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use serde_json::json;
-
-    #[test]
-    fn lists_old_versions_and_own_periods_are_read() {
-        let hpa = |version: &str, seconds: Option<u32>| {
-            let target = json!({"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"});
-            json!({
-                "apiVersion": version, "kind": "HorizontalPodAutoscaler", "metadata": {"name": "web"},
-                "spec": {"scaleTargetRef": target, "maxReplicas": 3, "syncPeriodSeconds": seconds},
-            })
-        };
-        let list = json!({"kind": "List", "items": [
-            hpa("autoscaling/v1", None), {"kind": "Deployment"}, hpa("autoscaling.flyball.dev/v2", Some(3))]});
-        let found = autoscalers(vec![list]).unwrap();
-        let facts = |one: &Autoscaler| (one.is_twin, one.own_period, one.metrics.join(" "));
-        let facts: Vec<_> = found.iter().map(facts).collect();
-        let cpu = "Resource".to_owned();
-        assert_eq!(
-            facts,
-            [
-                (false, None, cpu.clone()),
-                (true, Some(Duration::from_secs(3)), cpu)
-            ]
-        );
-        let broken =
-            json!({"kind": "HorizontalPodAutoscaler", "metadata": {"name": "web"}, "spec": 1});
-        assert!(autoscalers(vec![broken]).is_err());
-    }
 }

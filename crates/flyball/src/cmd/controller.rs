@@ -14,13 +14,12 @@ use flyball_controller::lease::Ended;
 use flyball_controller::ownership::Ownership;
 use flyball_controller::rights::{MissingRights, Reach, Role};
 use flyball_controller::spread::Spread;
-use flyball_controller::transport::Transport;
 use tokio::net::TcpListener;
 
 use crate::exit::AddressError;
 use crate::journal::Journal;
 use crate::leader::LeaderArgs;
-use crate::{go_flag, output, signal};
+use crate::{connection, go_flag, output, signal};
 
 pub(crate) use flags::AutoscalerArgs;
 pub(crate) use replica::Replica;
@@ -130,8 +129,7 @@ fn spread(percent: &str) -> Result<Spread, String> {
 pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     output::log(output::Voice::Service, args.v);
     let stop = signal::stop_token()?;
-    let transport =
-        Transport::connect_from(args.kubeconfig.as_deref(), &std::env::vars_os().collect())?;
+    let transport = connection::transport(args.kubeconfig.as_deref())?;
     let bound = TcpListener::bind(args.admin_address).await;
     let listener = bound.map_err(|source| AddressError {
         address: args.admin_address,

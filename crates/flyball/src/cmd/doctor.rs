@@ -1,15 +1,13 @@
 //! `flyball doctor`: is a cluster fine for autoscalers?
 
-mod examination;
-mod requests;
-
 use std::path::PathBuf;
 
-use flyball_explain::doctor::Report;
+use flyball_clock::Clock;
+use flyball_cluster::{Cluster, doctor};
 use thiserror::Error;
 
+use crate::connection;
 use crate::output::{self, Form};
-use requests::Requests;
 
 /// Check whether a cluster is fine for autoscalers: metrics, rights, other scalers, clocks.
 ///
@@ -43,8 +41,16 @@ pub(crate) struct Args {
 pub(crate) struct Problems(usize);
 
 pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
-    let requests = Requests::to_cluster(args.kubeconfig.as_deref())?;
-    let report = Report::new(examination::findings(&requests, &args).await);
+    let transport = connection::transport(args.kubeconfig.as_deref())?;
+    let cluster = Cluster::new(transport, Clock::system());
+    let named = args.namespace.as_deref();
+    let namespace = match named {
+        _ if args.all_namespaces => "",
+        Some(namespace) => namespace,
+        None => cluster.transport().namespace(),
+    };
+    let as_controller = args.as_controller.then(|| named.unwrap_or_default());
+    let report = doctor::examine(&cluster, namespace, as_controller).await;
     match args.output {
         Form::Json => output::data(serde_json::to_string_pretty(&report)?)?,
         Form::Text => output::text(&report.text(output::style()))?,

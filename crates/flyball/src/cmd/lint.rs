@@ -1,7 +1,5 @@
 //! `flyball lint`: settings of autoscalers that can't work, work against each other, or surprise.
 
-mod live;
-
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs;
@@ -15,7 +13,7 @@ use flyball_lint::{CLUSTER, CONFIG_FILE, Config, Finding, RULES, Report, Severit
 use thiserror::Error;
 
 use crate::exit::FileError;
-use crate::{manifest_files, output};
+use crate::{connection, manifest_files, output};
 
 /// Find settings of autoscalers that can't work or surprise, by reading each one together with its target and its neighbours.
 ///
@@ -124,13 +122,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     let config = configured(args.config.as_deref())?;
     let mut texts = Texts::new();
     let files: Vec<String> = if args.live {
-        let namespace = args.namespace.clone().filter(|_| !args.all_namespaces);
-        let place = live::Place {
-            namespace,
-            is_everywhere: args.all_namespaces,
-        };
-        let objects = live::objects(args.kubeconfig.as_deref(), place).await?;
-        texts.insert(CLUSTER.to_owned(), objects);
+        texts.insert(CLUSTER.to_owned(), of_cluster(&args).await?);
         vec![CLUSTER.to_owned()]
     } else {
         let files = manifest_files::files(&args.paths);
@@ -162,6 +154,17 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
         summarize(&report, all);
     }
     failed
+}
+
+async fn of_cluster(args: &Args) -> anyhow::Result<Vec<u8>> {
+    let cluster = connection::connect(args.kubeconfig.as_deref())?;
+    let own = args.namespace.as_deref();
+    let namespace = own.unwrap_or_else(|| cluster.transport().namespace());
+    let namespace = Some(namespace).filter(|_| !args.all_namespaces);
+    let objects = flyball_cluster::lint::objects(&cluster, namespace, |resource, error| {
+        output::talk(format_args!("{resource} are not checked: {error}"));
+    });
+    Ok(objects.await?)
 }
 
 fn list_rules() -> anyhow::Result<()> {

@@ -7,11 +7,12 @@ use std::path::PathBuf;
 
 use clap::ArgGroup;
 use flyball_api::Quantity;
+use flyball_cluster::{Cluster, ClusterError};
 use flyball_plane::workload::load::LOAD;
 use serde_json::{Map, Value, json};
+use thiserror::Error;
 
-use crate::cluster::{self, ClusterError};
-use crate::{data_dir, output};
+use crate::{connection, data_dir, output};
 
 /// Change the load on a running workload: the resources that all its pods use together
 #[derive(Debug, clap::Args)]
@@ -132,6 +133,14 @@ fn parse_amount(text: &str) -> Result<String, String> {
     Ok(text.to_owned())
 }
 
+/// The annotation with the load of a workload is damaged.
+#[derive(Debug, Error)]
+#[error("the load of {object} cannot be changed: {why}")]
+pub(crate) struct LoadError {
+    object: String,
+    why: String,
+}
+
 /// The highest number of attempts. If a controller writes to the workload at the same time, the
 /// load is read and written again.
 const ATTEMPTS: u32 = 5;
@@ -146,16 +155,16 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
             None => data_dir::choose(None)?.join("kubeconfig"),
         },
     };
-    let client = cluster::connect(&kubeconfig).await?;
+    let cluster = connection::connect(Some(&kubeconfig))?;
     let fields = [("cpu", args.cpu), ("memory", args.memory)];
     let fields: Vec<(&str, String)> = fields
         .into_iter()
         .filter_map(|(field, amount)| Some((field, amount?)))
         .collect();
     let mut attempt = 1;
-    while let Err(error) = put(&client, &args.workload, &args.namespace, &fields).await {
-        if attempt == ATTEMPTS || !matches!(error, ClusterError::Conflict(_)) {
-            return Err(error.into());
+    while let Err(error) = put(&cluster, &args.workload, &args.namespace, &fields).await {
+        if attempt == ATTEMPTS || !matches!(error.downcast_ref(), Some(ClusterError::Conflict(_))) {
+            return Err(error);
         }
         attempt += 1;
     }
@@ -180,11 +189,11 @@ fn of_plane(kubeconfigs: &OsStr) -> Option<PathBuf> {
 /// Reads the load of a workload and writes the new one. Fails if the workload was changed in
 /// between.
 async fn put(
-    client: &kube::Client,
+    cluster: &Cluster,
     workload: &Workload,
     namespace: &str,
     fields: &[(&str, String)],
-) -> Result<(), ClusterError> {
+) -> anyhow::Result<()> {
     let Workload {
         kind,
         group,
@@ -192,8 +201,8 @@ async fn put(
         name,
     } = workload;
     let path = format!("{group}/namespaces/{namespace}/{resource}/{name}");
-    let object = cluster::read(client, &path).await?;
-    let load = changed(&object, fields).map_err(|why| ClusterError::Load {
+    let object = cluster.read(&path).await?;
+    let load = changed(&object, fields).map_err(|why| LoadError {
         object: format!("{kind}/{name}"),
         why,
     })?;
@@ -201,7 +210,7 @@ async fn put(
         "resourceVersion": object["metadata"]["resourceVersion"],
         "annotations": {LOAD: load},
     }});
-    cluster::merge(client, &path, &change).await?;
+    cluster.merge(&path, &change).await?;
     Ok(())
 }
 

@@ -11,7 +11,6 @@ use std::path::PathBuf;
 use flyball_clock::Clock;
 use flyball_controller::api_client::{ApiClient, ClientMetrics, Rate};
 use flyball_controller::source::{Change, Sink, Source, Watched};
-use flyball_controller::transport::Transport;
 use flyball_plane::metrics_server::{
     Admission, COLLECTIONS, Collection, MetricsConfig, MetricsServer, Mirror,
 };
@@ -22,7 +21,7 @@ use tokio_util::task::TaskTracker;
 
 pub(crate) use self::proxy::ProxyError;
 use self::registration::{Registration, ServiceName};
-use crate::{output, signal};
+use crate::{connection, output, signal};
 
 /// The rate limit of requests to the cluster, for six lists and watches.
 const RATE: Rate = Rate {
@@ -86,8 +85,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     output::log(output::Voice::Service, args.v);
     let stop = signal::stop_token()?;
     let clock = Clock::system();
-    let transport =
-        Transport::connect_from(args.kubeconfig.as_deref(), &std::env::vars_os().collect())?;
+    let transport = connection::transport(args.kubeconfig.as_deref())?;
     let metrics = ClientMetrics::register(&Registry::new())?;
     let client = ApiClient::new(transport, clock.clone(), RATE, metrics);
     let config = MetricsConfig {

@@ -9,7 +9,6 @@ use flyball_clock::Clock;
 use flyball_controller::config::{Config, Detail, Mode};
 use flyball_controller::report::{Observer, SyncReport};
 use flyball_controller::run::{Controller, Surroundings};
-use flyball_controller::transport::Transport;
 use flyball_panel::{Live, Preset, Sights};
 use flyball_plane::Token;
 use prometheus::Registry;
@@ -19,7 +18,7 @@ use crate::cmd::controller::AutoscalerArgs;
 use crate::live_panel::LivePanel;
 use crate::scenario_file::{self, LoadArgs, Source};
 use crate::socket::listen;
-use crate::{cluster, output, signal};
+use crate::{connection, output, signal};
 
 /// Show in a browser how an autoscaler reacts to a load, and try other settings.
 #[derive(Debug, clap::Args)]
@@ -80,15 +79,16 @@ async fn watch(
     flags: AutoscalerArgs,
 ) -> anyhow::Result<()> {
     let clock = Clock::system();
-    let client = cluster::connect(kubeconfig).await?;
-    let live_panel = LivePanel::new(listener, Token::generate()?, (client, clock.now_ms()));
+    let cluster = connection::connect(Some(kubeconfig))?;
+    let transport = cluster.transport().clone();
+    let live_panel = LivePanel::new(listener, Token::generate()?, (cluster, clock.now_ms()));
     let config = Config {
         mode: Mode::Shadow,
         detail: Detail::Steps,
         ..flags.config()
     };
     let surroundings = Surroundings {
-        transport: Transport::connect_from(Some(kubeconfig), &std::env::vars_os().collect())?,
+        transport,
         clock,
         registry: Registry::new(),
         observer: Arc::new(Shown(live_panel.live())),

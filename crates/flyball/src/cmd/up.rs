@@ -6,6 +6,7 @@ use std::time::Duration;
 use std::{fmt, io};
 
 use flyball_clock::Clock;
+use flyball_cluster::{Cluster, ClusterError, collect, staging};
 use flyball_controller::api_client::Rate;
 use flyball_controller::config::{Config, Detail};
 use flyball_controller::gates::{Gate, Gates};
@@ -19,11 +20,10 @@ use flyball_trace::{DecisionRecord, text};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
-use crate::cluster::ClusterError;
 use crate::cmd::controller::{AutoscalerArgs, Replica};
 use crate::cmd::plane::ServerArgs;
 use crate::live_panel::LivePanel;
-use crate::{collect, data_dir, output, sample, scenario_file, signal, socket, staging};
+use crate::{data_dir, output, sample, scenario_file, signal, socket};
 
 /// **Bound:** decisions that wait to be printed. If the terminal is paused, lines are lost, but syncs continue.
 const UNPRINTED_MAX: usize = 1024;
@@ -85,9 +85,9 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     let listener = plane.bind().await?;
     let address = listener.local_addr()?;
     let mut serving = tokio::spawn(plane.serve(listener));
-    let client = kube::Client::new(plane.service(), "default");
-    let story = populate(&client, &clock, scenario.as_ref()).await?;
-    let live_panel = LivePanel::listen(&folder, args.panel_port, (client, clock.now_ms())).await?;
+    let cluster = Cluster::new(Transport::in_process(plane.service()), clock.clone());
+    let story = populate(&cluster, &clock, scenario.as_ref()).await?;
+    let live_panel = LivePanel::listen(&folder, args.panel_port, (cluster, clock.now_ms())).await?;
     let metrics = socket::listen_again(&folder.join("metrics-port"), args.metrics_port).await?;
 
     let (printer, decisions) = mpsc::channel(UNPRINTED_MAX);
@@ -137,27 +137,23 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
 
 /// Creates the workloads and autoscalers; returns what to expect of them, in lines.
 async fn populate(
-    client: &kube::Client,
+    cluster: &Cluster,
     clock: &Clock,
     scenario: Option<&Scenario>,
 ) -> Result<Vec<String>, ClusterError> {
     let Some(scenario) = scenario else {
-        return sample::begin(client, clock).await;
+        return sample::begin(cluster, clock).await;
     };
-    staging::begin(client, clock, scenario).await?;
+    staging::begin(cluster, scenario).await?;
     let mut story = folded(&scenario.description);
-    let all = collect::autoscalers(client, None).await?.len();
+    let all = collect::autoscalers(cluster, None).await?.len();
     let earlier = all.saturating_sub(scenario.autoscalers().len());
     if earlier > 0 {
         story.push(format!(
             "autoscalers of an earlier run beside it: {earlier}; --reset removes them"
         ));
     }
-    tokio::spawn(staging::roll_out(
-        client.clone(),
-        clock.clone(),
-        scenario.clone(),
-    ));
+    tokio::spawn(staging::roll_out(cluster.clone(), scenario.clone()));
     Ok(story)
 }
 

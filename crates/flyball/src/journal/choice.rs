@@ -6,7 +6,6 @@ use flyball_core::time::Instant;
 use flyball_trace::DecisionRecord;
 
 use super::JournalError;
-use super::source::Source;
 use crate::cmd::explain;
 use crate::when;
 
@@ -43,12 +42,13 @@ impl Choice {
         &self,
         mut visit: impl FnMut(DecisionRecord),
     ) -> Result<usize, JournalError> {
-        let source = Source::open(&self.from).await?;
-        source.each(self.since.map(|since| since.0), |record| {
+        let since = self.since.map(|since| since.0);
+        let wanted = |record| {
             if self.is_wanted(&record) {
                 visit(record);
             }
-        })
+        };
+        super::read(&self.from, |records| records.each(since, wanted)).await
     }
 
     /// The same choice for one autoscaler, unless the command line names another one.

@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use flyball_core::time::Instant;
-use flyball_trace::text;
+use flyball_trace::{DecisionRecord, text};
 
 use super::name_of;
 use crate::exit::UsageError;
-use crate::journal::source::Source;
+use crate::journal;
 use crate::output::{self, Form};
 
 /// Prints the last decision on an autoscaler until `at`, with its steps.
@@ -18,11 +18,12 @@ pub(super) async fn run(
     form: Form,
 ) -> anyhow::Result<()> {
     let name = name_of(autoscaler);
-    let newest = Source::open(folder).await?.newest(|record| {
+    let is_wanted = |record: &DecisionRecord| {
         record.autoscaler.name == name
             && namespace.is_none_or(|one| record.autoscaler.namespace == one)
             && at.is_none_or(|at| record.at_ms <= at.0)
-    })?;
+    };
+    let newest = journal::read(folder, |records| records.newest(is_wanted)).await?;
     let Some(record) = newest else {
         let text = format!(
             "{} has no decision on {name} until then: `flyball timeline` lists what there is",

@@ -1,4 +1,6 @@
-//! Reads what the checks need. What they make of it is in `flyball_explain::doctor`.
+//! Reads what the checks of `flyball doctor` need, and changes nothing. What they make of it is in `flyball_explain::doctor`.
+
+mod requests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,14 +10,14 @@ use flyball_controller::rights::{RIGHTS, Source};
 use flyball_core::time::{Instant, Span};
 use flyball_explain::doctor::apis::{self, Api};
 use flyball_explain::doctor::rights::{self, Right, User};
-use flyball_explain::doctor::{Finding, Trouble, scalers, server};
+use flyball_explain::doctor::{Finding, Report, Trouble, scalers, server};
 use futures::future::join_all;
 use futures::stream::{self, StreamExt as _};
 use serde_json::Value;
 
-use super::Args;
-use super::requests::Requests;
-use crate::collect::{self, Collector, Discovery};
+use crate::Cluster;
+use crate::collect::{self, Collector};
+use requests::{TIME_LIMIT, trouble};
 
 /// Requests that are sent at the same time.
 const AT_ONCE: usize = 16;
@@ -23,10 +25,12 @@ const AT_ONCE: usize = 16;
 const METRICS_MAX: usize = 20;
 /// The Lease of the controller is there unless a flag says otherwise.
 const LEASE_NAMESPACE: &str = "kube-system";
+/// A POST there asks whether this user has a right, and creates no object.
+const REVIEWS: &str = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
 
 /// Where to look.
 struct Scope<'a> {
-    requests: &'a Requests,
+    cluster: &'a Cluster,
     /// Empty for all.
     namespace: &'a str,
     /// The API groups of the server, each with its preferred version; none if they can't be read.
@@ -43,27 +47,23 @@ struct Found {
     figures: Option<Vec<Value>>,
 }
 
-/// Every check; only the first one if the server can't be reached.
-pub(super) async fn findings(requests: &Requests, args: &Args) -> Vec<Finding> {
-    let (reply, ahead) = requests.first().await;
+/// Runs every check for the autoscalers of `namespace`; only the first one if the server can't be reached. With `as_controller`,
+/// it also checks the rights that a controller needs in that namespace. An empty name means all namespaces.
+pub async fn examine(cluster: &Cluster, namespace: &str, as_controller: Option<&str>) -> Report {
+    let cluster = &cluster.with_time_limit(TIME_LIMIT);
+    let (reply, ahead) = requests::first(cluster).await;
     let reached = server::reached(&reply);
     if reached.is_problem() {
-        return vec![reached];
+        return Report::new(vec![reached]);
     }
     let mut findings = vec![reached, server::clocks(ahead)];
-    let own = requests.kube.default_namespace();
-    let namespace = match &args.namespace {
-        _ if args.all_namespaces => "",
-        Some(namespace) => namespace,
-        None => own,
-    };
     let scope = Scope {
-        requests,
+        cluster,
         namespace,
-        groups: groups(requests).await,
+        groups: groups(cluster).await,
     };
     // By the clock of the server.
-    let now = || Instant(requests.clock.now_ms()).plus(ahead.unwrap_or(Span(0)));
+    let now = || Instant(cluster.clock.now_ms()).plus(ahead.unwrap_or(Span(0)));
     let replies = join_all(Api::ALL.map(|api| scope.probe(api))).await;
     let probed = now();
     let is_slow = |reply: &Result<_, _>| matches!(reply, Err(Trouble::Silent(_)));
@@ -81,26 +81,25 @@ pub(super) async fn findings(requests: &Requests, args: &Args) -> Vec<Finding> {
     let needed = rights::of_reader(namespace, |group| scope.groups.contains_key(group));
     findings.extend(rights::findings(
         User::Reader,
-        &checked(requests, needed).await,
+        &checked(cluster, needed).await,
     ));
-    if args.as_controller {
-        let namespace = args.namespace.as_deref().unwrap_or_default();
+    if let Some(namespace) = as_controller {
         let autoscalers = found.as_ref().map_or(&[][..], |found| &found.autoscalers);
-        let needed = of_controller(requests, namespace, autoscalers).await;
+        let needed = of_controller(cluster, namespace, autoscalers).await;
         findings.extend(rights::findings(
             User::Controller,
-            &checked(requests, needed).await,
+            &checked(cluster, needed).await,
         ));
     }
     findings.extend(match found {
         Ok(found) => scalers::findings(&found.autoscalers, &found.around),
         Err(finding) => vec![finding],
     });
-    findings
+    Report::new(findings)
 }
 
-async fn groups(requests: &Requests) -> BTreeMap<String, String> {
-    let list = requests.read("/apis").await.unwrap_or_default();
+async fn groups(cluster: &Cluster) -> BTreeMap<String, String> {
+    let list = cluster.read("/apis").await.unwrap_or_default();
     let groups = list["groups"].as_array().into_iter().flatten();
     let groups = groups.filter_map(|group| {
         let version = group["preferredVersion"]["groupVersion"].as_str()?;
@@ -113,12 +112,12 @@ impl Scope<'_> {
     /// The autoscalers, with custom and external metrics of at most `metrics_max` of them.
     async fn autoscalers(&self, metrics_max: usize) -> Result<Found, Finding> {
         let Self {
-            requests,
+            cluster,
             namespace,
             groups,
         } = self;
         let of = Some(*namespace).filter(|namespace| !namespace.is_empty());
-        let autoscalers = collect::autoscalers(&requests.kube, of).await;
+        let autoscalers = collect::autoscalers(cluster, of).await;
         let autoscalers = autoscalers.map_err(|error| scalers::unreadable(&error.to_string()))?;
         let mut found = Found {
             figures: (metrics_max > 0).then(Vec::new),
@@ -127,22 +126,15 @@ impl Scope<'_> {
         if let Some(version) = groups.get("keda.sh") {
             let version = version.trim_start_matches("keda.sh/");
             let place = collection("keda.sh", version, namespace, "scaledobjects");
-            found.around.extend(requests.read(&place).await.ok());
+            found.around.extend(cluster.read(&place).await.ok());
         }
-        let mut namespaces: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
-        for autoscaler in &autoscalers {
-            let namespace = autoscaler["metadata"]["namespace"].as_str();
-            let all = namespaces.entry(namespace.unwrap_or_default()).or_default();
-            all.push(autoscaler.clone());
-        }
-        let discovery = Discovery::default();
         let mut left = metrics_max;
-        for (namespace, all) in namespaces {
+        for (namespace, all) in collect::by_namespace(autoscalers.clone()) {
             let reads_more =
                 |one: &&Value| Api::Custom.is_read_by(one) || Api::External.is_read_by(one);
             let readers: Vec<_> = all.iter().filter(reads_more).take(left).cloned().collect();
             left -= readers.len();
-            let collector = Collector::new(&requests.kube, &discovery, namespace, all, None).await;
+            let collector = Collector::new(cluster, &namespace, all, None).await;
             found.around.extend(collector.surroundings().cloned());
             let answers = stream::iter(&readers).map(|reader| collector.answers(reader));
             let answers: Vec<_> = answers.buffered(AT_ONCE).collect().await;
@@ -164,7 +156,7 @@ impl Scope<'_> {
             (_, Some(version)) => format!("/apis/{version}"),
             (_, None) => format!("/apis/{group}"),
         };
-        self.requests.read(&place).await
+        self.cluster.get(&place).await.map_err(trouble)
     }
 }
 
@@ -202,16 +194,19 @@ fn asked<'a>(
     }
 }
 
-async fn checked(requests: &Requests, rights: Vec<Right>) -> Vec<(Right, Result<bool, Trouble>)> {
+async fn checked(cluster: &Cluster, rights: Vec<Right>) -> Vec<(Right, Result<bool, Trouble>)> {
     let answers = stream::iter(rights).map(async |right| {
-        let answer = requests.review(&right.review()).await;
+        let answer = cluster
+            .post(REVIEWS, &right.review())
+            .await
+            .map_err(trouble);
         (right, answer.map(|answer| rights::is_allowed(&answer)))
     });
     answers.buffered(AT_ONCE).collect().await
 }
 
 /// The rights of a controller for the built-in kind, with those for the targets of these autoscalers.
-async fn of_controller(requests: &Requests, namespace: &str, autoscalers: &[Value]) -> Vec<Right> {
+async fn of_controller(cluster: &Cluster, namespace: &str, autoscalers: &[Value]) -> Vec<Right> {
     let mut rights = Vec::new();
     let mut add = |row: &flyball_controller::rights::Right, group: &str, resource: &str| {
         let namespace = if row.source == Source::LeaseNamespace {
@@ -228,7 +223,7 @@ async fn of_controller(requests: &Requests, namespace: &str, autoscalers: &[Valu
             without: row.without.to_owned(),
         }));
     };
-    let others = other_kinds(requests, autoscalers).await;
+    let others = other_kinds(cluster, autoscalers).await;
     for row in RIGHTS.iter().filter(|row| row.kind != Some(Kind::Twin)) {
         match row.source {
             // The list of API groups has been read already.
@@ -246,19 +241,17 @@ async fn of_controller(requests: &Requests, namespace: &str, autoscalers: &[Valu
 }
 
 /// The scales of targets that aren't part of Kubernetes, such as `rollouts/scale` of `argoproj.io`.
-async fn other_kinds(requests: &Requests, autoscalers: &[Value]) -> BTreeSet<(String, String)> {
+async fn other_kinds(cluster: &Cluster, autoscalers: &[Value]) -> BTreeSet<(String, String)> {
     let targets = autoscalers.iter().filter_map(|one| {
         let target = &one["spec"]["scaleTargetRef"];
         let (version, kind) = (target["apiVersion"].as_str()?, target["kind"].as_str()?);
         let (group, _) = version.split_once('/')?;
-        Some((group, version, kind)).filter(|_| group != "apps")
+        Some((group, kind)).filter(|_| group != "apps")
     });
-    let discovery = Discovery::default();
     let mut found = BTreeSet::new();
-    for (group, version, kind) in targets.collect::<BTreeSet<_>>() {
-        let place = format!("/apis/{version}");
-        if let Some(resource) = discovery.resource(&requests.kube, &place, kind).await {
-            found.insert((group.to_owned(), format!("{resource}/scale")));
+    for (group, kind) in targets.collect::<BTreeSet<_>>() {
+        if let Ok(Some(kind)) = cluster.mapping(group, kind).await {
+            found.insert((kind.group, format!("{}/scale", kind.resource)));
         }
     }
     found

@@ -1,11 +1,10 @@
 //! Reads what decides autoscalers from a cluster, as objects that `flyball-explain` understands: the autoscalers with their
-//! targets, the pods, and the answers of the metrics APIs. A viewer's rights are enough.
+//! targets, the pods, and the answers of the metrics APIs. A viewer's rights are enough. It explains nothing itself.
 
 mod lists;
 mod metrics;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_controller::path::{collection, segment, with_query};
@@ -14,14 +13,14 @@ use futures::future::join;
 use futures::stream::{self, StreamExt as _};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
-use tokio::sync::Mutex;
 
-use crate::cluster::{self, ClusterError};
-pub(crate) use lists::Lists;
-use lists::{EVENTS, Kind, OWNERS, PODS, USAGE, VERTICALS};
+use crate::{Cluster, ClusterError};
+use lists::{EVENTS, Kind, Lists, OWNERS, PODS, USAGE, VERTICALS};
 
 /// Requests that are sent at the same time.
 const AT_ONCE: usize = 16;
+/// Many clusters have a namespace for each service.
+const NAMESPACES_AT_ONCE: usize = 8;
 /// Targets of other autoscalers that are read for one autoscaler, to find those that select the same pods.
 const NEIGHBOURS_MAX: usize = 50;
 /// Groups and versions of autoscalers: the built-in kind and its twin.
@@ -30,7 +29,7 @@ const AUTOSCALERS: &str = "horizontalpodautoscalers";
 
 /// Autoscalers of one namespace with their targets. What several of them need is read once.
 pub(crate) struct Collector<'a> {
-    client: &'a kube::Client,
+    cluster: &'a Cluster,
     namespace: &'a str,
     lists: Option<&'a Lists>,
     /// By `spec.scaleTargetRef`.
@@ -53,22 +52,18 @@ struct Target {
     autoscalers: Vec<Value>,
 }
 
-/// The resources of each API version that was asked for.
-#[derive(Default)]
-pub(crate) struct Discovery(Mutex<BTreeMap<String, Arc<Value>>>);
-
 /// All autoscalers, of one namespace or of the cluster.
 ///
 /// # Errors
 /// The server doesn't answer, or may not be asked.
-pub(crate) async fn autoscalers(
-    client: &kube::Client,
+pub async fn autoscalers(
+    cluster: &Cluster,
     namespace: Option<&str>,
 ) -> Result<Vec<Value>, ClusterError> {
     let mut all = Vec::new();
     for (group, version) in KINDS {
         let place = collection(group, version, namespace.unwrap_or_default(), AUTOSCALERS);
-        let mut list = match cluster::read(client, &place).await {
+        let mut list = match cluster.read(&place).await {
             Ok(list) => list,
             // Few clusters have twins, and without the definition of the kind hardly anybody may list them.
             Err(ClusterError::Missing(_) | ClusterError::Refused(_)) if group != KINDS[0].0 => {
@@ -99,22 +94,76 @@ pub(crate) async fn autoscalers(
     Ok(all)
 }
 
-/// The autoscaler `name`; the built-in kind comes first.
+/// Everything that decides the autoscaler `name`, beginning with itself.
 ///
 /// # Errors
 /// The server doesn't answer, or there is no such autoscaler.
-pub(crate) async fn autoscaler(
-    client: &kube::Client,
+pub async fn one(
+    cluster: &Cluster,
     namespace: &str,
     name: &str,
-) -> Result<Value, ClusterError> {
+) -> Result<Vec<Value>, ClusterError> {
+    let own = autoscaler(cluster, namespace, name).await?;
+    let others = autoscalers(cluster, Some(namespace)).await;
+    let others = others.unwrap_or_default().into_iter();
+    let others = others
+        .filter(|other| !is_same(other, &own))
+        .take(NEIGHBOURS_MAX);
+    let all = [own.clone()].into_iter().chain(others).collect();
+    let collector = Collector::new(cluster, namespace, all, None).await;
+    Ok(collector.objects(&own).await)
+}
+
+/// Calls `reduce` for each autoscaler of a namespace, or of the cluster, with its name and everything that decides it. Only the
+/// results are kept. Without `whole_pods`, pods may have only the fields that a decision reads, which saves many requests.
+///
+/// # Errors
+/// The autoscalers can't be listed.
+pub async fn all<T>(
+    cluster: &Cluster,
+    namespace: Option<&str>,
+    whole_pods: bool,
+    reduce: impl Fn(&str, Vec<Value>) -> T,
+) -> Result<Vec<T>, ClusterError> {
+    let autoscalers = autoscalers(cluster, namespace).await?;
+    let lists = if whole_pods {
+        None
+    } else {
+        Some(Lists::read(cluster, namespace, autoscalers.len()).await)
+    };
+    let found = stream::iter(by_namespace(autoscalers)).map(async |(namespace, autoscalers)| {
+        let collector = Collector::new(cluster, &namespace, autoscalers, lists.as_ref()).await;
+        let targets = collector.targets.values();
+        let found = stream::iter(targets.flat_map(|target| &target.autoscalers));
+        let found = found.map(async |autoscaler| {
+            let name = autoscaler["metadata"]["name"].as_str().unwrap_or_default();
+            reduce(name, collector.objects(autoscaler).await)
+        });
+        found.buffer_unordered(AT_ONCE).collect::<Vec<_>>().await
+    });
+    Ok(found.buffered(NAMESPACES_AT_ONCE).concat().await)
+}
+
+/// The autoscalers of each namespace.
+pub(crate) fn by_namespace(autoscalers: Vec<Value>) -> BTreeMap<String, Vec<Value>> {
+    let mut namespaces = ByName::new();
+    for autoscaler in autoscalers {
+        let namespace = autoscaler["metadata"]["namespace"].as_str();
+        let namespace = namespace.unwrap_or_default().to_owned();
+        namespaces.entry(namespace).or_default().push(autoscaler);
+    }
+    namespaces
+}
+
+/// The autoscaler `name`; the built-in kind comes first.
+async fn autoscaler(cluster: &Cluster, namespace: &str, name: &str) -> Result<Value, ClusterError> {
     let place = |(group, version)| {
         let all = collection(group, version, namespace, AUTOSCALERS);
         format!("{all}/{}", segment(name))
     };
-    match cluster::read(client, &place(KINDS[0])).await {
+    match cluster.read(&place(KINDS[0])).await {
         Err(ClusterError::Missing(text)) => {
-            let twin = cluster::read(client, &place(KINDS[1])).await;
+            let twin = cluster.read(&place(KINDS[1])).await;
             twin.map_err(|_| ClusterError::Missing(text))
         }
         found => found,
@@ -124,8 +173,7 @@ pub(crate) async fn autoscaler(
 impl<'a> Collector<'a> {
     /// Reads the targets of all these autoscalers, which are of one namespace.
     pub(crate) async fn new(
-        client: &'a kube::Client,
-        discovery: &Discovery,
+        cluster: &'a Cluster,
         namespace: &'a str,
         autoscalers: Vec<Value>,
         lists: Option<&'a Lists>,
@@ -144,7 +192,7 @@ impl<'a> Collector<'a> {
             async move {
                 let found = match listed {
                     Some(found) => found,
-                    None => target(client, discovery, namespace, &reference)
+                    None => target(cluster, namespace, &reference)
                         .await
                         .unwrap_or_default(),
                 };
@@ -159,7 +207,7 @@ impl<'a> Collector<'a> {
         });
         let mut collector = Self {
             targets: targets.buffer_unordered(AT_ONCE).collect().await,
-            client,
+            cluster,
             namespace,
             lists,
             verticals: ByName::new(),
@@ -173,28 +221,8 @@ impl<'a> Collector<'a> {
         collector
     }
 
-    /// The autoscalers that it was made for.
-    pub(crate) fn autoscalers(&self) -> impl Iterator<Item = &Value> {
-        self.targets.values().flat_map(|target| &target.autoscalers)
-    }
-
-    /// The same for one autoscaler, with as many others as can claim its pods.
-    pub(crate) async fn around(
-        client: &'a kube::Client,
-        namespace: &'a str,
-        autoscaler: &Value,
-    ) -> Self {
-        let others = autoscalers(client, Some(namespace)).await;
-        let others = others.unwrap_or_default().into_iter();
-        let others = others
-            .filter(|other| !is_same(other, autoscaler))
-            .take(NEIGHBOURS_MAX);
-        let all = [autoscaler.clone()].into_iter().chain(others).collect();
-        Self::new(client, &Discovery::default(), namespace, all, None).await
-    }
-
     /// Everything that decides one of the autoscalers.
-    pub(crate) async fn objects(&self, autoscaler: &Value) -> Vec<Value> {
+    async fn objects(&self, autoscaler: &Value) -> Vec<Value> {
         let own = reference(autoscaler);
         let mut objects = vec![autoscaler.clone()];
         for (all, of) in [
@@ -237,7 +265,7 @@ impl<'a> Collector<'a> {
             .and_then(|lists| lists.select(USAGE, self.namespace, selector));
         // Only a request shows why there is no usage.
         let usage = usage.filter(|list| list["items"].get(0).is_some());
-        metrics::answers(self.client, autoscaler, &selector.to_string(), usage).await
+        metrics::answers(self.cluster, autoscaler, &selector.to_string(), usage).await
     }
 
     /// The objects that a selector matches, as a list; `None` if they can't be read.
@@ -252,7 +280,7 @@ impl<'a> Collector<'a> {
             kind.path(self.namespace),
             &[("labelSelector", &selector.to_string())],
         );
-        cluster::read(self.client, &path).await.ok()
+        self.cluster.read(&path).await.ok()
     }
 
     /// All objects of a kind, by the name that they have at `pointer`.
@@ -303,60 +331,6 @@ impl<'a> Collector<'a> {
     }
 }
 
-impl Discovery {
-    /// A page of the discovery; null if it can't be read.
-    async fn read(&self, client: &kube::Client, place: &str) -> Arc<Value> {
-        let mut known = self.0.lock().await;
-        if !known.contains_key(place) {
-            let found = cluster::read(client, place).await.unwrap_or_default();
-            known.insert(place.to_owned(), Arc::new(found));
-        }
-        known[place].clone()
-    }
-
-    /// A version of the group that has the kind, and its resource. The controller also ignores the version in a reference.
-    async fn served(
-        &self,
-        client: &kube::Client,
-        group: &str,
-        kind: &str,
-    ) -> Option<(String, String)> {
-        if group.is_empty() {
-            return Some((
-                "v1".to_owned(),
-                self.resource(client, "/api/v1", kind).await?,
-            ));
-        }
-        let place = format!("/apis/{}", segment(group));
-        for served in self.read(client, &place).await["versions"].as_array()? {
-            let version = served["version"].as_str()?;
-            let place = format!("{place}/{}", segment(version));
-            if let Some(resource) = self.resource(client, &place, kind).await {
-                return Some((version.to_owned(), resource));
-            }
-        }
-        None
-    }
-
-    /// The resource of a kind, such as `deployments`. The API server also finds a kind in lower case.
-    pub(crate) async fn resource(
-        &self,
-        client: &kube::Client,
-        place: &str,
-        kind: &str,
-    ) -> Option<String> {
-        let known = self.read(client, place).await;
-        let mut resources = known["resources"].as_array()?.iter();
-        let found = resources.find(|one| {
-            let is_kind = one["kind"]
-                .as_str()
-                .is_some_and(|own| own == kind || own.to_lowercase() == kind);
-            is_kind && one["name"].as_str().is_some_and(|name| !name.contains('/'))
-        })?;
-        Some(found["name"].as_str()?.to_owned())
-    }
-}
-
 fn reference(autoscaler: &Value) -> String {
     autoscaler["spec"]["scaleTargetRef"].to_string()
 }
@@ -378,23 +352,15 @@ fn listed_target(object: Value) -> (String, Target) {
 }
 
 /// The target of a reference; `None` if it can't be read.
-async fn target(
-    client: &kube::Client,
-    discovery: &Discovery,
-    namespace: &str,
-    reference: &str,
-) -> Option<Target> {
+async fn target(cluster: &Cluster, namespace: &str, reference: &str) -> Option<Target> {
     let reference: Value = serde_json::from_str(reference).ok()?;
     let text = |key: &str| reference[key].as_str().unwrap_or_default();
     let (group, _) = text("apiVersion").split_once('/').unwrap_or_default();
-    let (version, resource) = discovery.served(client, group, text("kind")).await?;
-    let place = format!(
-        "{}/{}",
-        collection(group, &version, namespace, &resource),
-        segment(text("name"))
-    );
-    let object = cluster::read(client, &place).await.ok()?;
-    let Ok(mut scale) = cluster::read(client, &format!("{place}/scale")).await else {
+    let kind = cluster.mapping(group, text("kind")).await.ok()??;
+    let all = collection(&kind.group, &kind.version, namespace, &kind.resource);
+    let place = format!("{all}/{}", segment(text("name")));
+    let object = cluster.read(&place).await.ok()?;
+    let Ok(mut scale) = cluster.read(&format!("{place}/scale")).await else {
         return Some(Target {
             objects: vec![object],
             ..Target::default()

@@ -6,10 +6,12 @@ use flyball_explain::question::Question;
 use serde::Deserialize as _;
 use serde_json::Value;
 
+use crate::Cluster;
+
 /// One object for each question that got a response. `pods` is the selector of the target, and `usage` the usage of
 /// its pods, if that is known already.
 pub(super) async fn answers(
-    client: &kube::Client,
+    cluster: &Cluster,
     hpa: &Value,
     pods: &str,
     mut usage: Option<Value>,
@@ -22,25 +24,23 @@ pub(super) async fn answers(
         // The first question is the one about the usage.
         answers.extend(match usage.take() {
             Some(list) => Some(question.answered(question.api.versions[0], Ok(list))),
-            None => answer(client, &question).await,
+            None => answer(cluster, &question).await,
         });
     }
     answers
 }
 
 /// The response of the first version of the API that knows the metric.
-async fn answer(client: &kube::Client, question: &Question) -> Option<Value> {
+async fn answer(cluster: &Cluster, question: &Question) -> Option<Value> {
     let query = question.query.iter();
     let query: Vec<_> = query.map(|(key, value)| (*key, value.as_str())).collect();
     let mut answer = None;
     for version in question.api.versions {
         let path: Vec<_> = question.path(version).into_iter().map(segment).collect();
         let path = with_query(format!("/{}", path.join("/")), &query);
-        let request = http::Request::get(path).body(Vec::new()).ok()?;
-        let response = match client.request(request).await {
+        let response = match cluster.get(&path).await {
             Ok(list) => Ok(list),
-            Err(kube::Error::Api(status)) => Err(status.code),
-            Err(_) => return None,
+            Err(error) => Err(error.code()?),
         };
         let is_unknown = response == Err(404);
         answer = Some(question.answered(version, response));
@@ -53,14 +53,15 @@ async fn answer(client: &kube::Client, question: &Question) -> Option<Value> {
 
 #[cfg(test)]
 mod tests {
-    use kube::client::Body;
+    use flyball_clock::Clock;
+    use flyball_controller::transport::Transport;
     use serde_json::json;
 
     use super::*;
 
     #[tokio::test]
     async fn an_adapter_with_the_older_version_is_found_and_errors_keep_their_code() {
-        let server = tower::service_fn(|request: http::Request<Body>| async move {
+        let server = tower::service_fn(|request: http::Request<_>| async move {
             let code = match request.uri().path() {
                 "/apis/metrics.k8s.io/v1beta1/namespaces/shop/pods" => 503,
                 "/apis/custom.metrics.k8s.io/v1beta1/namespaces/shop/gateways.example.com/front/hits" => {
@@ -69,13 +70,12 @@ mod tests {
                 _ => 404,
             };
             let body = json!({"code": code, "items": [{"value": "7"}]}).to_string();
-            http::Response::builder()
-                .status(code)
-                .body(Body::from(body.into_bytes()))
+            http::Response::builder().status(code).body(body)
         });
         let object = json!({"metric": {"name": "hits"}, "describedObject": {"apiVersion": "example.com/v1", "kind": "Gateway", "name": "front"}});
         let hpa = json!({"metadata": {"namespace": "shop"}, "spec": {"metrics": [{"type": "Object", "object": object}]}});
-        let found = answers(&kube::Client::new(server, "shop"), &hpa, "app=web", None).await;
+        let cluster = Cluster::new(Transport::in_process(server), Clock::starting_at(0));
+        let found = answers(&cluster, &hpa, "app=web", None).await;
         assert_eq!(found[0]["code"], 503);
         assert_eq!(found[1]["items"][0]["value"], "7");
     }

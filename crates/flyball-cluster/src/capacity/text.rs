@@ -1,4 +1,4 @@
-//! Prints the arithmetic, so that a reader can check it.
+//! The arithmetic as text, so that a reader can check it.
 
 use std::fmt::Write as _;
 use std::time::Duration;

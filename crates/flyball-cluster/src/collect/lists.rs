@@ -7,14 +7,14 @@ use std::sync::Arc;
 
 use flyball_api::pod::{Pod, PodMeta};
 use flyball_api::selector::Selector;
-use flyball_clock::Clock;
-use flyball_controller::api_client::ApiClient;
 use flyball_controller::labelled::Labelled;
 use flyball_controller::path::collection;
 use flyball_controller::source::{FromProtobuf, RoundError, Source, Watched};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
+
+use crate::Cluster;
 
 /// From this number of autoscalers on, lists are read.
 const FROM: usize = 50;
@@ -77,8 +77,8 @@ type List = BTreeMap<String, Labelled<Box<str>>>;
 
 impl Lists {
     /// Reads what a number of `autoscalers` need, of one namespace or of all. Listed pods have only the fields of [`Pod`].
-    pub(crate) async fn read(
-        client: &ApiClient,
+    pub(super) async fn read(
+        cluster: &Cluster,
         namespace: Option<&str>,
         autoscalers: usize,
     ) -> Self {
@@ -86,7 +86,7 @@ impl Lists {
             return Self::default();
         }
         let reader = Reader {
-            client,
+            cluster,
             namespace: namespace.unwrap_or_default(),
             limit: autoscalers * OBJECTS_FOR_EACH,
         };
@@ -143,7 +143,7 @@ impl Lists {
 }
 
 struct Reader<'a> {
-    client: &'a ApiClient,
+    cluster: &'a Cluster,
     namespace: &'a str,
     limit: usize,
 }
@@ -155,8 +155,8 @@ impl Reader<'_> {
         Item<T>: Watched,
     {
         let source = Source::new(
-            self.client.clone(),
-            Clock::system(),
+            self.cluster.client.clone(),
+            self.cluster.clock.clone(),
             kind.path(self.namespace),
             kind.name,
         );

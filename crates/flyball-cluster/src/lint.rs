@@ -1,11 +1,9 @@
-//! Reads the autoscalers of a cluster and what rules compare them with. A viewer's rights are enough.
-
-use std::path::Path;
+//! Reads the autoscalers of a cluster and what the rules of `flyball lint` compare them with. A viewer's rights are enough.
+//! It does not know the rules.
 
 use flyball_controller::path::{collection, with_query};
 
-use crate::cluster::{self, ClusterError};
-use crate::output;
+use crate::{Cluster, ClusterError};
 
 /// Group, version and resource of what is read.
 const RESOURCES: [(&str, &str, &str); 8] = [
@@ -22,39 +20,27 @@ const RESOURCES: [(&str, &str, &str); 8] = [
 /// Objects in one answer, so that none gets too large.
 const PAGE: &str = "250";
 
-/// Where to look.
-pub(super) struct Place {
-    /// `None` for the namespace of the kubeconfig.
-    pub(super) namespace: Option<String>,
-    pub(super) is_everywhere: bool,
-}
-
-/// All objects as JSON lists, one after the other.
+/// All objects of a namespace, or of the cluster, as JSON lists, one after the other.
 ///
 /// # Errors
-/// The autoscalers can't be listed. If others can't, the rules that need them find nothing.
-pub(super) async fn objects(
-    kubeconfig: Option<&Path>,
-    place: Place,
+/// The autoscalers can't be listed. If another resource can't, `skipped` gets its name and the reason.
+pub async fn objects(
+    cluster: &Cluster,
+    namespace: Option<&str>,
+    mut skipped: impl FnMut(&str, ClusterError),
 ) -> Result<Vec<u8>, ClusterError> {
-    let client = cluster::connect_to(kubeconfig).await?;
-    let namespace = match place.namespace {
-        _ if place.is_everywhere => String::new(),
-        Some(namespace) => namespace,
-        None => client.default_namespace().to_owned(),
-    };
     let mut text = String::new();
     for (index, (group, version, resource)) in RESOURCES.into_iter().enumerate() {
-        let path = collection(group, version, &namespace, resource);
+        let path = collection(group, version, namespace.unwrap_or_default(), resource);
         let mut token = String::new();
         loop {
             let query = [("limit", PAGE), ("continue", &token)];
-            let list = match cluster::read(&client, &with_query(path.clone(), &query)).await {
+            let list = match cluster.read(&with_query(path.clone(), &query)).await {
                 Ok(list) => list,
                 // Its definition isn't installed.
                 Err(ClusterError::Missing(_)) if index > 0 => break,
                 Err(error) if index > 0 => {
-                    output::talk(format_args!("{resource} are not checked: {error}"));
+                    skipped(resource, error);
                     break;
                 }
                 Err(error) => return Err(error),

@@ -1,14 +1,13 @@
 //! Runs a scenario on a plane: creates its objects, starts its loads, and does its rollouts at
-//! their times.
+//! their times. It does not start the plane or a controller.
 
 use std::time::Duration;
 
 use flyball_api::time::Time;
-use flyball_clock::Clock;
 use flyball_sim::scenario::{Placed, Scenario};
 use serde_json::{Value, json};
 
-use crate::cluster::{self, ClusterError};
+use crate::{Cluster, ClusterError};
 
 /// Most pods need about two seconds; if some take much longer, the scenario starts without them.
 const READY_WITHIN: Duration = Duration::from_secs(10);
@@ -16,53 +15,47 @@ const LOOK_EVERY: Duration = Duration::from_millis(100);
 
 /// Creates the objects, and starts the loads as soon as there are pods, as in the simulator.
 /// Objects of an earlier run with the same names get the settings of the scenario.
-pub(crate) async fn begin(
-    client: &kube::Client,
-    clock: &Clock,
-    scenario: &Scenario,
-) -> Result<(), ClusterError> {
+pub async fn begin(cluster: &Cluster, scenario: &Scenario) -> Result<(), ClusterError> {
+    let clock = &cluster.clock;
     let workloads = || scenario.workloads_at(&Time::from_millis(clock.now_ms()).to_string());
     for placed in workloads() {
-        put(client, &placed).await?;
+        put(cluster, &placed).await?;
     }
     let deployments: Vec<_> = workloads().into_iter().filter(is_deployment).collect();
     let paths: Vec<String> = deployments.iter().map(of).collect();
-    first_pods(client, clock, &paths).await?;
+    first_pods(cluster, &paths).await?;
     for placed in workloads() {
-        put(client, &placed).await?;
+        put(cluster, &placed).await?;
     }
     // Created last, so that their first syncs find pods.
     for placed in scenario.autoscalers() {
-        match cluster::delete(client, &of(&placed), &json!({})).await {
+        match cluster.delete(&of(&placed), &json!({})).await {
             Ok(()) | Err(ClusterError::Missing(_)) => {}
             Err(error) => return Err(error),
         }
-        cluster::create(client, &placed.path, &placed.object).await?;
+        cluster.create(&placed.path, &placed.object).await?;
     }
     Ok(())
 }
 
 /// Creates the object, or gives the one of an earlier run its settings.
-async fn put(client: &kube::Client, placed: &Placed) -> Result<(), ClusterError> {
+async fn put(cluster: &Cluster, placed: &Placed) -> Result<(), ClusterError> {
     let object = &placed.object;
-    match cluster::create(client, &placed.path, object).await {
+    match cluster.create(&placed.path, object).await {
         Err(ClusterError::Exists) => {}
         created => return created.map(drop),
     }
     let annotations = &object["metadata"]["annotations"];
     let change = json!({"metadata": {"annotations": annotations}, "spec": object["spec"]});
-    match cluster::merge(client, &of(placed), &change).await {
+    match cluster.merge(&of(placed), &change).await {
         Err(ClusterError::Refused(why)) => Err(ClusterError::Earlier(why)),
         merged => merged.map(drop),
     }
 }
 
 /// Waits until the Deployments at `paths` have all their pods.
-pub(crate) async fn first_pods(
-    client: &kube::Client,
-    clock: &Clock,
-    paths: &[String],
-) -> Result<(), ClusterError> {
+pub async fn first_pods(cluster: &Cluster, paths: &[String]) -> Result<(), ClusterError> {
+    let clock = &cluster.clock;
     let until = clock
         .now_ms()
         .saturating_add(READY_WITHIN.as_millis() as i64);
@@ -71,10 +64,10 @@ pub(crate) async fn first_pods(
         ready < found["spec"]["replicas"].as_i64().unwrap_or(1)
     };
     for path in paths {
-        let mut found = cluster::read(client, path).await?;
+        let mut found = cluster.read(path).await?;
         while is_short(&found) && clock.now_ms() < until {
             clock.sleep(LOOK_EVERY).await;
-            found = cluster::read(client, path).await?;
+            found = cluster.read(path).await?;
         }
     }
     // Samples include them from the next second on.
@@ -84,19 +77,16 @@ pub(crate) async fn first_pods(
 }
 
 /// Creates the object if it is missing.
-pub(crate) async fn make(
-    client: &kube::Client,
-    path: &str,
-    object: &Value,
-) -> Result<(), ClusterError> {
-    match cluster::create(client, path, object).await {
+pub async fn make(cluster: &Cluster, path: &str, object: &Value) -> Result<(), ClusterError> {
+    match cluster.create(path, object).await {
         Ok(_) | Err(ClusterError::Exists) => Ok(()),
         Err(error) => Err(error),
     }
 }
 
 /// Changes the templates at the scenario's times, counted from now. Ends after the last one.
-pub(crate) async fn roll_out(client: kube::Client, clock: Clock, scenario: Scenario) {
+pub async fn roll_out(cluster: Cluster, scenario: Scenario) {
+    let clock = &cluster.clock;
     let begun_ms = clock.now_ms();
     let deployments = scenario.workloads_at("").into_iter().filter(is_deployment);
     let mut rollouts: Vec<(i32, String)> = Vec::new();
@@ -111,7 +101,7 @@ pub(crate) async fn roll_out(client: kube::Client, clock: Clock, scenario: Scena
         let version = json!({"rollout": clock.now_ms().to_string()});
         let change = json!({"spec": {"template": {"metadata": {"annotations": version}}}});
         // The user may have deleted the Deployment.
-        if let Err(error) = cluster::merge(&client, &path, &change).await {
+        if let Err(error) = cluster.merge(&path, &change).await {
             tracing::warn!(%path, %error, "a rollout of the scenario could not start");
         }
     }
@@ -129,6 +119,8 @@ fn of(Placed { path, object }: &Placed) -> String {
 
 #[cfg(test)]
 mod tests {
+    use flyball_clock::Clock;
+    use flyball_controller::transport::Transport;
     use flyball_plane::{Config, Plane};
     use flyball_sim::scenario::Document;
 
@@ -141,7 +133,7 @@ mod tests {
         let clock = Clock::starting_at(1_767_225_600_000);
         let plane = Plane::open(Config::in_memory(1), clock.clone()).await;
         let plane = plane.unwrap();
-        let client = kube::Client::new(plane.service(), "default");
+        let cluster = Cluster::new(Transport::in_process(plane.service()), clock);
         for (replicas, target) in [(4, 80), (6, 50)] {
             let document = Document::read(SCENARIO.as_bytes(), &|_| Err(String::new()));
             let mut scenario = document.unwrap().scenario().unwrap();
@@ -149,12 +141,12 @@ mod tests {
             workload.deployment["spec"]["replicas"] = json!(replicas);
             let metric = "/spec/metrics/0/resource/target/averageUtilization";
             *workload.hpa.pointer_mut(metric).unwrap() = json!(target);
-            begin(&client, &clock, &scenario).await.unwrap();
+            begin(&cluster, &scenario).await.unwrap();
             let deployment = of(&scenario.workloads_at("")[0]);
-            let deployment = cluster::read(&client, &deployment).await.unwrap();
+            let deployment = cluster.read(&deployment).await.unwrap();
             assert_eq!(deployment["spec"]["replicas"], replicas);
             let hpa = of(&scenario.autoscalers()[0]);
-            let hpa = cluster::read(&client, &hpa).await.unwrap();
+            let hpa = cluster.read(&hpa).await.unwrap();
             assert_eq!(hpa.pointer(metric), Some(&json!(target)));
         }
         plane.shutdown().await;

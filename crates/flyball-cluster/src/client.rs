@@ -1,0 +1,169 @@
+//! The connection to a cluster, and single requests for objects as JSON. It does not know any kind, and leaves repetitions to
+//! [`ApiClient`].
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use flyball_clock::Clock;
+use flyball_controller::api_client::{ApiClient, Call, ClientMetrics, Rate};
+use flyball_controller::api_error::{ApiError, Asked};
+use flyball_controller::rest_mapper::{MapError, Mapping, RestMapper};
+use flyball_controller::transport::Transport;
+use http::Method;
+use prometheus::Registry;
+use serde_json::Value;
+use thiserror::Error;
+use tokio::sync::Mutex;
+
+const JSON: &str = "application/json";
+/// A command sends only a few requests, so it needs no rate limit.
+const UNLIMITED: Rate = Rate {
+    per_second: -1.0,
+    burst: 1,
+};
+
+/// Why a request failed.
+#[derive(Debug, Error)]
+#[non_exhaustive]
+pub enum ClusterError {
+    /// No response, or not one of an API server.
+    #[error("the API server does not answer: is `flyball up` or `flyball plane` running?")]
+    NoAnswer(#[source] Box<ApiError>),
+    /// The object exists already.
+    #[error("it exists already")]
+    Exists,
+    /// Somebody else changed the object first; the server's message.
+    #[error("{0}")]
+    Conflict(String),
+    /// There is no such object, or no such kind; the server's message.
+    #[error("{0}")]
+    Missing(String),
+    /// The server refused the request; its message.
+    #[error("{0}")]
+    Refused(String),
+    /// An object of an earlier run can't get the settings of a scenario; the server's message.
+    #[error("{0}; it is from an earlier run, and --reset removes it")]
+    Earlier(String),
+}
+
+impl From<ApiError> for ClusterError {
+    fn from(error: ApiError) -> Self {
+        match error {
+            ApiError::Status {
+                code,
+                reason,
+                message,
+            } => match (code, reason.as_str()) {
+                (_, "AlreadyExists") => Self::Exists,
+                (_, "Conflict") => Self::Conflict(message),
+                (404, _) => Self::Missing(message),
+                _ => Self::Refused(message),
+            },
+            other => Self::NoAnswer(Box::new(other)),
+        }
+    }
+}
+
+/// A connection to the API server of a cluster. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct Cluster {
+    pub(crate) client: ApiClient,
+    pub(crate) clock: Clock,
+    transport: Transport,
+    /// Locked, so that of many lookups at the same time only the first one reads the discovery.
+    mapper: Arc<Mutex<RestMapper>>,
+}
+
+impl Cluster {
+    /// The cluster that `transport` leads to. No request is sent yet.
+    #[expect(clippy::missing_panics_doc, reason = "the registry is new")]
+    pub fn new(transport: Transport, clock: Clock) -> Self {
+        let metrics = ClientMetrics::register(&Registry::new()).expect("the registry is empty");
+        let client = ApiClient::new(transport.clone(), clock.clone(), UNLIMITED, metrics);
+        Self {
+            mapper: Arc::new(Mutex::new(RestMapper::new(client.clone()))),
+            client,
+            clock,
+            transport,
+        }
+    }
+
+    /// The same cluster, with a time limit for each request.
+    pub(crate) fn with_time_limit(&self, limit: Duration) -> Self {
+        let client = self.client.with_time_limit(limit);
+        Self {
+            mapper: Arc::new(Mutex::new(RestMapper::new(client.clone()))),
+            client,
+            ..self.clone()
+        }
+    }
+
+    /// The connection itself, which also knows the namespace of the kubeconfig.
+    pub fn transport(&self) -> &Transport {
+        &self.transport
+    }
+
+    /// Reads the object at `path`.
+    pub async fn read(&self, path: &str) -> Result<Value, ClusterError> {
+        Ok(self.get(path).await?)
+    }
+
+    /// Merges `change` into the object at `path`, and returns the result.
+    pub async fn merge(&self, path: &str, change: &Value) -> Result<Value, ClusterError> {
+        let body = Some(("application/merge-patch+json", change));
+        Ok(self.send(Method::PATCH, path, body).await?)
+    }
+
+    /// Creates an object in the collection at `path`.
+    pub(crate) async fn create(&self, path: &str, object: &Value) -> Result<Value, ClusterError> {
+        Ok(self.post(path, object).await?)
+    }
+
+    /// Deletes the object at `path` with these options.
+    pub(crate) async fn delete(&self, path: &str, options: &Value) -> Result<(), ClusterError> {
+        self.send(Method::DELETE, path, Some((JSON, options)))
+            .await?;
+        Ok(())
+    }
+
+    /// [`Self::read`] for callers that need the status code.
+    pub(crate) async fn get(&self, path: &str) -> Result<Value, ApiError> {
+        self.send(Method::GET, path, None).await
+    }
+
+    /// [`Self::create`] for callers that need the status code.
+    pub(crate) async fn post(&self, path: &str, object: &Value) -> Result<Value, ApiError> {
+        self.send(Method::POST, path, Some((JSON, object))).await
+    }
+
+    /// The resource of a kind in its preferred version, as the controller finds it; `None` if the server has no such kind.
+    pub(crate) async fn mapping(
+        &self,
+        group: &str,
+        kind: &str,
+    ) -> Result<Option<Mapping>, ClusterError> {
+        match self.mapper.lock().await.mappings(group, kind).await {
+            Ok(mappings) => Ok(mappings.into_iter().next()),
+            Err(MapError::NoKind { .. }) => Ok(None),
+            Err(MapError::Discovery(error)) => Err(error.into()),
+        }
+    }
+
+    async fn send(
+        &self,
+        method: Method,
+        path: &str,
+        body: Option<(&'static str, &Value)>,
+    ) -> Result<Value, ApiError> {
+        let call = Call {
+            method,
+            path,
+            asked: Asked {
+                resource: "",
+                name: "",
+            },
+            body: body.map(|(media_type, body)| (media_type, body.to_string().into_bytes())),
+        };
+        self.client.object(call).await
+    }
+}

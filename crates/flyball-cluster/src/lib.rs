@@ -1,0 +1,12 @@
+//! What the commands of `flyball` read from a cluster and do to it, with the client of the controller. Each module is the work of
+//! one command. Nothing here parses flags, prints, or reads the environment.
+
+pub mod capacity;
+mod client;
+pub mod collect;
+pub mod doctor;
+pub mod handover;
+pub mod lint;
+pub mod staging;
+
+pub use client::{Cluster, ClusterError};
