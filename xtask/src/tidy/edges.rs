@@ -169,6 +169,11 @@ const RULES: &[Rule] = &[
         never: &[],
     },
     Rule {
+        name: "flyball-released",
+        may: &[],
+        never: &[],
+    },
+    Rule {
         name: "xtask",
         may: &[],
         never: NO_CLUSTER,
