@@ -182,6 +182,11 @@ const RULES: &[Rule] = &[
         never: &[],
     },
     Rule {
+        name: "flyball-released",
+        may: &[],
+        never: &[],
+    },
+    Rule {
         name: "xtask",
         may: &[],
         never: NO_CLUSTER,
