@@ -80,7 +80,8 @@ def check_function(out: Printer, outer: Generics, path: str, function: Json) -> 
         yield generics.function("()", f"|{parameters}| {{ let _: {known(result[4:] or '()')} = {call}; }};")
     elif header["is_async"]:
         yield generics.function(f"({parameters}){result}", f"{call}.await", "async ")
-        yield generics.function(f"({parameters}) -> impl Send", call) + IF_IT_HOLDS
+        sendable = Generics((), tuple(f"{name}: Send + Sync" for name in generics.names() if not name.startswith("'")))
+        yield (generics + sendable).function(f"({parameters}) -> impl Send", call) + IF_IT_HOLDS
     else:
         yield generics.function(f"({parameters}){result}", call, "const " if header["is_const"] else "")
 
