@@ -207,7 +207,7 @@ workloads:
         external:
           metric: {name: oldest_message_seconds}
           target: {type: Value, value: "60"}
-- load: {external: {messages: [{labels: {queue: orders}, value: {steps: [[0, 60], [22, 90]]}}, {labels: {queue: mails}, value: 500}]}}
+- load: {external: {messages: [{labels: {queue: orders}, value: {steps: [[0, 60], [22, 90]]}}]}}
   deployment:
     apiVersion: apps/v1
     kind: Deployment

@@ -34,7 +34,7 @@ env: []
 bindAddress: 0.0.0.0
 
 crds:
-  # The definition of twins, on Kubernetes 1.34 and later.
+  # The CRD of twins, on Kubernetes 1.34 and later.
   install: true
   # It stays when the chart is removed. Without it, all twins would be deleted.
   keep: true

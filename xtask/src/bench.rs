@@ -33,7 +33,7 @@ struct Configuration {
 }
 
 const STEADY: Configuration = Configuration {
-    name: "c",
+    name: "steady",
     what: "a namespace for each, steady load",
     flags: &[],
     has_fewer_statuses: false,
@@ -43,33 +43,33 @@ const STEADY: Configuration = Configuration {
 const CONFIGURATIONS: [Configuration; 6] = [
     STEADY,
     Configuration {
-        name: "h",
-        what: "as c, moving load",
+        name: "moving",
+        what: "a namespace for each, moving load",
         flags: &["-moving"],
         ..STEADY
     },
     Configuration {
-        name: "s",
-        what: "as h, `--status-min-interval=60s`",
+        name: "fewer-writes",
+        what: "moving load, `--status-min-interval=60s`",
         flags: &["-moving"],
         has_fewer_statuses: true,
         ..STEADY
     },
     Configuration {
-        name: "i",
-        what: "as c, all in one namespace",
+        name: "one-namespace",
+        what: "steady load, all in one namespace",
         flags: &["-one-namespace"],
         ..STEADY
     },
     Configuration {
-        name: "b",
-        what: "as c, default limits",
+        name: "limited",
+        what: "steady load, default limits",
         is_limited: true,
         ..STEADY
     },
     Configuration {
-        name: "m",
-        what: "as s, default limits",
+        name: "limited-moving",
+        what: "moving load, `--status-min-interval=60s`, default limits",
         flags: &["-moving"],
         has_fewer_statuses: true,
         is_limited: true,

@@ -153,9 +153,9 @@ fn missing(view: &View<'_>) -> Vec<String> {
         let raw =
             format!("kubectl get --raw /apis/metrics.k8s.io/v1beta1/namespaces/{namespace}/pods");
         let what = if unknown {
-            "the figures of the metrics"
+            "the values of the metrics"
         } else {
-            "newer figures than those in the status"
+            "newer values than those in the status"
         };
         missing.push(format!("{what}: {raw}"));
     }

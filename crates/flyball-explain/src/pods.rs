@@ -47,7 +47,7 @@ pub(crate) fn rows(view: &View<'_>) -> Vec<PodRow> {
                 used,
                 counts: match metric.classes.get(index)? {
                     Class::Counted => "counted",
-                    Class::Missing => "no figure",
+                    Class::Missing => "no metrics",
                     Class::Unready => "not ready",
                     Class::Ignored => "ignored",
                 },

@@ -29,7 +29,7 @@ pub enum ReplayError {
     Autoscaler(#[source] serde_json::Error),
     /// The other specification reads something that the controller did not read.
     #[error(
-        "the records have no figures for {0}: other values of the same metrics and targets can be tried, other metrics can't"
+        "the records have no values for {0}: you can try other settings for the same metrics, but not other metrics"
     )]
     Metric(String),
 }
@@ -63,7 +63,7 @@ pub fn differences(recorded: &DecisionRecord, again: &DecisionRecord) -> Vec<&'s
 }
 
 /// Decisions of one autoscaler with another specification. It remembers its own recommendations. This is exact until the
-/// replica count becomes another one; from then on the pods and their load would have been others, too.
+/// replica count becomes another one; later decisions can't be compared, because the number of pods would differ.
 #[derive(Debug)]
 pub struct Other {
     spec: HorizontalPodAutoscalerSpec,

@@ -100,7 +100,7 @@ impl DeadTime {
         let ages = figures.values().map(|(end, _)| now.0 - end);
         let of = |time: fn(&Start) -> i64| Took::new(starts.iter().map(|(start, _)| time(start)));
         let parts = [
-            ("metrics", "age of the figures", Took::new(ages)),
+            ("metrics", "age of the values", Took::new(ages)),
             (
                 "sync",
                 "until the controller looks",

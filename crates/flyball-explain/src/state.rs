@@ -38,7 +38,7 @@ impl fmt::Display for State {
             Self::Overridden => "Changed by somebody else, too",
             Self::Flapping => "Up and down",
             Self::Off => "Switched off",
-            Self::Unknown => "Without figures",
+            Self::Unknown => "Without metrics",
             Self::Fine => "Fine",
         })
     }

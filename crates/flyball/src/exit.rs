@@ -3,14 +3,12 @@
 //! | code | meaning |
 //! |---|---|
 //! | 0 | done; also after Ctrl-C or SIGTERM, and if the output is closed |
-//! | 1 | something unexpected: please report it |
-//! | 2 | the command line: an unknown flag, an invalid value, flags that cannot be combined |
+//! | 1 | something unexpected: please report it. For `lint`: there are findings |
+//! | 2 | the command line: an unknown flag, an invalid value, flags that cannot be combined. For `lint` also: an input can't be read |
 //! | 3 | the address: the port is taken, or other machines could reach it and the flag that allows this is missing |
-//! | 4 | the data directory: it belongs to another program, is in use, has another format, or is not writable |
-//! | 5 | the cluster: the kubeconfig cannot be used, the server does not respond, or leadership is lost |
-//! | 6 | the object: it does not exist, the server refuses the change, or a manifest, a scenario or a part has problems |
-//!
-//! `flyball lint` ends as other linters do: 1 if there are findings, 2 if something can't be read.
+//! | 4 | the data directory or the folder of records: it belongs to another program, is in use, has another format, or is not writable |
+//! | 5 | the cluster: the kubeconfig cannot be used, the server does not respond, leadership is lost, or `doctor` has found problems |
+//! | 6 | the object: it does not exist, the server refuses the change, a manifest, a scenario or a part has problems, or `replay` computes another decision |
 
 use std::io;
 use std::net::SocketAddr;
@@ -82,6 +80,16 @@ pub(crate) struct ManifestsRefused {
 /// Appended to `--help`.
 pub(crate) const HELP: &str = "\
 Exit codes: 0 done, also after Ctrl-C; 1 unexpected; 2 command line; 3 address; 4 data directory; 5 cluster; 6 object.";
+
+/// Ends the help of a subcommand with the exit codes, unless it describes its own.
+pub(crate) fn with_codes(command: clap::Command) -> clap::Command {
+    let help = match command.get_after_help().map(ToString::to_string) {
+        Some(own) if own.contains("Exit codes:") => own,
+        Some(own) => format!("{own}\n\n{HELP}"),
+        None => HELP.to_owned(),
+    };
+    command.after_help(help)
+}
 
 /// How a command ends after an error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -33,6 +33,7 @@ use crate::exit::Exit;
 /// A Kubernetes Horizontal Pod Autoscaler whose every decision can be explained, and a cluster small enough to try it on.
 #[derive(Debug, Parser)]
 #[command(name = "flyball", version, after_help = exit::HELP, max_term_width = 120)]
+#[command(mut_subcommands = exit::with_codes)]
 struct Cli {
     #[command(subcommand)]
     command: Command,

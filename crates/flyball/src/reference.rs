@@ -12,6 +12,7 @@ use flyball_controller::monitor::Monitor;
 use flyball_controller::queue_metrics::QueueMetrics;
 use flyball_controller::rights::{MissingRights, Reach, Role};
 use flyball_core::message::Reason;
+use flyball_core::step::Hold;
 use prometheus::Registry;
 use prometheus::core::Collector;
 
@@ -33,6 +34,14 @@ fn each_page_is_what_the_program_says() {
         }
         let golden = std::fs::read_to_string(&path).unwrap_or_default();
         assert_eq!(text, golden, "{name} differs; `cargo xtask gen` writes it");
+    }
+}
+
+#[test]
+fn the_help_of_each_command_lists_exit_codes_once() {
+    for command in Cli::command().get_subcommands_mut() {
+        let help = command.render_long_help().to_string();
+        assert_eq!(help.matches("Exit codes:").count(), 1, "{help}");
     }
 }
 
@@ -75,10 +84,7 @@ fn section(command: &Command) -> String {
     let flags = command
         .get_arguments()
         .filter(|arg| arg.get_id() != "help" && !arg.is_hide_set());
-    let rows = flags.map(|flag| {
-        let help = flag.get_help().map(ToString::to_string);
-        [spelled(flag), default(flag), help.unwrap_or_default()]
-    });
+    let rows = flags.map(|flag| [spelled(flag), default(flag), described(flag)]);
     let (name, about) = (command.get_name(), about.unwrap_or_default());
     let flags = table(["flag", "default", "what"], rows);
     format!("## flyball {name}\n\n{about}\n\n{flags}\n")
@@ -87,6 +93,19 @@ fn section(command: &Command) -> String {
 fn spelled(flag: &Arg) -> String {
     let short = flag.get_short().map(|short| format!("-{short}, "));
     format!("`{}{flag}`", short.unwrap_or_default())
+}
+
+/// The help of a flag, with the values that it allows.
+fn described(flag: &Arg) -> String {
+    let help = flag.get_help().map(ToString::to_string).unwrap_or_default();
+    let values = flag.get_possible_values();
+    if values.is_empty() {
+        return help;
+    }
+    let values = values.iter().filter(|value| !value.is_hide_set());
+    let values = values.map(|value| format!("`{}`", value.get_name()));
+    let values: Vec<_> = values.collect();
+    format!("{help}. Values: {}", values.join(", "))
 }
 
 fn default(flag: &Arg) -> String {
@@ -161,6 +180,50 @@ fn reasons() -> String {
             when.to_owned(),
         ]
     });
-    let table = table(["reason", "condition", "event", "when"], rows);
-    format!("# Reasons\n\nThe reasons in an autoscaler's conditions and events.\n\n{table}")
+    let conditions = table(["reason", "condition", "event", "when"], rows);
+    let holds = Hold::ALL.map(|hold| [format!("`{}`", hold.id()), meaning(hold).to_owned()]);
+    let holds = table(["reason", "why the replicas stay"], holds.into_iter());
+    format!(
+        "# Reasons\n\n## Why it did not scale\n\n\
+        The log, `flyball up`, the simulator and decision records name the first of these reasons that a sync meets.\n\n{holds}\n\
+        ## Conditions and events\n\n`kubectl describe hpa` shows these reasons.\n\n{conditions}"
+    )
+}
+
+fn meaning(hold: Hold) -> &'static str {
+    match hold {
+        Hold::SameCount => "the metrics call for the present number of replicas",
+        Hold::InsideTolerance => {
+            "the metric is within the tolerance of its target, by default 10 %"
+        }
+        Hold::InsideToleranceAfterRefill => {
+            "the same, after unready pods and pods without metrics are counted, too"
+        }
+        Hold::DirectionFlip => {
+            "with these pods counted, the metric is on the other side of its target"
+        }
+        Hold::CountGuard => {
+            "with these pods counted, the result would be more replicas below the target, or fewer above it"
+        }
+        Hold::SaferRule => "a [safer rule](../safer-rules.md) prevents the change",
+        Hold::StabilizationWindow => {
+            "an earlier recommendation is still in the stabilization window"
+        }
+        Hold::RateLimit => {
+            "the scaling policies, or the built-in limit, allow no further change yet"
+        }
+        Hold::Disabled => "`selectPolicy: Disabled` turns this direction off",
+        Hold::BoundMin => "the target is at `minReplicas`",
+        Hold::BoundMax => "the target is at `maxReplicas`",
+        Hold::MetricsFailed => "no metric can be read",
+        Hold::PartialFailure => "a metric can't be read, and the others call for fewer replicas",
+        Hold::Selector => {
+            "the target's selector is missing or invalid, or another autoscaler selects the same pods"
+        }
+        Hold::ScaleUnreadable => "the scale of the target can't be read",
+        Hold::TargetTaken => {
+            "an autoscaler of the [other kind](../twin.md#two-autoscalers-for-one-target) scales the target"
+        }
+        Hold::Paused => "the target has zero replicas, and the autoscaler did not set them",
+    }
 }

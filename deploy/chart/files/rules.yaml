@@ -35,7 +35,7 @@ groups:
           summary: No replica of the controller is active, so no HPA is handled.
           description: >-
             Check in Prometheus whether the targets of the job flyball are up. If they are, none of them is the leader: find the reason
-            with `kubectl -n kube-system get leases` and in the logs.
+            with `kubectl get leases -A | grep flyball` and in the logs.
 
       # 10 % late is the first bucket of the histogram above "on time". KEP-6003 has no threshold.
       - alert: FlyballLate

@@ -14,7 +14,7 @@ usage: cargo xtask bench cluster --flyball FILE [OPTIONS] [-- FLAGS]
   --hpas N        number of autoscalers (default: 1000)
   --windows N     windows of each controller and configuration (default: 3)
   --seconds N     length of a window, best a multiple of 15 (default: 60)
-  --only c,h,i    configurations: c, h, s, i, b or m, as in docs/benchmarks.md (default: all)
+  --only NAME,... configurations, such as steady,moving; docs/benchmarks.md lists them (default: all)
   FLAGS           further flags of `flyball controller`";
 
 /// What to measure.
@@ -86,11 +86,12 @@ mod tests {
 
     #[test]
     fn what_comes_after_two_dashes_is_for_the_controller() {
-        let words = "--flyball Cargo.toml --only h,c --hpas 20 -- --status-min-interval 60s";
+        let words =
+            "--flyball Cargo.toml --only moving,steady --hpas 20 -- --status-min-interval 60s";
         let words: Vec<_> = words.split(' ').collect();
         let options = Options::parse(&words).unwrap();
         let names: Vec<_> = options.only.iter().map(|one| one.name).collect();
-        assert_eq!((names.join(""), options.autoscalers), ("hc".to_owned(), 20));
+        assert_eq!((names, options.autoscalers), (vec!["moving", "steady"], 20));
         assert_eq!(options.flags, ["--status-min-interval", "60s"]);
     }
 
@@ -100,7 +101,7 @@ mod tests {
             ("--hpas 20", "--flyball FILE is missing"),
             ("--flyball no-such-file", "cannot find no-such-file"),
             ("--hpas 0", "at least 1"),
-            ("--only c,x", "no configuration x"),
+            ("--only steady,x", "no configuration x"),
             ("--seconds", "--seconds has no value"),
             ("--fast 1", "no option --fast"),
         ] {

@@ -38,7 +38,7 @@ pub(super) fn text(result: &Value) -> String {
         };
         let ratios = own.iter().zip(&genuine).map(|(own, genuine)| own / genuine);
         let ratios: Vec<_> = ratios.map(|ratio| format!("{ratio:.3}")).collect();
-        let what = format!("{}: {}", configuration.name, configuration.what);
+        let what = format!("`{}`: {}", configuration.name, configuration.what);
         let [first, second] = Controller::BOTH.map(Controller::name);
         text += &row(&what, first, &rounded(&genuine));
         text += &row("", second, &rounded(&own));
@@ -145,7 +145,7 @@ mod tests {
     #[test]
     fn a_table_has_medians_and_ratios_of_what_was_measured() {
         let window = |controller: &str, cpu: f64| {
-            json!({"configuration": "h", "controller": controller, "cpuMsPerSync": cpu, "serverCpuMsPerSync": 1.0,
+            json!({"configuration": "moving", "controller": controller, "cpuMsPerSync": cpu, "serverCpuMsPerSync": 1.0,
                 "requestsPerSync": 2.0, "memoryMib": 40.0, "periodSecondsMean": 15.0, "periodSecondsP50": 15.0, "periodSecondsP99": 15.0})
         };
         let genuine = [0.9, 0.5, 0.6].map(|cpu| window("kube-controller-manager", cpu));

@@ -4,6 +4,7 @@
 mod reader;
 
 use std::fs;
+use std::os::unix::fs::symlink;
 
 use crate::handover::{CHART, sizes_since};
 use crate::kubectl::Cluster;
@@ -37,7 +38,11 @@ fn on_the_genuine_servers() -> Reader {
 
 #[test]
 fn the_readme_works_without_a_cluster() {
-    Reader::new(Cluster::empty()).follow("README.md");
+    let mut reader = Reader::new(Cluster::empty());
+    // In place of `export KUBECONFIG`: the tests' kubeconfig is that of a `flyball up` without flags.
+    let state = reader.cluster.path("home/.local/state/flyball");
+    symlink(state, reader.cluster.data()).unwrap();
+    reader.follow("README.md");
 }
 
 #[test]
@@ -45,7 +50,7 @@ fn the_pages_about_the_controller_work_on_a_plane() {
     for page in [
         "high-availability",
         "operations",
-        "policies",
+        "safer-rules",
         "shadow",
         "sync-period",
         "twin",
@@ -54,10 +59,19 @@ fn the_pages_about_the_controller_work_on_a_plane() {
     }
 }
 
+/// The other commands of the page need Helm and a node: `install` runs them.
+#[test]
+fn the_controller_takes_over_without_a_pod() {
+    let page = blocks("docs/install.md");
+    let block = page.last().unwrap();
+    assert!(block[0].0.contains("--take-over"), "{block:?}");
+    on_a_plane().enter_all(block);
+}
+
 #[test]
 fn the_page_about_the_simulator_works_with_plain_manifests() {
     let mut reader = Reader::new(Cluster::empty());
-    let (_, web) = &blocks("docs/traffic-will-triple.md")[0][0];
+    let (_, web) = &blocks("docs/first-steps.md")[0][0];
     let (deployment, hpa) = web.split_once("---\n").unwrap();
     reader.write("web.yaml", web);
     reader.write("deployment.yaml", deployment);

@@ -20,6 +20,15 @@ fn page() -> String {
     fs::read_to_string(workspace().join("docs/metrics.md")).unwrap()
 }
 
+/// The scenario with a second series of `messages`, which the selector of the page must leave out.
+fn with_another_queue() -> String {
+    let scenario = fs::read_to_string(workspace().join(SCENARIO)).unwrap();
+    let orders = "{labels: {queue: orders}, value:";
+    assert!(scenario.contains(orders));
+    let both = format!("{{labels: {{queue: mails}}, value: 500}}, {orders}");
+    scenario.replace(orders, &both)
+}
+
 #[test]
 fn each_kind_of_metric_scales_as_shown_and_as_simulated() {
     let page = page();
@@ -33,7 +42,10 @@ fn each_kind_of_metric_scales_as_shown_and_as_simulated() {
     let changes = changes(printed);
     assert_eq!(changes, simulated());
 
-    let cluster = Cluster::staged(&workspace().join(SCENARIO));
+    let mut cluster = Cluster::empty();
+    let scenario = cluster.path("scenario.yaml");
+    fs::write(&scenario, with_another_queue()).unwrap();
+    cluster.stage(&scenario);
     let is_change = |line: &str| line.contains(" -> ");
     let mut said: Vec<String> = changes
         .iter()
@@ -73,7 +85,7 @@ fn simulated() -> Vec<String> {
         .args(["simulate", SCENARIO, "-o", "json"])
         .current_dir(workspace());
     let (code, out, err) = run(&mut simulate);
-    assert_eq!(code, Some(0), "{err}");
+    assert_eq!((code, err.as_str()), (Some(0), ""));
     let report: serde_json::Value = serde_json::from_str(&out).unwrap();
     let autoscalers = report["autoscalers"].as_array().unwrap();
     let syncs = autoscalers
@@ -142,7 +154,7 @@ fn the_manifests_of_the_page_are_those_of_the_scenario() {
 #[test]
 fn errors_are_reported_with_the_messages_on_the_page() {
     let page = page();
-    let scenario = fs::read_to_string(workspace().join(SCENARIO)).unwrap();
+    let scenario = with_another_queue();
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("wrong.yaml");
     let shared = "name: shop}\n          metric: {name: requests_per_second}\n          target: {type: AverageValue, ";

@@ -2,7 +2,8 @@
 //! ```` blocks are compared with the program:
 //!
 //! - If its commands need no cluster, a block is run in a folder with `scenarios/` and `fixtures/`. `$ cat FILE`
-//!   shows a file that later commands read. `UPDATE_EXPECT=1` writes new outputs.
+//!   shows a file that later commands of the page read, and a line `...` stands for omitted lines.
+//!   `UPDATE_EXPECT=1` writes new outputs.
 //! - The blocks of `metrics.md` are run on a cluster with the scenario of that page
 //!   (`metric_kinds`).
 //!
@@ -13,10 +14,14 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
+use crate::kubectl::words;
 use crate::process::{flyball, workspace};
 
 const BEGIN: &str = "```console\n";
 const END: &str = "```";
+
+/// A line of an output that stands for any number of lines.
+pub(crate) const OMITTED: &str = "...";
 
 /// Commands that need no cluster.
 const OFFLINE: [&str; 7] = [
@@ -51,12 +56,18 @@ fn pages() -> Vec<PathBuf> {
     let folder = fs::read_dir(workspace().join("docs")).unwrap();
     let mut pages: Vec<PathBuf> = folder.map(|entry| entry.unwrap().path()).collect();
     pages.retain(|page| page.extension().is_some_and(|ending| ending == "md"));
+    pages.push(workspace().join("README.md"));
     pages.sort();
     pages
 }
 
 /// The page with each output as it is printed now.
 fn printed(text: &str) -> String {
+    let folder = tempfile::tempdir().unwrap();
+    for name in ["scenarios", "fixtures"] {
+        let source = workspace().canonicalize().unwrap().join(name);
+        symlink(source, folder.path().join(name)).unwrap();
+    }
     let mut parts = text.split(BEGIN);
     let mut page = parts.next().unwrap_or_default().to_owned();
     for part in parts {
@@ -66,7 +77,7 @@ fn printed(text: &str) -> String {
             |(line, _): &(&str, _)| OFFLINE.iter().any(|begin| line.starts_with(begin));
         page += BEGIN;
         if commands.iter().all(is_offline) {
-            page += &run_all(&commands);
+            page += &run_all(folder.path(), &commands);
         } else {
             page += block;
         }
@@ -96,24 +107,29 @@ pub(crate) fn commands(block: &str) -> Vec<(&str, &str)> {
         .collect()
 }
 
-fn run_all(commands: &[(&str, &str)]) -> String {
-    let folder = tempfile::tempdir().unwrap();
-    for name in ["scenarios", "fixtures"] {
-        let source = workspace().canonicalize().unwrap().join(name);
-        symlink(source, folder.path().join(name)).unwrap();
-    }
+fn run_all(folder: &Path, commands: &[(&str, &str)]) -> String {
     let run = |(line, shown): &(&str, &str)| {
+        let shown = shown.trim_end().to_owned() + "\n";
         let output = match line.strip_prefix("cat ") {
             Some(file) => {
-                let text = shown.trim_end().to_owned() + "\n";
-                fs::write(folder.path().join(file), &text).unwrap();
-                text
+                fs::write(folder.join(file), &shown).unwrap();
+                shown
             }
-            None => on_a_terminal(folder.path(), line),
+            None => match on_a_terminal(folder, line) {
+                printed if is_excerpt(&shown, &printed) => shown,
+                printed => printed,
+            },
         };
         format!("$ {line}\n{output}")
     };
     commands.iter().map(run).collect()
+}
+
+/// Whether `shown` marks omitted lines, and its other lines were printed in this order.
+fn is_excerpt(shown: &str, printed: &str) -> bool {
+    let mut printed = printed.lines();
+    let mut kept = shown.lines().filter(|line| *line != OMITTED);
+    shown.lines().any(|line| line == OMITTED) && kept.all(|line| printed.any(|found| found == line))
 }
 
 /// Stdout and stderr together, in the order in which they were written.
@@ -121,7 +137,7 @@ fn on_a_terminal(folder: &Path, line: &str) -> String {
     let screen = folder.join(".screen");
     let file = File::create(&screen).unwrap();
     flyball()
-        .args(line.split_whitespace().skip(1))
+        .args(&words(line)[1..])
         .current_dir(folder)
         .stdin(Stdio::null())
         .stdout(file.try_clone().unwrap())
@@ -129,6 +145,18 @@ fn on_a_terminal(folder: &Path, line: &str) -> String {
         .status()
         .unwrap();
     fs::read_to_string(screen).unwrap()
+}
+
+#[test]
+fn an_excerpt_has_a_mark_and_only_lines_that_were_printed() {
+    for (shown, is_right) in [
+        ("a\n...\nc\n", true),
+        ("a\nc\n", false),
+        ("c\n...\na\n", false),
+        ("...\nd\n", false),
+    ] {
+        assert_eq!(is_excerpt(shown, "a\nb\nc\n"), is_right, "{shown:?}");
+    }
 }
 
 #[test]

@@ -92,9 +92,9 @@ impl Asked<'_> {
             Err(Trouble::Forbidden) => {
                 return Finding::problem(
                     id,
-                    format!("You may not read {group}, so the age of its figures isn't known."),
+                    format!("You may not read {group}, so the age of its values isn't known."),
                     format!(
-                        "Ask for a ClusterRole that reads {group}; `flyball explain` uses the figures in the status until then."
+                        "Ask for a ClusterRole that reads {group}; `flyball explain` uses the values in the status until then."
                     ),
                 );
             }
@@ -132,10 +132,10 @@ impl Asked<'_> {
             if self.lists.is_none() || self.readers.unwrap_or_default() == 0 {
                 return Finding::fine(id, format!("{group} answers{}.", self.unneeded()));
             }
-            let text = format!("{group} answers, but has no figures for autoscalers.");
+            let text = format!("{group} answers, but has no values for autoscalers.");
             let next = match self.api {
                 Api::Resource => {
-                    "Pods have figures about a minute after their start; if not, look at the log of metrics-server."
+                    "Pods have metrics about a minute after their start; if not, look at the log of metrics-server."
                 }
                 _ => "`flyball explain` shows for each autoscaler which metric is missing.",
             };
@@ -148,8 +148,8 @@ impl Asked<'_> {
             format!("{newest} to {oldest} old")
         };
         let figures = match self.api {
-            Api::Resource => format!("figures of {}", count(items.len() as i64, "pod")),
-            _ => count(items.len() as i64, "figure"),
+            Api::Resource => format!("values of {}", count(items.len() as i64, "pod")),
+            _ => count(items.len() as i64, "value"),
         };
         if ages.iter().any(|age| *age > AGE_MAX.0) {
             let text = format!("{group} is out of date: {figures}, {ages_text}.");
@@ -218,7 +218,7 @@ mod tests {
                 Some("custom.metrics.k8s.io does not work: no endpoints."),
             ),
             (Ok(()), 0, None),
-            (Ok(()), 1, Some("has no figures")),
+            (Ok(()), 1, Some("has no values")),
         ] {
             let asked = Asked {
                 api: Api::Custom,
@@ -271,12 +271,12 @@ mod tests {
             finding(30),
             Finding::fine(
                 "metrics.k8s.io",
-                "metrics.k8s.io answers: figures of 2 pods, 10 s to 30 s old, averaged over 15 s."
+                "metrics.k8s.io answers: values of 2 pods, 10 s to 30 s old, averaged over 15 s."
             )
         );
         assert_eq!(
             finding(121).text,
-            "metrics.k8s.io is out of date: figures of 2 pods, 1 min 41 s to 2 min 1 s old."
+            "metrics.k8s.io is out of date: values of 2 pods, 1 min 41 s to 2 min 1 s old."
         );
         assert!(finding(121).is_problem());
     }

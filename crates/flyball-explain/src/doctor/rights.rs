@@ -129,12 +129,12 @@ pub fn findings(user: User, checked: &[(Right, Result<bool, Trouble>)]) -> Vec<F
         User::Reader => (
             "rights",
             "`flyball explain` and `flyball lint`",
-            "Ask for the ClusterRole view, which has the rights for Kubernetes' own kinds.",
+            "Ask for the ClusterRole view, which has the permissions for Kubernetes' own kinds.",
         ),
         User::Controller => (
             "controller-rights",
             "`flyball controller`",
-            "`kubectl apply -f deploy/rbac/cluster/native.yaml` creates an account with these rights; docs/rights.md has other ways.",
+            "`kubectl apply -f deploy/rbac/cluster/native.yaml` creates an account with these permissions; docs/rights.md has other ways.",
         ),
     };
     let failed = checked
@@ -143,8 +143,8 @@ pub fn findings(user: User, checked: &[(Right, Result<bool, Trouble>)]) -> Vec<F
     if let Some(why) = failed {
         return vec![Finding::problem(
             id,
-            format!("The rights for {commands} could not be checked: {why}."),
-            "`kubectl auth can-i --list` prints the rights that you have.",
+            format!("The permissions for {commands} could not be checked: {why}."),
+            "`kubectl auth can-i --list` prints the permissions that you have.",
         )];
     }
     let mut missing: BTreeMap<(&str, &str), Vec<Refused<'_>>> = BTreeMap::new();
@@ -159,7 +159,7 @@ pub fn findings(user: User, checked: &[(Right, Result<bool, Trouble>)]) -> Vec<F
     if missing.is_empty() {
         return vec![Finding::fine(
             id,
-            format!("Your rights are enough for {commands}."),
+            format!("Your permissions are enough for {commands}."),
         )];
     }
     let findings = missing.into_iter().map(|((without, namespace), objects)| {
@@ -195,7 +195,7 @@ mod tests {
         for (refused, texts) in [
             (
                 &[][..],
-                &["Your rights are enough for `flyball explain` and `flyball lint`."][..],
+                &["Your permissions are enough for `flyball explain` and `flyball lint`."][..],
             ),
             (
                 &["pods", "replicasets", "deployments/scale"],

@@ -294,5 +294,5 @@ fn of_status(
     } else {
         usage.map(|_| Gathered::PerPod(groups))
     };
-    found.unwrap_or_else(|| Gathered::Unavailable("the status has no figure of it".into()))
+    found.unwrap_or_else(|| Gathered::Unavailable("the status has no value for it".into()))
 }

@@ -88,7 +88,7 @@ fn finished(view: &View<'_>) -> Option<Statement> {
         return None;
     }
     let text = format!(
-        "{} that ended well still count, as pods without a figure: {}",
+        "{} that ended well still count, as pods without metrics: {}",
         count(ended.len() as i64, "pod"),
         list(&names(&ended))
     );
@@ -252,7 +252,7 @@ fn extraneous(metric: &MetricView<'_>) -> Option<Statement> {
         .extraneous;
     let text = format!(
         "{} of {} whose pod doesn't exist is part of the average",
-        count(strays, "figure"),
+        count(strays, "value"),
         metric.name()
     );
     Some(

@@ -116,7 +116,7 @@ fn unset_and_default(view: &View<'_>) -> Option<Statement> {
         (limited.replicas, other)
     };
     let text = format!(
-        "no spec.behavior and its defaults written out are not the same: this step ends at {unset} without and at {explicit} with them"
+        "this step reaches {unset} pods without spec.behavior, and {explicit} with the default behavior written out"
     );
     (unset != explicit)
         .then(|| Statement::new("defaults-differ-from-unset", text).field("spec.behavior"))

@@ -33,14 +33,14 @@ pub(super) fn notes(view: &View<'_>) -> Vec<Statement> {
 }
 
 fn adapter(metric: &MetricView<'_>) -> Option<Statement> {
-    let api = match metric.spec.r#type.as_str() {
-        "Pods" | "Object" => "custom.metrics.k8s.io",
-        "External" => "external.metrics.k8s.io",
+    let (api, adapters) = match metric.spec.r#type.as_str() {
+        "Pods" | "Object" => ("custom.metrics.k8s.io", "prometheus-adapter"),
+        "External" => ("external.metrics.k8s.io", "prometheus-adapter or KEDA"),
         _ => return None,
     };
     metric.failure.filter(|failure| is_fetch(failure))?;
     let text = format!(
-        "metrics of type {} need an adapter that serves {api}, such as prometheus-adapter or KEDA; metrics-server doesn't",
+        "metrics of type {} need an adapter that serves {api}, such as {adapters}; metrics-server doesn't",
         metric.spec.r#type
     );
     Some(Statement::new("needs-adapter", text).field(format!("APIService {api}")))
@@ -52,7 +52,7 @@ fn old(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
         return None;
     }
     let text = format!(
-        "the figure of {} is {} old, and the controller uses it as if it were new",
+        "the value of {} is {} old, and the controller uses it as if it were new",
         metric.name(),
         span(age)
     );
@@ -174,7 +174,7 @@ fn read_again(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
         return None;
     }
     let text = format!(
-        "a sync every {} reads each figure of {} about {} times, because there is a new one every {} only",
+        "a sync every {} reads each value of {} about {} times, because there is a new one every {} only",
         span(period),
         metric.name(),
         every.0 / period.0,

@@ -60,7 +60,7 @@ fn unserved(view: &View<'_>, metric: &MetricView<'_>, error: &str) -> Statement 
                 .map_or(failed.message.as_str(), |(_, why)| why);
             return Statement::new("metric-failed", format!("the last sync failed: {why}"));
         }
-        return Statement::of(&[], format!("there is no figure for {name}"));
+        return Statement::of(&[], format!("there is no value for {name}"));
     }
     let served = view.served_names(kind);
     let wanted = metric.metric_name();
@@ -126,7 +126,7 @@ fn without_samples(view: &View<'_>, metric: &MetricView<'_>) -> Statement {
         );
         return Statement::new("all-pods-unready", text).pods(&names);
     }
-    let text = format!("the API works but has no {name} figure of these pods yet");
+    let text = format!("the API works but has no {name} values for these pods yet");
     Statement::new("no-samples-yet", text)
 }
 

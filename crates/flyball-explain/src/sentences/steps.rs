@@ -83,8 +83,7 @@ fn pods(view: &View<'_>) -> Statement {
         .iter()
         .any(|metric| matches!(metric.answer, Answer::InStatus(_)))
     {
-        let text =
-            "the figures are those in the status of the autoscaler; single pods aren't known";
+        let text = "the values are those in the status of the autoscaler; single pods aren't known";
         return Statement::of(&[], text);
     }
     if view.situation.around.lacks_targets {
@@ -102,7 +101,7 @@ fn of_metric(view: &View<'_>, metric: &MetricView<'_>) -> Vec<Statement> {
         return vec![failure::of(view, metric)];
     }
     let age = metric.oldest().map_or_else(String::new, |at| {
-        format!("; the figure is {} old", span(view.age(at)))
+        format!("; the value is {} old", span(view.age(at)))
     });
     let mut steps = vec![Statement::of(&[], format!("{}{age}", compare(metric)))];
     steps.extend(left_out(view, metric));
@@ -197,14 +196,14 @@ fn put_back(view: &View<'_>, metric: &MetricView<'_>, refill: Refill) -> Stateme
     if refill.missing > 0 {
         let at = if shrinks { assumed } else { "0".to_owned() };
         parts.push(format!(
-            "{} without a figure taken as {at}",
+            "{} without metrics taken as {at}",
             count(refill.missing, "pod")
         ));
     }
     if refill.unready > 0 {
         parts.push(format!(
-            "{} that isn't ready taken as 0",
-            count(refill.unready, "pod")
+            "{} taken as 0",
+            count(refill.unready, "unready pod")
         ));
     }
     let from = metric.first.map_or(0.0, |measure| measure.value);

@@ -97,7 +97,8 @@ fn unheld(view: &View<'_>, wanted: i32) -> Statement {
     let shrinks = wanted < view.from();
     let window = length(view, if shrinks { Held::Down } else { Held::Up });
     let text = if window.0 == 0 {
-        "growth has no window to wait for".to_owned()
+        let direction = if shrinks { "down" } else { "up" };
+        format!("scaling {direction} is not delayed")
     } else {
         let other = if shrinks { "higher" } else { "lower" };
         format!(

@@ -1,4 +1,4 @@
-//! `docs/reference/trace-schema.md` lists every step, field and word of a record.
+//! `docs/reference` lists every step, field and word of a record.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -9,9 +9,9 @@ use serde_json::Value;
 
 use crate::round_trip::full_record;
 
-fn document() -> String {
+fn page(name: &str) -> String {
     let root = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
-    std::fs::read_to_string(root.join("../../docs/reference/trace-schema.md")).unwrap()
+    std::fs::read_to_string(root.join("../../docs/reference").join(name)).unwrap()
 }
 
 /// The first cells of all table rows, without their backticks.
@@ -37,7 +37,7 @@ fn keys<'a>(value: &'a Value, found: &mut BTreeSet<&'a str>) {
 
 #[test]
 fn every_step_has_a_row() {
-    let document = document();
+    let document = page("trace-schema.md");
     let section = document
         .split("## Steps")
         .nth(1)
@@ -51,9 +51,9 @@ fn every_step_has_a_row() {
 
 #[test]
 fn every_hold_has_a_row() {
-    let document = document();
+    let document = page("reasons.md");
     let section = document
-        .split("## Holds")
+        .split("## Why it did not scale")
         .nth(1)
         .unwrap()
         .split("\n## ")
@@ -65,7 +65,7 @@ fn every_hold_has_a_row() {
 
 #[test]
 fn every_field_is_named() {
-    let document = document();
+    let document = page("trace-schema.md");
     let record = serde_json::to_value(full_record()).unwrap();
     let mut found = BTreeSet::new();
     keys(&record, &mut found);

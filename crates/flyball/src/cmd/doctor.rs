@@ -11,10 +11,12 @@ use thiserror::Error;
 use crate::output::{self, Form};
 use requests::Requests;
 
-/// Check whether a cluster is fine for autoscalers: metrics, rights, other scalers, clocks.
+/// Check whether a cluster is fine for autoscalers: metrics, permissions, other scalers, clocks.
 ///
-/// It only reads. Exit codes: 0 nothing is wrong; 5 there are problems, or no kubeconfig can be used.
+/// It only reads.
 #[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Exit codes: 0 nothing is wrong; 2 command line; 5 there are problems, or no kubeconfig can be used.")]
 pub(crate) struct Args {
     /// Namespace of the autoscalers [default: that of the kubeconfig]
     #[arg(short, long)]
@@ -24,7 +26,7 @@ pub(crate) struct Args {
     #[arg(short = 'A', long, conflicts_with = "namespace")]
     all_namespaces: bool,
 
-    /// Also check whether the rights are enough for `flyball controller`: in the namespace of -n, else in all
+    /// Also check whether the permissions are enough for `flyball controller`: in the namespace of -n, else in all
     #[arg(long)]
     as_controller: bool,
 

@@ -18,9 +18,9 @@ use crate::exit::FileError;
 use crate::{manifest_files, output};
 
 /// Find settings of autoscalers that can't work or surprise, by reading each one together with its target and its neighbours.
-///
-/// Exit codes: 0 no findings from --fail-on up; 1 findings; 2 something can't be read.
 #[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Exit codes: 0 no findings from --fail-on up; 1 findings; 2 command line, or something can't be read.")]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct Args {
     /// Files, folders with *.yaml, *.yml and *.json, or - for the standard input, such as the output of Helm or Kustomize

@@ -159,7 +159,7 @@ fn words(outcome: &Outcome, is_other: bool) -> String {
         let _ = writeln!(out, "\nfurther ones that differ: {more}");
     }
     if is_other && !outcome.different.is_empty() {
-        out.push_str("\nFrom then on, the pods and their load would have been others. `flyball simulate` can show how it goes on.\n");
+        out.push_str("\nLater decisions can't be compared, because the number of pods would differ. `flyball simulate` can show them.\n");
     }
     out
 }

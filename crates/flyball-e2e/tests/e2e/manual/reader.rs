@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::deadline::until;
 use crate::kubectl::Cluster;
-use crate::pages::commands;
+use crate::pages::{OMITTED, commands};
 use crate::process::{Process, run, workspace};
 
 /// A command is repeated for so long, because a reader is slower than a test.
@@ -71,6 +71,7 @@ impl Reader {
         let servers = BTreeMap::new();
         let reader = Self { servers, cluster };
         reader.link("deploy", "deploy");
+        reader.link("fixtures", "fixtures");
         reader.link("scenarios", "scenarios");
         reader
     }
@@ -113,7 +114,8 @@ impl Reader {
             let is_right = if shown.trim().is_empty() {
                 code == Some(0)
             } else {
-                shown.lines().all(|line| printed.contains(&shape(line)))
+                let mut kept = shown.lines().filter(|line| *line != OMITTED);
+                kept.all(|line| printed.contains(&shape(line)))
             };
             is_right
                 .then_some(())
