@@ -76,6 +76,16 @@ fn number(flag: &str, value: &str) -> Result<u32> {
 }
 
 fn configuration(name: &str) -> Result<&'static Configuration> {
+    // Scripts may use the letters of version 0.1.0.
+    let name = match name {
+        "c" => "steady",
+        "h" => "moving",
+        "s" => "fewer-writes",
+        "i" => "one-namespace",
+        "b" => "limited",
+        "m" => "limited-moving",
+        name => name,
+    };
     let found = CONFIGURATIONS.iter().find(|one| one.name == name);
     found.with_context(|| format!("there is no configuration {name}\n{USAGE}"))
 }
@@ -87,7 +97,7 @@ mod tests {
     #[test]
     fn what_comes_after_two_dashes_is_for_the_controller() {
         let words =
-            "--flyball Cargo.toml --only moving,steady --hpas 20 -- --status-min-interval 60s";
+            "--flyball Cargo.toml --only moving,c --hpas 20 -- --status-min-interval 60s";
         let words: Vec<_> = words.split(' ').collect();
         let options = Options::parse(&words).unwrap();
         let names: Vec<_> = options.only.iter().map(|one| one.name).collect();
