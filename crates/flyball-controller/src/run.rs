@@ -274,8 +274,8 @@ impl Parts {
     /// A function that starts to read for many HPAs at once, if there are enough of them by now.
     fn sharing(&self, loops: &Loops) -> impl FnMut() + Send + use<> {
         let (metrics, pods) = (self.metrics.clone(), self.pods.clone());
+        let reconciler = self.reconciler.clone();
         let mut watches = ScaleWatches {
-            cache: self.handler.cache.clone(),
             scales: self.reconciler.gatherer.scales.watched().clone(),
             transport: self.transport.clone(),
             metrics: self.client_metrics.clone(),
@@ -288,9 +288,10 @@ impl Parts {
             started: BTreeSet::new(),
         };
         move || {
-            watches.start();
-            let hpas = watches.cache.count();
-            metrics.share((hpas >= watches.from).then_some(hpas), pods.lock().count());
+            let hpas = reconciler.served();
+            watches.start(&hpas);
+            let sharing = (hpas.len() >= watches.from).then_some(hpas.len());
+            metrics.share_in(sharing, pods.lock().census());
         }
     }
 
@@ -333,8 +334,7 @@ impl Parts {
             let client = self.client_of(&feed, move |why| missing(&pods, &of, why));
             let pods = path::collection("", "v1", namespace, "pods");
             let source = Source::new(client, self.clock.clone(), pods, "pods");
-            let (pods, of) = (self.pods.clone(), namespace.clone());
-            let sink = Taking(move |change, _: &str| pods.take_from(&of, change));
+            let sink = self.pods.sink(namespace);
             loops
                 .tasks
                 .spawn(source.run(feed.noting(sink), loops.stop.clone()));

@@ -85,7 +85,7 @@ impl ConsistencyStore {
 
 /// Compares two resourceVersions if both are positive decimal numbers
 /// (apimachinery/pkg/util/resourceversion, v0.37.2).
-fn compare_versions(a: &str, b: &str) -> Option<Ordering> {
+pub(crate) fn compare_versions(a: &str, b: &str) -> Option<Ordering> {
     let number = |text: &str| {
         !text.is_empty() && !text.starts_with('0') && text.bytes().all(|byte| byte.is_ascii_digit())
     };

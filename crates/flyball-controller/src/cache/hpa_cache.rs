@@ -145,11 +145,6 @@ impl HpaCache {
         version.cloned().unwrap_or_default()
     }
 
-    /// The number of HPAs.
-    pub(crate) fn count(&self) -> usize {
-        self.state().objects.len()
-    }
-
     /// Every HPA of a kind, by key.
     pub fn all(&self, kind: Kind) -> Vec<Arc<HorizontalPodAutoscaler>> {
         let state = self.state();

@@ -121,7 +121,9 @@ impl<T> Labelled<T> {
     }
 
     /// All objects, by labels and name.
-    pub(crate) fn groups(&self) -> impl Iterator<Item = (&Arc<Labels>, &BTreeMap<Arc<str>, T>)> {
+    pub(crate) fn groups(
+        &self,
+    ) -> impl ExactSizeIterator<Item = (&Arc<Labels>, &BTreeMap<Arc<str>, T>)> {
         self.groups.iter()
     }
 

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use flyball_api::pod::Pod;
 use flyball_api::selector::Selector;
 use flyball_bridge::pod::PodDetail;
-use flyball_core::pod::PodFacts;
+use flyball_core::pod::{Phase, PodFacts};
 
 use crate::cache::labelled::Labelled;
 use crate::cache::watch::{Change, FromProtobuf, Sink, Watched};
@@ -71,32 +71,61 @@ pub struct PodIndex {
     unlisted: BTreeMap<String, String>,
 }
 
+/// How large a cluster is.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Census {
+    pub(crate) pods: usize,
+    /// Those with pods.
+    pub(crate) namespaces: usize,
+    /// The different sets of labels among the pods.
+    pub(crate) label_sets: usize,
+}
+
 #[derive(Debug, Default)]
 struct Namespace {
-    pods: Labelled<IndexedPod>,
-    /// The labels of each pod, by its name.
-    labels: BTreeMap<Arc<str>, Arc<Labels>>,
+    /// In boxes, because a map has room for eleven values even if it has only one, as for each pod of a Job.
+    pods: Labelled<Box<IndexedPod>>,
+    by_name: BTreeMap<Arc<str>, Named>,
+}
+
+#[derive(Debug)]
+struct Named {
+    labels: Arc<Labels>,
+    /// Whether a list has begun that has not had this pod so far.
+    is_doubted: bool,
 }
 
 impl Namespace {
     fn apply(&mut self, mut pod: IndexedPod) {
-        let name = pod.facts.name.clone();
-        let known = self.labels.get(&name).filter(|known| **known != pod.labels);
-        if let Some(old) = known.cloned() {
-            self.pods.remove(&old, &name);
+        if let Some((name, known)) = self.by_name.get_key_value(&pod.facts.name) {
+            pod.facts.name = name.clone();
+            if known.labels != pod.labels {
+                self.pods.remove(&known.labels, name);
+            }
         }
         let group = self.pods.group(&pod.labels);
         if let Some((_, other)) = group.and_then(BTreeMap::first_key_value) {
             pod.share(other);
         }
-        self.labels.insert(name.clone(), pod.labels.clone());
-        self.pods.insert(&pod.labels.clone(), name, pod);
+        let (name, labels) = (pod.facts.name.clone(), pod.labels.clone());
+        self.pods.insert(&labels, name.clone(), Box::new(pod));
+        let is_doubted = false;
+        self.by_name.insert(name, Named { labels, is_doubted });
     }
 
     fn delete(&mut self, name: &str) {
-        if let Some(labels) = self.labels.remove(name) {
-            self.pods.remove(&labels, name);
+        if let Some(known) = self.by_name.remove(name) {
+            self.pods.remove(&known.labels, name);
         }
+    }
+
+    fn delete_doubted(&mut self) {
+        self.by_name.retain(|name, known| {
+            if known.is_doubted {
+                self.pods.remove(&known.labels, name);
+            }
+            !known.is_doubted
+        });
     }
 }
 
@@ -109,15 +138,25 @@ impl PodIndex {
     ) -> impl Iterator<Item = &'a IndexedPod> {
         let namespace = self.namespaces.get(namespace).into_iter();
         let pods = namespace.flat_map(|namespace| namespace.pods.select(selector));
-        pods.map(|(_, pod)| pod)
+        pods.map(|(_, pod)| &**pod)
     }
 
-    /// The number of pods.
-    pub(crate) fn count(&self) -> usize {
-        self.namespaces
-            .values()
-            .map(|namespace| namespace.labels.len())
-            .sum()
+    /// How many pods that `selector` matches have neither ended nor been deleted; `None` if the pods are not known.
+    pub(crate) fn active(&self, namespace: &str, selector: &Selector) -> Option<usize> {
+        let pods = self.select(namespace, selector).map(|pod| &pod.facts);
+        let active = pods.filter(|pod| {
+            !pod.terminating && !matches!(pod.phase, Phase::Succeeded | Phase::Failed)
+        });
+        self.unlisted(namespace).is_none().then(|| active.count())
+    }
+
+    pub(crate) fn census(&self) -> Census {
+        let all = self.namespaces.values();
+        Census {
+            pods: all.clone().map(|one| one.by_name.len()).sum(),
+            namespaces: all.len(),
+            label_sets: all.map(|one| one.pods.groups().len()).sum(),
+        }
     }
 
     /// The different sets of labels among the pods that `selector` matches.
@@ -150,10 +189,16 @@ impl PodIndex {
     pub fn delete(&mut self, namespace: &str, name: &str) {
         if let Some(pods) = self.namespaces.get_mut(namespace) {
             pods.delete(name);
-            if pods.labels.is_empty() {
+            if pods.by_name.is_empty() {
                 self.namespaces.remove(namespace);
             }
         }
+    }
+
+    /// The namespaces of a list; an empty name is the list of all.
+    fn of_list(&mut self, list: &str) -> impl Iterator<Item = &mut Namespace> {
+        let all = self.namespaces.iter_mut();
+        all.filter_map(move |(name, pods)| (list.is_empty() || *name == list).then_some(pods))
     }
 }
 
@@ -179,21 +224,57 @@ impl Sink<IndexedPod> for SharedPodIndex {
 impl SharedPodIndex {
     /// Applies a change of the list of one namespace; an empty name is the list of all.
     pub fn take_from(&self, namespace: &str, change: Change<IndexedPod>) {
-        let mut index = self.lock();
-        match change {
-            Change::Replaced(pods) => {
-                index.unlisted.remove(namespace);
-                if namespace.is_empty() {
-                    index.namespaces.clear();
-                } else {
-                    index.namespaces.remove(namespace);
-                }
-                for pod in pods {
-                    index.apply(pod);
-                }
+        let mut sink = self.sink(namespace);
+        if matches!(change, Change::Replaced(_)) {
+            sink.listing();
+        }
+        sink.take(change, "");
+    }
+
+    /// What receives the changes of the list of one namespace; an empty name is the list of all.
+    pub(crate) fn sink(&self, namespace: &str) -> PodSink {
+        PodSink {
+            index: self.clone(),
+            list: namespace.to_owned(),
+        }
+    }
+}
+
+/// Applies a list page by page to the pods that are there, and removes those that it lacks at its end. A second index would need
+/// as much memory again, and building it in one step would keep the Lease and the probes waiting.
+#[derive(Debug)]
+pub(crate) struct PodSink {
+    index: SharedPodIndex,
+    list: String,
+}
+
+impl Sink<IndexedPod> for PodSink {
+    fn listing(&mut self) {
+        for namespace in self.index.lock().of_list(&self.list) {
+            for known in namespace.by_name.values_mut() {
+                known.is_doubted = true;
             }
-            Change::Applied(pod) => index.apply(pod),
-            Change::Deleted(pod) => index.delete(&pod.namespace, &pod.facts.name),
+        }
+    }
+
+    fn take_early(&mut self, pods: &mut Vec<IndexedPod>) {
+        let mut index = self.index.lock();
+        pods.drain(..).for_each(|pod| index.apply(pod));
+    }
+
+    fn take(&mut self, change: Change<IndexedPod>, _version: &str) {
+        match change {
+            Change::Replaced(mut rest) => {
+                self.take_early(&mut rest);
+                let mut index = self.index.lock();
+                index
+                    .of_list(&self.list)
+                    .for_each(Namespace::delete_doubted);
+                index.namespaces.retain(|_, pods| !pods.by_name.is_empty());
+                index.unlisted.remove(&self.list);
+            }
+            Change::Applied(pod) => self.index.lock().apply(pod),
+            Change::Deleted(pod) => self.index.lock().delete(&pod.namespace, &pod.facts.name),
             Change::Reached => {}
         }
     }
@@ -267,5 +348,27 @@ mod tests {
         shared.take(Change::Applied(pod("a", "web")), "1");
         shared.take(Change::Replaced(vec![pod("b", "web")]), "2");
         assert_eq!(names(&shared.lock(), "app=web"), ["b"]);
+    }
+
+    #[test]
+    fn a_list_is_applied_page_by_page_and_what_it_lacks_is_removed_at_its_end() {
+        let shared = SharedPodIndex::default();
+        let mut sink = shared.sink("");
+        sink.take(
+            Change::Replaced(vec![pod("a", "web"), pod("b", "web")]),
+            "1",
+        );
+        // A list that fails.
+        sink.listing();
+        sink.take_early(&mut vec![pod("c", "web")]);
+        sink.listing();
+        let mut page = vec![pod("b", "web"), pod("d", "web")];
+        sink.take_early(&mut page);
+        assert!(page.is_empty());
+        assert_eq!(names(&shared.lock(), "app=web"), ["a", "b", "c", "d"]);
+        sink.take(Change::Replaced(vec![pod("e", "web")]), "2");
+        assert_eq!(names(&shared.lock(), "app=web"), ["b", "d", "e"]);
+        shared.take_from("other", Change::Replaced(Vec::new()));
+        assert_eq!(shared.lock().census().pods, 3);
     }
 }

@@ -6,8 +6,11 @@
 
 mod encoding;
 mod frames;
+mod list;
+mod parts;
 
-use std::ops::ControlFlow;
+use std::error::Error as StdError;
+use std::io;
 use std::time::Duration;
 
 use flyball_api::protobuf::Malformed;
@@ -15,15 +18,14 @@ use flyball_clock::Clock;
 use thiserror::Error;
 use tokio_util::sync::CancellationToken;
 
-use crate::client::api_client::{ApiClient, Call};
+use crate::client::api_client::ApiClient;
 use crate::client::api_error::{ApiError, Asked, reasons};
 use crate::client::path;
 use encoding::Encoded;
 pub use encoding::Unparsed;
 use frames::{FRAME_MAX, Frame, Frames};
+pub(crate) use parts::read_in_parts;
 
-/// Objects per page of a list.
-const PAGE: &str = "500";
 /// The requested duration of a watch. Then the server ends it, and the loop opens the next one.
 const WATCH_SECONDS: &str = "290";
 /// A watch that the server has not ended by then is closed.
@@ -33,10 +35,12 @@ const WATCH_MAX: Duration = Duration::from_secs(320);
 const WATCH_MIN: Duration = Duration::from_secs(1);
 /// The wait after such a watch, if it had events.
 const REOPEN_AFTER: Duration = Duration::from_millis(500);
-/// The first wait after a failure. It doubles up to [`BACKOFF_MAX`] until something succeeds; the
+/// The first wait after a failure. It doubles up to [`BACKOFF_MAX`] until a watch works; the
 /// values are the reflector's.
 const BACKOFF_FIRST: Duration = Duration::from_millis(800);
 const BACKOFF_MAX: Duration = Duration::from_secs(30);
+/// A watch that leads to a new list has worked if it lasted this long.
+const BACKOFF_RESET: Duration = Duration::from_mins(2);
 
 /// Reads an object from its protobuf message.
 pub type FromProtobuf<T> = fn(&[u8]) -> Result<T, Malformed>;
@@ -72,8 +76,18 @@ pub trait Sink<T>: Send {
     /// Applies a change; `version` is the resourceVersion after it.
     fn take(&mut self, change: Change<T>, version: &str);
 
-    /// The collection cannot be followed at the moment. The next change ends this state.
+    /// The collection cannot be followed at the moment. The next change, or [`Sink::following`], ends this state.
     fn lost(&mut self) {}
+
+    /// A watch is open and has had time to send what was missed. This lasts until [`Sink::lost`].
+    fn following(&mut self) {}
+
+    /// A list begins. If it is read to its end, [`Change::Replaced`] follows.
+    fn listing(&mut self) {}
+
+    /// Offers the objects of a list that have arrived so far. A sink that takes them out does not get them in
+    /// [`Change::Replaced`]; this spreads the work for a long list, and keeps it from being in memory twice.
+    fn take_early(&mut self, _objects: &mut Vec<T>) {}
 }
 
 /// The loop of one collection.
@@ -83,6 +97,7 @@ pub struct Source {
     clock: Clock,
     path: String,
     resource: String,
+    is_optional: bool,
 }
 
 /// Why a list or a watch ended.
@@ -112,6 +127,24 @@ impl RoundError {
     fn is_expired(&self) -> bool {
         matches!(self, Self::Api(error) if error.is_expired())
     }
+
+    /// Whether the server is down or busy, so that the same watch can work later and a list would only add load.
+    fn is_passing(&self) -> bool {
+        match self {
+            Self::Api(ApiError::NoAnswer { cause, .. }) => is_refused(&**cause),
+            Self::Api(error) => error.code() == Some(429),
+            _ => false,
+        }
+    }
+}
+
+fn is_refused(error: &(dyn StdError + 'static)) -> bool {
+    match error.downcast_ref::<io::Error>() {
+        Some(error) if error.kind() == io::ErrorKind::ConnectionRefused => true,
+        // The source of an io::Error skips the error inside it.
+        Some(error) => error.get_ref().is_some_and(|inner| is_refused(inner)),
+        None => error.source().is_some_and(is_refused),
+    }
 }
 
 impl Source {
@@ -122,7 +155,15 @@ impl Source {
             clock,
             path,
             resource: resource.to_owned(),
+            is_optional: false,
         }
+    }
+
+    /// The same loop for a collection that the controller can do without. Of several failures in a row, only the first is logged
+    /// by default.
+    pub(crate) fn optional(mut self) -> Self {
+        self.is_optional = true;
+        self
     }
 
     /// Keeps `sink` up to date until `stop`.
@@ -136,99 +177,87 @@ impl Source {
 
     async fn follow<T: Watched>(self, mut sink: impl Sink<T>) {
         let mut backoff = BACKOFF_FIRST;
-        let mut version: Option<String> = None;
         loop {
-            let (verb, result) = if let Some(at) = &mut version {
-                let (started, before) = (self.clock.elapsed(), at.clone());
-                let result = self.watch(&mut sink, at).await;
-                let is_brief = self.clock.elapsed() < started + WATCH_MIN;
-                if !is_brief {
-                    backoff = BACKOFF_FIRST;
-                }
-                if result.is_err() {
-                    sink.lost();
-                }
-                match result {
-                    Ok(()) if !is_brief => continue,
-                    // A server also ends a watch when events come faster than it can send them.
-                    Ok(()) if *at != before => {
-                        self.clock.sleep(REOPEN_AFTER).await;
-                        continue;
-                    }
-                    // As in client-go, a watch that worked before its connection was lost is opened
-                    // again immediately.
-                    Err(error @ RoundError::Broken(_)) if !is_brief => {
-                        tracing::info!(resource = self.resource, %error, "the watch is opened again");
-                        continue;
-                    }
-                    Ok(()) => ("watch", Err(RoundError::Brief)),
-                    Err(error) => ("watch", Err(error)),
-                }
-            } else {
-                ("list", self.list(&mut sink).await)
+            let (verb, error) = match self.list(&mut sink).await {
+                Ok(version) => (
+                    "watch",
+                    self.watches(&mut sink, version, &mut backoff).await,
+                ),
+                Err(error) => ("list", error),
             };
-            match result {
-                Ok(listed) => {
-                    backoff = BACKOFF_FIRST;
-                    version = Some(listed);
-                    continue;
-                }
-                Err(error) if error.is_expired() => {
-                    tracing::info!(resource = self.resource, %error, "some changes were missed, will list again");
-                    version = None;
-                }
-                Err(error) => {
-                    let seconds = backoff.as_secs_f64();
-                    tracing::warn!(resource = self.resource, %error, "cannot {verb}, will try again in {seconds} s");
-                }
-            }
-            self.clock.sleep(backoff).await;
-            backoff = (backoff * 2).min(BACKOFF_MAX);
+            sink.lost();
+            self.back_off(verb, &error, &mut backoff).await;
         }
     }
 
-    /// Passes on the whole collection; returns its version.
-    async fn list<T: Watched>(&self, sink: &mut impl Sink<T>) -> Result<String, RoundError> {
-        let mut items: Vec<T> = Vec::new();
-        let keep = |mut item: T| {
-            if let Some(before) = items.last() {
-                item.share(before);
-            }
-            items.push(item);
-            ControlFlow::Continue(())
-        };
-        let version = self.list_each(keep).await?.unwrap_or_default();
-        sink.take(Change::Replaced(items), &version);
-        Ok(version)
-    }
-
-    /// Lists the collection once, page by page. Returns its resourceVersion, or `None` if `each` has ended the list early.
-    pub async fn list_each<T: Watched>(
+    /// Opens one watch after the other, until one ends with an error that only a new list can repair.
+    async fn watches<T: Watched>(
         &self,
-        mut each: impl FnMut(T) -> ControlFlow<()>,
-    ) -> Result<Option<String>, RoundError> {
-        let (client, mut token) = (self.client::<T>(), String::new());
+        sink: &mut impl Sink<T>,
+        mut version: String,
+        backoff: &mut Duration,
+    ) -> RoundError {
+        let mut catch_up = Duration::ZERO;
         loop {
-            let pairs = [("limit", PAGE), ("continue", token.as_str())];
-            let path = path::with_query(self.path.clone(), &pairs);
-            let body = client.call(Call::get(&path, self.asked())).await?;
-            let (metadata, items) = encoding::page(&body)?;
-            let mut items = items.into_iter().filter_map(|item| self.decode(item));
-            if items.try_for_each(&mut each).is_break() {
-                return Ok(None);
+            let (started, before) = (self.clock.elapsed(), version.clone());
+            let result = self.watch(sink, &mut version, catch_up).await;
+            sink.lost();
+            let lasted = self.clock.elapsed().saturating_sub(started);
+            if lasted >= BACKOFF_RESET {
+                *backoff = BACKOFF_FIRST;
             }
-            token = metadata.token.unwrap_or_default();
-            if token.is_empty() {
-                return Ok(Some(metadata.resource_version));
+            catch_up = WATCH_MIN;
+            match result {
+                Ok(()) if lasted >= WATCH_MIN => {
+                    (*backoff, catch_up) = (BACKOFF_FIRST, Duration::ZERO);
+                }
+                // As in client-go, a watch that worked before its connection was lost is opened
+                // again immediately.
+                Err(error @ (RoundError::Broken(_) | RoundError::Endless))
+                    if lasted >= WATCH_MIN =>
+                {
+                    tracing::info!(resource = self.resource, %error, "the watch is opened again");
+                    *backoff = BACKOFF_FIRST;
+                }
+                // A server also ends a watch when events come faster than it can send them.
+                Ok(()) | Err(RoundError::Broken(_)) if version != before => {
+                    self.clock.sleep(REOPEN_AFTER).await;
+                }
+                Ok(()) => return RoundError::Brief,
+                Err(error) if error.is_passing() => self.back_off("watch", &error, backoff).await,
+                Err(error) => return error,
             }
         }
     }
 
-    /// Passes on changes, and sets `version` to the last one, until the watch ends.
+    /// Logs a failure and waits.
+    async fn back_off(&self, verb: &str, error: &RoundError, backoff: &mut Duration) {
+        self.log(verb, error, *backoff);
+        self.clock.sleep(*backoff).await;
+        *backoff = (*backoff * 2).min(BACKOFF_MAX);
+    }
+
+    fn log(&self, verb: &str, error: &RoundError, wait: Duration) {
+        let resource = &self.resource;
+        let text = format!("cannot {verb}, will try again in {} s", wait.as_secs_f64());
+        if error.is_expired() {
+            tracing::info!(resource, %error, "some changes were missed, will list again");
+        } else if !self.is_optional {
+            tracing::warn!(resource, %error, "{text}");
+        } else if wait == BACKOFF_FIRST {
+            tracing::info!(resource, %error, "{text}; syncs work without it");
+        } else {
+            tracing::debug!(resource, %error, "{text}");
+        }
+    }
+
+    /// Passes on changes, and sets `version` to the last one, until the watch ends. It counts as followed once it has been open
+    /// for `catch_up`: a server responds first, and only then sends the missed changes or an error.
     async fn watch<T: Watched>(
         &self,
         sink: &mut impl Sink<T>,
         version: &mut String,
+        catch_up: Duration,
     ) -> Result<(), RoundError> {
         let pairs = [
             ("watch", "true"),
@@ -239,18 +268,36 @@ impl Source {
         let path = path::with_query(self.path.clone(), &pairs);
         let following = async {
             let mut frames = Frames::new(self.client::<T>().stream(&path, self.asked()).await?);
-            while let Some(frame) = frames.next().await? {
-                if let Some(reached) = self.take(sink, &frame)? {
-                    *version = reached;
+            if !catch_up.is_zero() {
+                tokio::select! {
+                    biased;
+                    result = self.take_all(sink, &mut frames, version) => return result,
+                    () = self.clock.sleep(catch_up) => {}
                 }
             }
-            Ok(())
+            sink.following();
+            self.take_all(sink, &mut frames, version).await
         };
         tokio::select! {
             biased;
             result = following => result,
             () = self.clock.sleep(WATCH_MAX) => Err(RoundError::Endless),
         }
+    }
+
+    /// Passes on events until the watch ends. No event is lost if this is cancelled.
+    async fn take_all<T: Watched>(
+        &self,
+        sink: &mut impl Sink<T>,
+        frames: &mut Frames,
+        version: &mut String,
+    ) -> Result<(), RoundError> {
+        while let Some(frame) = frames.next().await? {
+            if let Some(reached) = self.take(sink, &frame)? {
+                *version = reached;
+            }
+        }
+        Ok(())
     }
 
     /// Passes on one event; returns its resourceVersion.

@@ -13,6 +13,7 @@ use flyball_bridge::metrics_list::{ExternalList, MetricList, PodMetricsList};
 use flyball_clock::Clock;
 use thiserror::Error;
 
+use crate::cache::pod_index::Census;
 use crate::client::api_client::{ApiClient, Call, Rate};
 use crate::client::api_error::{ApiError, Asked};
 use crate::client::path;
@@ -126,8 +127,17 @@ impl MetricsClient {
 
     /// Sets the number of HPAs that share reads, if any do, and the number of all pods. Call it once in each sync period.
     pub fn share(&self, hpas: Option<usize>, pods: usize) {
+        let census = Census {
+            pods,
+            ..Census::default()
+        };
+        self.share_in(hpas, census);
+    }
+
+    /// The same with all that is known about the size of the cluster.
+    pub(crate) fn share_in(&self, hpas: Option<usize>, census: Census) {
         if let (Some(lists), Some(external)) = (&self.lists, &self.external) {
-            lists.plan(hpas, pods);
+            lists.plan(hpas, census);
             external.plan(hpas.is_some());
         }
     }

@@ -141,4 +141,12 @@ impl<T, S: Sink<T>> Sink<T> for Noting<S> {
             self.first.send_replace(First::Listed);
         }
     }
+
+    fn listing(&mut self) {
+        self.sink.listing();
+    }
+
+    fn take_early(&mut self, objects: &mut Vec<T>) {
+        self.sink.take_early(objects);
+    }
 }

@@ -1,26 +1,22 @@
-//! Watches the workloads that many HPAs scale, so that their syncs need no request to read a scale.
+//! Watches the workloads that many HPAs scale, so that their syncs need no request to read a scale. A watch that is refused is
+//! tried again like any other; syncs work without it.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use bytes::Bytes;
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_clock::Clock;
-use http::{Request, StatusCode};
-use http_body_util::Full;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use tower::{BoxError, service_fn};
 
-use crate::cache::hpa_cache::HpaCache;
 use crate::cache::watch::Source;
 use crate::client::api_client::{ApiClient, ClientMetrics, Rate};
 use crate::client::path;
 use crate::client::transport::Transport;
-use crate::config::Kind;
 use crate::scale::watched::{self, WatchedScales};
 
 /// What the watches need.
 pub(super) struct ScaleWatches {
-    pub(super) cache: HpaCache,
     pub(super) scales: WatchedScales,
     pub(super) transport: Transport,
     pub(super) metrics: ClientMetrics,
@@ -37,14 +33,10 @@ pub(super) struct ScaleWatches {
 }
 
 impl ScaleWatches {
-    /// Starts the watches that are worth it now and do not run yet. They run until the controller
-    /// stops.
-    pub(super) fn start(&mut self) {
+    /// Starts the watches that are worth it for these HPAs and do not run yet. They run until the controller stops.
+    pub(super) fn start(&mut self, hpas: &[Arc<HorizontalPodAutoscaler>]) {
         let mut targets: BTreeMap<&str, usize> = BTreeMap::new();
-        for hpa in [Kind::Native, Kind::Twin]
-            .into_iter()
-            .flat_map(|kind| self.cache.all(kind))
-        {
+        for hpa in hpas {
             if let Some(resource) = watched::resource(&hpa.spec.scale_target_ref) {
                 *targets.entry(resource).or_default() += 1;
             }
@@ -59,36 +51,11 @@ impl ScaleWatches {
     }
 
     fn watch(&self, resource: &'static str, namespace: &str) {
-        let stop = self.stop.child_token();
-        let transport = until_refused(self.transport.clone(), stop.clone(), resource);
         let (clock, metrics) = (self.clock.clone(), self.metrics.clone());
-        let client = ApiClient::new(transport, clock.clone(), self.rate, metrics);
+        let client = ApiClient::new(self.transport.clone(), clock.clone(), self.rate, metrics);
         let all = path::collection("apps", "v1", namespace, resource);
-        let source = Source::new(client, clock, all, resource);
+        let source = Source::new(client, clock, all, resource).optional();
         let sink = self.scales.sink(resource, namespace);
-        self.tasks.spawn(source.run(sink, stop));
+        self.tasks.spawn(source.run(sink, self.stop.clone()));
     }
-}
-
-/// The same transport; a watch that is not allowed or not served ends, because syncs also work
-/// without it.
-fn until_refused(
-    transport: Transport,
-    stop: CancellationToken,
-    resource: &'static str,
-) -> Transport {
-    Transport::in_process(service_fn(move |request: Request<Full<Bytes>>| {
-        let (transport, stop) = (transport.clone(), stop.clone());
-        async move {
-            let answer = transport.send(request).await?;
-            if matches!(
-                answer.status(),
-                StatusCode::FORBIDDEN | StatusCode::NOT_FOUND
-            ) {
-                tracing::info!(resource, "cannot watch; each sync reads its scale instead");
-                stop.cancel();
-            }
-            Ok::<_, BoxError>(answer)
-        }
-    }))
 }

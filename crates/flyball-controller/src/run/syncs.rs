@@ -1,6 +1,9 @@
 //! Starts a sync of each HPA that is due, as soon as there is a seat for it.
 
+use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
+
+use futures::FutureExt as _;
 
 use super::Loops;
 use crate::cache::hpa_cache::HpaHandler;
@@ -55,8 +58,14 @@ impl Syncs {
         } = &*self.reconciler;
         self.handler.begin(&run.key);
         let due = self.handler.queue.due(&run);
-        let sync =
-            Box::pin(async { (self.reconciler.sync(&run.key).await, lanes::throttled_ms()) });
+        let sync = Box::pin(async {
+            // After a panic, the HPA would count as running for good, and never be synced again.
+            let next = AssertUnwindSafe(self.reconciler.sync(&run.key)).catch_unwind();
+            (
+                next.await.unwrap_or(Next::AfterInterval),
+                lanes::throttled_ms(),
+            )
+        });
         let (next, throttled_ms) = seat.hold(due, sync).await.unwrap_or((Next::Nothing, 0));
         if throttled_ms > 0 {
             self.handler.queue.throttled(&run.key, throttled_ms);

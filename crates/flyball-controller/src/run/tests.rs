@@ -14,7 +14,9 @@ use crate::sync::other_controller::Ownership;
 use crate::sync::report::{Course, SyncReport};
 
 mod backends;
+mod other_controller;
 mod rights;
+mod shared_reads;
 mod twins;
 
 const HPAS: &str = "/apis/autoscaling/v2/horizontalpodautoscalers";
@@ -524,29 +526,6 @@ async fn a_shadow_writes_nothing_and_reports_what_it_would_do() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_hpa_of_another_controller_is_left_alone_unless_take_over_is_set() {
-    for (ownership, course) in [
-        (Ownership::Respect, Course::Foreign),
-        (Ownership::TakeOver, Course::Reconciled),
-    ] {
-        let world = World::start(Config {
-            ownership,
-            ..Config::default()
-        })
-        .await;
-        let first = world.one().await;
-        world.show_status_write(&first, 11);
-        let mut object = hpa(2, 12);
-        object["metadata"]["managedFields"] = json!([{"manager": "kube-controller-manager", "operation": "Update", "subresource": "status"}]);
-        world.server.bodies();
-        world.server.send(HPAS, "MODIFIED", &object);
-        let report = world.pass(Duration::from_millis(1)).await.remove(0);
-        assert_eq!(report.course, course);
-        assert_eq!(world.server.bodies().is_empty(), course == Course::Foreign);
-    }
-}
-
-#[tokio::test(start_paused = true)]
 async fn an_invalid_sync_period_annotation_is_reported_by_an_event() {
     let mut hpa = hpa(1, 10);
     hpa["metadata"]["annotations"] = json!({"autoscaling.flyball.dev/sync-period-seconds": "soon"});
@@ -608,4 +587,28 @@ async fn a_slow_client_is_held_to_its_rate() {
     .await;
     let reports = world.pass(Duration::from_secs(9)).await;
     assert_eq!(reports[0].scale_puts, 1, "late, but done");
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_hpa_is_synced_again_after_a_panic() {
+    struct Panics(Arc<Reports>);
+    impl Observer for Panics {
+        fn synced(&self, report: SyncReport) {
+            self.0.synced(report);
+            panic!("on purpose");
+        }
+    }
+    let (clock, reports) = (
+        Clock::starting_at(946_684_800_000),
+        Arc::new(Reports::default()),
+    );
+    let surroundings = Surroundings {
+        transport: World::cluster(vec![hpa(1, 10)], Vec::new()).transport(),
+        clock: clock.clone(),
+        registry: Registry::new(),
+        observer: Arc::new(Panics(reports.clone())),
+    };
+    Controller::start(Config::default(), surroundings).unwrap();
+    clock.sleep(Duration::from_secs(31)).await;
+    assert_eq!(reports.0.lock().unwrap().len(), 3);
 }

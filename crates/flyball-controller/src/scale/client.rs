@@ -65,6 +65,9 @@ impl ScaleClient {
             name: target.name,
         };
         let AnyForm(scale) = self.client.object(Call::get(&path, asked)).await?;
+        let version = &scale.metadata.resource_version;
+        self.watched
+            .was_read(target.mapping, target.namespace, version);
         Ok(scale)
     }
 

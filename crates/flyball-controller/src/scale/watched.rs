@@ -1,9 +1,10 @@
 //! The scales of Kubernetes' own workloads as a watch reports them, so that a sync needs no request
 //! to read one.
 //!
-//! A watch can be late. So no write follows from a scale of this file: before a write, the scale is
-//! read again, and the decision is made again ([`crate::sync::reconcile`]).
+//! A watch can be late. So a scale is only given out while its watch is open and has reached every version that a request has
+//! returned. A sync has further rules for when it uses one, and never writes on the basis of it (`sync/reconcile/look.rs`).
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -16,7 +17,9 @@ use flyball_core::ScaleView;
 use serde::Deserialize;
 use tokio_util::task::task_tracker::{TaskTracker, TaskTrackerToken};
 
+use crate::cache::consistency::compare_versions;
 use crate::cache::watch::{Change, Sink, Watched};
+use crate::client::rest_mapper::Mapping;
 
 /// The kinds whose scale can be computed from the object itself, with their resources. All of them
 /// are in the API group `apps`.
@@ -98,7 +101,7 @@ struct Status {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct WatchedScales {
     lists: Arc<Mutex<Lists>>,
-    /// Counts the sinks that wait for their first list.
+    /// Counts the sinks whose first watch has neither been opened nor failed.
     unlisted: TaskTracker,
 }
 
@@ -107,8 +110,12 @@ type Lists = BTreeMap<(&'static str, String), List>;
 
 #[derive(Debug, Default)]
 struct List {
-    /// Whether the watch works, as far as known.
-    is_current: bool,
+    /// Whether a watch is open.
+    is_followed: bool,
+    /// The resourceVersion that the watch has reached.
+    version: String,
+    /// The newest resourceVersion that a request for a scale has returned; empty if there was none.
+    newest_read: String,
     /// By namespace and name.
     scales: BTreeMap<String, BTreeMap<String, Arc<WatchedScale>>>,
 }
@@ -120,15 +127,23 @@ impl WatchedScales {
         namespace: &str,
         target: &CrossVersionObjectReference,
     ) -> Option<Arc<WatchedScale>> {
-        let resource = resource(target)?;
-        let lists = self.lists();
-        if lists.is_empty() {
-            return None;
-        }
-        let list = |of: &str| lists.get(&(resource, of.to_owned()));
-        let list = list("").or_else(|| list(namespace))?;
+        let mut lists = self.lists();
+        let list = list_of(&mut lists, resource(target)?, namespace)?;
         let scale = list.scales.get(namespace)?.get(&target.name)?;
-        list.is_current.then(|| scale.clone())
+        (list.is_followed && !list.is_behind()).then(|| scale.clone())
+    }
+
+    /// Records the resourceVersion that a request for a scale has returned.
+    pub(crate) fn was_read(&self, mapping: &Mapping, namespace: &str, version: &str) {
+        let mut resources = KINDS.into_iter().map(|(_, resource)| resource);
+        if mapping.group == "apps"
+            && !version.is_empty()
+            && let Some(resource) = resources.find(|resource| *resource == mapping.resource)
+            && let Some(list) = list_of(&mut self.lists(), resource, namespace)
+            && compare_versions(version, &list.newest_read) != Some(Ordering::Less)
+        {
+            version.clone_into(&mut list.newest_read);
+        }
     }
 
     /// What receives the changes of one list.
@@ -140,7 +155,7 @@ impl WatchedScales {
         }
     }
 
-    /// Waits a short time until every sink has its list or has ended.
+    /// Waits a short time until the first watch of every sink is open or has failed.
     pub(crate) async fn listed(&self, clock: &Clock) {
         self.unlisted.close();
         tokio::select! {
@@ -155,6 +170,16 @@ impl WatchedScales {
     }
 }
 
+fn list_of<'a>(
+    lists: &'a mut Lists,
+    resource: &'static str,
+    namespace: &str,
+) -> Option<&'a mut List> {
+    let is_cluster_wide = lists.contains_key(&(resource, String::new()));
+    let of = if is_cluster_wide { "" } else { namespace };
+    lists.get_mut(&(resource, of.to_owned()))
+}
+
 /// Receives the changes of one list.
 #[derive(Debug)]
 pub(crate) struct ScaleSink {
@@ -163,12 +188,27 @@ pub(crate) struct ScaleSink {
     unlisted: Option<TaskTrackerToken>,
 }
 
+impl ScaleSink {
+    fn set_followed(&mut self, is_followed: bool) {
+        self.unlisted = None;
+        if let Some(list) = self.scales.lists().get_mut(&self.list) {
+            list.is_followed = is_followed;
+        }
+    }
+}
+
 impl Sink<WatchedScale> for ScaleSink {
-    fn take(&mut self, change: Change<WatchedScale>, _version: &str) {
+    /// The list will be newer than all earlier reads, even if its version is lower because etcd was restored.
+    fn listing(&mut self) {
+        self.scales
+            .lists()
+            .insert(self.list.clone(), List::default());
+    }
+
+    fn take(&mut self, change: Change<WatchedScale>, version: &str) {
         let mut lists = self.scales.lists();
         let list = lists.entry(self.list.clone()).or_default();
-        list.is_current = true;
-        self.unlisted = None;
+        version.clone_into(&mut list.version);
         match change {
             Change::Replaced(all) => {
                 list.scales.clear();
@@ -189,14 +229,23 @@ impl Sink<WatchedScale> for ScaleSink {
         }
     }
 
+    fn following(&mut self) {
+        self.set_followed(true);
+    }
+
     fn lost(&mut self) {
-        if let Some(list) = self.scales.lists().get_mut(&self.list) {
-            list.is_current = false;
-        }
+        self.set_followed(false);
     }
 }
 
 impl List {
+    /// Whether a request has returned a version that the watch may not have reached.
+    fn is_behind(&self) -> bool {
+        !self.newest_read.is_empty()
+            && self.version != self.newest_read
+            && compare_versions(&self.version, &self.newest_read) != Some(Ordering::Greater)
+    }
+
     fn apply(&mut self, scale: WatchedScale) {
         let names = self.scales.entry(scale.namespace.clone()).or_default();
         names.insert(scale.name.clone(), Arc::new(scale));
@@ -240,12 +289,16 @@ mod tests {
             Change::Replaced(vec![deployment("web", r#""replicas":4,"#)]),
             "1",
         );
+        assert_eq!(replicas(&scales), None);
+        sink.following();
         assert_eq!(replicas(&scales), Some((4, 3)));
         sink.take(Change::Applied(deployment("web", "")), "2");
         assert_eq!(replicas(&scales), Some((1, 3)));
         sink.lost();
         assert_eq!(replicas(&scales), None);
         sink.take(Change::Reached, "3");
+        assert_eq!(replicas(&scales), None);
+        sink.following();
         assert_eq!(replicas(&scales), Some((1, 3)));
         sink.take(Change::Deleted(deployment("web", "")), "4");
         assert_eq!(replicas(&scales), None);
@@ -260,5 +313,36 @@ mod tests {
         for (version, kind) in [("v1", "Deployment"), ("apps/v1", "DaemonSet"), ("", "")] {
             assert_eq!(resource(&target(version, kind)), None);
         }
+    }
+
+    #[test]
+    fn no_scale_is_given_out_while_the_watch_is_behind_a_request() {
+        let scales = WatchedScales::default();
+        let mut sink = scales.sink("deployments", "shop");
+        let mapping = Mapping {
+            group: "apps".to_owned(),
+            version: "v1".to_owned(),
+            resource: "deployments".to_owned(),
+            kind: "Deployment".to_owned(),
+        };
+        let list = |sink: &mut ScaleSink, version| {
+            sink.listing();
+            sink.take(Change::Replaced(vec![deployment("web", "")]), version);
+            sink.following();
+        };
+        list(&mut sink, "9");
+        for (read, reached, is_given) in [
+            ("8", "9", true),
+            ("11", "10", false),
+            ("8", "10", false),
+            ("8", "11", true),
+            ("99", "12", false),
+        ] {
+            scales.was_read(&mapping, "shop", read);
+            sink.take(Change::Reached, reached);
+            assert_eq!(replicas(&scales).is_some(), is_given, "{read} {reached}");
+        }
+        list(&mut sink, "5");
+        assert!(replicas(&scales).is_some());
     }
 }

@@ -143,7 +143,12 @@ impl Actor {
             .map_err(|error| error.to_string())
     }
 
-    fn emit(&self, hpa: &HorizontalPodAutoscaler, event: Event, report: &mut SyncReport) {
+    pub(crate) fn emit(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        event: Event,
+        report: &mut SyncReport,
+    ) {
         if self.mode == Mode::Act {
             self.recorder.record(&regarding(hpa), event.clone());
         }

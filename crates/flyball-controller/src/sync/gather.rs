@@ -201,7 +201,7 @@ impl Gatherer {
         let read = || Some(self.groups(asked, metric, &lists.samples(pods, usage)?));
         let groups = match read() {
             Some(groups) => groups,
-            None => Box::pin(lists.after_refresh(pods, read)).await?,
+            None => Box::pin(lists.after_refresh(pods.0, read)).await?,
         };
         // The list may have pods that were deleted since it was read. A request would not return them.
         (groups.stray().count == 0).then_some(Gathered::PerPod(groups))

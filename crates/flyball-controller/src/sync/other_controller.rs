@@ -1,22 +1,59 @@
 //! Checks whether another controller writes the status of an HPA: two controllers must never act on
 //! the same HPA.
 
-use flyball_api::meta::ObjectMeta;
+use flyball_api::meta::{ManagedFieldsEntry, ObjectMeta};
+use flyball_clock::Clock;
 use thiserror::Error;
 
 use crate::client::api_client::FIELD_MANAGER;
 pub use crate::config::Ownership;
+use crate::events::event::{Event, EventType};
+
+/// With `--take-over`, another controller counts as turned off when it has not written for this time. Without a limit, nobody would
+/// scale if the other one is turned off only after this one has started.
+const SILENCE_MS: i64 = 300_000;
+
+/// The reason of the event for an HPA that another controller still writes in spite of `--take-over`.
+const REASON: &str = "OtherControllerActive";
 
 /// Another controller owns the status.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[error(
-    "status of {namespace}/{name} belongs to {manager}, so it is left alone; turn that controller off and start this \
-     one with --take-over, or watch with --mode shadow"
-)]
+#[error("status of {namespace}/{name} belongs to {manager}, so it is left alone; {}", self.advice())]
 pub struct ForeignStatus {
     namespace: String,
     name: String,
     manager: String,
+    /// Whether it has written since this controller took over.
+    is_active: bool,
+}
+
+impl ForeignStatus {
+    fn new(metadata: &ObjectMeta, owner: &ManagedFieldsEntry, is_active: bool) -> Self {
+        Self {
+            namespace: metadata.namespace.clone(),
+            name: metadata.name.clone(),
+            manager: owner.manager.clone(),
+            is_active,
+        }
+    }
+
+    fn advice(&self) -> &'static str {
+        if self.is_active {
+            "that controller still runs in spite of --take-over; turn it off, and this one acts five minutes after its last \
+             write, or use twins (--kinds=twin)"
+        } else {
+            "turn that controller off and start this one with --take-over, or watch with --mode shadow"
+        }
+    }
+
+    /// The warning for the HPA, if the operator expects this controller to act on it.
+    pub(crate) fn event(&self) -> Option<Event> {
+        self.is_active.then(|| Event {
+            event_type: EventType::Warning,
+            reason: REASON.to_owned(),
+            message: self.to_string(),
+        })
+    }
 }
 
 /// The other controller that owns an object's status, if there is one.
@@ -24,16 +61,22 @@ pub struct ForeignStatus {
 /// Note: `managedFields` still names a controller that was turned off. That is why the operator has
 /// to allow taking over.
 pub fn foreign_status(metadata: &ObjectMeta) -> Option<ForeignStatus> {
-    let mut owners = metadata
-        .managed_fields
-        .iter()
-        .filter(|entry| entry.subresource == "status");
-    let owner = owners.find(|entry| entry.manager != FIELD_MANAGER)?;
-    Some(ForeignStatus {
-        namespace: metadata.namespace.clone(),
-        name: metadata.name.clone(),
-        manager: owner.manager.clone(),
-    })
+    let owner = other_owners(metadata).next()?;
+    Some(ForeignStatus::new(metadata, owner, false))
+}
+
+/// The other controller that has written an object's status lately, and after `clock` was started. Each write renews the time of
+/// its entry in `managedFields`.
+pub(crate) fn still_written(metadata: &ObjectMeta, clock: &Clock) -> Option<ForeignStatus> {
+    let since_ms = clock.now_ms() - SILENCE_MS.min(clock.elapsed().as_millis() as i64);
+    let owner = other_owners(metadata)
+        .find(|entry| entry.time.is_some_and(|time| time.millis() > since_ms))?;
+    Some(ForeignStatus::new(metadata, owner, true))
+}
+
+fn other_owners(metadata: &ObjectMeta) -> impl Iterator<Item = &ManagedFieldsEntry> {
+    let entries = metadata.managed_fields.iter();
+    entries.filter(|entry| entry.subresource == "status" && entry.manager != FIELD_MANAGER)
 }
 
 #[cfg(test)]

@@ -2,25 +2,21 @@
 //!
 //! Source: pkg/controller/podautoscaler/horizontal.go (reconcileKey, reconcileAutoscaler), v1.37.2.
 
+mod look;
 mod readings;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::selector::Selector;
 use flyball_clock::Clock;
-use flyball_core::failure::{ComputeError, ScaleProblem};
 use flyball_core::message::{Event, Message, Reason};
 use flyball_core::outcome::{Action, Effect, Fault, Outcome, WriteResult};
 use flyball_core::policy::Settings;
 use flyball_core::snapshot::Previous;
 use flyball_core::step::Steps;
 use flyball_core::time::Instant;
-use flyball_core::{
-    Decider, Decision, Needs, Policy, ScaleView, Snapshot, conclude, decide, decide_with, needs,
-};
+use flyball_core::{Decider, Decision, Policy, Snapshot, conclude, decide, decide_with};
 use flyball_trace::{DecisionRecord, Inputs};
 use serde_json::json;
 
@@ -29,21 +25,15 @@ use crate::cache::hpa_cache::{HpaCache, Records, key_of, kind_of};
 use crate::config::{Detail, Kind, Mode};
 use crate::gates::{Gate, Gates};
 use crate::key::ObjectKey;
-use crate::scale::watched::WatchedScale;
-use crate::schedule::lanes::{self, Backend};
 use crate::schedule::period;
 use crate::schedule::workqueue::Next;
 use crate::sync::act::Actor;
-use crate::sync::gather::{FoundScale, Gatherer, TimedReading};
-use crate::sync::other_controller::{ForeignStatus, Ownership, foreign_status};
+use crate::sync::gather::{Gatherer, TimedReading};
+use crate::sync::other_controller::{ForeignStatus, Ownership, foreign_status, still_written};
 use crate::sync::remembered::{Gist, Remembered};
 use crate::sync::report::{Course, Observer, SyncReport};
-use crate::sync::twin_conflict::first_of_other_kind;
 use crate::telemetry::monitor::Monitor;
-
-/// A scale that was read longer ago is read again before the decision, because a slow metrics API
-/// can take minutes.
-const SCALE_AGE_MAX: Duration = Duration::from_secs(5);
+use look::{Found, Read, Seen};
 
 /// Everything that a sync uses.
 pub struct Reconciler {
@@ -94,55 +84,6 @@ struct Pass {
     readings: Vec<TimedReading>,
 }
 
-/// Where a scale may come from.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Read {
-    /// From a watch, if there is one.
-    Watched,
-    /// From the API server.
-    Now,
-}
-
-/// The scale of a target.
-enum Found {
-    Watched(Arc<WatchedScale>),
-    Read(Box<FoundScale>),
-}
-
-impl Found {
-    fn view(&self) -> ScaleView {
-        match self {
-            Self::Watched(scale) => scale.replicas,
-            Self::Read(found) => ScaleView {
-                spec: found.scale.spec.replicas,
-                status: found.scale.status.replicas,
-            },
-        }
-    }
-
-    fn selector(&self) -> &str {
-        match self {
-            Self::Watched(scale) => &scale.selector,
-            Self::Read(found) => &found.scale.status.selector,
-        }
-    }
-}
-
-/// What a decision is based on.
-struct Seen {
-    scale: Result<Found, ScaleProblem>,
-    selection: Result<(), ComputeError>,
-    readings: Vec<TimedReading>,
-    /// Whether reading the metrics took so long that the scale was read again.
-    is_late: bool,
-}
-
-impl Seen {
-    fn view(&self) -> Result<ScaleView, ScaleProblem> {
-        self.scale.as_ref().map(Found::view).map_err(Clone::clone)
-    }
-}
-
 impl Reconciler {
     /// Runs one sync and reports it; returns whether to schedule another one.
     pub async fn sync(&self, key: &ObjectKey) -> Next {
@@ -165,6 +106,11 @@ impl Reconciler {
         if let Some(foreign) = self.foreign(&hpa) {
             let mut report = SyncReport::new(key.clone(), started_ms, Course::Foreign);
             report.errors.push(foreign.to_string());
+            if let Some(event) = foreign.event() {
+                self.actor.emit(&hpa, event, &mut report);
+            }
+            // The other controller changes the size, so the history says nothing about it any more.
+            self.remembered().remove(key);
             self.publish(report);
             return Next::AfterInterval;
         }
@@ -211,8 +157,7 @@ impl Reconciler {
             let event = Event::normal(Reason::Explained, Message::Verbatim(text.into()));
             outcome.effects.push(Effect::Emit(event));
         }
-        remembered.history.copy(&outcome.history);
-        remembered.last = Some(gist);
+        remembered.update(gist, &outcome.history);
         self.remembered()
             .insert(report.hpa.clone(), std::mem::take(remembered));
         let result = self.actor.try_perform(hpa, &outcome, &mut report).await;
@@ -275,11 +220,12 @@ impl Reconciler {
             });
             (snapshot.now, gist, decision, trace)
         };
-        let mut seen = self.look(hpa, (policy, previous), Read::Watched).await;
+        let read = Read::first(hpa, remembered.last);
+        let mut seen = self.look(hpa, (policy, previous), read).await;
         let (mut at, mut gist, mut decision, mut trace) = decide(&seen);
         if decision.scale_to.is_some() && matches!(seen.scale, Ok(Found::Watched(_))) {
             // A watch can be late, and a write must follow from the current scale.
-            seen = self.look(hpa, (policy, previous), Read::Now).await;
+            seen = Box::pin(self.look_again(hpa, (policy, previous), seen)).await;
             (at, gist, decision, trace) = decide(&seen);
         }
         report.scale = seen.view().ok();
@@ -311,69 +257,11 @@ impl Reconciler {
         }
     }
 
-    /// Reads the scale, and the metrics if they are needed.
-    async fn look(
-        &self,
-        hpa: &HorizontalPodAutoscaler,
-        (policy, previous): (&Policy, &Previous),
-        read: Read,
-    ) -> Seen {
-        let mut scale = self.scale(hpa, read).await;
-        let metrics_needed =
-            |found: &&Found| needs(policy, &found.view(), previous) == Needs::Metrics;
-        let started = self.clock.elapsed();
-        let (selection, readings) = match scale.as_ref().ok().filter(metrics_needed) {
-            Some(found) => self.metrics(hpa, policy, found.selector()).await,
-            None => (Ok(()), Vec::new()),
-        };
-        let is_late = self.clock.elapsed().saturating_sub(started) >= SCALE_AGE_MAX;
-        if is_late && let Ok(latest) = self.scale(hpa, read).await {
-            scale = Ok(latest);
-        }
-        Seen {
-            scale,
-            selection,
-            readings,
-            is_late,
-        }
-    }
-
     /// Whether the HPA was deleted or its specification changed since this sync began, which can be
     /// minutes ago. If so, its next sync is already due.
     fn has_changed(&self, hpa: &HorizontalPodAutoscaler) -> bool {
         let latest = self.cache.get(&key_of(hpa));
         latest.is_none_or(|latest| latest.metadata.generation != hpa.metadata.generation)
-    }
-
-    /// The scale, unless an HPA of the other kind scales the target.
-    async fn scale(
-        &self,
-        hpa: &HorizontalPodAutoscaler,
-        read: Read,
-    ) -> Result<Found, ScaleProblem> {
-        let others = self.cache.mixed(&hpa.metadata.namespace);
-        let is_ours = |other: &HorizontalPodAutoscaler| {
-            self.kinds.contains(&kind_of(other)) && self.foreign(other).is_none()
-        };
-        let Some(first) = first_of_other_kind(hpa, &others, is_ours) else {
-            let (namespace, target) = (&hpa.metadata.namespace, &hpa.spec.scale_target_ref);
-            let watched = self.gatherer.scales.watched();
-            if read == Read::Watched
-                && let Some(scale) = watched.get(namespace, target)
-            {
-                return Ok(Found::Watched(scale));
-            }
-            let lane = Backend::ReadScale(target.into()).lane(namespace);
-            let found = lanes::ask(lane, || self.gatherer.scale(hpa)).await;
-            let found = found
-                .unwrap_or_else(|error| Err(ScaleProblem::Unreadable(error.to_string().into())));
-            return found.map(|found| Found::Read(Box::new(found)));
-        };
-        // An HPA that does not scale its target must not make the selectors of others ambiguous.
-        let mut selectors = self.records.selectors();
-        selectors.put_if_present(&key_of(hpa), Selector::nothing());
-        let first = format!("{}/{}", kind_of(first).short_name(), first.metadata.name);
-        Err(ScaleProblem::Taken(first.into()))
     }
 
     fn decide(
@@ -394,13 +282,26 @@ impl Reconciler {
         (decision, Some(steps))
     }
 
+    /// The HPAs that this controller acts on.
+    pub(crate) fn served(&self) -> Vec<Arc<HorizontalPodAutoscaler>> {
+        let all = self.kinds.iter().flat_map(|kind| self.cache.all(*kind));
+        all.filter(|hpa| self.serves(hpa)).collect()
+    }
+
+    fn serves(&self, hpa: &HorizontalPodAutoscaler) -> bool {
+        self.kinds.contains(&kind_of(hpa)) && self.foreign(hpa).is_none()
+    }
+
     /// The other controller that owns the status, if the HPA has to be left alone. A shadow writes
     /// nothing, and a twin has no other controller.
     fn foreign(&self, hpa: &HorizontalPodAutoscaler) -> Option<ForeignStatus> {
-        let minds = self.ownership == Ownership::Respect
-            && self.actor.mode == Mode::Act
-            && kind_of(hpa) == Kind::Native;
-        minds.then(|| foreign_status(&hpa.metadata)).flatten()
+        if self.actor.mode != Mode::Act || kind_of(hpa) != Kind::Native {
+            return None;
+        }
+        match self.ownership {
+            Ownership::Respect => foreign_status(&hpa.metadata),
+            Ownership::TakeOver => still_written(&hpa.metadata, &self.clock),
+        }
     }
 
     fn check_cache(&self, key: &ObjectKey) -> Result<(), StaleCache> {

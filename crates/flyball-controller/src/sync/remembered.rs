@@ -12,6 +12,19 @@ pub struct Remembered {
     pub last: Option<Gist>,
 }
 
+impl Remembered {
+    /// Keeps what a sync has left. While another autoscaler has the target, the history is dropped: when this one acts again, its
+    /// stabilization windows must begin with the size of that time.
+    pub(crate) fn update(&mut self, gist: Gist, history: &History) {
+        if gist.hold == Some(Hold::TargetTaken) {
+            self.history = History::default();
+        } else {
+            self.history.copy(history);
+        }
+        self.last = Some(gist);
+    }
+}
+
 /// A decision in short. While it stays the same, there is nothing new to report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Gist {
@@ -28,5 +41,10 @@ impl Gist {
             to: decision.scale_to,
             hold: decision.hold,
         }
+    }
+
+    /// Whether the size was known and was to stay as it is.
+    pub(crate) fn keeps_size(self) -> bool {
+        self.from.is_some() && self.to.is_none()
     }
 }

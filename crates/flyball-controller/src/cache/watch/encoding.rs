@@ -70,6 +70,17 @@ pub(super) struct Meta {
     pub(super) token: Option<String>,
 }
 
+impl Meta {
+    /// Reads it from the fields of a protobuf list; it is empty if they do not include it.
+    pub(super) fn of_list(list: &[u8]) -> Result<Self, Malformed> {
+        let metadata = protobuf::bytes(list, 1)?;
+        Ok(Self {
+            resource_version: protobuf::text(metadata, 2)?.to_owned(),
+            token: Some(protobuf::text(metadata, 3)?.to_owned()),
+        })
+    }
+}
+
 /// The metadata and the items of a page.
 pub(super) fn page(body: &[u8]) -> Result<(Meta, Vec<Encoded<'_>>), Unparsed> {
     #[derive(Deserialize)]
@@ -88,11 +99,7 @@ pub(super) fn page(body: &[u8]) -> Result<(Meta, Vec<Encoded<'_>>), Unparsed> {
         ));
     }
     let list = protobuf::unwrap(body)?;
-    let metadata = protobuf::bytes(list, 1)?;
-    let metadata = Meta {
-        resource_version: protobuf::text(metadata, 2)?.to_owned(),
-        token: Some(protobuf::text(metadata, 3)?.to_owned()),
-    };
+    let metadata = Meta::of_list(list)?;
     let items = protobuf::repeated(list, 2).map(|item| item.map(Encoded::Protobuf));
     Ok((metadata, items.collect::<Result<_, _>>()?))
 }

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::client::scripted::{Scripted, failure};
+use crate::client::scripted::{Answer, Scripted, failure};
 
 const PATH: &str = "/things";
 
@@ -197,7 +197,7 @@ async fn a_watch_that_worked_is_opened_again_at_once_however_long_it_took_before
     this.clock.sleep(Duration::from_millis(790)).await;
     assert_eq!(this.server.requests(), [] as [&str; 0]);
     this.clock.sleep(Duration::from_millis(20)).await;
-    assert_eq!(this.server.requests().len(), 1);
+    assert_eq!(this.server.requests().len(), 2, "a list and a watch");
 }
 
 #[tokio::test(start_paused = true)]
@@ -216,4 +216,79 @@ async fn a_list_of_null_is_empty() {
     let null = json!({"metadata": {"resourceVersion": "7"}, "items": null});
     server.serve("GET /things", null);
     assert_eq!(Loop::start(server).await.taken(), ["=@7"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn every_error_of_a_watch_leads_to_a_new_list_unless_the_server_is_busy() {
+    for (event, is_listed) in [
+        (failure(504, "Timeout", "Too large resource version"), true),
+        (failure(500, "StoreReadError", "cannot decode"), true),
+        (json!("no status"), true),
+        (failure(429, "TooManyRequests", "later"), false),
+    ] {
+        let server = Scripted::default();
+        server.serve("GET /things", list(&[], "7"));
+        let this = Loop::start(server).await;
+        this.clock.sleep(Duration::from_mins(1)).await;
+        this.taken();
+        this.server.send(PATH, "ERROR", &event);
+        this.clock.sleep(Duration::from_secs(1)).await;
+        assert_eq!(this.taken() == ["=@7"], is_listed, "{event}");
+    }
+}
+
+#[test]
+fn only_a_refused_connection_is_worth_the_same_watch_again() {
+    let is_passing = |cause: io::Error| {
+        let (method, path, cause) = (http::Method::GET, PATH.to_owned(), cause.into());
+        RoundError::Api(ApiError::NoAnswer {
+            method,
+            path,
+            cause,
+        })
+        .is_passing()
+    };
+    let refused = || io::Error::from(io::ErrorKind::ConnectionRefused);
+    assert!(is_passing(refused()) && is_passing(io::Error::other(refused())));
+    assert!(!is_passing(io::ErrorKind::TimedOut.into()));
+}
+
+#[tokio::test(start_paused = true)]
+async fn lists_become_rarer_while_their_watches_fail() {
+    let server = Scripted::default();
+    server.serve("GET /things", list(&[], "7"));
+    let this = Loop::start(server).await;
+    let mut seconds = Vec::new();
+    for second in 0..100 {
+        if !this.taken().is_empty() {
+            seconds.push(second);
+            this.server
+                .send(PATH, "ERROR", &failure(410, "Expired", "too old"));
+        }
+        this.clock.sleep(Duration::from_millis(1001)).await;
+    }
+    assert_eq!(seconds, [0, 1, 3, 7, 14, 27, 53, 83]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn after_an_expired_page_the_list_is_read_without_pages() {
+    let server = Scripted::default();
+    let first = json!({"metadata": {"resourceVersion": "7", "continue": "more"}, "items": [thing("a", "1")]});
+    server.serve("GET /things?limit=500", first);
+    let expired = failure(410, "Expired", "the continue parameter is too old");
+    server.answer("GET /things?limit=500&continue=more", 410, expired);
+    server.serve("GET /things", list(&["b", "c"], "9"));
+    assert_eq!(Loop::start(server).await.taken(), ["=b,c@9"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_pages_of_a_long_list_do_not_wait_for_the_rate_limit() {
+    let server = Scripted::default();
+    let page = json!({"metadata": {"continue": "more"}, "items": []});
+    server.first(
+        "GET /things",
+        vec![Answer::Reply(200, page.to_string()); 300],
+    );
+    server.serve("GET /things", list(&["a"], "9"));
+    assert_eq!(Loop::start(server).await.taken(), ["=a@9"]);
 }

@@ -10,13 +10,19 @@ use flyball_api::pod::PodMeta;
 use flyball_api::protobuf::{self, Field, Fields, Malformed};
 use flyball_api::selector::Selector;
 use flyball_bridge::metrics_list::{PodMetrics, Samples};
-use http_body_util::BodyExt as _;
 use serde::de::{Error as _, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
 use crate::cache::labelled::{Labelled, Labels};
+use crate::cache::watch::read_in_parts;
 use crate::client::transport::Body;
+
+/// A check of a list asks for this many workloads, and for more up to [`WITNESSES_MAX`] until they have [`WITNESS_PODS`] pods. A
+/// kubelet can report the same point of a pod in two scrapes, so a few unchanged pods prove nothing.
+const WITNESSES_MIN: usize = 3;
+pub(super) const WITNESSES_MAX: usize = 5;
+const WITNESS_PODS: usize = 8;
 
 /// The metrics of pods by their names.
 type Group = BTreeMap<Arc<str>, PodMetrics<()>>;
@@ -30,24 +36,14 @@ pub(super) struct AllPods {
 
 impl AllPods {
     /// Reads a `PodMetricsList` in protobuf or JSON; `None` if that fails, or if no pod has labels.
-    pub(super) async fn read(mut body: Body) -> Option<Self> {
-        let (mut all, mut unread) = (Self::default(), Vec::new());
-        // The bytes of a protobuf list that are not parsed yet, once its length is known.
-        let mut left = None;
-        while let Some(frame) = body.frame().await {
-            unread.extend_from_slice(frame.ok()?.data_ref().map_or(&[], |data| data));
-            left = left.or_else(|| open_envelope(&mut unread));
-            if let Some(left) = &mut left {
-                let parsed = all.add_protobuf(&unread[..unread.len().min(*left)]).ok()?;
-                unread.drain(..parsed);
-                *left -= parsed;
-            }
+    pub(super) async fn read(body: Body) -> Option<Self> {
+        let mut all = Self::default();
+        if let Some(json) = read_in_parts(body, |part| all.add_protobuf(part))
+            .await
+            .ok()?
+        {
+            all = Self::from_json(&json)?;
         }
-        let all = match left {
-            Some(0) => all,
-            Some(_) => return None,
-            None => Self::from_json(&unread)?,
-        };
         all.has_labels.then_some(all)
     }
 
@@ -61,16 +57,12 @@ impl AllPods {
         Some(list.items)
     }
 
-    /// Adds the pods in a part of a list, up to the first one that is not complete. Returns how many bytes they have.
-    fn add_protobuf(&mut self, part: &[u8]) -> Result<usize, Malformed> {
-        let (mut fields, mut parsed) = (Fields(part), 0);
+    /// Adds the pods in a part of a list.
+    fn add_protobuf(&mut self, part: &[u8]) -> Result<(), Malformed> {
         let (mut pod, mut before) = (Encoded::default(), Vec::new());
         let mut group = None;
-        while let Some(Ok(field)) = fields.next() {
-            parsed = part.len() - fields.0.len();
-            let (2, Field::Bytes(item)) = field else {
-                continue;
-            };
+        for item in protobuf::repeated(part, 2) {
+            let item = item?;
             pod.read(item)?;
             if pod.group != before {
                 let metadata = PodMeta::from_protobuf(protobuf::bytes(item, 1)?)?;
@@ -83,7 +75,7 @@ impl AllPods {
             group.insert(name.into(), metrics);
             **count += 1;
         }
-        Ok(parsed)
+        Ok(())
     }
 
     /// The pods with these labels, to add some, and the number of all pods.
@@ -93,21 +85,44 @@ impl AllPods {
         (pods.group_mut(&Arc::new(labels)), &mut self.count)
     }
 
-    /// Whether all pods of `other` are here as well, with the same times and figures.
-    pub(super) fn contains(&self, other: &Self) -> bool {
-        other.namespaces.iter().all(|(namespace, pods)| {
-            pods.groups().all(|(labels, group)| {
-                let own = self
-                    .namespaces
-                    .get(namespace)
-                    .and_then(|own| own.group(labels));
-                own.is_some_and(|own| {
-                    group
-                        .iter()
-                        .all(|(name, metrics)| own.get(name) == Some(metrics))
-                })
-            })
-        })
+    /// The number of namespaces.
+    pub(super) fn namespaces(&self) -> usize {
+        self.namespaces.len()
+    }
+
+    /// The namespaces and selectors of some workloads, from all over the list. Each `turn` gives others.
+    pub(super) fn witnesses(&self, turn: usize) -> Vec<(&str, Selector)> {
+        let all = self.namespaces.iter().flat_map(|(namespace, pods)| {
+            let groups = pods.groups().filter(|(labels, _)| !labels.is_empty());
+            groups.map(move |(labels, group)| (namespace.as_str(), labels, group.len()))
+        });
+        let all: Vec<_> = all.collect();
+        let step = (all.len() / WITNESSES_MAX).max(1);
+        let (mut chosen, mut pods) = (Vec::new(), 0);
+        while chosen.len() < WITNESSES_MAX.min(all.len())
+            && (chosen.len() < WITNESSES_MIN || pods < WITNESS_PODS)
+        {
+            let (namespace, labels, count) = all[(turn + chosen.len() * step) % all.len()];
+            chosen.push((namespace, Selector::of_labels(labels)));
+            pods += count;
+        }
+        chosen
+    }
+
+    /// Whether `selector` matches the same pods in `other`, with the same times and usage. Sums are compared, because the
+    /// containers of a pod come in any order.
+    pub(super) fn agrees_on(&self, other: &Self, pods: (&str, &Selector)) -> bool {
+        let usages = [("cpu", None), ("memory", None)];
+        usages
+            .into_iter()
+            .all(|usage| self.samples(pods, usage) == other.samples(pods, usage))
+    }
+
+    /// The same for all pods.
+    pub(super) fn agrees(&self, other: &Self) -> bool {
+        let (all, mut namespaces) = (Selector::everything(), self.namespaces.keys());
+        self.count == other.count
+            && namespaces.all(|namespace| self.agrees_on(other, (namespace, &all)))
     }
 
     /// The usage of the pods that `selector` matches; `None` if none of them reports it.
@@ -123,15 +138,6 @@ impl AllPods {
         let samples: Samples = samples.collect();
         (!samples.is_empty()).then_some(samples)
     }
-}
-
-/// Removes what comes before the fields of a protobuf object, and returns their length; `None` if that has not arrived yet.
-fn open_envelope(start: &mut Vec<u8>) -> Option<usize> {
-    let mut fields = Fields(start.strip_prefix(protobuf::MAGIC)?);
-    let _type = fields.next()?.ok()?;
-    let (_, length) = fields.enter().filter(|(number, _)| *number == 2)?;
-    start.drain(..start.len() - fields.0.len());
-    Some(length)
 }
 
 /// The metadata of a pod in protobuf.
@@ -222,7 +228,10 @@ mod tests {
         let expected = AllPods::from_json(json.as_bytes()).unwrap();
         for size in [1, 7, 300, body.len()] {
             let read = AllPods::read(in_parts(&body, size)).await.unwrap();
-            assert!(read.count == 4 && read.contains(&expected) && expected.contains(&read));
+            assert!(read.count == 4 && read.agrees(&expected));
+            for (namespace, pods) in &expected.namespaces {
+                assert!(pods.groups().eq(read.namespaces[namespace].groups()));
+            }
         }
         // The last four bytes are empty fields of the envelope.
         for end in 0..body.len() - 4 {

@@ -1,7 +1,9 @@
 //! One list of pod metrics for many HPAs, which is cheaper for everybody than a request for each.
 //!
-//! A list is used for a second. Then the pods of the next HPA are read alone. metrics-server replaces all its figures at once, so
-//! if these are still those of the list, the list is used for another second.
+//! A list is used for a second from its request. Then the pods of a few workloads are read alone. metrics-server replaces all its
+//! figures at once, so if these are still those of the list, the list is used for another second.
+
+mod budget;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -10,25 +12,29 @@ use std::time::Duration;
 use flyball_api::selector::Selector;
 use flyball_bridge::metrics_list::Samples;
 use flyball_clock::Clock;
+use futures::future::join_all;
 use tokio_util::sync::CancellationToken;
 
-use super::all_pods::AllPods;
+use super::all_pods::{AllPods, WITNESSES_MAX};
+use crate::cache::pod_index::Census;
 use crate::client::api_client::{ApiClient, TRY_LIMIT};
 use crate::client::api_error::Asked;
 use crate::client::path;
-use crate::schedule::lanes;
+use crate::schedule::lanes::{self, Backend, MetricsApi};
+use budget::{Budget, PODS_A_REQUEST};
 
-/// How long a list is used after it was read or checked.
+/// How long a list is used after it was requested or checked.
 const USED_FOR: Duration = Duration::from_secs(1);
 /// **Bound:** an older list is read again, whatever a check would find.
 const AGE_MAX: Duration = Duration::from_secs(15);
-/// A request costs controller and API server about as much as this number of pods in a list.
-const PODS_A_REQUEST: usize = 50;
+/// A list counts as new for this time after it has arrived.
+const NEW_FOR: Duration = Duration::from_secs(3);
 /// The wait after a list has failed.
 const PAUSE: Duration = Duration::from_mins(1);
-/// For this time, syncs that wait for a list keep their seats, so that not all others start only to wait as well.
-const SEATED_FOR: Duration = Duration::from_millis(250);
-/// How long syncs wait for a list before they send their own requests: this time, and more for each pod.
+/// How long syncs wait for a check or a list before they send their own requests. They keep their seats meanwhile, so that not all
+/// others start only to wait as well.
+const QUICK: Duration = Duration::from_millis(250);
+/// How long they wait if their own requests would wait for the rate limit: this time, and more for each pod.
 const PATIENCE: Duration = Duration::from_secs(2);
 const PATIENCE_A_POD: Duration = Duration::from_micros(100);
 
@@ -53,17 +59,20 @@ struct State {
 struct Scope {
     list: Option<List>,
     refresh: Option<Refresh>,
-    /// What the last list has cost, in pods.
-    cost: usize,
-    /// How much more the lists have cost than the requests that they saved, in pods.
-    debt: usize,
+    budget: Budget,
+    /// The number of checks so far.
+    checks: usize,
+    /// Whether the last list took longer than [`QUICK`].
+    is_slow: bool,
     paused_until: Duration,
 }
 
 #[derive(Debug)]
 struct List {
     pods: AllPods,
-    read: Duration,
+    requested: Duration,
+    arrived: Duration,
+    /// When the last request was sent that has shown these figures.
     checked: Duration,
 }
 
@@ -72,6 +81,8 @@ struct List {
 struct Refresh {
     started: Duration,
     ended: CancellationToken,
+    /// Cancelled at the end, or before if it is known to be slow.
+    awaited: CancellationToken,
 }
 
 impl SharedLists {
@@ -84,11 +95,11 @@ impl SharedLists {
         }
     }
 
-    /// Lists are only read if there are not too many pods for each HPA.
-    pub(super) fn plan(&self, hpas: Option<usize>, pods: usize) {
+    /// Turns lists on if they can be worth it for this number of HPAs, and otherwise off.
+    pub(super) fn plan(&self, hpas: Option<usize>, census: Census) {
         let mut state = self.state();
-        if hpas.is_some_and(|hpas| pods <= hpas * PODS_A_REQUEST) {
-            state.patience = Some(PATIENCE + PATIENCE_A_POD * pods as u32);
+        if hpas.is_some_and(|hpas| budget::can_pay(hpas, census)) {
+            state.patience = Some(PATIENCE + PATIENCE_A_POD * census.pods as u32);
         } else {
             *state = State::default();
         }
@@ -106,47 +117,55 @@ impl SharedLists {
         let samples = scope
             .current(self.clock.elapsed())?
             .samples((namespace, pods), usage)?;
-        scope.debt = scope.debt.saturating_sub(PODS_A_REQUEST);
+        scope.budget.saved_request();
         Some(samples)
     }
 
-    /// Waits for a current list, and then calls `read`. Returns `None` at once if a request for these pods alone is better.
+    /// Waits for a current list, and then calls `read`. Returns `None` as soon as a request for some pods alone is better.
     pub(crate) async fn after_refresh<T>(
         &self,
-        pods: (&str, &Selector),
+        namespace: &str,
         read: impl FnOnce() -> Option<T>,
     ) -> Option<T> {
-        let (refresh, patience) = self.begin(pods)?;
-        let has_ended_within = async |time: Duration| {
+        let (refresh, patience) = self.begin(namespace)?;
+        let wait = async |token: &CancellationToken, time: Duration| {
             let left = (refresh.started + time).saturating_sub(self.clock.elapsed());
-            !left.is_zero()
-                && refresh
-                    .ended
-                    .run_until_cancelled(self.clock.sleep(left))
-                    .await
-                    .is_none()
+            if !left.is_zero() {
+                token.run_until_cancelled(self.clock.sleep(left)).await;
+            }
         };
-        if has_ended_within(SEATED_FOR).await {
+        wait(&refresh.awaited, QUICK).await;
+        if refresh.ended.is_cancelled() {
             return read();
         }
-        lanes::without_seat(async { has_ended_within(patience).await.then(read)? }).await
+        if !lanes::is_busy(&Backend::Metrics(MetricsApi::Resource)) {
+            return None;
+        }
+        lanes::without_seat(async {
+            wait(&refresh.ended, patience).await;
+            read()
+        })
+        .await
     }
 
     /// Starts a refresh, or joins one. It has its own task, because a sync can be cancelled.
-    fn begin(&self, (namespace, pods): (&str, &Selector)) -> Option<(Refresh, Duration)> {
+    fn begin(&self, namespace: &str) -> Option<(Refresh, Duration)> {
         let (patience, now) = (self.state().patience?, self.clock.elapsed());
         self.change(namespace, |scope| {
             if scope.refresh.is_none() && scope.needs_refresh(now) {
                 let ended = CancellationToken::new();
-                let (lists, guard) = (self.clone(), ended.clone().drop_guard());
-                let (namespace, pods) = (namespace.to_owned(), pods.to_string());
+                let (awaited, guard) = (ended.child_token(), ended.clone().drop_guard());
+                let (lists, namespace) = (self.clone(), namespace.to_owned());
                 scope.refresh = Some(Refresh {
                     started: now,
                     ended,
+                    awaited: awaited.clone(),
                 });
                 tokio::spawn(async move {
-                    lists.refresh(&namespace, &pods).await;
-                    lists.change(&namespace, |scope| scope.refresh = None);
+                    let list = lists.refreshed(&namespace, &awaited).await;
+                    lists.change(&namespace, |scope| {
+                        (scope.list, scope.refresh) = (list, None);
+                    });
                     drop(guard);
                 });
             }
@@ -158,27 +177,78 @@ impl SharedLists {
         })
     }
 
-    async fn refresh(&self, namespace: &str, pods: &str) {
+    /// The old list if it is still right, or else a new one if that is worth it.
+    async fn refreshed(&self, namespace: &str, awaited: &CancellationToken) -> Option<List> {
         let old = self.change(namespace, |scope| scope.list.take());
-        let old = old.filter(|old| {
-            old.pods.count > PODS_A_REQUEST && self.clock.elapsed() < old.read + AGE_MAX
-        });
-        if let Some(mut old) = old {
-            let some = self.read(namespace, pods).await;
-            if some.as_ref().is_none_or(|some| old.pods.contains(some)) {
-                // Pods without figures show nothing. The next sync checks with its own.
-                if some.is_some() {
-                    old.checked = self.clock.elapsed();
-                }
-                return self.change(namespace, |scope| scope.list = Some(old));
-            }
+        let mut old = old.filter(|old| self.clock.elapsed() < old.requested + AGE_MAX);
+        // A short list costs less than its check.
+        if let Some(long) = old.take_if(|old| old.pods.count > WITNESSES_MAX * PODS_A_REQUEST)
+            && let Some(unchanged) = self.check(namespace, long).await
+        {
+            return Some(unchanged);
         }
-        if !self.change(namespace, |scope| scope.pays()) {
-            return;
+        let new = self.list(namespace, awaited).await?;
+        if let Some(old) = old {
+            self.compared(namespace, &old, old.pods.agrees(&new.pods));
         }
+        if new.arrived < new.requested + USED_FOR {
+            return Some(new);
+        }
+        self.check(namespace, new).await
+    }
+
+    /// Reads a list, unless the last ones have cost more than they saved.
+    async fn list(&self, namespace: &str, awaited: &CancellationToken) -> Option<List> {
+        if self.change(namespace, |scope| {
+            scope.budget.pays().then_some(scope.is_slow)
+        })? {
+            awaited.cancel();
+        }
+        let requested = self.clock.elapsed();
         let pods = self.read(self.scope(namespace), "").await;
-        let now = self.clock.elapsed();
-        self.change(namespace, |scope| scope.replace(pods, now));
+        let arrived = self.clock.elapsed();
+        self.change(namespace, |scope| {
+            scope.is_slow = arrived > requested + QUICK;
+            match &pods {
+                Some(pods) => scope.budget.listed(pods.count, pods.namespaces()),
+                None => scope.paused_until = arrived + PAUSE,
+            }
+        });
+        Some(List {
+            pods: pods?,
+            requested,
+            arrived,
+            checked: requested,
+        })
+    }
+
+    /// Returns the list if the metrics server still reports the same for some of its workloads.
+    async fn check(&self, namespace: &str, mut list: List) -> Option<List> {
+        list.checked = self.clock.elapsed();
+        let turn = self.change(namespace, |scope| {
+            scope.checks += 1;
+            scope.checks
+        });
+        let pods = &list.pods;
+        let answers = pods
+            .witnesses(turn)
+            .into_iter()
+            .map(|(of, selector)| async move {
+                let some = self.read(of, &selector.to_string()).await;
+                let count = some.as_ref().map_or(0, |some| some.count);
+                self.change(namespace, |scope| scope.budget.requested(count));
+                some.is_some_and(|some| pods.agrees_on(&some, (of, &selector)))
+            });
+        let is_unchanged = !join_all(answers).await.contains(&false);
+        self.compared(namespace, &list, is_unchanged);
+        is_unchanged.then_some(list)
+    }
+
+    fn compared(&self, namespace: &str, list: &List, is_unchanged: bool) {
+        let is_new = self.clock.elapsed() < list.arrived + NEW_FOR;
+        self.change(namespace, |scope| {
+            scope.budget.compared(is_unchanged, is_new);
+        });
     }
 
     /// `None` if the request fails, or if there are no pods with labels.
@@ -222,132 +292,14 @@ impl Scope {
         (now < list.checked + USED_FOR).then_some(&list.pods)
     }
 
-    /// One or two lists that few HPAs have used are chance, such as those just before a measurement.
-    fn pays(&self) -> bool {
-        self.debt <= 2 * self.cost
-    }
-
     fn needs_refresh(&mut self, now: Duration) -> bool {
         if self.list.is_some() {
             return self.current(now).is_none();
         }
-        // So lists are tried again, and waste at most a tenth of what the single requests cost.
-        self.debt = self.debt.saturating_sub(PODS_A_REQUEST / 10);
-        self.pays() && now >= self.paused_until
-    }
-
-    fn replace(&mut self, pods: Option<AllPods>, now: Duration) {
-        let Some(pods) = pods else {
-            self.paused_until = now + PAUSE;
-            return;
-        };
-        self.cost = pods.count.max(PODS_A_REQUEST);
-        self.debt += self.cost;
-        self.list = Some(List {
-            pods,
-            read: now,
-            checked: now,
-        });
+        self.budget.went_without();
+        self.budget.pays() && now >= self.paused_until
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::client::scripted::Scripted;
-    use serde_json::{Value, json};
-
-    const ALL: &str = "GET /apis/metrics.k8s.io/v1beta1/pods";
-    const SOME: &str = "GET /apis/metrics.k8s.io/v1beta1/namespaces/shop/pods";
-
-    fn metrics(pods: usize, cpu: i64, labels: &Value) -> Value {
-        let pod = |number: usize| {
-            json!({
-                "metadata": {"namespace": "shop", "name": format!("web-{number}"), "labels": labels},
-                "timestamp": "2000-01-01T00:00:05Z", "window": "30s",
-                "containers": [{"name": "app", "usage": {"cpu": format!("{cpu}m")}}],
-            })
-        };
-        json!({"items": (0..pods).map(pod).collect::<Vec<_>>()})
-    }
-
-    fn start() -> (Scripted, SharedLists) {
-        let (server, clock) = (Scripted::default(), Clock::starting_at(0));
-        let shared = SharedLists::new(server.client(&clock), clock, true);
-        shared.plan(Some(20), 500);
-        (server, shared)
-    }
-
-    fn measure(server: &Scripted, cpu: i64) {
-        server.serve(ALL, metrics(500, cpu, &json!({"app": "web"})));
-        server.serve(SOME, metrics(2, cpu, &json!({"app": "web"})));
-    }
-
-    /// The usage that a sync gets from a list.
-    async fn usage(shared: &SharedLists) -> Option<i64> {
-        let web = Selector::parse("app=web").unwrap();
-        let read = || Some(shared.samples(("shop", &web), ("cpu", None))?["web-0"].value);
-        match read() {
-            None => shared.after_refresh(("shop", &web), read).await,
-            known => known,
-        }
-    }
-
-    /// The lists that were read since the last call.
-    fn lists(server: &Scripted) -> usize {
-        server.requests().iter().filter(|one| *one == ALL).count()
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn each_measurement_is_listed_once_and_used_at_once() {
-        let (server, shared) = start();
-        for (cpu, seconds) in [(1, 14), (2, 3), (3, 9), (4, 1), (5, 15)] {
-            measure(&server, cpu);
-            for _ in 0..seconds {
-                assert_eq!([usage(&shared).await, usage(&shared).await], [Some(cpu); 2]);
-                shared.clock.sleep(USED_FOR).await;
-            }
-            assert_eq!(lists(&server), 1);
-        }
-        usage(&shared).await;
-        assert_eq!(lists(&server), 1, "the list was too old");
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn lists_that_few_syncs_use_become_rare() {
-        let (server, shared) = start();
-        for cpu in 0..100 {
-            measure(&server, cpu);
-            assert!(usage(&shared).await.is_none_or(|used| used == cpu));
-            shared.clock.sleep(USED_FOR).await;
-        }
-        assert_eq!(lists(&server), 4);
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn few_hpas_among_many_pods_read_no_list() {
-        let (server, shared) = start();
-        measure(&server, 1);
-        shared.plan(Some(20), 5_000);
-        assert_eq!((usage(&shared).await, lists(&server)), (None, 0));
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn a_list_that_cannot_be_used_is_not_read_again_soon() {
-        let faults: [fn(&Scripted); 3] = [
-            |_| {},
-            |server| server.serve(ALL, metrics(3, 1, &Value::Null)),
-            |server| server.hang(ALL),
-        ];
-        for fault in faults {
-            let (server, shared) = start();
-            fault(&server);
-            assert_eq!([usage(&shared).await, usage(&shared).await], [None; 2]);
-            assert_eq!(lists(&server), 1);
-            assert!(shared.clock.elapsed() < PATIENCE * 2);
-            measure(&server, 7);
-            shared.clock.sleep(PAUSE * 3).await;
-            assert_eq!(usage(&shared).await, Some(7));
-        }
-    }
-}
+mod tests;

@@ -77,3 +77,20 @@ async fn a_twin_gives_way_to_a_native_hpa_that_is_not_served_here_whatever_its_a
     let yielded = ("shop/fhpa/web".to_owned(), 0, vec!["TargetTaken"]);
     assert_eq!(writes_and_events(&reports), [yielded]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_twin_that_acts_again_begins_a_new_stabilization_window() {
+    let config = Config {
+        gates: Gates::default().with(Gate::StaleCacheCheck, false),
+        ..serving(&[Kind::Twin])
+    };
+    let world = World::with_hpas(config, Vec::new(), vec![twin()]).await;
+    assert_eq!(world.one().await.replicas_after, Some(4));
+    world.server.send(HPAS, "ADDED", &hpa(1, 11));
+    world.pass(Duration::from_secs(15)).await;
+    world.server.serve(&format!("GET {SCALE}"), scale(8));
+    world.server.send(HPAS, "DELETED", &hpa(1, 12));
+    let again = world.pass(Duration::from_secs(15)).await.remove(0);
+    assert_eq!(again.proposal().map(|(replicas, _)| replicas), Some(4));
+    assert_eq!(again.replicas_after, Some(8));
+}
