@@ -130,19 +130,58 @@ pub struct PodResources {
 
 /// What is read of a pod's status.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
+#[serde(rename_all = "camelCase", from = "WireStatus")]
 pub struct PodStatus {
     /// `Pending`, `Running`, `Succeeded`, `Failed`, `Unknown` or empty.
-    #[serde(deserialize_with = "nullable")]
     pub phase: String,
     /// Conditions, `Ready` among them.
-    #[serde(deserialize_with = "nullable")]
     pub conditions: Vec<PodCondition>,
     /// When the pod was accepted by its node.
     pub start_time: Option<Time>,
-    /// What the node says of the containers.
-    #[serde(deserialize_with = "nullable")]
+    /// What the node says of the containers, and then of the init containers. If it reports resources of the whole pod, they
+    /// follow in an entry without a name.
     pub container_statuses: Vec<PodContainerStatus>,
+}
+
+impl PodStatus {
+    /// What the node granted to the pod as a whole, if it reports that.
+    pub fn pod_resources(&self) -> Option<&PodResources> {
+        let last = self.container_statuses.last()?;
+        last.resources.as_ref().filter(|_| last.name.is_empty())
+    }
+}
+
+/// A pod's status with the fields that it has in the API.
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+struct WireStatus {
+    #[serde(deserialize_with = "nullable")]
+    phase: String,
+    #[serde(deserialize_with = "nullable")]
+    conditions: Vec<PodCondition>,
+    start_time: Option<Time>,
+    #[serde(deserialize_with = "nullable")]
+    container_statuses: Vec<PodContainerStatus>,
+    #[serde(deserialize_with = "nullable")]
+    init_container_statuses: Vec<PodContainerStatus>,
+    resources: Option<PodResources>,
+}
+
+impl From<WireStatus> for PodStatus {
+    fn from(wire: WireStatus) -> Self {
+        let mut container_statuses = wire.container_statuses;
+        container_statuses.extend(wire.init_container_statuses);
+        container_statuses.extend(wire.resources.map(|resources| PodContainerStatus {
+            resources: Some(resources),
+            ..PodContainerStatus::default()
+        }));
+        Self {
+            phase: wire.phase,
+            conditions: wire.conditions,
+            start_time: wire.start_time,
+            container_statuses,
+        }
+    }
 }
 
 /// What is read of the status of a container.

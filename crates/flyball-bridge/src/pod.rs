@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use flyball_api::Quantity;
 use flyball_api::pod::{Pod, PodContainer, PodStatus, ResourceList};
 use flyball_core::pod::{Phase, PodFacts, Readiness, ReadyState};
 use flyball_core::policy::{TargetRef, Text};
@@ -44,7 +45,16 @@ impl PodDetail {
         let statuses = pod.status.container_statuses.iter();
         let granted = statuses
             .filter_map(|one| Some((one.name.as_str(), milli(&one.resources.as_ref()?.requests))));
-        let granted = granted_request::of(requests, granted);
+        let mut granted = granted_request::of(requests, granted);
+        // A node also reports the resources of a pod that has none of its own: the sum over its containers.
+        if let Some((wanted, of_pod)) = granted.pod_level.as_mut().zip(pod.status.pod_resources()) {
+            for (resource, value) in wanted {
+                *value = of_pod
+                    .requests
+                    .get(&**resource)
+                    .map_or(*value, Quantity::milli_value);
+            }
+        }
         let labels = &pod.metadata.labels;
         let hash = HASHES.iter().find_map(|label| labels.get(*label));
         Self {
@@ -116,4 +126,35 @@ fn readiness(status: &PodStatus) -> Option<Readiness> {
         .last_transition_time
         .map_or(Instant::GO_ZERO, |t| Instant(t.millis()));
     Some(Readiness { state, since })
+}
+
+#[cfg(test)]
+mod tests {
+    use flyball_core::request::PodLevel;
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn cpu(amount: &str) -> Value {
+        json!({"requests": {"cpu": amount}})
+    }
+
+    fn granted_cpu(spec: &Value, status: &Value) -> Option<i64> {
+        let pod: Pod = serde_json::from_value(json!({"spec": spec, "status": status})).unwrap();
+        let granted = PodDetail::new(&pod, &requests(&pod)).granted?;
+        granted.of(&"cpu".into(), None, PodLevel::Honoured).ok()
+    }
+
+    #[test]
+    fn a_resized_sidecar_and_a_resized_pod_have_what_was_granted() {
+        let mut spec = json!({"containers": [{"name": "app", "resources": cpu("100m")}],
+            "initContainers": [{"name": "proxy", "restartPolicy": "Always", "resources": cpu("900m")}]});
+        let sidecar =
+            json!({"initContainerStatuses": [{"name": "proxy", "resources": cpu("100m")}]});
+        assert_eq!(granted_cpu(&spec, &sidecar), Some(200));
+        let whole = json!({"resources": cpu("2")});
+        assert_eq!(granted_cpu(&spec, &whole), None);
+        spec["resources"] = cpu("4");
+        assert_eq!(granted_cpu(&spec, &whole), Some(2000));
+    }
 }

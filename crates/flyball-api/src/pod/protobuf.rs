@@ -4,7 +4,7 @@ use serde::de::IgnoredAny;
 
 use super::{
     Pod, PodCondition, PodContainer, PodContainerStatus, PodMeta, PodOwner, PodResources, PodSpec,
-    PodStatus, ResourceList,
+    PodStatus, ResourceList, WireStatus,
 };
 use crate::protobuf::{Malformed, bytes, integer, quantity, repeated, text, time};
 
@@ -71,12 +71,14 @@ fn resources(resources: &[u8]) -> Read<PodResources> {
 }
 
 fn status(status: &[u8]) -> Read<PodStatus> {
-    Ok(PodStatus {
+    Ok(PodStatus::from(WireStatus {
         phase: string(status, 1)?,
         conditions: all(status, 2, condition)?,
         start_time: time(status, 7)?,
         container_statuses: all(status, 8, container_status)?,
-    })
+        init_container_statuses: all(status, 10, container_status)?,
+        resources: optional(status, 20, resources)?,
+    }))
 }
 
 fn condition(condition: &[u8]) -> Read<PodCondition> {
@@ -115,4 +117,37 @@ fn optional<T>(message: &[u8], number: u32, read: fn(&[u8]) -> Read<T>) -> Read<
         .next()
         .map(|one| read(one?))
         .transpose()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    /// A short field with a text or a message.
+    fn field(number: u8, content: &[u8]) -> Vec<u8> {
+        let tag = if number < 16 {
+            vec![number << 3 | 2]
+        } else {
+            vec![number << 3 | 0x82, number >> 4]
+        };
+        [&tag, &[content.len() as u8][..], content].concat()
+    }
+
+    #[test]
+    fn what_was_granted_to_sidecars_and_to_the_pod_is_read_as_from_json() {
+        let requests =
+            |cpu: &[u8]| field(2, &[field(1, b"cpu"), field(2, &field(1, cpu))].concat());
+        let sidecar = [field(1, b"proxy"), field(11, &requests(b"100m"))].concat();
+        let read = status(&[field(10, &sidecar), field(20, &requests(b"2"))].concat()).unwrap();
+        let json = json!({"resources": {"requests": {"cpu": "2"}},
+            "initContainerStatuses": [{"name": "proxy", "resources": {"requests": {"cpu": "100m"}}}]});
+        assert_eq!(read, serde_json::from_value(json).unwrap());
+        assert_eq!(read.container_statuses[0].name, "proxy");
+        assert_eq!(
+            read.pod_resources().unwrap().requests["cpu"].milli_value(),
+            2000
+        );
+    }
 }

@@ -247,6 +247,12 @@ fn granted(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
         .status
         .container_statuses
         .iter()
+        .filter(|status| {
+            pod.spec
+                .containers
+                .iter()
+                .any(|one| one.name == status.name)
+        })
         .filter_map(|one| one.resources.as_ref()?.requests.get(resource));
     let granted: i64 = granted.map(Quantity::milli_value).sum();
     let text = format!(
