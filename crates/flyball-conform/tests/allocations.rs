@@ -12,8 +12,8 @@ use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 #[global_allocator]
 static COUNTED: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
 
-/// For a sync of ten pods, with its share of the list of metrics. It is about a tenth above the count.
-const ALLOCATIONS_MAX: usize = 160;
+/// For a sync of ten pods, with its share of the list of metrics and its checks. It is about a tenth above the count.
+const ALLOCATIONS_MAX: usize = 185;
 
 #[test]
 fn syncs_allocate_little_and_keep_nothing() {

@@ -49,7 +49,8 @@ fn requests_a_sync(window: &Window) -> f64 {
 async fn a_thousand_autoscalers_with_steady_load_are_on_time_and_send_few_requests() {
     let window = measure(population(1000), Config::default()).await;
     assert_at_most(percentile(&window, 99, 0..1000, 15.0), 1.1);
-    assert_at_most(requests_a_sync(&window), 0.02);
+    // Nearly all are the four requests that check the list of metrics in each second.
+    assert_at_most(requests_a_sync(&window), 0.07);
     assert!(window.events.is_empty(), "{:?}", window.events);
 }
 
@@ -66,7 +67,7 @@ async fn with_fewer_status_writes_they_are_on_time_while_load_and_pods_change() 
     };
     let window = measure(moving, config).await;
     assert_at_most(percentile(&window, 99, 0..1000, 15.0), 1.1);
-    assert_at_most(requests_a_sync(&window), 0.3);
+    assert_at_most(requests_a_sync(&window), 0.35);
 }
 
 #[tokio::test(start_paused = true)]

@@ -6,11 +6,11 @@
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::CrossVersionObjectReference;
-use flyball_api::selector::LabelSelector;
+use flyball_api::selector::{LabelSelector, Selector};
 use flyball_api::wire::nullable;
 use flyball_clock::Clock;
 use flyball_core::ScaleView;
@@ -50,6 +50,17 @@ pub(crate) struct WatchedScale {
     pub(crate) replicas: ScaleView,
     /// The selector of its pods, as text.
     pub(crate) selector: String,
+    /// Parsed on first use, because many workloads have no HPA.
+    parsed: OnceLock<Option<Selector>>,
+}
+
+impl WatchedScale {
+    /// The selector of its pods, if it is valid.
+    pub(crate) fn pods(&self) -> Option<&Selector> {
+        self.parsed
+            .get_or_init(|| Selector::parse(&self.selector).ok())
+            .as_ref()
+    }
 }
 
 impl Watched for WatchedScale {
@@ -64,6 +75,7 @@ impl Watched for WatchedScale {
                 status: workload.status.replicas,
             },
             selector: selector.map_err(serde::de::Error::custom)?.to_string(),
+            parsed: OnceLock::new(),
         })
     }
 }

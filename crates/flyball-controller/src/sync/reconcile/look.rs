@@ -185,8 +185,8 @@ impl Reconciler {
     fn pods_agree(&self, namespace: &str, scale: &WatchedScale) -> bool {
         let ScaleView { spec, status } = scale.replicas;
         spec == status
-            && Selector::parse(&scale.selector).is_ok_and(|selector| {
-                let active = self.gatherer.pods.lock().active(namespace, &selector);
+            && scale.pods().is_some_and(|selector| {
+                let active = self.gatherer.pods.lock().active(namespace, selector);
                 active.is_none_or(|active| i32::try_from(active) == Ok(spec))
             })
     }
