@@ -19,8 +19,8 @@ const WITHOUT_FAULT: &str = "--without-fault";
 const AT_ONCE: usize = 4;
 /// The time between two checks of a script.
 const PAUSE: Duration = Duration::from_millis(100);
-/// Number of checks before a script is interrupted: two minutes. A script ends by itself after 90 seconds.
-const LOOKS: usize = 1200;
+/// Number of checks before a script is interrupted: seven minutes. A script ends by itself before that, most after 90 seconds.
+const LOOKS: usize = 4200;
 /// Number of checks before an interrupted script is killed.
 const LAST_LOOKS: usize = 50;
 
