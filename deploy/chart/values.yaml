@@ -54,6 +54,13 @@ rbac:
       kind: replicasets
     - apiGroup: apps
       kind: statefulsets
+    - apiGroup: ""
+      kind: replicationcontrollers
+
+# A busy API server handles the requests for the Lease before those of workloads, as it does for kube-controller-manager. The FlowSchema
+# belongs to no namespace, so there is none with watchNamespace, or without rbac.create.
+flowSchema:
+  enabled: true
 
 serviceAccount:
   create: true

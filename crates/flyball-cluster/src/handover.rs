@@ -1,25 +1,35 @@
-//! Hands an autoscaler over to the other kind. At any time at most one of the two acts, so the target's replicas do not change. Each
-//! step checks what an earlier run has done. It does not decide which of the two acts; `flyball-controller` does.
+//! Hands an autoscaler over to the other kind. It does not decide which of the two acts; `flyball-controller` does.
+//!
+//! The old autoscaler is deleted last, after a controller has shown that the new one works (`flyball_controller::config::trial`). So a
+//! handover can end at any request, and the next one goes on from there.
+
+mod copy;
+mod manager;
+#[cfg(test)]
+mod tests;
 
 use std::time::Duration;
 
-use flyball_api::autoscaling::v2::HorizontalPodAutoscalerSpec;
+use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec};
 use flyball_controller::api_client::FIELD_MANAGER;
 use flyball_controller::config::Kind;
-use flyball_controller::period::ANNOTATION;
+use flyball_controller::config::trial::{self, Failure};
+use flyball_controller::path::{collection, segment};
+use serde::Deserialize as _;
 use serde_json::{Value, json};
 use thiserror::Error;
 
 use crate::{Cluster, ClusterError};
 
-/// How long a controller may take to sync a new autoscaler. It does so at once.
-const SEEN_WITHIN: Duration = Duration::from_secs(30);
+const RESOURCE: &str = "horizontalpodautoscalers";
+/// How long a controller may take to try the new autoscaler. It begins at once.
+const TRIED_WITHIN: Duration = Duration::from_secs(30);
 const PAUSE: Duration = Duration::from_millis(250);
 /// An autoscaler's status may be written during the handover. Then it is read again, up to this
 /// many times.
 const ATTEMPTS: u32 = 5;
 
-/// Why a handover did not succeed. Both autoscalers may exist then, and one of them acts.
+/// Why a handover did not succeed.
 #[derive(Debug, Error)]
 #[non_exhaustive]
 pub enum HandoverError {
@@ -37,21 +47,52 @@ pub enum HandoverError {
         /// Kind and name.
         owner: String,
     },
+    /// A Canary of Flagger names it.
+    #[error(
+        "{object} is the autoscalerRef of Canary/{canary}, and Flagger would stop its releases without it"
+    )]
+    Needed {
+        /// The autoscaler.
+        object: String,
+        /// The name of the Canary.
+        canary: String,
+    },
     /// The other kind has a different autoscaler of the same name.
     #[error("{0} exists already and has a different spec: delete one of the two")]
     Differs(String),
-    /// No controller would act.
+    /// No controller has tried the new autoscaler; with what to do.
     #[error("no controller handles {0}: {1}")]
     Unserved(String, &'static str),
+    /// The new autoscaler would not work; with the reason.
+    #[error("{0} would not work: {1}; correct that and try again")]
+    Unable(String, String),
     /// The status is written too often.
     #[error("{0} changes all the time: try again")]
     Busy(String),
-    /// The spec can't be read.
-    #[error("the spec of an autoscaler cannot be read")]
-    Spec(#[from] serde_json::Error),
+    /// Both autoscalers exist, and one of them acts.
+    #[error("{left}")]
+    Unfinished {
+        /// What is left, and how to remove it.
+        left: String,
+        /// Another variant of this error.
+        source: Box<dyn std::error::Error + Send + Sync>,
+    },
+    /// An autoscaler can't be read.
+    #[error("an autoscaler cannot be read")]
+    Unreadable(#[from] serde_json::Error),
     /// A request failed.
     #[error(transparent)]
     Cluster(#[from] ClusterError),
+}
+
+/// The result of a handover, for the user.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Done {
+    /// What has happened, in one line.
+    pub line: String,
+    /// Which tool can undo it, and what to change there.
+    pub warning: Option<String>,
 }
 
 /// Namespace and name of every autoscaler of a kind, in one namespace or in all.
@@ -60,12 +101,7 @@ pub async fn every(
     kind: Kind,
     namespace: Option<&str>,
 ) -> Result<Vec<(String, String)>, ClusterError> {
-    let place = namespace.map(|namespace| format!("namespaces/{namespace}/"));
-    let path = format!(
-        "/apis/{}/{}horizontalpodautoscalers",
-        kind.api_version(),
-        place.unwrap_or_default()
-    );
+    let path = collection(kind.group(), "v2", namespace.unwrap_or_default(), RESOURCE);
     let list = match cluster.read(&path).await {
         // Without their definition there are no twins.
         Err(ClusterError::Missing(_)) if kind == Kind::Twin => return Ok(Vec::new()),
@@ -87,6 +123,8 @@ pub struct Handover<'a> {
     name: String,
     from: Kind,
     to: Kind,
+    /// Names the trial of this run, so that the result of an earlier one does not count.
+    trial: String,
 }
 
 impl<'a> Handover<'a> {
@@ -97,139 +135,250 @@ impl<'a> Handover<'a> {
         name: String,
         (from, to): (Kind, Kind),
     ) -> Self {
+        let trial = cluster.clock.now_ms().to_string();
         Self {
             cluster,
             namespace,
             name,
             from,
             to,
+            trial,
         }
     }
 
-    /// Asks the server whether it would accept the new autoscaler, and changes nothing. Returns a line for the user.
-    pub async fn rehearse(&self) -> Result<String, HandoverError> {
-        let Some(source) = self.find(self.from).await? else {
-            return self.done().await;
+    /// Asks the server whether it would accept the new autoscaler, and changes nothing. No controller tries it.
+    pub async fn rehearse(&self) -> Result<Done, HandoverError> {
+        let Some(old) = self.find(self.from).await? else {
+            return self.done(None).await;
         };
-        self.counterpart(&source, "?dryRun=All").await?;
-        let (from, to) = (self.id(self.from), self.id(self.to));
-        Ok(format!("{from} would become {to}"))
+        self.check_is_free(&old).await?;
+        self.counterpart(&old, "?dryRun=All").await?;
+        Ok(Done {
+            line: format!("{} would become {}", self.id(self.from), self.id(self.to)),
+            warning: self.warning(&old),
+        })
     }
 
-    /// Creates the new autoscaler and deletes the old one. Returns a line for the user.
-    pub async fn perform(&self) -> Result<String, HandoverError> {
+    /// Creates the new autoscaler, waits for its trial, and deletes the old one.
+    pub async fn perform(&self) -> Result<Done, HandoverError> {
         for _ in 0..ATTEMPTS {
-            let Some(source) = self.find(self.from).await? else {
-                return self.done().await;
+            let Some(old) = self.find(self.from).await? else {
+                return self.done(None).await;
             };
-            self.counterpart(&source, "").await?;
-            let seen = self.seen().await?;
-            let gone = async {
-                self.stay_asleep(&source, &seen).await?;
-                // Delete it only if it has not changed since it was read, because a change would be lost.
-                let known = json!({"preconditions": {
-                    "uid": source["metadata"]["uid"],
-                    "resourceVersion": source["metadata"]["resourceVersion"],
-                }});
-                self.cluster.delete(&self.path(self.from), &known).await
-            };
-            match gone.await {
-                Ok(()) => return self.done().await,
-                Err(ClusterError::Conflict(_)) => {}
-                Err(error) => return Err(error.into()),
+            self.check_is_free(&old).await?;
+            let new = self.counterpart(&old, "").await?;
+            match self.replace(&old, &new).await {
+                Ok(()) => return self.done(self.warning(&old)).await,
+                Err(HandoverError::Cluster(ClusterError::Conflict(_))) => {}
+                Err(error) => return Err(self.unfinished(error).await),
             }
         }
-        Err(HandoverError::Busy(self.id(self.from)))
+        Err(self
+            .unfinished(HandoverError::Busy(self.id(self.from)))
+            .await)
     }
 
-    /// The message after the old one was deleted.
-    async fn done(&self) -> Result<String, HandoverError> {
-        if self.find(self.to).await?.is_none() {
-            return Err(HandoverError::Missing(self.id(self.from)));
-        }
-        let (to, back) = match self.to {
-            Kind::Twin => ("twin", "native"),
-            Kind::Native => ("v2", "twin"),
-        };
-        Ok(format!(
-            "{} takes over; its manifest: flyball convert --to {to}; back: flyball adopt hpa/{} -n {} --to {back}",
-            self.id(self.to),
-            self.name,
-            self.namespace
-        ))
-    }
-
-    /// Creates the new one, unless an earlier run has, and checks that it has the same spec.
-    async fn counterpart(&self, source: &Value, query: &str) -> Result<(), HandoverError> {
-        let owners = source["metadata"]["ownerReferences"].as_array();
-        let owner = owners
-            .into_iter()
-            .flatten()
-            .find(|owner| owner["controller"] == true);
-        if let Some(owner) = owner {
-            let text = |field: &str| owner[field].as_str().unwrap_or_default();
-            let (object, owner) = (
-                self.id(self.from),
-                format!("{}/{}", text("kind"), text("name")),
-            );
+    /// Fails if another controller creates or needs the old one.
+    async fn check_is_free(&self, old: &Value) -> Result<(), HandoverError> {
+        let object = self.id(self.from);
+        let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+        if let Some(owner) = owners(old).find(|owner| owner["controller"] == true) {
+            let owner = format!("{}/{}", text(&owner["kind"]), text(&owner["name"]));
             return Err(HandoverError::Owned { object, owner });
         }
-        let wanted = copy(source, self.to);
-        let made = if let Some(made) = self.find(self.to).await? {
-            made
+        if self.from != Kind::Native {
+            return Ok(());
+        }
+        // Discovery first, because hardly anybody may list a kind that is not installed.
+        let Some(kind) = self.cluster.mapping("flagger.app", "Canary").await? else {
+            return Ok(());
+        };
+        let all = collection(&kind.group, &kind.version, &self.namespace, &kind.resource);
+        let canaries = self.cluster.read(&all).await?;
+        let canary = canaries["items"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .find(|canary| {
+                let reference = &canary["spec"]["autoscalerRef"];
+                reference["name"] == *self.name && reference["kind"] != "ScaledObject"
+            });
+        canary.map_or(Ok(()), |canary| {
+            let canary = text(&canary["metadata"]["name"]);
+            Err(HandoverError::Needed { object, canary })
+        })
+    }
+
+    /// Creates the new one, unless it exists, and checks that it has the same spec.
+    async fn counterpart(&self, old: &Value, query: &str) -> Result<Value, HandoverError> {
+        let mut wanted = copy::copy(old, self.to);
+        wanted["metadata"]["annotations"][trial::ANNOTATION] = self.trial.as_str().into();
+        let new = if let Some(new) = self.find(self.to).await? {
+            new
         } else {
             let all = format!("{}{query}", self.collection(self.to));
             match self.cluster.create(&all, &wanted).await {
                 // Its namespace exists, so the kind does not.
                 Err(ClusterError::Missing(_)) => return Err(HandoverError::Undefined),
-                made => made?,
+                new => new?,
             }
         };
-        let spec = |object: &Value| {
-            serde_json::from_value::<HorizontalPodAutoscalerSpec>(object["spec"].clone())
-        };
-        if spec(&made)? != spec(&wanted)? {
+        let spec = |object: &Value| HorizontalPodAutoscalerSpec::deserialize(&object["spec"]);
+        if spec(&new)? != spec(&wanted)? {
             return Err(HandoverError::Differs(self.id(self.to)));
         }
+        Ok(new)
+    }
+
+    async fn replace(&self, old: &Value, new: &Value) -> Result<(), HandoverError> {
+        self.renew(old, new).await?;
+        let new = self.proven(old).await?;
+        self.stay_asleep(old, &new).await?;
+        // Delete it only if it has not changed since it was read, because a change would be lost.
+        let known = json!({"preconditions": {
+            "uid": old["metadata"]["uid"],
+            "resourceVersion": old["metadata"]["resourceVersion"],
+        }});
+        Ok(self.cluster.delete(&self.path(self.from), &known).await?)
+    }
+
+    /// If the new one was not made by this run, asks for its trial, and gives it the owners of the old one.
+    async fn renew(&self, old: &Value, new: &Value) -> Result<(), ClusterError> {
+        let metadata = &new["metadata"];
+        if metadata["annotations"][trial::ANNOTATION] == *self.trial {
+            return Ok(());
+        }
+        let mut change = json!({"annotations": {trial::ANNOTATION: self.trial}});
+        let is_missing = |owner: &&Value| owners(new).all(|own| own["uid"] != owner["uid"]);
+        let missing: Vec<_> = owners(old).filter(is_missing).collect();
+        if !missing.is_empty() {
+            change["ownerReferences"] = owners(new).chain(missing).cloned().collect();
+        }
+        self.cluster
+            .merge(&self.path(self.to), &json!({"metadata": change}))
+            .await?;
         Ok(())
     }
 
-    /// Waits until a controller has synced the new one, because without a controller none would act.
-    async fn seen(&self) -> Result<Value, HandoverError> {
-        let clock = &self.cluster.clock;
+    /// Waits until a controller has shown that the new one works, and returns it.
+    async fn proven(&self, old: &Value) -> Result<Value, HandoverError> {
+        let (clock, id) = (&self.cluster.clock, self.id(self.to));
         let start = clock.elapsed();
-        while clock.elapsed().saturating_sub(start) < SEEN_WITHIN {
-            let made = self.cluster.read(&self.path(self.to)).await?;
-            if condition(&made, "AbleToScale").is_some() {
-                return Ok(made);
+        while clock.elapsed().saturating_sub(start) < TRIED_WITHIN {
+            let new = self.cluster.read(&self.path(self.to)).await?;
+            if !new["metadata"]["deletionTimestamp"].is_null() {
+                return Err(HandoverError::Unable(id, "it is being deleted".to_owned()));
             }
-            clock.sleep(PAUSE).await;
+            let Some(result) = trial::result(&HorizontalPodAutoscaler::deserialize(&new)?) else {
+                clock.sleep(PAUSE).await;
+                continue;
+            };
+            return match result.err().and_then(|failure| self.loss(failure, old)) {
+                Some(why) => Err(HandoverError::Unable(id, why)),
+                None => Ok(new),
+            };
         }
         let advice = match self.to {
-            Kind::Twin => "run `flyball controller --kinds=twin` and try again",
+            Kind::Twin => {
+                "upgrade the Helm chart with `--set mode=twin`, or run `flyball controller --kinds=twin`, not older than this program, and try again"
+            }
             Kind::Native => "turn one on for autoscaling/v2 and try again",
         };
-        Err(HandoverError::Unserved(self.id(self.to), advice))
+        Err(HandoverError::Unserved(id, advice))
+    }
+
+    /// The text of a failure of the new one, unless the old one is no better.
+    fn loss(&self, failure: Failure, old: &Value) -> Option<String> {
+        let has =
+            |name, status: &str| condition(old, name).is_some_and(|one| one["status"] == status);
+        let mut metrics = old["status"]["currentMetrics"]
+            .as_array()
+            .into_iter()
+            .flatten();
+        // The entry of a metric that fails has no type.
+        let is_read = |metric: &Value| metric["type"].as_str().is_some_and(|name| !name.is_empty());
+        let reads_metrics = has("ScalingActive", "True") && metrics.all(is_read);
+        match failure {
+            // A twin that does not work must not prevent the removal of Flyball.
+            _ if self.to == Kind::Native && has("AbleToScale", "False") => None,
+            Failure::Metric(why) => reads_metrics.then_some(why),
+            Failure::Scale(why) => Some(why),
+            other => Some(format!("{other:?}")),
+        }
     }
 
     /// Only the status shows that the autoscaler itself scaled to zero and that the target is not paused, so copy it.
-    async fn stay_asleep(&self, source: &Value, made: &Value) -> Result<(), ClusterError> {
+    async fn stay_asleep(&self, old: &Value, new: &Value) -> Result<(), ClusterError> {
         const ASLEEP: &str = "ScaledToZero";
-        let Some(asleep) = condition(source, ASLEEP).filter(|asleep| asleep["status"] == "True")
+        let Some(asleep) = condition(old, ASLEEP).filter(|asleep| asleep["status"] == "True")
         else {
             return Ok(());
         };
-        let conditions = made["status"]["conditions"].as_array();
-        let others = conditions.into_iter().flatten();
+        let others = new["status"]["conditions"].as_array().into_iter().flatten();
         let others = others.filter(|condition| condition["type"] != ASLEEP);
         let conditions: Vec<_> = others.chain([asleep]).collect();
         let path = format!("{}/status?fieldManager={FIELD_MANAGER}", self.path(self.to));
         let change = json!({
-            "metadata": {"resourceVersion": made["metadata"]["resourceVersion"]},
+            "metadata": {"resourceVersion": new["metadata"]["resourceVersion"]},
             "status": {"conditions": conditions},
         });
         self.cluster.merge(&path, &change).await?;
         Ok(())
+    }
+
+    /// The result after the old one was deleted.
+    async fn done(&self, warning: Option<String>) -> Result<Done, HandoverError> {
+        if self.find(self.to).await?.is_none() {
+            return Err(HandoverError::Missing(self.id(self.from)));
+        }
+        let (name, namespace, to) = (&self.name, &self.namespace, self.form());
+        let back = match self.to {
+            Kind::Twin => "native",
+            Kind::Native => "twin",
+        };
+        let line = format!(
+            "{} takes over; its manifest: flyball convert --to {to}; back: flyball adopt hpa/{name} -n {namespace} --to {back}",
+            self.id(self.to),
+        );
+        Ok(Done { line, warning })
+    }
+
+    /// The error with what is left, if that is certain. A deletion without a response may still be executed.
+    async fn unfinished(&self, error: HandoverError) -> HandoverError {
+        let is_certain = !matches!(
+            error,
+            HandoverError::Cluster(ClusterError::NoAnswer(_) | ClusterError::Missing(_))
+        );
+        if !is_certain || !matches!(self.find(self.from).await, Ok(Some(_))) {
+            return error;
+        }
+        let (name, namespace, new) = (&self.name, &self.namespace, self.to.short_name());
+        let left = format!(
+            "{} stays, and {new}/{name} is left beside it (`kubectl delete {new} {name} -n {namespace}` removes that)",
+            self.id(self.from),
+        );
+        HandoverError::Unfinished {
+            left,
+            source: error.into(),
+        }
+    }
+
+    fn warning(&self, old: &Value) -> Option<String> {
+        Some(format!(
+            "{} is managed by {}, which undoes the handover as long as its manifest has that kind: replace the manifest there with \
+             what `flyball convert --to {} FILE` prints",
+            self.id(self.from),
+            manager::manager(old)?,
+            self.form(),
+        ))
+    }
+
+    /// The new kind, as `flyball convert` names it.
+    fn form(&self) -> &'static str {
+        match self.to {
+            Kind::Twin => "twin",
+            Kind::Native => "v2",
+        }
     }
 
     async fn find(&self, kind: Kind) -> Result<Option<Value>, ClusterError> {
@@ -241,12 +390,11 @@ impl<'a> Handover<'a> {
     }
 
     fn collection(&self, kind: Kind) -> String {
-        let (version, namespace) = (kind.api_version(), &self.namespace);
-        format!("/apis/{version}/namespaces/{namespace}/horizontalpodautoscalers")
+        collection(kind.group(), "v2", &self.namespace, RESOURCE)
     }
 
     fn path(&self, kind: Kind) -> String {
-        format!("{}/{}", self.collection(kind), self.name)
+        format!("{}/{}", self.collection(kind), segment(&self.name))
     }
 
     fn id(&self, kind: Kind) -> String {
@@ -254,84 +402,14 @@ impl<'a> Handover<'a> {
     }
 }
 
+fn owners(object: &Value) -> impl Iterator<Item = &Value> {
+    object["metadata"]["ownerReferences"]
+        .as_array()
+        .into_iter()
+        .flatten()
+}
+
 fn condition<'a>(object: &'a Value, name: &str) -> Option<&'a Value> {
-    let conditions = object["status"]["conditions"].as_array()?;
-    conditions
-        .iter()
-        .find(|condition| condition["type"] == name)
-}
-
-/// The same autoscaler as the other kind. Its own sync period is a field of the twin; the native
-/// kind has an annotation for it, because most servers do not know the field.
-fn copy(source: &Value, to: Kind) -> Value {
-    let (metadata, mut spec) = (&source["metadata"], source["spec"].clone());
-    let mut annotations = metadata["annotations"]
-        .as_object()
-        .cloned()
-        .unwrap_or_default();
-    // kubectl would compare with it, but it is of the other kind.
-    annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
-    match to {
-        Kind::Twin => {
-            let annotated = annotations.get(ANNOTATION).and_then(Value::as_str);
-            // If it is not a number, keep the annotation, so that the twin reports it, too.
-            if let Some(seconds) = annotated.and_then(|text| text.parse::<i32>().ok()) {
-                annotations.remove(ANNOTATION);
-                if spec["syncPeriodSeconds"].is_null() {
-                    spec["syncPeriodSeconds"] = seconds.into();
-                }
-            }
-        }
-        Kind::Native => {
-            let fields = spec.as_object_mut();
-            if let Some(period) = fields.and_then(|fields| fields.remove("syncPeriodSeconds")) {
-                annotations.insert(ANNOTATION.to_owned(), period.to_string().into());
-            }
-        }
-    }
-    json!({
-        "apiVersion": to.api_version(),
-        "kind": "HorizontalPodAutoscaler",
-        "metadata": {
-            "name": metadata["name"],
-            "namespace": metadata["namespace"],
-            "labels": metadata["labels"],
-            "annotations": annotations,
-        },
-        "spec": spec,
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_period_is_a_field_of_the_twin_and_an_annotation_of_the_native_kind() {
-        let object = |spec: Value, annotations: Value| json!({"metadata": {"name": "web", "annotations": annotations}, "spec": spec});
-        let (field, annotation) = (
-            object(
-                json!({"maxReplicas": 3, "syncPeriodSeconds": 5}),
-                json!({"a": "b"}),
-            ),
-            object(
-                json!({"maxReplicas": 3}),
-                json!({"a": "b", ANNOTATION: "5"}),
-            ),
-        );
-        for (source, to, expected) in [
-            (&annotation, Kind::Twin, &field),
-            (&field, Kind::Twin, &field),
-            (&field, Kind::Native, &annotation),
-            (&annotation, Kind::Native, &annotation),
-        ] {
-            let copied = copy(source, to);
-            assert_eq!(copied["apiVersion"], to.api_version());
-            assert_eq!(copied["spec"], expected["spec"]);
-            assert_eq!(
-                copied["metadata"]["annotations"],
-                expected["metadata"]["annotations"]
-            );
-        }
-    }
+    let mut conditions = object["status"]["conditions"].as_array()?.iter();
+    conditions.find(|condition| condition["type"] == name)
 }

@@ -4,6 +4,7 @@
 //! Source: pkg/controller/podautoscaler/config/v1alpha1/defaults.go, cmd/kube-controller-manager/app/options, v1.37.2.
 
 pub mod spread;
+pub mod trial;
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -169,6 +169,8 @@ fn code_of_server(cause: &(dyn std::error::Error + 'static)) -> Option<Exit> {
 fn code_of_cluster(cause: &(dyn std::error::Error + 'static)) -> Option<Exit> {
     let request = match cause.downcast_ref() {
         Some(HandoverError::Cluster(error)) => Some(error),
+        // Its cause has the code.
+        Some(HandoverError::Unfinished { .. }) => return None,
         Some(_) => return Some(Exit::Object),
         None => cause.downcast_ref(),
     };

@@ -28,7 +28,7 @@ rules:
   verbs: [get, list, delete]
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers]
-  verbs: [get, create]
+  verbs: [get, create, patch]
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers/status]
   verbs: [patch]

@@ -15,6 +15,7 @@ use crate::cache::selector_store::SelectorStore;
 use crate::cache::watch::{Change, Sink, Watched};
 use crate::config::Kind;
 use crate::config::spread::Spread;
+use crate::config::trial;
 use crate::gates::{Gate, Gates};
 use crate::key::ObjectKey;
 pub use crate::key::kind_of;
@@ -268,7 +269,8 @@ impl HpaHandler {
         let key = key_of(new);
         self.refresh_interval(&key, new);
         let spec_changed = old.metadata.generation != new.metadata.generation;
-        if self.gates.enabled(Gate::Generation) && spec_changed {
+        let asks_for_trial = trial::asked(old) != trial::asked(new);
+        if (self.gates.enabled(Gate::Generation) && spec_changed) || asks_for_trial {
             self.enqueue(&key);
         } else {
             // Don't queue at once after status writes, or the HPA would be synced

@@ -86,6 +86,24 @@ impl ScaleClient {
             .await
             .map(drop)
     }
+
+    /// Asks whether the server would accept [`Self::put`]. Nothing is stored.
+    pub(crate) async fn dry_run(
+        &self,
+        target: ScaleTarget<'_>,
+        scale: &Scale,
+    ) -> Result<(), ApiError> {
+        let call = Call {
+            method: Method::PUT,
+            path: &format!("{}?dryRun=All", target.path()),
+            asked: Asked {
+                resource: &target.mapping.resource,
+                name: target.name,
+            },
+            body: Some(("application/json", forms::encode(scale))),
+        };
+        self.client.call(call).await.map(drop)
+    }
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 //! Source: pkg/controller/podautoscaler/horizontal.go (reconcileKey, reconcileAutoscaler), v1.37.2.
 
 mod readings;
+mod trial;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -181,7 +182,8 @@ impl Reconciler {
     ) -> SyncReport {
         let started = self.clock.elapsed();
         let policy = flyball_bridge::lower::policy(hpa, &self.settings);
-        let previous = flyball_bridge::lower::previous(&hpa.status);
+        let tried = self.tried(hpa, &policy).await;
+        let previous = flyball_bridge::lower::previous(&tried.status);
         let mut remembered = self.remembered().get(&report.hpa).cloned();
         let remembered = remembered.get_or_insert_default();
         if let Some(history) = self.observer.history(&report.hpa) {
@@ -194,7 +196,7 @@ impl Reconciler {
             mut outcome,
             readings,
         } = self
-            .pass(hpa, (&policy, &previous, remembered), &mut report)
+            .pass(&tried, (&policy, &previous, remembered), &mut report)
             .await;
         // This goes first, because a failed status write can skip the remaining effects.
         let complaint = period::complaint(hpa, self.gates).map(Effect::Emit);

@@ -8,13 +8,15 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 
 use crate::cache::hpa_cache::{key_of, kind_of};
 use crate::client::rest_mapper::serving_group;
+use crate::config::trial::is_unproven;
 use crate::sync::gather::group_of;
 
 /// If an HPA of the other kind takes precedence over `hpa` on its target, returns that one.
 /// `others` are all HPAs of the namespace.
 ///
 /// An HPA that another controller acts on comes first, because nothing here can stop that
-/// controller; then the oldest; then a native one.
+/// controller; then the oldest; then a native one. One that `flyball adopt` has made does not come
+/// first before it works, because there may be no other controller.
 pub fn first_of_other_kind<'a>(
     hpa: &HorizontalPodAutoscaler,
     others: &'a [Arc<HorizontalPodAutoscaler>],
@@ -23,11 +25,27 @@ pub fn first_of_other_kind<'a>(
     let rivals = others.iter().filter(|other| target(other) == target(hpa));
     let first = rivals.min_by_key(|other| {
         let created = other.metadata.creation_timestamp;
-        (is_ours(other), created, kind_of(other), key_of(other))
+        (
+            is_ours(other) || is_unproven(other),
+            created,
+            kind_of(other),
+            key_of(other),
+        )
     });
     first
         .map(Arc::as_ref)
         .filter(|first| kind_of(first) != kind_of(hpa))
+}
+
+/// Another HPA that has the same kind and target as `hpa`.
+pub(super) fn same_kind_and_target<'a>(
+    hpa: &HorizontalPodAutoscaler,
+    others: &'a [Arc<HorizontalPodAutoscaler>],
+) -> Option<&'a Arc<HorizontalPodAutoscaler>> {
+    let mut others = others
+        .iter()
+        .filter(|other| other.metadata.name != hpa.metadata.name);
+    others.find(|other| kind_of(other) == kind_of(hpa) && target(other) == target(hpa))
 }
 
 /// The group, kind and name of the target. Different spellings that the mapper accepts give the

@@ -214,10 +214,11 @@ fn helm_installs_upgrades_and_removes_the_projects_own_chart() {
     let cluster = Cluster::plane();
     // The hook that returns twins is a Job, and the plane runs none.
     let options = "deploy/chart --set image.repository=example/flyball,networkPolicy.enabled=true,returnTwins=false";
-    helm_ok(
+    let notes = helm_ok(
         &cluster,
         &format!("install flyball {options} --set mode=twin"),
     );
+    assert!(notes.contains("flyball adopt hpa/NAME"), "{notes}");
     helm_ok(
         &cluster,
         &format!("upgrade flyball {options} --set mode=replace,replicaCount=3"),

@@ -1,12 +1,16 @@
 //! The Helm chart on the genuine API server, and the commands of `docs/install.md` from the first to the last. `cargo xtask conform install`
 //! starts the servers and runs this; without them it cannot run.
 
+mod adoption;
+
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
+use std::time::Duration;
 
 use serde_json::json;
 
+use crate::deadline::until;
 use crate::genuine;
 use crate::kubectl::Cluster;
 use crate::node::{Node, Server};
@@ -64,6 +68,45 @@ fn the_api_server_takes_every_mode_and_option() {
         fs::write(&file, objects).unwrap();
         cluster.ok(&format!("apply --dry-run=server -f {}", file.display()));
     }
+}
+
+#[test]
+fn the_account_may_scale_every_built_in_kind_and_its_lease_has_the_priority_of_an_election() {
+    let cluster = cluster();
+    let namespace = cluster.genuine_namespace().unwrap();
+    let values = "--set=mode=replace,crds.install=false,fullnameOverride=own";
+    let (_, objects, _) = rendered(&cluster, &[IMAGE, values, "--no-hooks"]);
+    cluster.apply(&objects);
+    let account = format!("--as=system:serviceaccount:{namespace}:own");
+    let level = cluster.object("prioritylevelconfiguration leader-election");
+    let level = format!(
+        "Prioritylevel-Uid: {}",
+        level["metadata"]["uid"].as_str().unwrap()
+    );
+    until(Duration::from_mins(1), || {
+        let (_, _, headers) = cluster.run(&format!("get lease own {account} -v=8"));
+        // The responses before the last one are those of the discovery.
+        let last = headers
+            .rsplit("Response")
+            .find(|part| part.contains("Prioritylevel-Uid"));
+        last.filter(|last| last.contains(&level))
+            .map(drop)
+            .ok_or_else(|| headers.clone())
+    });
+    for kind in [
+        "deployments",
+        "replicasets",
+        "statefulsets",
+        "replicationcontrollers",
+    ] {
+        cluster.ok(&format!(
+            "auth can-i update {kind} --subresource=scale {account}"
+        ));
+    }
+    cluster.ok(&format!(
+        "delete -f {}",
+        cluster.path("objects.yaml").display()
+    ));
 }
 
 #[test]

@@ -115,7 +115,12 @@ fn argo_cd_shows_the_health_of_a_twin_by_its_conditions() {
     let rows = [
         (vec![], "Progressing"),
         (vec![able], "Healthy"),
-        (vec![able, idle("FailedGetResourceMetric")], "Healthy"),
+        (vec![able, idle("FailedGetResourceMetric")], "Degraded"),
+        (vec![able, idle("FailedGetObjectMetric")], "Degraded"),
+        (vec![able, idle("FailedGetPodsMetric")], "Degraded"),
+        (vec![able, idle("FailedGetExternalMetric")], "Degraded"),
+        (vec![able, idle("FailedComputeMetricsReplicas")], "Degraded"),
+        (vec![able, idle("ScalingDisabled")], "Healthy"),
         (vec![unable("FailedGetScale")], "Degraded"),
         (vec![unable("FailedUpdateScale"), limited], "Degraded"),
         (vec![unable("TargetTaken")], "Progressing"),

@@ -1,5 +1,6 @@
 //! Who else scales the targets of autoscalers, or changes what they divide by?
 
+mod twins;
 mod vertical;
 mod writers;
 
@@ -74,6 +75,8 @@ pub fn findings(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
     let objects: Vec<_> = around.iter().flat_map(items).collect();
     let of_kind = |kind: &'static str| objects.iter().filter(move |object| object["kind"] == kind);
     let mut findings = shared(autoscalers, of_kind(KEDA).copied());
+    let scalers: Vec<_> = autoscalers.iter().chain(of_kind(KEDA).copied()).collect();
+    findings.extend(twins::findings(&scalers));
     let known: BTreeMap<_, _> = objects
         .iter()
         .filter(|object| object["spec"]["replicas"].is_number())
@@ -108,7 +111,7 @@ pub fn findings(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
 
 /// Targets with several autoscalers.
 fn shared<'a>(autoscalers: &'a [Value], scaled: impl Iterator<Item = &'a Value>) -> Vec<Finding> {
-    // Of a twin and a native one only one acts, so they don't disturb each other.
+    // Of a twin and a native one only one acts, which is another finding.
     let mut by_target: BTreeMap<(Target, bool), BTreeSet<String>> = BTreeMap::new();
     let references = autoscalers
         .iter()
@@ -201,15 +204,6 @@ mod tests {
                 Some("hpa/a and hpa/b"),
             ),
             (
-                "a twin",
-                vec![
-                    hpa("a", native, ""),
-                    hpa("a", "autoscaling.flyball.dev/v2", ""),
-                ],
-                vec![],
-                None,
-            ),
-            (
                 "KEDA alone",
                 vec![keda.clone()],
                 vec![scaled("web", &web)],
@@ -256,6 +250,45 @@ mod tests {
                 "{why}"
             );
         }
+    }
+
+    #[test]
+    fn a_twin_beside_another_scaler_is_a_problem() {
+        let (native, twin) = ("autoscaling/v2", hpa("a", "autoscaling.flyball.dev/v2", ""));
+        let keda = [scaled("x", &json!({"name": "web"}))];
+        let mut idle = hpa("b", native, "");
+        idle["status"] = json!({"conditions": [{"type": "AbleToScale", "reason": "TargetTaken"}]});
+        for (other, around, begin, next) in [
+            (
+                Some(hpa("b", native, "")),
+                &[][..],
+                "fhpa/a does not act, because hpa/b has the same target",
+                "flyball convert --to twin",
+            ),
+            (
+                Some(idle),
+                &[],
+                "hpa/b does not act, because fhpa/a has the same target",
+                "flyball convert --to twin",
+            ),
+            (
+                Some(hpa("keda-hpa-x", native, "x")),
+                &keda,
+                "fhpa/a and ScaledObject x have",
+                "pauses",
+            ),
+            (None, &keda, "fhpa/a and ScaledObject x have", "pauses"),
+        ] {
+            let autoscalers: Vec<_> = other.into_iter().chain([twin.clone()]).collect();
+            let found = findings(&autoscalers, around);
+            assert_eq!(found.len(), 1, "{found:?}");
+            assert!(found[0].text.starts_with(begin), "{found:?}");
+            assert!(
+                format!("{found:?}").contains(next) && found[0].is_problem(),
+                "{found:?}"
+            );
+        }
+        assert!(!findings(&[twin], &[])[0].is_problem());
     }
 
     #[test]

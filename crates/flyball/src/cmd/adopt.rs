@@ -14,7 +14,8 @@ use crate::{connection, output};
 /// Handovers at the same time. They mostly wait for the controller.
 const AT_ONCE: usize = 10;
 
-/// Hand autoscalers over to the other kind without changing the replicas. Can be interrupted and run again.
+/// Hand autoscalers over to the other kind without changing the replicas. The old one is deleted only after a controller has
+/// shown that the new one works. Can be interrupted and run again.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
     /// The autoscaler, such as hpa/web
@@ -99,7 +100,10 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     let mut kept = 0;
     while let Some(result) = handovers.next().await {
         match result.map_err(anyhow::Error::from) {
-            Ok(done) => output::data(done)?,
+            Ok(done) => {
+                output::data(done.line)?;
+                done.warning.into_iter().for_each(output::talk);
+            }
             // One that can't be handed over doesn't hold up the others.
             Err(error) if !is_one && Exit::of(&error) == Exit::Object => {
                 output::talk(format_args!("{error:#}"));

@@ -26,7 +26,7 @@ impl Reconciler {
     }
 
     /// Reads the metrics one after the other, so that each waits only for its own API.
-    async fn readings(
+    pub(super) async fn readings(
         &self,
         hpa: &HorizontalPodAutoscaler,
         policy: &Policy,

@@ -1,0 +1,72 @@
+//! Tries out whether an autoscaler could scale its target ([`crate::config::trial`]). It changes nothing, also not the history or the
+//! selectors of a sync, because another autoscaler still acts.
+
+use std::sync::Arc;
+
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::selector::Selector;
+use flyball_api::time::Time;
+use flyball_core::Policy;
+
+use super::Reconciler;
+use crate::config::Mode;
+use crate::config::trial::{self, Failure};
+use crate::scale::client::ScaleTarget;
+use crate::sync::gather::{FoundScale, Gathered};
+use crate::sync::twin_conflict::same_kind_and_target;
+
+impl Reconciler {
+    /// `hpa` with the result of a trial in its status, if one is due. A decision keeps that condition, so the sync writes it.
+    pub(super) async fn tried(
+        &self,
+        hpa: &Arc<HorizontalPodAutoscaler>,
+        policy: &Policy,
+    ) -> Arc<HorizontalPodAutoscaler> {
+        let Some(id) = trial::due(hpa).filter(|_| self.actor.mode == Mode::Act) else {
+            return hpa.clone();
+        };
+        let result = Box::pin(self.trial(hpa, policy)).await;
+        let mut tried = HorizontalPodAutoscaler::clone(hpa);
+        trial::report(
+            &mut tried,
+            id,
+            &result,
+            Time::from_millis(self.clock.now_ms()),
+        );
+        Arc::new(tried)
+    }
+
+    async fn trial(&self, hpa: &HorizontalPodAutoscaler, policy: &Policy) -> Result<(), Failure> {
+        let namespace = &hpa.metadata.namespace;
+        if let Some(other) = same_kind_and_target(hpa, &self.cache.mixed(namespace)) {
+            let name = &other.metadata.name;
+            return Err(Failure::Scale(format!(
+                "{name} has the same kind and target, so both would stop"
+            )));
+        }
+        let found = self.gatherer.scale(hpa).await;
+        let FoundScale { mapping, scale } =
+            found.map_err(|problem| Failure::Scale(problem.text().to_string()))?;
+        let target = ScaleTarget {
+            mapping: &mapping,
+            namespace,
+            name: &hpa.spec.scale_target_ref.name,
+        };
+        match self.gatherer.scales.dry_run(target, &scale).await {
+            // The server checks permissions before it finds a conflict.
+            Err(error) if !error.is_conflict() => return Err(Failure::Scale(error.to_string())),
+            _ => {}
+        }
+        let selector = Selector::parse(&scale.status.selector).ok();
+        let selector = selector.filter(|_| !scale.status.selector.is_empty());
+        let selector = selector.ok_or_else(|| {
+            Failure::Metric("the scale of the target has no valid selector".to_owned())
+        })?;
+        for reading in self.readings(hpa, policy, &selector).await {
+            if let Gathered::Unavailable(why) | Gathered::BadSelector(why) = reading.gathered {
+                return Err(Failure::Metric(why.to_string()));
+            }
+        }
+        Ok(())
+    }
+}
