@@ -32,6 +32,10 @@ env: []
 
 # Where metrics and probes are served. A cluster with IPv6 alone needs "[::]".
 bindAddress: 0.0.0.0
+# Who may read /decisions and /shadow, which have the names, sizes and loads of all namespaces:
+#   loopback  whoever may run `kubectl port-forward` to the pod
+#   any       every pod that can connect
+decisionReaders: loopback
 
 crds:
   # The definition of twins, on Kubernetes 1.34 and later.

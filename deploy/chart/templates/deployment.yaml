@@ -36,6 +36,7 @@ spec:
           args:
             - controller
             - --admin-address={{ .Values.bindAddress }}:8357
+            - --decision-readers={{ .Values.decisionReaders | default "loopback" }}
             {{- if $isShadow }}
             - --mode=shadow
             {{- else }}

@@ -2,6 +2,7 @@
 
 use std::convert::Infallible;
 use std::io;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -44,6 +45,27 @@ pub trait Probes: Send + Sync + 'static {
     }
 }
 
+/// Who may read the pages of [`Probes::page`], which have the names, sizes and loads of all namespaces. Metrics and probes are for
+/// everybody.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Readers {
+    /// Everybody who can connect.
+    Any,
+    /// Only connections on the loopback interface. In a pod, those of `kubectl port-forward`.
+    Loopback,
+}
+
+impl Readers {
+    /// Both ends count, because the proxy of a service mesh forwards from a loopback address to that of the pod.
+    fn include(self, ends: [io::Result<SocketAddr>; 2]) -> bool {
+        let is_loopback = |end: io::Result<SocketAddr>| {
+            end.is_ok_and(|end| end.ip().to_canonical().is_loopback())
+        };
+        self == Self::Any || ends.into_iter().all(is_loopback)
+    }
+}
+
 /// The endpoint.
 pub struct Admin {
     /// The metrics.
@@ -57,6 +79,11 @@ pub struct Admin {
 impl Admin {
     /// Serves `listener` until `stop`, and then closes open connections.
     pub async fn serve(self, listener: TcpListener, stop: CancellationToken) {
+        self.serve_to(Readers::Any, listener, stop).await;
+    }
+
+    /// The same, with pages only for these readers.
+    pub async fn serve_to(self, readers: Readers, listener: TcpListener, stop: CancellationToken) {
         let (this, tasks) = (Arc::new(self), TaskTracker::new());
         let slots = Arc::new(Semaphore::new(CONNECTIONS));
         loop {
@@ -74,7 +101,7 @@ impl Admin {
                 tokio::select! {
                     biased;
                     () = stop.cancelled() => {}
-                    () = this.converse(stream) => {}
+                    () = this.converse(stream, readers) => {}
                 }
                 drop(slot);
             });
@@ -83,9 +110,10 @@ impl Admin {
         tasks.wait().await;
     }
 
-    async fn converse(self: Arc<Self>, stream: TcpStream) {
+    async fn converse(self: Arc<Self>, stream: TcpStream, readers: Readers) {
+        let reads_pages = readers.include([stream.peer_addr(), stream.local_addr()]);
         let service = service_fn(move |request: Request<Incoming>| {
-            let response = self.respond(request.method(), request.uri().path());
+            let response = self.respond(request.method(), request.uri().path(), reads_pages);
             async move { Ok::<_, Infallible>(response) }
         });
         let connection = http1::Builder::new().serve_connection(TokioIo::new(stream), service);
@@ -95,7 +123,7 @@ impl Admin {
     }
 
     /// The response to a request.
-    fn respond(&self, method: &Method, path: &str) -> Response<Full<Bytes>> {
+    fn respond(&self, method: &Method, path: &str, reads_pages: bool) -> Response<Full<Bytes>> {
         if method != Method::GET && method != Method::HEAD {
             return text(
                 StatusCode::METHOD_NOT_ALLOWED,
@@ -111,7 +139,11 @@ impl Admin {
                 &self.probes.why_not_ready(),
             ),
             "/metrics" => self.metrics(),
-            _ => self.page(path),
+            _ if reads_pages => self.page(path),
+            _ => text(
+                StatusCode::FORBIDDEN,
+                "served here: /metrics, /healthz, /readyz; other pages only on loopback, so use `kubectl port-forward`",
+            ),
         }
     }
 
@@ -197,7 +229,7 @@ mod tests {
     }
 
     async fn answer(admin: &Admin, method: Method, path: &str) -> (u16, String) {
-        let response = admin.respond(&method, path);
+        let response = admin.respond(&method, path, true);
         let status = response.status().as_u16();
         let body = response
             .into_body()
@@ -227,12 +259,35 @@ mod tests {
         assert!(metrics.contains("answer 42"));
     }
 
+    #[test]
+    fn pages_can_be_kept_to_loopback_while_metrics_and_probes_stay_open() {
+        for (peer, local, page) in [
+            ("127.0.0.1:9", "127.0.0.1:1", 200),
+            ("[::1]:9", "[::1]:1", 200),
+            ("[::ffff:127.0.0.1]:9", "[::ffff:127.0.0.1]:1", 200),
+            ("192.0.2.9:9", "192.0.2.1:1", 403),
+            ("127.0.0.6:9", "192.0.2.1:1", 403),
+        ] {
+            let codes = |readers: Readers| {
+                let reads = readers.include([peer, local].map(|end| Ok(end.parse().unwrap())));
+                ["/answer", "/metrics", "/livez", "/readyz"].map(|path| {
+                    admin(true)
+                        .respond(&Method::GET, path, reads)
+                        .status()
+                        .as_u16()
+                })
+            };
+            assert_eq!(codes(Readers::Loopback), [page, 200, 200, 200], "{peer}");
+            assert_eq!(codes(Readers::Any), [200; 4], "{peer}");
+        }
+    }
+
     #[tokio::test]
     async fn a_listener_is_served_until_it_is_stopped() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = listener.local_addr().expect("an address");
         let stop = CancellationToken::new();
-        let served = tokio::spawn(admin(true).serve(listener, stop.clone()));
+        let served = tokio::spawn(admin(true).serve_to(Readers::Loopback, listener, stop.clone()));
         let url = format!("http://{address}/");
         let page = client::read(&url, "/answer", &Clock::system()).await;
         assert_eq!(page.expect("a page"), "42");

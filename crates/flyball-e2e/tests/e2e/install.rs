@@ -110,6 +110,23 @@ fn the_account_may_scale_every_built_in_kind_and_its_lease_has_the_priority_of_a
 }
 
 #[test]
+fn decisions_are_kept_to_loopback_unless_a_value_opens_them() {
+    let cluster = cluster();
+    // A release of an earlier chart has no such value.
+    for (value, readers) in [
+        ("mode=twin", "loopback"),
+        ("decisionReaders=null", "loopback"),
+        ("decisionReaders=any", "any"),
+    ] {
+        let (_, objects, error) = rendered(&cluster, &[IMAGE, "--set", value]);
+        assert!(
+            objects.contains(&format!("- --decision-readers={readers}\n")),
+            "{value}: {error}"
+        );
+    }
+}
+
+#[test]
 fn wrong_values_are_refused_with_their_path() {
     let cluster = cluster();
     for (value, path) in [

@@ -8,6 +8,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use flyball_clock::Clock;
+use flyball_controller::admin::Readers;
 use flyball_controller::api_client::Rate;
 use flyball_controller::config::{Config, Detail, Kind, Mode};
 use flyball_controller::lease::Ended;
@@ -37,6 +38,11 @@ pub(crate) struct Args {
     /// Where /metrics, /healthz and /readyz are served, over plain HTTP
     #[arg(long, value_name = "ADDR:PORT", default_value = "127.0.0.1:8357")]
     admin_address: SocketAddr,
+
+    /// Who may read /decisions and /shadow there, which have names, sizes and loads: `any`, or `loopback` for this machine or
+    /// `kubectl port-forward`
+    #[arg(long, value_name = "WHO", default_value = "any", value_parser = readers)]
+    decision_readers: Readers,
 
     /// Requests per second of each client; below zero for no limit
     #[arg(long, value_name = "N", default_value_t = 20.0, allow_negative_numbers = true, value_parser = go_flag::rate)]
@@ -102,6 +108,14 @@ fn mode(name: &str) -> Result<Mode, String> {
     }
 }
 
+fn readers(name: &str) -> Result<Readers, String> {
+    match name {
+        "any" => Ok(Readers::Any),
+        "loopback" => Ok(Readers::Loopback),
+        _ => Err("must be any or loopback".to_owned()),
+    }
+}
+
 fn kind(name: &str) -> Result<Kind, String> {
     match name {
         "native" => Ok(Kind::Native),
@@ -152,6 +166,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
         Some(folder) => Some(Journal::open(folder, args.record_max << 20)?),
         None => None,
     };
+    let readers = args.decision_readers;
     let (leader, config) = (args.leader.clone(), args.config());
     let replica = Replica {
         transport,
@@ -159,6 +174,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
         observer: observer::observer(&config, clock.clone(), journal),
         clock,
         stop,
+        readers,
     };
     if replica.serve(config, listener, candidate).await? == Ended::Lost {
         return Err(leader.lost().into());
@@ -309,6 +325,7 @@ mod tests {
             ("--feature-gates=Nothing=true", "unknown feature gate"),
             ("--profile=next", "must be upstream"),
             ("--mode=watch", "must be act or shadow"),
+            ("--decision-readers=pods", "must be any or loopback"),
             ("--kinds=both", "must be native, twin"),
             ("--spread=101", "from 0 to 100"),
             ("--namespaces=", "names of namespaces"),

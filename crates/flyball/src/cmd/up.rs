@@ -7,6 +7,7 @@ use std::{fmt, io};
 
 use flyball_clock::Clock;
 use flyball_cluster::{Cluster, ClusterError, collect, staging};
+use flyball_controller::admin::Readers;
 use flyball_controller::api_client::Rate;
 use flyball_controller::config::{Config, Detail};
 use flyball_controller::gates::{Gate, Gates};
@@ -102,6 +103,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
         rights,
         clock,
         stop: end.clone(),
+        readers: Readers::Loopback,
         observer: Arc::new(Printer {
             terminal: printer,
             panel: live_panel.live(),

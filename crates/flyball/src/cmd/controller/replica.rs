@@ -3,7 +3,7 @@
 use std::sync::{Arc, OnceLock};
 
 use flyball_clock::Clock;
-use flyball_controller::admin::{Admin, Probes};
+use flyball_controller::admin::{Admin, Probes, Readers};
 use flyball_controller::config::Config;
 use flyball_controller::lease::{Candidate, ElectionMetrics, Ended};
 use flyball_controller::replica;
@@ -26,6 +26,8 @@ pub(crate) struct Replica {
     pub(crate) clock: Clock,
     /// Ends the process.
     pub(crate) stop: CancellationToken,
+    /// Who may read decisions at the admin endpoint.
+    pub(crate) readers: Readers,
     /// Receives the reports of syncs.
     pub(crate) observer: Arc<dyn Observer>,
 }
@@ -43,6 +45,7 @@ impl Replica {
             rights,
             clock,
             stop,
+            readers,
             observer,
         } = self;
         let (registry, running) = (Registry::new(), Running::default());
@@ -63,7 +66,7 @@ impl Replica {
         // It responds until the work has ended, which can be some time after `stop`.
         let served = CancellationToken::new();
         let _served = served.clone().drop_guard();
-        tokio::spawn(admin.serve(listener, served));
+        tokio::spawn(admin.serve_to(readers, listener, served));
         let surroundings = Surroundings {
             transport,
             clock,
