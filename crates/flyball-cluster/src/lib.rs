@@ -6,6 +6,7 @@ mod client;
 pub mod collect;
 pub mod doctor;
 pub mod handover;
+pub mod lease;
 pub mod lint;
 pub mod staging;
 

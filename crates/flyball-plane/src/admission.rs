@@ -4,6 +4,7 @@
 //! kinds (`Strategy::admit`); there are no webhooks.
 
 mod facts;
+mod ignored;
 mod matching;
 mod params;
 mod policies;
@@ -89,7 +90,7 @@ impl Change<'_> {
 }
 
 impl Registry {
-    /// Checks the policies that match `change`. Returns their warnings.
+    /// Checks the policies that match `change`. Returns their warnings, and those about settings that have no effect here.
     ///
     /// # Errors
     /// The first denial, with the warnings.
@@ -97,10 +98,10 @@ impl Registry {
         let policies = self.policies.now(&self.store);
         // Policies do not apply to policies, so that a wrong one can be corrected.
         let exempt = change.kind.group == "admissionregistration.k8s.io";
+        let (mut warnings, mut denials) = (ignored::warnings(change), Vec::new());
         if policies.is_empty() || exempt || change.asked.by == By::Server {
-            return Ok(Vec::new());
+            return Ok(warnings);
         }
-        let (mut warnings, mut denials) = (Vec::new(), Vec::new());
         for policy in policies.iter() {
             let verdict = policy.judge(self, change);
             warnings.extend(verdict.warnings);

@@ -12,12 +12,16 @@ use super::view::{Kind, ObjectKey, Step, View, Write};
 /// How often all objects are counted again. Until then, objects that were admitted but then not
 /// created are still counted. Upstream: `--resource-quota-sync-period`.
 const RECOUNT_MS: UnixMs = 5 * 60_000;
-/// Names for numbers of objects without the prefix `count/`. Upstream: `legacyObjectCountAliases`.
-const ALIASES: [&str; 4] = [
+/// Names for numbers of objects without the prefix `count/`. Upstream: `legacyObjectCountAliases`, and
+/// the evaluators of pods, services and claims. Differs from upstream: `pods` also counts those that have ended.
+const ALIASES: [&str; 7] = [
     "configmaps",
+    "persistentvolumeclaims",
+    "pods",
     "replicationcontrollers",
     "resourcequotas",
     "secrets",
+    "services",
 ];
 
 /// The resource whose objects a quota counts, such as `deployments.apps`; `None` if it limits

@@ -68,15 +68,37 @@ pub(crate) async fn read<T>(
         })
 }
 
+/// Whether a controller writes its decisions to the disk.
+#[derive(Debug, clap::Args)]
+pub(crate) struct RecordArgs {
+    /// Write each decision into this folder, for `flyball timeline` and `flyball explain --record`
+    #[arg(long, value_name = "DIR")]
+    record: Option<PathBuf>,
+
+    /// How much the folder may hold, in MiB; the oldest decisions are removed
+    #[arg(long, value_name = "MIB", default_value_t = 1024, value_parser = clap::value_parser!(u64).range(32..), requires = "record")]
+    record_max: u64,
+}
+
+impl RecordArgs {
+    pub(crate) fn is_on(&self) -> bool {
+        self.record.is_some()
+    }
+
+    /// # Errors
+    /// The folder can't be made or written.
+    pub(crate) fn journal(&self) -> Result<Option<Journal>, JournalError> {
+        let open = |folder| Journal::open(folder, self.record_max << 20);
+        self.record.as_deref().map(open).transpose()
+    }
+}
+
 /// Writes records in a thread of its own.
 pub(crate) struct Journal(SyncSender<(i64, String)>);
 
 impl Journal {
     /// Writes into `folder`, up to `most` bytes in all files.
-    ///
-    /// # Errors
-    /// The folder can't be made or written.
-    pub(crate) fn open(folder: &Path, most: u64) -> Result<Self, JournalError> {
+    fn open(folder: &Path, most: u64) -> Result<Self, JournalError> {
         let writer = Writer::open(folder, most).map_err(|source| JournalError::Folder {
             folder: folder.to_owned(),
             source,

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use clap::ArgAction;
 use flyball_clock::Clock;
+use flyball_cluster::{Cluster, lease};
 use flyball_controller::api_client::{ApiClient, ClientMetrics, Rate};
 use flyball_controller::lease::{Candidate, LeaseSettings};
 use flyball_controller::term::Term;
@@ -16,6 +17,9 @@ use prometheus::Registry;
 use thiserror::Error;
 
 use crate::go_flag;
+
+/// Namespace and name of the Lease, unless flags name another one.
+pub(crate) const LEASE: (&str, &str) = ("kube-system", "flyball-controller");
 
 /// The Lease could not be renewed in time, or another replica has it.
 #[derive(Debug, Error)]
@@ -47,7 +51,7 @@ pub(crate) struct LeaderArgs {
     #[arg(
         long = "leader-elect-resource-namespace",
         value_name = "NAME",
-        default_value = "kube-system"
+        default_value = LEASE.0
     )]
     namespace: String,
 
@@ -55,7 +59,7 @@ pub(crate) struct LeaderArgs {
     #[arg(
         long = "leader-elect-resource-name",
         value_name = "NAME",
-        default_value = "flyball-controller"
+        default_value = LEASE.1
     )]
     lease: String,
 
@@ -102,6 +106,14 @@ impl LeaderArgs {
         Ok(Some(
             Candidate::new(client, clock, settings).with_term(term),
         ))
+    }
+
+    /// `flyball up` holds the usual Lease, but handles no twins. So beside it, controllers of twins alone compete for another one.
+    pub(crate) async fn for_twins_alone(&mut self, cluster: &Cluster) {
+        let is_usual = self.elect && (self.namespace.as_str(), self.lease.as_str()) == LEASE;
+        if is_usual && lease::is_held(cluster, LEASE).await {
+            self.lease += "-twins";
+        }
     }
 
     /// The error after losing the leadership.

@@ -91,6 +91,9 @@ rules:
 - apiGroups: ["apps"]
   resources: ["statefulsets/scale"]
   verbs: [get, update]
+- apiGroups: [""]
+  resources: ["replicationcontrollers/scale"]
+  verbs: [get, update]
 ---
 # Whoever may see the workloads of a namespace may see its twins.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -255,6 +258,7 @@ spec:
           args:
             - controller
             - --admin-address=0.0.0.0:8357
+            - --decision-readers=loopback
             - --leader-elect-resource-namespace=flyball
             - --leader-elect-resource-name=flyball
             - --take-over
@@ -302,3 +306,33 @@ spec:
               app.kubernetes.io/name: flyball
               app.kubernetes.io/instance: flyball
               app.kubernetes.io/component: controller
+---
+# Kubernetes gives this priority only to accounts in kube-system.
+apiVersion: flowcontrol.apiserver.k8s.io/v1
+kind: FlowSchema
+metadata:
+  name: flyball-lease
+  labels:
+    app.kubernetes.io/name: flyball
+    app.kubernetes.io/instance: flyball
+    app.kubernetes.io/component: controller
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/part-of: flyball
+spec:
+  priorityLevelConfiguration:
+    name: leader-election
+  # After workload-leader-election (200), and before service-accounts (9000).
+  matchingPrecedence: 250
+  distinguisherMethod:
+    type: ByUser
+  rules:
+    - subjects:
+        - kind: ServiceAccount
+          serviceAccount:
+            name: flyball
+            namespace: flyball
+      resourceRules:
+        - apiGroups: [coordination.k8s.io]
+          resources: [leases]
+          verbs: [get, create, update]
+          namespaces: ["flyball"]

@@ -60,6 +60,9 @@ rules:
 - apiGroups: ["apps"]
   resources: ["statefulsets/scale"]
   verbs: [get]
+- apiGroups: [""]
+  resources: ["replicationcontrollers/scale"]
+  verbs: [get]
 ---
 # Whoever may see the workloads of a namespace may see its twins.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -182,6 +185,7 @@ spec:
           args:
             - controller
             - --admin-address=0.0.0.0:8357
+            - --decision-readers=loopback
             - --mode=shadow
           ports:
             - name: http-metrics

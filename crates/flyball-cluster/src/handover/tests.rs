@@ -178,7 +178,7 @@ async fn the_old_one_stays_until_the_controller_of_the_new_one_may_do_all_it_nee
             "{row}: {error}"
         );
         assert_eq!(scene.size_after(2).await, 2, "{row}");
-        drop(lacking);
+        lacking.stop().await;
         let _able = scene.controller(&[Kind::Twin]).await;
         scene.hand_to(Kind::Twin).await.unwrap();
         assert_eq!(scene.get(Kind::Native).await, None, "{row}");
@@ -192,7 +192,7 @@ async fn the_status_that_a_controller_has_left_behind_proves_nothing() {
     let controller = scene.controller(&[Kind::Twin]).await;
     scene.hand_to(Kind::Twin).await.unwrap();
     assert_eq!(scene.size_after(2).await, 2);
-    drop(controller);
+    controller.stop().await;
     scene
         .create(&all(Kind::Native), &autoscaler(Kind::Native, "web"))
         .await;

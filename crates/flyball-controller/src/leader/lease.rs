@@ -168,12 +168,18 @@ impl Candidate {
 
     /// Waits until this replica leads; returns false if `stop` comes first.
     pub async fn acquire(&mut self, stop: &CancellationToken) -> bool {
+        let mut reported = None;
         while !stop.is_cancelled() {
             if self.attempt().await.unwrap_or(false) {
                 let identity = &self.settings.identity;
                 tracing::info!(identity, "became leader");
                 self.show(true);
                 return true;
+            }
+            let holder = self.election.holder();
+            if let Some(holder) = holder.filter(|_| holder != reported.as_deref()) {
+                tracing::info!("waiting, because {holder} holds the lease");
+                reported = Some(holder.to_owned());
             }
             tokio::select! {
                 biased;

@@ -42,6 +42,7 @@ mod shadowing;
 mod staging;
 mod sync_period;
 mod transcript;
+mod up;
 mod upgrade;
 mod walkthrough;
 mod watching;

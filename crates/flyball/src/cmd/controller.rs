@@ -8,6 +8,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use flyball_clock::Clock;
+use flyball_cluster::Cluster;
 use flyball_controller::admin::Readers;
 use flyball_controller::api_client::Rate;
 use flyball_controller::config::{Config, Detail, Kind, Mode};
@@ -18,11 +19,12 @@ use flyball_controller::spread::Spread;
 use tokio::net::TcpListener;
 
 use crate::exit::AddressError;
-use crate::journal::Journal;
+use crate::journal::RecordArgs;
 use crate::leader::LeaderArgs;
 use crate::{connection, go_flag, output, signal};
 
 pub(crate) use flags::AutoscalerArgs;
+pub(crate) use observer::recorded;
 pub(crate) use replica::Replica;
 
 /// From this verbosity on, decisions are logged, as in kube-controller-manager.
@@ -77,13 +79,8 @@ pub(crate) struct Args {
     #[arg(long, value_name = "PERCENT", default_value = "0", value_parser = spread, hide_default_value = true)]
     spread: Spread,
 
-    /// Write each decision into this folder, for `flyball timeline` and `flyball explain --record`
-    #[arg(long, value_name = "DIR")]
-    record: Option<PathBuf>,
-
-    /// How much the folder may hold, in MiB; the oldest decisions are removed
-    #[arg(long, value_name = "MIB", default_value_t = 1024, value_parser = clap::value_parser!(u64).range(32..), requires = "record")]
-    record_max: u64,
+    #[command(flatten)]
+    record: RecordArgs,
 
     /// Send an event on an autoscaler when its number of replicas or the reason why it stays changes, so that `kubectl describe hpa`
     /// shows it
@@ -140,7 +137,7 @@ fn spread(percent: &str) -> Result<Spread, String> {
         .ok_or_else(|| "must be a whole number from 0 to 100".to_owned())
 }
 
-pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
+pub(crate) async fn run(mut args: Args) -> anyhow::Result<()> {
     output::log(output::Voice::Service, args.v);
     let stop = signal::stop_token()?;
     let transport = connection::transport(args.kubeconfig.as_deref())?;
@@ -156,16 +153,17 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     let clock = Clock::system();
     let role = Role::of(args.mode, &args.kinds);
     let rights = MissingRights::new(role, Reach::of(&args.namespaces), clock.clone())?;
+    if role == Role::Twin {
+        let cluster = Cluster::new(transport.clone(), clock.clone());
+        args.leader.for_twins_alone(&cluster).await;
+    }
     let transport = rights.watch(transport);
     // A shadow writes nothing, so it has no Lease either.
     let candidate = match args.mode {
         Mode::Act => args.leader.candidate(transport.clone(), clock.clone())?,
         Mode::Shadow => None,
     };
-    let journal = match &args.record {
-        Some(folder) => Some(Journal::open(folder, args.record_max << 20)?),
-        None => None,
-    };
+    let journal = args.record.journal()?;
     let readers = args.decision_readers;
     let (leader, config) = (args.leader.clone(), args.config());
     let replica = Replica {
@@ -190,7 +188,7 @@ impl Args {
                 per_second: self.kube_api_qps,
                 burst: self.kube_api_burst,
             },
-            detail: if self.record.is_some() {
+            detail: if self.record.is_on() {
                 Detail::Inputs
             } else if is_shown {
                 Detail::Steps

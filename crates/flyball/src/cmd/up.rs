@@ -6,7 +6,7 @@ use std::time::Duration;
 use std::{fmt, io};
 
 use flyball_clock::Clock;
-use flyball_cluster::{Cluster, ClusterError, collect, staging};
+use flyball_cluster::{Cluster, ClusterError, collect, lease, staging};
 use flyball_controller::admin::Readers;
 use flyball_controller::api_client::Rate;
 use flyball_controller::config::{Config, Detail};
@@ -21,10 +21,11 @@ use flyball_trace::{DecisionRecord, text};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
-use crate::cmd::controller::{AutoscalerArgs, Replica};
+use crate::cmd::controller::{AutoscalerArgs, Replica, recorded};
 use crate::cmd::plane::ServerArgs;
+use crate::journal::RecordArgs;
 use crate::live_panel::LivePanel;
-use crate::{data_dir, output, sample, scenario_file, signal, socket};
+use crate::{data_dir, leader, output, sample, scenario_file, signal, socket};
 
 /// **Bound:** decisions that wait to be printed. If the terminal is paused, lines are lost, but syncs continue.
 const UNPRINTED_MAX: usize = 1024;
@@ -57,9 +58,12 @@ pub(crate) struct Args {
     #[arg(long, default_value_t = 0, value_name = "N")]
     panel_port: u16,
 
-    /// Port of the controller's metrics; 0 means the last one, or any free one
+    /// Port of the controller's metrics and of its last decisions, for `flyball timeline`; 0 means the last one, or any free one
     #[arg(long, default_value_t = 0, value_name = "N")]
     metrics_port: u16,
+
+    #[command(flatten)]
+    record: RecordArgs,
 
     #[command(flatten)]
     autoscaler: AutoscalerArgs,
@@ -83,19 +87,18 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
         ..args.server.config(Some(folder.clone()), &clock)
     };
     let plane = Plane::open(config, clock.clone()).await?;
-    let listener = plane.bind().await?;
-    let address = listener.local_addr()?;
-    let mut serving = tokio::spawn(plane.serve(listener));
     let cluster = Cluster::new(Transport::in_process(plane.service()), clock.clone());
+    let listener = plane.bind().await?;
+    let (address, journal) = (listener.local_addr()?, args.record.journal()?);
+    // Before others can connect, because a controller may be waiting for this plane.
+    let _lease = lease::hold(cluster.clone(), leader::LEASE).await;
+    let mut serving = tokio::spawn(plane.serve(listener));
     let story = populate(&cluster, &clock, scenario.as_ref()).await?;
     let live_panel = LivePanel::listen(&folder, args.panel_port, (cluster, clock.now_ms())).await?;
     let metrics = socket::listen_again(&folder.join("metrics-port"), args.metrics_port).await?;
 
     let (printer, decisions) = mpsc::channel(UNPRINTED_MAX);
-    let config = Config {
-        gates,
-        ..config_of(args.autoscaler, scenario.as_ref())
-    };
+    let config = config_of(args.autoscaler, gates, scenario.as_ref(), &args.record);
     let rights = MissingRights::new(Role::Native, Reach::Cluster, clock.clone())?;
     let end = CancellationToken::new();
     let replica = Replica {
@@ -104,10 +107,13 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
         clock,
         stop: end.clone(),
         readers: Readers::Loopback,
-        observer: Arc::new(Printer {
-            terminal: printer,
-            panel: live_panel.live(),
-        }),
+        observer: recorded(
+            Arc::new(Printer {
+                terminal: printer,
+                panel: live_panel.live(),
+            }),
+            journal,
+        ),
     };
     output::talk(Introduction {
         server: format!("https://{address}"),
@@ -170,10 +176,20 @@ async fn print(mut decisions: mpsc::Receiver<DecisionRecord>) -> io::Error {
 }
 
 /// The flags of the scenario if there is one, else those of the command line.
-fn config_of(args: AutoscalerArgs, scenario: Option<&Scenario>) -> Config {
+fn config_of(
+    args: AutoscalerArgs,
+    gates: Gates,
+    scenario: Option<&Scenario>,
+    record: &RecordArgs,
+) -> Config {
     let config = Config {
+        gates,
         rate: UNLIMITED,
-        detail: Detail::Steps,
+        detail: if record.is_on() {
+            Detail::Inputs
+        } else {
+            Detail::Steps
+        },
         ..args.config()
     };
     let Some(Scenario { controller, .. }) = scenario else {

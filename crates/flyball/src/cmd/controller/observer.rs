@@ -26,6 +26,11 @@ pub(crate) fn observer(
         Mode::Act => Arc::new(Logged),
         Mode::Shadow => Arc::new(Compared(Shadow::new(config, clock))),
     };
+    recorded(observer, journal)
+}
+
+/// `observer` with the page of the last decisions. `journal` gets each decision.
+pub(crate) fn recorded(observer: Arc<dyn Observer>, journal: Option<Journal>) -> Arc<dyn Observer> {
     Arc::new(Recorded {
         observer,
         recent: Recent::default(),
