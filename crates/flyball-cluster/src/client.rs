@@ -7,6 +7,7 @@ use std::time::Duration;
 use flyball_clock::Clock;
 use flyball_controller::api_client::{ApiClient, Call, ClientMetrics, Rate};
 use flyball_controller::api_error::{ApiError, Asked};
+use flyball_controller::path::segment;
 use flyball_controller::rest_mapper::{MapError, Mapping, RestMapper};
 use flyball_controller::transport::Transport;
 use http::Method;
@@ -38,6 +39,9 @@ pub enum ClusterError {
     /// There is no such object, or no such kind; the server's message.
     #[error("{0}")]
     Missing(String),
+    /// There is no such namespace; its name.
+    #[error("there is no namespace {0}: `kubectl get namespaces` lists them")]
+    NoNamespace(String),
     /// The server refused the request; its message.
     #[error("{0}")]
     Refused(String),
@@ -112,6 +116,19 @@ impl Cluster {
     pub async fn merge(&self, path: &str, change: &Value) -> Result<Value, ClusterError> {
         let body = Some(("application/merge-patch+json", change));
         Ok(self.send(Method::PATCH, path, body).await?)
+    }
+
+    /// Fails if the server says that there is no such namespace. Call it when nothing was found, because a list is just empty then.
+    pub(crate) async fn check_namespace(&self, name: Option<&str>) -> Result<(), ClusterError> {
+        let Some(name) = name else { return Ok(()) };
+        match self
+            .read(&format!("/api/v1/namespaces/{}", segment(name)))
+            .await
+        {
+            Err(ClusterError::Missing(_)) => Err(ClusterError::NoNamespace(name.to_owned())),
+            // Not everybody may read namespaces.
+            _ => Ok(()),
+        }
     }
 
     /// Creates an object in the collection at `path`.

@@ -55,7 +55,7 @@ struct Target {
 /// All autoscalers, of one namespace or of the cluster.
 ///
 /// # Errors
-/// The server doesn't answer, or may not be asked.
+/// The server doesn't answer, or may not be asked, or there is no such namespace.
 pub async fn autoscalers(
     cluster: &Cluster,
     namespace: Option<&str>,
@@ -90,6 +90,9 @@ pub async fn autoscalers(
             item["kind"] = "HorizontalPodAutoscaler".into();
             item
         }));
+    }
+    if all.is_empty() {
+        cluster.check_namespace(namespace).await?;
     }
     Ok(all)
 }
@@ -164,7 +167,10 @@ async fn autoscaler(cluster: &Cluster, namespace: &str, name: &str) -> Result<Va
     match cluster.read(&place(KINDS[0])).await {
         Err(ClusterError::Missing(text)) => {
             let twin = cluster.read(&place(KINDS[1])).await;
-            twin.map_err(|_| ClusterError::Missing(text))
+            if twin.is_err() {
+                cluster.check_namespace(Some(namespace)).await?;
+            }
+            twin.map_err(|_| ClusterError::Missing(format!("{text} in namespace {namespace}")))
         }
         found => found,
     }

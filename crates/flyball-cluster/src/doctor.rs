@@ -15,8 +15,8 @@ use futures::future::join_all;
 use futures::stream::{self, StreamExt as _};
 use serde_json::Value;
 
-use crate::Cluster;
 use crate::collect::{self, Collector};
+use crate::{Cluster, ClusterError};
 use requests::{TIME_LIMIT, trouble};
 
 /// Requests that are sent at the same time.
@@ -118,7 +118,10 @@ impl Scope<'_> {
         } = self;
         let of = Some(*namespace).filter(|namespace| !namespace.is_empty());
         let autoscalers = collect::autoscalers(cluster, of).await;
-        let autoscalers = autoscalers.map_err(|error| scalers::unreadable(&error.to_string()))?;
+        let autoscalers = autoscalers.map_err(|error| match error {
+            ClusterError::NoNamespace(name) => scalers::no_namespace(&name),
+            error => scalers::unreadable(&error.to_string()),
+        })?;
         let mut found = Found {
             figures: (metrics_max > 0).then(Vec::new),
             ..Found::default()

@@ -107,6 +107,9 @@ pub async fn every(
         Err(ClusterError::Missing(_)) if kind == Kind::Twin => return Ok(Vec::new()),
         list => list?,
     };
+    if list["items"].get(0).is_none() {
+        cluster.check_namespace(namespace).await?;
+    }
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let items = list["items"].as_array().into_iter().flatten();
     let names = items.map(|item| &item["metadata"]);
@@ -329,6 +332,7 @@ impl<'a> Handover<'a> {
     /// The result after the old one was deleted.
     async fn done(&self, warning: Option<String>) -> Result<Done, HandoverError> {
         if self.find(self.to).await?.is_none() {
+            self.cluster.check_namespace(Some(&self.namespace)).await?;
             return Err(HandoverError::Missing(self.id(self.from)));
         }
         let (name, namespace, to) = (&self.name, &self.namespace, self.form());

@@ -45,6 +45,9 @@ pub async fn objects(
                 }
                 Err(error) => return Err(error),
             };
+            if index == 0 && list["items"].get(0).is_none() {
+                cluster.check_namespace(namespace).await?;
+            }
             text += &list.to_string();
             text.push('\n');
             list["metadata"]["continue"]

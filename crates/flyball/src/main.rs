@@ -65,7 +65,9 @@ enum Command {
 
 fn main() -> ExitCode {
     quiet_damaged_store();
-    let cli = match Cli::try_parse() {
+    let cli = match Cli::try_parse_from(connection::with_command_first(
+        std::env::args_os().collect(),
+    )) {
         Ok(cli) => cli,
         Err(refusal) => {
             // This can also be the help or the version; clap chooses the right stream. A closed stream is not an error.

@@ -115,7 +115,16 @@ impl Transport {
         kubeconfig: Option<&Path>,
         environment: &Environment,
     ) -> Result<Self, ConnectError> {
-        let access = kubeconfig::find(kubeconfig, environment)?;
+        Self::connect_in_context(kubeconfig, None, environment)
+    }
+
+    /// The same, with this context of the kubeconfig in place of the current one.
+    pub fn connect_in_context(
+        kubeconfig: Option<&Path>,
+        context: Option<&str>,
+        environment: &Environment,
+    ) -> Result<Self, ConnectError> {
+        let access = kubeconfig::find(kubeconfig, context, environment)?;
         let server = access.config.cluster_url.to_string();
         let namespace = access.config.default_namespace.as_str().into();
         let transport = server::service(access, Clock::system())

@@ -11,6 +11,7 @@ mod adoption;
 mod aggregator;
 mod autoscaling;
 mod command_line;
+mod contexts;
 mod controller;
 mod credentials;
 mod custom;

@@ -65,6 +65,12 @@ pub fn unreadable(why: &str) -> Finding {
     Finding::problem("scalers", text, next)
 }
 
+/// The namespace that was to be examined does not exist.
+pub fn no_namespace(name: &str) -> Finding {
+    let next = "Name another one with -n; `kubectl get namespaces` lists them.";
+    Finding::problem("scalers", format!("There is no namespace {name}."), next)
+}
+
 /// Everybody who works against one of the autoscalers. `around` has their targets, and lists of VerticalPodAutoscalers and
 /// ScaledObjects.
 pub fn findings(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {

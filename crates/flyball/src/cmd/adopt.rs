@@ -1,15 +1,14 @@
 //! `flyball adopt`: hands autoscalers over to the other kind. The steps are in `flyball_cluster::handover`.
 
-use std::path::PathBuf;
-
 use clap::ValueEnum;
 use flyball_cluster::handover::{Handover, every};
 use flyball_controller::config::Kind;
 use futures::{StreamExt as _, stream};
 use thiserror::Error;
 
+use crate::connection::ClusterArgs;
 use crate::exit::Exit;
-use crate::{connection, output};
+use crate::output;
 
 /// Handovers at the same time. They mostly wait for the controller.
 const AT_ONCE: usize = 10;
@@ -30,9 +29,8 @@ pub(crate) struct Args {
     #[arg(long)]
     dry_run: bool,
 
-    /// Namespace of the autoscaler [default: that of the kubeconfig]
-    #[arg(short, long)]
-    namespace: Option<String>,
+    #[command(flatten)]
+    cluster: ClusterArgs,
 
     /// Every autoscaler of the namespace
     #[arg(long, conflicts_with = "name")]
@@ -41,10 +39,6 @@ pub(crate) struct Args {
     /// Every autoscaler of every namespace
     #[arg(short = 'A', long, conflicts_with_all = ["name", "namespace", "all"])]
     all_namespaces: bool,
-
-    /// Kubeconfig of the cluster; by default the one that kubectl uses
-    #[arg(long, value_name = "FILE")]
-    kubeconfig: Option<PathBuf>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -69,17 +63,16 @@ fn name(text: &str) -> Result<String, String> {
 pub(crate) struct Kept(usize, usize);
 
 pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
-    let cluster = connection::connect(args.kubeconfig.as_deref())?;
+    let cluster = args.cluster.config.connect()?;
     let (from, to) = match args.to {
         Target::Twin => (Kind::Native, Kind::Twin),
         Target::Native => (Kind::Twin, Kind::Native),
     };
-    let own = || cluster.transport().namespace().to_owned();
-    let namespace = (!args.all_namespaces).then(|| args.namespace.unwrap_or_else(own));
+    let namespace = args.cluster.scope(&cluster, args.all_namespaces);
     let is_one = args.name.is_some();
     let names = match (args.name, namespace) {
-        (Some(name), Some(namespace)) => vec![(namespace, name)],
-        (_, namespace) => every(&cluster, from, namespace.as_deref()).await?,
+        (Some(name), Some(namespace)) => vec![(namespace.to_owned(), name)],
+        (_, namespace) => every(&cluster, from, namespace).await?,
     };
     if names.is_empty() {
         let kind = from.short_name();

@@ -1,14 +1,13 @@
 //! `flyball bundle`: everything that decides an autoscaler in one file, for a colleague.
 
-use std::path::PathBuf;
-
 use flyball_api::time::Time;
 use flyball_clock::Clock;
 use flyball_cluster::collect;
 use flyball_explain::share::{COLLECTED, redact, share};
 use serde_json::json;
 
-use crate::{connection, output};
+use crate::connection::ClusterArgs;
+use crate::output;
 
 /// Print everything that decides an autoscaler, for `flyball explain -f FILE`.
 ///
@@ -20,13 +19,8 @@ pub(crate) struct Args {
     #[arg(value_name = "hpa/NAME")]
     autoscaler: String,
 
-    /// Namespace of the autoscaler [default: that of the kubeconfig]
-    #[arg(short, long)]
-    namespace: Option<String>,
-
-    /// Kubeconfig of the cluster; without one the default kubeconfig
-    #[arg(long, value_name = "FILE")]
-    kubeconfig: Option<PathBuf>,
+    #[command(flatten)]
+    cluster: ClusterArgs,
 
     /// Replace names and labels by others; the same name is always replaced by the same other one
     #[arg(long)]
@@ -34,9 +28,8 @@ pub(crate) struct Args {
 }
 
 pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
-    let cluster = connection::connect(args.kubeconfig.as_deref())?;
-    let own = args.namespace.as_deref();
-    let namespace = own.unwrap_or_else(|| cluster.transport().namespace());
+    let cluster = args.cluster.config.connect()?;
+    let namespace = args.cluster.namespace(&cluster);
     let name = super::explain::name_of(&args.autoscaler);
     let objects = collect::one(&cluster, namespace, name).await?.into_iter();
     let time = Time::from_millis(Clock::system().now_ms()).to_string();

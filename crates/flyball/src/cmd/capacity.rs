@@ -7,29 +7,25 @@ use flyball_cluster::capacity::Capacity;
 use flyball_cluster::collect;
 use serde_json::Value;
 
+use crate::connection::ClusterArgs;
 use crate::output::{self, Form};
-use crate::{connection, go_flag, manifest_files};
+use crate::{go_flag, manifest_files};
 
 /// Add up the requests that all autoscalers cause, and say which limits a controller needs for them.
 ///
 /// It does so for the controller of Kubernetes and for Flyball's, and says how many autoscalers fit into given limits.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
-    /// Namespace of the autoscalers [default: that of the kubeconfig]
-    #[arg(short, long, conflicts_with = "filename")]
-    namespace: Option<String>,
+    #[command(flatten)]
+    cluster: ClusterArgs,
 
     /// The autoscalers of all namespaces
     #[arg(short = 'A', long, conflicts_with_all = ["namespace", "filename"])]
     all_namespaces: bool,
 
     /// In place of a cluster manifests: files, folders with *.yaml, *.yml and *.json, or - for the standard input
-    #[arg(short, long, value_name = "FILE|DIR|-", num_args = 1..)]
+    #[arg(short, long, value_name = "FILE|DIR|-", num_args = 1.., conflicts_with_all = ["namespace", "kubeconfig", "context"])]
     filename: Vec<PathBuf>,
-
-    /// Kubeconfig of the cluster; without one the default kubeconfig
-    #[arg(long, value_name = "FILE", conflicts_with = "filename")]
-    kubeconfig: Option<PathBuf>,
 
     /// The controller's limit of requests per second; below zero for no limit
     #[arg(long, value_name = "N", default_value_t = 20.0, allow_negative_numbers = true, value_parser = go_flag::rate)]
@@ -70,10 +66,8 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
 }
 
 async fn of_cluster(args: &Args) -> anyhow::Result<Vec<Value>> {
-    let cluster = connection::connect(args.kubeconfig.as_deref())?;
-    let own = args.namespace.as_deref();
-    let namespace = own.unwrap_or_else(|| cluster.transport().namespace());
-    let namespace = Some(namespace).filter(|_| !args.all_namespaces);
+    let cluster = args.cluster.config.connect()?;
+    let namespace = args.cluster.scope(&cluster, args.all_namespaces);
     Ok(collect::autoscalers(&cluster, namespace).await?)
 }
 

@@ -5,7 +5,6 @@ mod observer;
 mod replica;
 
 use std::net::SocketAddr;
-use std::path::PathBuf;
 
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
@@ -18,10 +17,11 @@ use flyball_controller::rights::{MissingRights, Reach, Role};
 use flyball_controller::spread::Spread;
 use tokio::net::TcpListener;
 
+use crate::connection::KubeconfigArgs;
 use crate::exit::AddressError;
 use crate::journal::RecordArgs;
 use crate::leader::LeaderArgs;
-use crate::{connection, go_flag, output, signal};
+use crate::{go_flag, output, signal};
 
 pub(crate) use flags::AutoscalerArgs;
 pub(crate) use observer::recorded;
@@ -33,9 +33,8 @@ const VERBOSITY_OF_DECISIONS: u8 = 4;
 /// Run the autoscaler against any cluster. Flags have the names and defaults of kube-controller-manager.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
-    /// Kubeconfig of the cluster; by default the one that kubectl uses, and inside a cluster the service account
-    #[arg(long, value_name = "FILE")]
-    kubeconfig: Option<PathBuf>,
+    #[command(flatten)]
+    cluster: KubeconfigArgs,
 
     /// Where /metrics, /healthz and /readyz are served, over plain HTTP
     #[arg(long, value_name = "ADDR:PORT", default_value = "127.0.0.1:8357")]
@@ -140,7 +139,7 @@ fn spread(percent: &str) -> Result<Spread, String> {
 pub(crate) async fn run(mut args: Args) -> anyhow::Result<()> {
     output::log(output::Voice::Service, args.v);
     let stop = signal::stop_token()?;
-    let transport = connection::transport(args.kubeconfig.as_deref())?;
+    let transport = args.cluster.transport()?;
     let bound = TcpListener::bind(args.admin_address).await;
     let listener = bound.map_err(|source| AddressError {
         address: args.admin_address,

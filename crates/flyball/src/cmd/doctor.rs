@@ -1,12 +1,10 @@
 //! `flyball doctor`: is a cluster fine for autoscalers?
 
-use std::path::PathBuf;
-
 use flyball_clock::Clock;
 use flyball_cluster::{Cluster, doctor};
 use thiserror::Error;
 
-use crate::connection;
+use crate::connection::ClusterArgs;
 use crate::output::{self, Form};
 
 /// Check whether a cluster is fine for autoscalers: metrics, rights, other scalers, clocks.
@@ -14,9 +12,8 @@ use crate::output::{self, Form};
 /// It only reads. Exit codes: 0 nothing is wrong; 5 there are problems, or no kubeconfig can be used.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
-    /// Namespace of the autoscalers [default: that of the kubeconfig]
-    #[arg(short, long)]
-    namespace: Option<String>,
+    #[command(flatten)]
+    cluster: ClusterArgs,
 
     /// Check the autoscalers of all namespaces
     #[arg(short = 'A', long, conflicts_with = "namespace")]
@@ -25,10 +22,6 @@ pub(crate) struct Args {
     /// Also check whether the rights are enough for `flyball controller`: in the namespace of -n, else in all
     #[arg(long)]
     as_controller: bool,
-
-    /// Kubeconfig of the cluster; without one the default kubeconfig
-    #[arg(long, value_name = "FILE")]
-    kubeconfig: Option<PathBuf>,
 
     /// How to print the findings
     #[arg(short, long, value_enum, default_value_t = Form::Text)]
@@ -41,14 +34,13 @@ pub(crate) struct Args {
 pub(crate) struct Problems(usize);
 
 pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
-    let transport = connection::transport(args.kubeconfig.as_deref())?;
+    let transport = args.cluster.config.transport()?;
     let cluster = Cluster::new(transport, Clock::system());
-    let named = args.namespace.as_deref();
-    let namespace = match named {
-        _ if args.all_namespaces => "",
-        Some(namespace) => namespace,
-        None => cluster.transport().namespace(),
-    };
+    let namespace = args
+        .cluster
+        .scope(&cluster, args.all_namespaces)
+        .unwrap_or_default();
+    let named = args.cluster.namespace.as_deref();
     let as_controller = args.as_controller.then(|| named.unwrap_or_default());
     let report = doctor::examine(&cluster, namespace, as_controller).await;
     match args.output {

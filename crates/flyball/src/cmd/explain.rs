@@ -10,6 +10,7 @@ use flyball_explain::text::text;
 use flyball_explain::{Bundle, BundleError, Controller, Explanation, Memory, describe};
 use serde_json::Value;
 
+use crate::connection::ClusterArgs;
 use crate::exit::UsageError;
 use crate::output::{self, Form};
 use crate::{manifest_files, when};
@@ -26,9 +27,8 @@ pub(crate) struct Args {
     #[arg(value_name = "hpa/NAME")]
     autoscaler: Option<String>,
 
-    /// Namespace of the autoscaler [default: that of the kubeconfig]
-    #[arg(short, long, conflicts_with = "filename")]
-    namespace: Option<String>,
+    #[command(flatten)]
+    cluster: ClusterArgs,
 
     /// List the autoscalers of all namespaces
     #[arg(short = 'A', long, conflicts_with_all = ["autoscaler", "namespace", "filename"])]
@@ -36,16 +36,12 @@ pub(crate) struct Args {
 
     /// In place of a cluster what kubectl printed: get -o yaml or -o json, answers of the metrics APIs, describe hpa; or the
     /// output of `flyball bundle`; - for the standard input
-    #[arg(short, long, value_name = "FILE")]
+    #[arg(short, long, value_name = "FILE", conflicts_with_all = ["namespace", "kubeconfig", "context"])]
     filename: Vec<PathBuf>,
-
-    /// Kubeconfig of the cluster; without one the default kubeconfig
-    #[arg(long, value_name = "FILE", conflicts_with = "filename")]
-    kubeconfig: Option<PathBuf>,
 
     /// Explain a decision of the past: from the folder of `flyball controller --record DIR`, or from the admin endpoint of a
     /// running controller such as http://127.0.0.1:8357
-    #[arg(long, value_name = "DIR", requires = "autoscaler", conflicts_with_all = ["filename", "kubeconfig", "watch"])]
+    #[arg(long, value_name = "DIR", requires = "autoscaler", conflicts_with_all = ["filename", "kubeconfig", "context", "watch"])]
     record: Option<PathBuf>,
 
     /// When, such as 14:05 (UTC) or 2026-09-14T10:00:00Z: with --record the time of the decision, with --filename the time when
@@ -68,7 +64,7 @@ pub(crate) struct Args {
 
 pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     if let (Some(folder), Some(autoscaler)) = (&args.record, &args.autoscaler) {
-        let wanted = (args.namespace.as_deref(), autoscaler.as_str());
+        let wanted = (args.cluster.namespace.as_deref(), autoscaler.as_str());
         return recorded::run(folder, wanted, args.at, args.output).await;
     }
     if args.filename.is_empty() {

@@ -12,8 +12,9 @@ use flyball_lint::output as forms;
 use flyball_lint::{CLUSTER, CONFIG_FILE, Config, Finding, RULES, Report, Severity, fix, lint};
 use thiserror::Error;
 
+use crate::connection::ClusterArgs;
 use crate::exit::FileError;
-use crate::{connection, manifest_files, output};
+use crate::{manifest_files, output};
 
 /// Find settings of autoscalers that can't work or surprise, by reading each one together with its target and its neighbours.
 ///
@@ -22,24 +23,19 @@ use crate::{connection, manifest_files, output};
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct Args {
     /// Files, folders with *.yaml, *.yml and *.json, or - for the standard input, such as the output of Helm or Kustomize
-    #[arg(value_name = "FILE|DIR|-", required_unless_present_any = ["live", "rules"])]
+    #[arg(value_name = "FILE|DIR|-", required_unless_present_any = ["live", "rules"], conflicts_with_all = ["namespace", "kubeconfig", "context"])]
     paths: Vec<PathBuf>,
 
     /// Check a cluster instead of files
     #[arg(long, conflicts_with_all = ["paths", "fix"])]
     live: bool,
 
-    /// Namespace to check [default: that of the kubeconfig]
-    #[arg(short, long, requires = "live")]
-    namespace: Option<String>,
+    #[command(flatten)]
+    cluster: ClusterArgs,
 
     /// Check all namespaces
     #[arg(short = 'A', long, requires = "live", conflicts_with = "namespace")]
     all_namespaces: bool,
-
-    /// Kubeconfig of the cluster; without one the default kubeconfig
-    #[arg(long, value_name = "FILE", requires = "live")]
-    kubeconfig: Option<PathBuf>,
 
     /// How to print the findings
     #[arg(short, long, value_enum, default_value_t = Form::Text)]
@@ -157,10 +153,8 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
 }
 
 async fn of_cluster(args: &Args) -> anyhow::Result<Vec<u8>> {
-    let cluster = connection::connect(args.kubeconfig.as_deref())?;
-    let own = args.namespace.as_deref();
-    let namespace = own.unwrap_or_else(|| cluster.transport().namespace());
-    let namespace = Some(namespace).filter(|_| !args.all_namespaces);
+    let cluster = args.cluster.config.connect()?;
+    let namespace = args.cluster.scope(&cluster, args.all_namespaces);
     let objects = flyball_cluster::lint::objects(&cluster, namespace, |resource, error| {
         output::talk(format_args!("{resource} are not checked: {error}"));
     });

@@ -12,10 +12,12 @@ use flyball_plane::workload::load::LOAD;
 use serde_json::{Map, Value, json};
 use thiserror::Error;
 
-use crate::{connection, data_dir, output};
+use crate::connection::ClusterArgs;
+use crate::{data_dir, output};
 
 /// Change the load on a running workload: the resources that all its pods use together
 #[derive(Debug, clap::Args)]
+#[command(mut_arg("kubeconfig", |arg| arg.help("Kubeconfig of the plane")))]
 #[command(group(ArgGroup::new("amount").required(true).multiple(true)))]
 pub(crate) struct Args {
     /// The workload, such as deploy/web; also sts, rs, rc and pod
@@ -30,18 +32,13 @@ pub(crate) struct Args {
     #[arg(long, value_name = "QUANTITY", value_parser = parse_amount, group = "amount")]
     memory: Option<String>,
 
-    /// Namespace of the workload
-    #[arg(short, long, default_value = "default")]
-    namespace: String,
+    #[command(flatten)]
+    cluster: ClusterArgs,
 
     /// Data directory of the plane [default: that of `KUBECONFIG`, as `flyball up` prints it, or the
     /// default one of `flyball up`]
     #[arg(long, value_name = "DIR", conflicts_with = "kubeconfig")]
     data_dir: Option<PathBuf>,
-
-    /// Kubeconfig of the plane
-    #[arg(long, value_name = "FILE")]
-    kubeconfig: Option<PathBuf>,
 }
 
 /// A workload that can have a load.
@@ -145,9 +142,9 @@ pub(crate) struct LoadError {
 /// load is read and written again.
 const ATTEMPTS: u32 = 5;
 
-pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
+pub(crate) async fn run(mut args: Args) -> anyhow::Result<()> {
     let in_use = || env::var_os("KUBECONFIG").and_then(|files| of_plane(&files));
-    let kubeconfig = match (args.kubeconfig, args.data_dir) {
+    let kubeconfig = match (args.cluster.config.kubeconfig, args.data_dir) {
         (Some(file), _) => file,
         (None, Some(folder)) => folder.join("kubeconfig"),
         (None, None) => match in_use() {
@@ -155,14 +152,16 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
             None => data_dir::choose(None)?.join("kubeconfig"),
         },
     };
-    let cluster = connection::connect(Some(&kubeconfig))?;
+    args.cluster.config.kubeconfig = Some(kubeconfig);
+    let cluster = args.cluster.config.connect()?;
+    let namespace = args.cluster.namespace(&cluster);
     let fields = [("cpu", args.cpu), ("memory", args.memory)];
     let fields: Vec<(&str, String)> = fields
         .into_iter()
         .filter_map(|(field, amount)| Some((field, amount?)))
         .collect();
     let mut attempt = 1;
-    while let Err(error) = put(&cluster, &args.workload, &args.namespace, &fields).await {
+    while let Err(error) = put(&cluster, &args.workload, namespace, &fields).await {
         if attempt == ATTEMPTS || !matches!(error.downcast_ref(), Some(ClusterError::Conflict(_))) {
             return Err(error);
         }

@@ -21,7 +21,8 @@ use tokio_util::task::TaskTracker;
 
 pub(crate) use self::proxy::ProxyError;
 use self::registration::{Registration, ServiceName};
-use crate::{connection, output, signal};
+use crate::connection::KubeconfigArgs;
+use crate::{output, signal};
 
 /// The rate limit of requests to the cluster, for six lists and watches.
 const RATE: Rate = Rate {
@@ -34,9 +35,8 @@ const RATE: Rate = Rate {
 /// registers it there
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
-    /// Kubeconfig of the cluster; by default the one that kubectl uses, and inside a cluster the service account
-    #[arg(long, value_name = "FILE")]
-    kubeconfig: Option<PathBuf>,
+    #[command(flatten)]
+    cluster: KubeconfigArgs,
 
     /// Address to listen on, with TLS; port 0 is any free one
     #[arg(long, value_name = "ADDR:PORT", default_value = "127.0.0.1:4443")]
@@ -85,7 +85,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     output::log(output::Voice::Service, args.v);
     let stop = signal::stop_token()?;
     let clock = Clock::system();
-    let transport = connection::transport(args.kubeconfig.as_deref())?;
+    let transport = args.cluster.transport()?;
     let metrics = ClientMetrics::register(&Registry::new())?;
     let client = ApiClient::new(transport, clock.clone(), RATE, metrics);
     let config = MetricsConfig {

@@ -15,24 +15,25 @@ use prometheus::Registry;
 use tokio::net::TcpListener;
 
 use crate::cmd::controller::AutoscalerArgs;
+use crate::connection::KubeconfigArgs;
 use crate::live_panel::LivePanel;
 use crate::scenario_file::{self, LoadArgs, Source};
 use crate::socket::listen;
-use crate::{connection, output, signal};
+use crate::{output, signal};
 
 /// Show in a browser how an autoscaler reacts to a load, and try other settings.
 #[derive(Debug, clap::Args)]
+#[command(mut_arg("kubeconfig", |arg| arg.help("Show the autoscalers of this cluster. Their decisions are repeated here, and nothing is written")))]
 pub(crate) struct Args {
     /// A scenario to start with, or manifests; by default the built-in scenarios
-    #[arg(value_name = "FILE|DIR|NAME")]
+    #[arg(value_name = "FILE|DIR|NAME", conflicts_with_all = ["kubeconfig", "context"])]
     scenario: Vec<PathBuf>,
 
     #[command(flatten)]
     load: LoadArgs,
 
-    /// Show the autoscalers of this cluster. Their decisions are repeated here, and nothing is written
-    #[arg(long, value_name = "FILE", conflicts_with = "scenario")]
-    kubeconfig: Option<PathBuf>,
+    #[command(flatten)]
+    cluster: KubeconfigArgs,
 
     /// Port of the page on this machine; 0 is any free one
     #[arg(long, default_value_t = 0, value_name = "N")]
@@ -47,9 +48,10 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     let stop = signal::stop_token()?;
     let listener = listen(args.port).await?;
     let shown = async {
-        match args.kubeconfig {
-            Some(kubeconfig) => watch(&kubeconfig, listener, args.autoscaler).await,
-            None => simulate(&args.scenario, &args.load, listener).await,
+        if args.cluster.kubeconfig.is_some() || args.cluster.context.is_some() {
+            watch(&args.cluster, listener, args.autoscaler).await
+        } else {
+            simulate(&args.scenario, &args.load, listener).await
         }
     };
     tokio::select! {
@@ -74,12 +76,12 @@ async fn simulate(
 
 /// Repeats the decisions of a cluster's own controller, with that controller's flags.
 async fn watch(
-    kubeconfig: &Path,
+    cluster: &KubeconfigArgs,
     listener: TcpListener,
     flags: AutoscalerArgs,
 ) -> anyhow::Result<()> {
     let clock = Clock::system();
-    let cluster = connection::connect(Some(kubeconfig))?;
+    let cluster = cluster.connect()?;
     let transport = cluster.transport().clone();
     let live_panel = LivePanel::new(listener, Token::generate()?, (cluster, clock.now_ms()));
     let config = Config {

@@ -25,7 +25,7 @@ const SERVICE_ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /// A cluster, and how to connect to it.
 pub(super) struct Access {
-    /// Address, server name for TLS, and the user to impersonate. The other fields are not used.
+    /// Address, namespace, server name for TLS, and the user to impersonate. The other fields are not used.
     pub(super) config: kube::Config,
     /// Certificates.
     pub(super) certificates: Sources,
@@ -70,9 +70,10 @@ pub enum KubeconfigError {
 struct Files(Vec<(PathBuf, Kubeconfig)>);
 
 /// The cluster of the file `named`; else of the files in `KUBECONFIG`; else of `~/.kube/config`;
-/// else the cluster that this pod runs in.
+/// else the cluster that this pod runs in, which has no `context`.
 pub(super) fn find(
     named: Option<&Path>,
+    context: Option<&str>,
     environment: &Environment,
 ) -> Result<Access, ConnectError> {
     let places: Vec<PathBuf> = match (named, environment.get(&["KUBECONFIG"])) {
@@ -93,10 +94,11 @@ pub(super) fn find(
         .filter(|file| named.is_some() || file.exists());
     let files = Files(files.map(|file| read(file)).collect::<Result<_, _>>()?);
     let mut access = if files.is_empty() {
-        let around = in_cluster(environment, Path::new(SERVICE_ACCOUNT));
+        let around =
+            in_cluster(environment, Path::new(SERVICE_ACCOUNT)).filter(|_| context.is_none());
         around.ok_or(ConnectError::NoCluster { files: places })?
     } else {
-        files.access()?
+        files.access(context)?
     };
     if access.proxy.is_none() {
         access.proxy = Proxy::of_environment(&access.config.cluster_url, environment);
@@ -134,12 +136,13 @@ impl Files {
         files.find_map(|(path, file)| Some((path.as_path(), pick(file)?)))
     }
 
-    fn access(&self) -> Result<Access, ConnectError> {
+    fn access(&self, named: Option<&str>) -> Result<Access, ConnectError> {
         let first = self
             .0
             .first()
             .map_or_else(|| Path::new(""), |(path, _)| path);
         let chosen = self.first(|file| full(file.current_context.as_ref()));
+        let chosen = named.map(|name| (first, name)).or(chosen);
         let (file, chosen) = chosen.ok_or_else(|| of(first, KubeconfigError::NoContext))?;
         let missing = |file, by: String, kind, name: &str| {
             let name = name.to_owned();
@@ -150,8 +153,9 @@ impl Files {
             let context = contexts.find(|context| context.name == chosen)?;
             Some(context.context.clone().unwrap_or_default())
         });
-        let (file, context): (_, Context) = context
-            .ok_or_else(|| missing(file, "current-context".to_owned(), "context", chosen))?;
+        let by = named.map_or("current-context", |_| "--context");
+        let (file, context): (_, Context) =
+            context.ok_or_else(|| missing(file, by.to_owned(), "context", chosen))?;
         let cluster = self.first(|file| {
             let mut clusters = file.clusters.iter();
             let cluster = clusters.find(|cluster| cluster.name == context.cluster)?;
@@ -166,6 +170,9 @@ impl Files {
         };
         let mut access =
             to_cluster(&cluster).map_err(broken(origin, "cluster", &context.cluster))?;
+        if let Some(namespace) = full(context.namespace.as_ref()) {
+            namespace.clone_into(&mut access.config.default_namespace);
+        }
         // As in client-go, a user that does not exist means no credentials.
         let name = context.user.unwrap_or_default();
         let user = self.first(|file| {

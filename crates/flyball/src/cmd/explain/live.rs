@@ -11,20 +11,18 @@ use flyball_explain::{Bundle, Controller, Explanation};
 use serde_json::Value;
 
 use super::{Args, explain, name_of, print};
-use crate::connection;
 use crate::output::{self, Form};
 
 /// The default sync period of the built-in controller.
 const EVERY: Duration = Duration::from_secs(15);
 
 pub(super) async fn run(args: Args) -> anyhow::Result<()> {
-    let cluster = connection::connect(args.kubeconfig.as_deref())?;
-    let own = args.namespace.as_deref();
-    let namespace = own.unwrap_or_else(|| cluster.transport().namespace());
+    let cluster = args.cluster.config.connect()?;
     let Some(name) = args.autoscaler.as_deref().map(name_of) else {
-        let namespace = Some(namespace).filter(|_| !args.all_namespaces);
+        let namespace = args.cluster.scope(&cluster, args.all_namespaces);
         return all(&cluster, namespace, &args).await;
     };
+    let namespace = args.cluster.namespace(&cluster);
     let clock = Clock::system();
     let mut last = String::new();
     loop {

@@ -25,7 +25,7 @@ impl Folder {
     fn find(&self, names: &[&str]) -> Result<Access, ConnectError> {
         let paths = names.iter().map(|name| self.path(name));
         let list = std::env::join_paths(paths).expect("paths without colons");
-        find(None, &Environment::from_iter([("KUBECONFIG", list)]))
+        find(None, None, &Environment::from_iter([("KUBECONFIG", list)]))
     }
 
     /// The result for one file with this cluster and this user, as YAML.
@@ -34,7 +34,11 @@ impl Folder {
             "{{current-context: here, contexts: [{{name: here, context: {{cluster: c, user: u}}}}],
               clusters: [{{name: c, cluster: {{{cluster}}}}}], users: [{{name: u, user: {{{user}}}}}]}}"
         );
-        find(Some(&self.write("config", &text)), &Environment::default())
+        find(
+            Some(&self.write("config", &text)),
+            None,
+            &Environment::default(),
+        )
     }
 }
 
