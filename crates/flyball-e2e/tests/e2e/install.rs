@@ -83,15 +83,10 @@ fn the_account_may_scale_every_built_in_kind_and_its_lease_has_the_priority_of_a
         "Prioritylevel-Uid: {}",
         level["metadata"]["uid"].as_str().unwrap()
     );
+    let lease = format!("/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases/own");
     until(Duration::from_mins(1), || {
-        let (_, _, headers) = cluster.run(&format!("get lease own {account} -v=8"));
-        // The responses before the last one are those of the discovery.
-        let last = headers
-            .rsplit("Response")
-            .find(|part| part.contains("Prioritylevel-Uid"));
-        last.filter(|last| last.contains(&level))
-            .map(drop)
-            .ok_or_else(|| headers.clone())
+        let (_, _, headers) = cluster.run(&format!("get --raw {lease} {account} -v=8"));
+        headers.contains(&level).then_some(()).ok_or(headers)
     });
     for kind in [
         "deployments",
