@@ -32,6 +32,10 @@ env: []
 
 # Where metrics and probes are served. A cluster with IPv6 alone needs "[::]".
 bindAddress: 0.0.0.0
+# Who may read /decisions and /shadow, which have the names, sizes and loads of all namespaces:
+#   loopback  whoever may run `kubectl port-forward` to the pod
+#   any       every pod that can connect
+decisionReaders: loopback
 
 crds:
   # The CRD of twins, on Kubernetes 1.34 and later.
@@ -54,6 +58,13 @@ rbac:
       kind: replicasets
     - apiGroup: apps
       kind: statefulsets
+    - apiGroup: ""
+      kind: replicationcontrollers
+
+# A busy API server handles the requests for the Lease before those of workloads, as it does for kube-controller-manager. The FlowSchema
+# belongs to no namespace, so there is none with watchNamespace, or without rbac.create.
+flowSchema:
+  enabled: true
 
 serviceAccount:
   create: true

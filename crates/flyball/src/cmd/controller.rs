@@ -5,9 +5,10 @@ mod observer;
 mod replica;
 
 use std::net::SocketAddr;
-use std::path::PathBuf;
 
 use flyball_clock::Clock;
+use flyball_cluster::Cluster;
+use flyball_controller::admin::Readers;
 use flyball_controller::api_client::Rate;
 use flyball_controller::config::{Config, Detail, Kind, Mode};
 use flyball_controller::lease::Ended;
@@ -16,12 +17,14 @@ use flyball_controller::rights::{MissingRights, Reach, Role};
 use flyball_controller::spread::Spread;
 use tokio::net::TcpListener;
 
+use crate::connection::KubeconfigArgs;
 use crate::exit::AddressError;
-use crate::journal::Journal;
+use crate::journal::RecordArgs;
 use crate::leader::LeaderArgs;
-use crate::{connection, go_flag, output, signal};
+use crate::{go_flag, output, signal};
 
 pub(crate) use flags::AutoscalerArgs;
+pub(crate) use observer::recorded;
 pub(crate) use replica::Replica;
 
 /// From this verbosity on, decisions are logged, as in kube-controller-manager.
@@ -30,13 +33,17 @@ const VERBOSITY_OF_DECISIONS: u8 = 4;
 /// Run the autoscaler against any cluster. Flags have the names and defaults of kube-controller-manager.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
-    /// Kubeconfig of the cluster; by default the one that kubectl uses, and inside a cluster the service account
-    #[arg(long, value_name = "FILE")]
-    kubeconfig: Option<PathBuf>,
+    #[command(flatten)]
+    cluster: KubeconfigArgs,
 
     /// Where /metrics, /healthz and /readyz are served, over plain HTTP
     #[arg(long, value_name = "ADDR:PORT", default_value = "127.0.0.1:8357")]
     admin_address: SocketAddr,
+
+    /// Who may read /decisions and /shadow there, which have names, sizes and loads: `any`, or `loopback` for this machine or
+    /// `kubectl port-forward`
+    #[arg(long, value_name = "WHO", default_value = "any", value_parser = readers)]
+    decision_readers: Readers,
 
     /// Requests per second of each client; below zero for no limit
     #[arg(long, value_name = "N", default_value_t = 20.0, allow_negative_numbers = true, value_parser = go_flag::rate)]
@@ -71,13 +78,8 @@ pub(crate) struct Args {
     #[arg(long, value_name = "PERCENT", default_value = "0", value_parser = spread, hide_default_value = true)]
     spread: Spread,
 
-    /// Write each decision into this folder, for `flyball timeline` and `flyball explain --record`
-    #[arg(long, value_name = "DIR")]
-    record: Option<PathBuf>,
-
-    /// How much the folder may hold, in MiB; the oldest decisions are removed
-    #[arg(long, value_name = "MIB", default_value_t = 1024, value_parser = clap::value_parser!(u64).range(32..), requires = "record")]
-    record_max: u64,
+    #[command(flatten)]
+    record: RecordArgs,
 
     /// Send an event on an autoscaler when its number of replicas or the reason why it stays changes, so that `kubectl describe hpa`
     /// shows it
@@ -99,6 +101,14 @@ fn mode(name: &str) -> Result<Mode, String> {
         "act" => Ok(Mode::Act),
         "shadow" => Ok(Mode::Shadow),
         _ => Err("must be act or shadow".to_owned()),
+    }
+}
+
+fn readers(name: &str) -> Result<Readers, String> {
+    match name {
+        "any" => Ok(Readers::Any),
+        "loopback" => Ok(Readers::Loopback),
+        _ => Err("must be any or loopback".to_owned()),
     }
 }
 
@@ -126,10 +136,10 @@ fn spread(percent: &str) -> Result<Spread, String> {
         .ok_or_else(|| "must be a whole number from 0 to 100".to_owned())
 }
 
-pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
+pub(crate) async fn run(mut args: Args) -> anyhow::Result<()> {
     output::log(output::Voice::Service, args.v);
     let stop = signal::stop_token()?;
-    let transport = connection::transport(args.kubeconfig.as_deref())?;
+    let transport = args.cluster.transport()?;
     let bound = TcpListener::bind(args.admin_address).await;
     let listener = bound.map_err(|source| AddressError {
         address: args.admin_address,
@@ -142,16 +152,18 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     let clock = Clock::system();
     let role = Role::of(args.mode, &args.kinds);
     let rights = MissingRights::new(role, Reach::of(&args.namespaces), clock.clone())?;
+    if role == Role::Twin {
+        let cluster = Cluster::new(transport.clone(), clock.clone());
+        args.leader.for_twins_alone(&cluster).await;
+    }
     let transport = rights.watch(transport);
     // A shadow writes nothing, so it has no Lease either.
     let candidate = match args.mode {
         Mode::Act => args.leader.candidate(transport.clone(), clock.clone())?,
         Mode::Shadow => None,
     };
-    let journal = match &args.record {
-        Some(folder) => Some(Journal::open(folder, args.record_max << 20)?),
-        None => None,
-    };
+    let journal = args.record.journal()?;
+    let readers = args.decision_readers;
     let (leader, config) = (args.leader.clone(), args.config());
     let replica = Replica {
         transport,
@@ -159,6 +171,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
         observer: observer::observer(&config, clock.clone(), journal),
         clock,
         stop,
+        readers,
     };
     if replica.serve(config, listener, candidate).await? == Ended::Lost {
         return Err(leader.lost().into());
@@ -174,7 +187,7 @@ impl Args {
                 per_second: self.kube_api_qps,
                 burst: self.kube_api_burst,
             },
-            detail: if self.record.is_some() {
+            detail: if self.record.is_on() {
                 Detail::Inputs
             } else if is_shown {
                 Detail::Steps
@@ -309,6 +322,7 @@ mod tests {
             ("--feature-gates=Nothing=true", "unknown feature gate"),
             ("--profile=next", "must be upstream"),
             ("--mode=watch", "must be act or shadow"),
+            ("--decision-readers=pods", "must be any or loopback"),
             ("--kinds=both", "must be native, twin"),
             ("--spread=101", "from 0 to 100"),
             ("--namespaces=", "names of namespaces"),
