@@ -191,6 +191,14 @@ impl Config {
         self.shared_reads_from > 0 && self.mode == Mode::Act
     }
 
+    /// What an explanation needs to know of a controller with this configuration.
+    pub fn controller(&self) -> Controller {
+        Controller {
+            settings: self.settings(),
+            sync_period: span(self.sync_period),
+        }
+    }
+
     /// The settings that decisions read.
     pub fn settings(&self) -> Settings {
         Settings {

@@ -3,10 +3,12 @@
 
 use std::fs;
 use std::path::Path;
+use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::process::{flyball, run};
+use crate::deadline::until;
+use crate::process::{Process, flyball, run};
 
 const ANNOTATION: &str = "autoscaling.flyball.dev/sync-period-seconds";
 
@@ -147,35 +149,36 @@ fn twin(field: Option<i32>, annotation: Option<&str>) -> Value {
     twin
 }
 
+/// Writes `web.yaml` with the manifests, and `dump.json` with two pods at twice the target.
+fn save(folder: &Path, twin: &Value) {
+    let pod = |name: &str| {
+        let since = "2026-01-01T00:00:00Z";
+        let ready = json!({"type": "Ready", "status": "True", "lastTransitionTime": since});
+        json!({
+            "apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "labels": {"app": "web"}},
+            "spec": deployment()["spec"]["template"]["spec"],
+            "status": {"phase": "Running", "startTime": since, "conditions": [ready]},
+        })
+    };
+    let usage = |name: &str| {
+        json!({
+            "metadata": {"name": name, "labels": {"app": "web"}}, "timestamp": "2026-01-02T00:00:00Z", "window": "15s",
+            "containers": [{"name": "app", "usage": {"cpu": "600m"}}],
+        })
+    };
+    let usage = json!({"apiVersion": "metrics.k8s.io/v1beta1", "kind": "PodMetricsList", "items": [usage("a"), usage("b")]});
+    let mut deployment = deployment();
+    fs::write(folder.join("web.yaml"), format!("{deployment}{twin}")).unwrap();
+    deployment["status"] = json!({"replicas": 2});
+    let dump = format!("{deployment}{twin}{}{}{usage}", pod("a"), pod("b"));
+    fs::write(folder.join("dump.json"), dump).unwrap();
+}
+
 #[test]
 fn the_annotation_and_the_field_give_the_same_result_in_every_command() {
     let folder = tempfile::tempdir().unwrap();
     let results = |twin: Value| {
-        let pod = |name: &str| {
-            let since = "2026-01-01T00:00:00Z";
-            let ready = json!({"type": "Ready", "status": "True", "lastTransitionTime": since});
-            json!({
-                "apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "labels": {"app": "web"}},
-                "spec": deployment()["spec"]["template"]["spec"],
-                "status": {"phase": "Running", "startTime": since, "conditions": [ready]},
-            })
-        };
-        let usage = |name: &str| {
-            json!({
-                "metadata": {"name": name, "labels": {"app": "web"}}, "timestamp": "2026-01-02T00:00:00Z", "window": "15s",
-                "containers": [{"name": "app", "usage": {"cpu": "600m"}}],
-            })
-        };
-        let usage = json!({"apiVersion": "metrics.k8s.io/v1beta1", "kind": "PodMetricsList", "items": [usage("a"), usage("b")]});
-        let mut deployment = deployment();
-        fs::write(
-            folder.path().join("web.yaml"),
-            format!("{deployment}{twin}"),
-        )
-        .unwrap();
-        deployment["status"] = json!({"replicas": 2});
-        let dump = format!("{deployment}{twin}{}{}{usage}", pod("a"), pod("b"));
-        fs::write(folder.path().join("dump.json"), dump).unwrap();
+        save(folder.path(), &twin);
         [
             "simulate web.yaml --load x3",
             "lint web.yaml --show info -o json",
@@ -190,4 +193,63 @@ fn the_annotation_and_the_field_give_the_same_result_in_every_command() {
     }
     assert_eq!(results(twin(None, Some("300"))), field);
     assert_eq!(results(twin(Some(300), Some("5"))), field);
+    for hpa in [twin(Some(3), None), twin(None, Some("3"))] {
+        let gaps = seconds_between_decisions(hpa);
+        assert!(gaps.iter().all(|gap| (3..15).contains(gap)), "{gaps:?}");
+    }
+}
+
+/// Runs the controller until it has made some decisions, which `replay` must confirm.
+fn seconds_between_decisions(mut hpa: Value) -> Vec<i64> {
+    hpa["apiVersion"] = json!("autoscaling/v2");
+    let folder = tempfile::tempdir().unwrap();
+    let workload = json!({"load": {"cpu": "600m"}, "deployment": deployment(), "hpa": hpa});
+    let scenario = format!("duration: 10m\nworkloads: [{workload}]\n");
+    fs::write(folder.path().join("scenario.yaml"), scenario).unwrap();
+    let mut command = flyball();
+    command.args("up --scenario scenario.yaml --data-dir data --record records".split(' '));
+    let _up = Process::start(command.current_dir(&folder), &folder.path().join("stderr"));
+    let times = until(Duration::from_mins(2), || {
+        let files = fs::read_dir(folder.path().join("records"))
+            .into_iter()
+            .flatten();
+        let text: String = files
+            .map(|file| fs::read_to_string(file.unwrap().path()).unwrap())
+            .collect();
+        let records = text
+            .lines()
+            .filter_map(|line| serde_json::from_str::<Value>(line).ok());
+        let times: Vec<_> = records
+            .filter_map(|record| record["at_ms"].as_i64())
+            .collect();
+        if times.len() > 4 {
+            Ok(times)
+        } else {
+            Err(text)
+        }
+    });
+    let (code, replayed) = result(folder.path(), "replay records -o json");
+    let replayed: Value = serde_json::from_str(&replayed).unwrap();
+    assert!(
+        code == Some(0) && replayed["same"].as_i64() > Some(4),
+        "{replayed}"
+    );
+    // The first syncs follow the creation of the objects.
+    times[2..]
+        .windows(2)
+        .map(|pair| (pair[1] - pair[0] + 500) / 1000)
+        .collect()
+}
+
+#[test]
+fn explain_decides_with_the_flags_of_the_controller() {
+    let folder = tempfile::tempdir().unwrap();
+    save(folder.path(), &hpa());
+    let (_, usual) = result(folder.path(), "explain -f dump.json");
+    assert!(usual.starts_with("web goes from 2 to 4"), "{usual}");
+    let (_, tolerant) = result(
+        folder.path(),
+        "explain -f dump.json --horizontal-pod-autoscaler-tolerance=1.5",
+    );
+    assert!(tolerant.starts_with("web stays at 2"), "{tolerant}");
 }

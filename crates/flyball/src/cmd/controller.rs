@@ -1,6 +1,6 @@
 //! `flyball controller`: the autoscaler for any cluster, with kube-controller-manager's flags.
 
-mod flags;
+pub(crate) mod flags;
 mod observer;
 mod replica;
 

@@ -7,9 +7,10 @@ use std::path::{Path, PathBuf};
 
 use flyball_core::time::Instant;
 use flyball_explain::text::text;
-use flyball_explain::{Bundle, BundleError, Controller, Explanation, Memory, describe};
+use flyball_explain::{Bundle, BundleError, Explanation, Memory, describe};
 use serde_json::Value;
 
+use crate::cmd::controller::flags::DecisionArgs;
 use crate::connection::ClusterArgs;
 use crate::exit::UsageError;
 use crate::output::{self, Form};
@@ -60,6 +61,12 @@ pub(crate) struct Args {
     /// How to print it
     #[arg(short, long, value_enum, default_value_t = Form::Text)]
     output: Form,
+
+    #[command(
+        flatten,
+        next_help_heading = "Flags of your controller, if they are not the defaults"
+    )]
+    controller: DecisionArgs,
 }
 
 pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
@@ -97,10 +104,10 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     }
     let explanations = wanted
         .iter()
-        .map(|wanted| explain(&bundle, wanted, now, args.pods));
+        .map(|wanted| explain(&bundle, wanted, now, &args));
     let mut explanations = explanations.collect::<Result<Vec<_>, _>>()?;
     if let [explanation] = &mut explanations[..] {
-        explanation.dead_time = live::dead_time(&bundle, now, &args);
+        explanation.dead_time = live::dead_time(&bundle, &wanted[0], now, &args);
     }
     print(&explanations, args.output)
 }
@@ -114,10 +121,15 @@ fn explain(
     bundle: &Bundle,
     wanted: &str,
     now: Instant,
-    pods: bool,
+    args: &Args,
 ) -> Result<Explanation, BundleError> {
-    let situation = bundle.situation(Some(wanted), now, Controller::default(), Memory::Unknown)?;
-    Ok(if pods {
+    let situation = bundle.situation(
+        Some(wanted),
+        now,
+        args.controller.controller(),
+        Memory::Unknown,
+    )?;
+    Ok(if args.pods {
         Explanation::with_pods(&situation)
     } else {
         Explanation::new(&situation)

@@ -8,6 +8,7 @@ use flyball_controller::config::Config;
 use flyball_controller::gates::{Gates, Settings};
 use flyball_core::policy::{Options, Profile};
 use flyball_core::safer::SaferRule;
+use flyball_explain::Controller;
 
 use crate::go_flag;
 
@@ -20,6 +21,21 @@ pub(crate) struct AutoscalerArgs {
     #[arg(long, value_name = "N", default_value_t = 5, value_parser = go_flag::count)]
     concurrent_horizontal_pod_autoscaler_syncs: u16,
 
+    #[command(flatten)]
+    decision: DecisionArgs,
+
+    /// From this number of autoscalers on, read for many of them with one request; 0 for never
+    #[arg(long, value_name = "N", default_value_t = 20)]
+    shared_reads_from: usize,
+
+    /// Least time between two writes of a status in which only the usage has changed
+    #[arg(long, value_name = "DURATION", default_value = "0s", value_parser = go_flag::duration)]
+    status_min_interval: Duration,
+}
+
+/// Those of the flags that decisions depend on. `flyball explain` takes them, too.
+#[derive(Debug, clap::Args)]
+pub(crate) struct DecisionArgs {
     /// Time from the end of a sync to the next one
     #[arg(long, value_name = "DURATION", default_value = "15s", value_parser = go_flag::period)]
     horizontal_pod_autoscaler_sync_period: Duration,
@@ -53,14 +69,6 @@ pub(crate) struct AutoscalerArgs {
     #[arg(long, value_name = "NAME", default_value = "upstream", value_parser = profile)]
     profile: Profile,
 
-    /// From this number of autoscalers on, read for many of them with one request; 0 for never
-    #[arg(long, value_name = "N", default_value_t = 20)]
-    shared_reads_from: usize,
-
-    /// Least time between two writes of a status in which only the usage has changed
-    #[arg(long, value_name = "DURATION", default_value = "0s", value_parser = go_flag::duration)]
-    status_min_interval: Duration,
-
     /// Rules that are safer than those of Kubernetes: count-owned-pods-only, skip-pods-without-container,
     /// divide-by-granted-request, drop-extraneous-samples, reject-negative-values, inside-band-return-spec,
     /// no-growth-below-target, no-shrink-above-target
@@ -79,32 +87,48 @@ fn profile(name: &str) -> Result<Profile, String> {
     Profile::parse(name).ok_or_else(|| "must be upstream, upstream-1.32 or fraction".to_owned())
 }
 
-impl AutoscalerArgs {
-    /// The feature gates, with `usual` for those that the flag does not set.
-    pub(crate) fn gates(&self, usual: Gates) -> Gates {
+impl DecisionArgs {
+    fn gates(&self, usual: Gates) -> Gates {
         let all: Settings = self.feature_gates.iter().cloned().collect();
         all.over(usual)
     }
 
-    /// The configuration with these flags; everything else has its default.
-    pub(crate) fn config(self) -> Config {
-        let gates = self.gates(Gates::default());
+    fn config(&self) -> Config {
         Config {
             options: Options {
-                safer: self.safer_rules.into_iter().collect(),
+                safer: self.safer_rules.iter().copied().collect(),
                 ..Options::default()
             },
-            workers: self.concurrent_horizontal_pod_autoscaler_syncs.into(),
             sync_period: self.horizontal_pod_autoscaler_sync_period,
             downscale_stabilization: self.horizontal_pod_autoscaler_downscale_stabilization,
             tolerance: self.horizontal_pod_autoscaler_tolerance,
             cpu_initialization_period: self.horizontal_pod_autoscaler_cpu_initialization_period,
             initial_readiness_delay: self.horizontal_pod_autoscaler_initial_readiness_delay,
-            gates,
+            gates: self.gates(Gates::default()),
             profile: self.profile,
+            ..Config::default()
+        }
+    }
+
+    /// The settings of a controller with these flags.
+    pub(crate) fn controller(&self) -> Controller {
+        self.config().controller()
+    }
+}
+
+impl AutoscalerArgs {
+    /// The feature gates, with `usual` for those that the flag does not set.
+    pub(crate) fn gates(&self, usual: Gates) -> Gates {
+        self.decision.gates(usual)
+    }
+
+    /// The configuration with these flags; everything else has its default.
+    pub(crate) fn config(self) -> Config {
+        Config {
+            workers: self.concurrent_horizontal_pod_autoscaler_syncs.into(),
             shared_reads_from: self.shared_reads_from,
             status_min_interval: self.status_min_interval,
-            ..Config::default()
+            ..self.decision.config()
         }
     }
 }

@@ -7,7 +7,7 @@ use flyball_cluster::{Cluster, collect};
 use flyball_core::time::Instant;
 use flyball_explain::overview::{Row, overview};
 use flyball_explain::startup::DeadTime;
-use flyball_explain::{Bundle, Controller, Explanation};
+use flyball_explain::{Bundle, Explanation, Memory};
 use serde_json::Value;
 
 use super::{Args, explain, name_of, print};
@@ -29,8 +29,8 @@ pub(super) async fn run(args: Args) -> anyhow::Result<()> {
         let objects = collect::one(&cluster, namespace, name).await?;
         let now = Instant(clock.now_ms());
         let bundle = Bundle::new(objects);
-        let mut explanation = explain(&bundle, name, now, args.pods)?;
-        explanation.dead_time = dead_time(&bundle, now, &args);
+        let mut explanation = explain(&bundle, name, now, &args)?;
+        explanation.dead_time = dead_time(&bundle, name, now, &args);
         if explanation.answer.text != last {
             last.clone_from(&explanation.answer.text);
             print(&[explanation], args.output)?;
@@ -69,18 +69,28 @@ async fn all(cluster: &Cluster, namespace: Option<&str>, args: &Args) -> anyhow:
 fn one(name: &str, objects: Vec<Value>, args: &Args) -> Option<Explanation> {
     let now = Instant(Clock::system().now_ms());
     let bundle = Bundle::new(objects);
-    let explanation = explain(&bundle, name, now, args.pods)
+    let explanation = explain(&bundle, name, now, args)
         .inspect_err(|error| output::talk(format_args!("hpa/{name} can't be explained: {error}")))
         .ok()?;
     Some(Explanation {
-        dead_time: dead_time(&bundle, now, args),
+        dead_time: dead_time(&bundle, name, now, args),
         ..explanation
     })
 }
 
 /// How long a new pod takes until it helps, if the pods were asked for.
-pub(super) fn dead_time(bundle: &Bundle, now: Instant, args: &Args) -> Option<DeadTime> {
-    let sync_period = Controller::default().sync_period;
-    let measured = || DeadTime::new(bundle.objects(), now, sync_period);
+pub(super) fn dead_time(
+    bundle: &Bundle,
+    name: &str,
+    now: Instant,
+    args: &Args,
+) -> Option<DeadTime> {
+    let measured = || {
+        let controller = args.controller.controller();
+        let situation = bundle
+            .situation(Some(name), now, controller, Memory::Unknown)
+            .ok()?;
+        DeadTime::new(bundle.objects(), now, situation.sync_period())
+    };
     args.pods.then(measured).flatten()
 }
