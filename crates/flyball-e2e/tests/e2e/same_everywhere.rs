@@ -52,10 +52,14 @@ fn result(folder: &Path, line: &str) -> (Option<i32>, String) {
     (code, lines.join("\n"))
 }
 
-#[test]
-fn a_file_that_one_command_reads_is_read_by_every_command() {
+fn clean() -> String {
+    format!("{}\n---\n{}\n", deployment(), hpa())
+}
+
+/// The same objects as in [`clean`], saved in other ways.
+fn files() -> [(&'static str, Vec<u8>); 13] {
     let (deployment, hpa) = (deployment(), hpa());
-    let clean = format!("{deployment}\n---\n{hpa}\n");
+    let clean = clean();
     let list = json!({"apiVersion": "v1", "kind": "List", "items": [deployment, hpa]});
     let mut untyped = hpa.clone();
     untyped
@@ -64,7 +68,7 @@ fn a_file_that_one_command_reads_is_read_by_every_command() {
         .retain(|name, _| name != "kind" && name != "apiVersion");
     let typed = json!({"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscalerList", "items": [untyped]});
     let utf16 = format!("\u{feff}{clean}");
-    let files: [(&str, Vec<u8>); 13] = [
+    [
         (
             "an end marker between documents",
             format!("{deployment}\n...\n{hpa}\n").into(),
@@ -105,7 +109,11 @@ fn a_file_that_one_command_reads_is_read_by_every_command() {
             [b"# Gr\xF6\xDFe \x96\n", clean.as_bytes()].concat(),
         ),
         ("a code block", format!("```yaml\n{clean}```\n").into()),
-    ];
+    ]
+}
+
+#[test]
+fn a_file_that_one_command_reads_is_read_by_every_command() {
     let commands = [
         "validate web.yaml",
         "lint web.yaml -o json",
@@ -121,7 +129,7 @@ fn a_file_that_one_command_reads_is_read_by_every_command() {
         result(folder.path(), "tune web.yaml --load x3 --runs 20");
         commands.map(|line| result(folder.path(), line))
     };
-    let expected = results(clean.as_bytes());
+    let expected = results(clean().as_bytes());
     assert!(
         expected[1].1.contains("replicas-in-manifest"),
         "{expected:?}"
@@ -130,7 +138,7 @@ fn a_file_that_one_command_reads_is_read_by_every_command() {
         expected[2..].iter().all(|(_, out)| !out.is_empty()),
         "{expected:?}"
     );
-    for (form, bytes) in files {
+    for (form, bytes) in files() {
         assert_eq!(results(&bytes), expected, "{form}");
     }
 }
