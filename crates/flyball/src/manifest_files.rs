@@ -12,7 +12,7 @@ use flyball_manifest::{BYTES_MAX, Checker, Problem};
 use flyball_sim::scenario::Refused;
 use serde_json::Value;
 
-use crate::exit::FileError;
+use crate::exit::{FileError, ManifestsRefused};
 use crate::scenario_file::print_problems;
 use crate::{output, text_file};
 
@@ -129,8 +129,13 @@ fn walk(folder: &Path, files: &mut Vec<PathBuf>) {
     }
 }
 
-/// The objects of a file as JSON, with lists unpacked. If it is not YAML, the problems are printed, and the returned error has no message of its own.
-pub(crate) fn documents(path: &Path, bytes: &[u8]) -> anyhow::Result<Vec<Value>> {
+/// The objects of a file as JSON, with lists unpacked. Templates of charts are skipped, unless the file is one of those that the user
+/// has `named`. Problems are printed, and the returned error has no message of its own.
+pub(crate) fn documents(
+    path: &Path,
+    bytes: &[u8],
+    named: &[PathBuf],
+) -> anyhow::Result<Vec<Value>> {
     // A dump of thousands of pods is JSON, which needs no limits against aliases.
     let (documents, contents) = match serde_json::from_slice(bytes) {
         Ok(dump) => (vec![dump], Contents::default()),
@@ -139,6 +144,10 @@ pub(crate) fn documents(path: &Path, bytes: &[u8]) -> anyhow::Result<Vec<Value>>
     contents.notes.iter().for_each(output::talk);
     if !contents.problems.is_empty() {
         return Err(print_problems(path, &Refused(contents.problems)));
+    }
+    if !contents.notes.is_empty() && named.iter().any(|named| named == path) {
+        let problems = contents.notes.len();
+        return Err(ManifestsRefused { problems }.into());
     }
     let mut objects: Vec<_> = documents.into_iter().flat_map(list::objects).collect();
     objects.iter_mut().for_each(flyball_manifest::upgrade);

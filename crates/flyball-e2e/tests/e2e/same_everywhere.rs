@@ -261,3 +261,47 @@ fn explain_decides_with_the_flags_of_the_controller() {
     );
     assert!(tolerant.starts_with("web stays at 2"), "{tolerant}");
 }
+
+#[test]
+fn a_template_is_skipped_in_a_folder_and_refused_by_name() {
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("web.yaml"), clean()).unwrap();
+    let template = "{{- if .Values.on }}\nkind: Service\n{{- end }}\n";
+    fs::write(folder.path().join("template.yaml"), template).unwrap();
+    for command in ["validate", "explain -f", "capacity -f"] {
+        let code = |path| {
+            run(flyball()
+                .args(command.split(' '))
+                .arg(path)
+                .current_dir(&folder))
+            .0
+        };
+        assert_eq!(
+            [code("."), code("template.yaml")],
+            [Some(0), Some(6)],
+            "{command}"
+        );
+    }
+}
+
+#[test]
+fn old_versions_of_an_autoscaler_keep_their_meaning() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut beta = hpa();
+    beta["apiVersion"] = json!("autoscaling/v2beta1");
+    beta["spec"]["metrics"][0]["resource"] = json!({"name": "cpu", "targetAverageUtilization": 60});
+    save(folder.path(), &beta);
+    let (_, explained) = result(folder.path(), "explain -f dump.json");
+    assert!(explained.starts_with("web goes from 2 to 4"), "{explained}");
+
+    let mut first = hpa();
+    first["apiVersion"] = json!("autoscaling/v1");
+    first["spec"].as_object_mut().unwrap().remove("metrics");
+    let policy = json!({"Type": "Pods", "Value": 1, "PeriodSeconds": 60});
+    let behavior = json!({"ScaleUp": {"SelectPolicy": "Disabled", "Policies": [policy]}});
+    first["metadata"]["annotations"] =
+        json!({"autoscaling.alpha.kubernetes.io/behavior": behavior.to_string()});
+    save(folder.path(), &first);
+    let (_, simulated) = result(folder.path(), "simulate web.yaml --load x3");
+    assert!(simulated.starts_with("Stays at 2 pods"), "{simulated}");
+}

@@ -76,7 +76,7 @@ fn of_files(paths: &[PathBuf]) -> anyhow::Result<Vec<Value>> {
     for path in manifest_files::files(paths) {
         let bytes = manifest_files::read(&path)
             .map_err(|source| manifest_files::unreadable(&path, source))?;
-        found.extend(manifest_files::documents(&path, &bytes)?);
+        found.extend(manifest_files::documents(&path, &bytes, paths)?);
     }
     Ok(found)
 }

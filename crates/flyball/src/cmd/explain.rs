@@ -83,7 +83,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     }
     let mut objects = Vec::new();
     for path in manifest_files::files(&args.filename) {
-        objects.extend(read(&path)?);
+        objects.extend(read(&path, &args.filename)?);
     }
     let bundle = Bundle::of_files(objects);
     let now = args
@@ -150,13 +150,13 @@ fn print(explanations: &[Explanation], form: Form) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The objects in a file.
-pub(super) fn read(path: &Path) -> anyhow::Result<Vec<Value>> {
+/// The objects in a file, which is one of the `named` paths or in one of them.
+pub(super) fn read(path: &Path, named: &[PathBuf]) -> anyhow::Result<Vec<Value>> {
     let bytes = manifest_files::read_up_to(DUMP_BYTES_MAX, path)
         .map_err(|source| manifest_files::unreadable(path, source))?;
     let described = describe::objects(&String::from_utf8_lossy(&bytes));
     if !described.is_empty() {
         return Ok(described);
     }
-    manifest_files::documents(path, &bytes)
+    manifest_files::documents(path, &bytes, named)
 }

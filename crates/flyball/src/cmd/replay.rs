@@ -67,7 +67,7 @@ pub(crate) async fn run(args: Args) -> anyhow::Result<()> {
     let outcome = match &args.with {
         None => compare(&args.choice).await?,
         Some(file) => {
-            let bundle = Bundle::new(explain::read(file)?);
+            let bundle = Bundle::new(explain::read(file, args.with.as_slice())?);
             let wanted = bundle.autoscaler(None)?;
             let metadata = &wanted.metadata;
             let choice = args.choice.of(&metadata.namespace, &metadata.name);
