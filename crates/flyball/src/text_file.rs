@@ -47,7 +47,7 @@ fn of_encoding(bytes: Vec<u8>) -> Vec<u8> {
 
 /// Whether it is lines of text, but not UTF-8. Editors on Windows save it so; in manifests, such letters are in comments and
 /// descriptions.
-fn is_latin_1(bytes: &[u8]) -> bool {
+pub(crate) fn is_latin_1(bytes: &[u8]) -> bool {
     let is_text = |byte: &u8| !byte.is_ascii_control() || byte.is_ascii_whitespace();
     str::from_utf8(bytes).is_err() && bytes.contains(&b'\n') && bytes.iter().all(is_text)
 }

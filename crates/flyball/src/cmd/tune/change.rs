@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use tempfile::NamedTempFile;
 
 use crate::scenario_file::{self, Origin, Source};
-use crate::{manifest_files, output};
+use crate::{manifest_files, output, text_file};
 
 type Fields = BTreeMap<String, Value>;
 
@@ -103,6 +103,10 @@ fn of_manifest(
 pub(super) fn write(path: &Path, text: &str) -> io::Result<()> {
     // A symbolic link is kept; its target is replaced.
     let path = fs::canonicalize(path)?;
+    // The encoding of such a file is only a guess, so writing it as UTF-8 could damage its comments.
+    if text_file::is_latin_1(&fs::read(&path)?) {
+        return Err(io::Error::other("it isn't UTF-8; save it as UTF-8 first"));
+    }
     let folder = path.parent().unwrap_or_else(|| Path::new("."));
     let mut new = NamedTempFile::new_in(folder)?;
     new.write_all(text.as_bytes())?;
@@ -118,6 +122,14 @@ mod tests {
     use std::os::unix::fs::PermissionsExt as _;
 
     use super::*;
+
+    #[test]
+    fn a_file_in_latin_1_is_not_replaced() {
+        let file = NamedTempFile::new().unwrap();
+        fs::write(&file, b"# 5 \x80\n").unwrap();
+        assert!(write(file.path(), "new").is_err());
+        assert_eq!(fs::read(&file).unwrap(), b"# 5 \x80\n");
+    }
 
     #[test]
     fn a_file_is_replaced_and_keeps_its_permissions() {
