@@ -3,6 +3,8 @@
 use std::fmt;
 use std::io::{self, IsTerminal as _, Write as _};
 
+pub(crate) use flyball_api::words::harmless;
+
 use clap::ValueEnum;
 use flyball_explain::text::Style;
 
@@ -36,11 +38,6 @@ pub(crate) fn text(text: &str) -> io::Result<()> {
     let mut stdout = io::stdout().lock();
     stdout.write_all(text.as_bytes())?;
     stdout.flush()
-}
-
-/// Removes control characters from text of a file, because they could change the terminal.
-pub(crate) fn harmless(text: &str) -> String {
-    text.replace(char::is_control, "\u{fffd}")
 }
 
 /// Writes one line to stderr.
