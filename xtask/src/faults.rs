@@ -47,8 +47,8 @@ pub(crate) fn check(args: &[&str], out: &mut impl Write) -> Result<()> {
         flags: flags.into_iter().map(str::to_owned).collect(),
     };
     fs::create_dir_all(&runner.logs)?;
-    let verdicts = runner.run_all(&scripts, out)?;
-    let count = |verdict| verdicts.iter().filter(|one| **one == verdict).count();
+    let results = runner.run_all(&scripts, out)?;
+    let count = |verdict| results.iter().filter(|(one, _)| *one == verdict).count();
     let (passed, broken) = (count(Verdict::Ok), count(Verdict::Error));
     if broken > 0 {
         writeln!(
@@ -59,7 +59,12 @@ pub(crate) fn check(args: &[&str], out: &mut impl Write) -> Result<()> {
     }
     let failed = scripts.len() - passed;
     writeln!(out, "{passed} passed, {failed} failed")?;
-    ensure!(failed == 0, "{failed} of {} scripts failed", scripts.len());
+    // The end of a long run shows only this error, so it must say which scripts failed and how.
+    let failures = results
+        .iter()
+        .filter(|(verdict, _)| *verdict != Verdict::Ok);
+    let failures: Vec<_> = failures.map(|(_, line)| line.as_str()).collect();
+    ensure!(failed == 0, "{}", failures.join("; "));
     Ok(())
 }
 
@@ -119,8 +124,8 @@ struct Runner {
 }
 
 impl Runner {
-    /// Runs several scripts at the same time and prints their results in order.
-    fn run_all(&self, scripts: &[PathBuf], out: &mut impl Write) -> Result<Vec<Verdict>> {
+    /// Runs several scripts at the same time and prints their results in order. Returns each verdict with its line.
+    fn run_all(&self, scripts: &[PathBuf], out: &mut impl Write) -> Result<Vec<(Verdict, String)>> {
         let next = Mutex::new(scripts.iter().enumerate());
         let (send, ended) = channel();
         std::thread::scope(|scope| {
@@ -147,8 +152,9 @@ impl Runner {
                 results[index] = Some(result);
                 while let Some(Some((verdict, text))) = results.get(verdicts.len()) {
                     let name = name(&scripts[verdicts.len()]);
-                    writeln!(out, "{}", line(&name, *verdict, text))?;
-                    verdicts.push(*verdict);
+                    let line = line(&name, *verdict, text);
+                    writeln!(out, "{line}")?;
+                    verdicts.push((*verdict, line));
                 }
             }
             Ok(verdicts)
