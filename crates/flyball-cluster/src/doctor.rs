@@ -5,14 +5,16 @@ mod requests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_controller::config::Kind;
-use flyball_controller::path::collection;
+use flyball_controller::path::{collection, with_query};
 use flyball_controller::rights::{RIGHTS, Source};
 use flyball_core::release::Release;
 use flyball_core::time::{Instant, Span};
 use flyball_explain::doctor::apis::{self, Api};
 use flyball_explain::doctor::rights::{self, Right, User};
 use flyball_explain::doctor::sources::Sources;
-use flyball_explain::doctor::{Finding, Report, Trouble, assist, autoscalers, scalers, server};
+use flyball_explain::doctor::{
+    Finding, Report, Trouble, assist, autoscalers, late, scalers, server,
+};
 use flyball_explain::overview::Row;
 use futures::future::join_all;
 use futures::stream::{self, StreamExt as _};
@@ -112,6 +114,7 @@ pub async fn examine_with(
     if let Ok(found) = &found {
         findings.extend(Sources::among(&found.around).findings());
         findings.extend(assist::findings(&found.autoscalers, &found.around));
+        findings.extend(scope.late_syncs(now()).await);
         findings.extend(if metrics_max == 0 {
             vec![autoscalers::skipped()]
         } else {
@@ -192,6 +195,13 @@ impl Scope<'_> {
             rows.chain(alone.iter().filter_map(Row::of_scaled_object))
                 .collect(),
         )
+    }
+
+    /// What a controller has reported about late syncs. A missing permission for events is a finding of its own.
+    async fn late_syncs(&self, now: Instant) -> Vec<Finding> {
+        let events = collection("", "v1", self.namespace, "events");
+        let events = with_query(events, &[("fieldSelector", &late::field_selector())]);
+        late::findings(&self.cluster.read(&events).await.unwrap_or_default(), now)
     }
 
     /// Figures of pods, or whatever shows that the API works.

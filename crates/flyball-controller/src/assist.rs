@@ -9,6 +9,7 @@ mod look;
 mod managers;
 mod metrics;
 mod pace;
+mod turns;
 mod wake;
 mod warnings;
 mod zero;
@@ -36,6 +37,7 @@ use crate::sync::gather::Gatherer;
 use crate::sync::idle::Marker;
 use follower::Follower;
 pub use metrics::AssistMetrics;
+pub(crate) use turns::Turns;
 
 /// How soon a new or changed annotation is noticed.
 const NOTICE: Duration = Duration::from_millis(500);
@@ -49,8 +51,7 @@ pub(crate) struct Assistant {
     pub(crate) built_in: Controller,
     pub(crate) hpas: HpaCache,
     pub(crate) gatherer: Gatherer,
-    /// Only its rate limit is used: each look takes one token.
-    pub(crate) looks: ApiClient,
+    pub(crate) turns: Turns,
     /// Reads and patches HPAs.
     pub(crate) client: ApiClient,
     pub(crate) recorder: EventRecorder,

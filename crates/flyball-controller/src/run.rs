@@ -34,6 +34,7 @@ use crate::metrics::apis::MetricsClient;
 use crate::scale::client::ScaleClient;
 use crate::schedule::lanes::Lanes;
 use crate::schedule::lanes::health::Health;
+use crate::schedule::limit::Rates;
 use crate::schedule::queue_metrics::QueueMetrics;
 use crate::schedule::workqueue::WorkQueue;
 use crate::shadow::watching::Watching;
@@ -224,11 +225,18 @@ impl Parts {
             acts = self.config.mode == Mode::Act,
             "Starting HPA controller"
         );
-        let lanes = Lanes::new(self.config.workers, self.config.rate, self.clock.clone());
+        let lanes = Lanes::with_rates(self.config.workers, self.rates(), self.clock.clone());
         tokio::select! {
             biased;
             () = self.work(&lanes, announce, stop) => {}
             () = lanes.run() => {}
+        }
+    }
+
+    fn rates(&self) -> Rates {
+        Rates {
+            kube_api: self.config.rate,
+            adapter: self.extras.adapter_rate,
         }
     }
 

@@ -4,6 +4,7 @@
 
 pub mod lanes;
 pub(crate) mod lateness;
+pub(crate) mod limit;
 pub mod overdue;
 pub mod period;
 pub mod queue;

@@ -4,6 +4,7 @@
 pub mod apis;
 pub mod assist;
 pub mod autoscalers;
+pub mod late;
 pub mod rights;
 pub mod scalers;
 pub mod server;

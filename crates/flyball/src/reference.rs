@@ -166,6 +166,7 @@ fn metrics() -> String {
     collectors.extend(AssistMetrics::register(&registry).unwrap().collectors());
     let rights = MissingRights::new(Role::Native, Reach::Cluster, Clock::starting_at(0));
     collectors.push(rights.unwrap().collector());
+    collectors.push(Box::new(crate::cmd::controller::tasks_gauge().unwrap()));
     let mut rows: Vec<_> = collectors
         .iter()
         .map(|metric| metric_row(&**metric))

@@ -99,6 +99,7 @@ impl Follower {
             self.tidy().await;
         }
         self.shared.metrics.moved(self.state, None);
+        self.shared.turns.forget(&self.key);
     }
 
     async fn follow(&mut self) {
@@ -107,7 +108,7 @@ impl Follower {
             .hpa()
             .is_some_and(|hpa| self.shared.way == Way::Wake || mark::is_waking(&hpa))
         {
-            self.shared.looks.wait_for_token().await;
+            self.shared.turns.wait_for_api_server().await;
             if !self.tidy().await {
                 self.shared
                     .clock
@@ -160,6 +161,9 @@ impl Follower {
                 && !owner.is_some_and(|owner| owner.is_paused)
                 && self.pace.may_read(&hpa.status, self.shared.now());
         let look = if is_read {
+            if let Some(late) = self.shared.turns.wait(hpa, period).await {
+                self.emit(hpa, late);
+            }
             self.look(hpa, &policy).await
         } else {
             None

@@ -92,7 +92,6 @@ impl Assistant {
         policy: &Policy,
         past: &mut Past,
     ) -> Result<Look, NoMetrics> {
-        self.looks.wait_for_token().await;
         let (scale, selector) = self.scale(hpa).await.ok_or(NoMetrics::NotRead)?;
         let has_grown = past.saw(scale.spec, policy, self.now());
         let previous = lower::previous(&hpa.status);

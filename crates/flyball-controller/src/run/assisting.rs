@@ -6,9 +6,10 @@ use flyball_bridge::assist::Way;
 use prometheus::Registry;
 
 use super::{Loops, Parts};
-use crate::assist::{AssistMetrics, Assistant};
+use crate::assist::{AssistMetrics, Assistant, Turns};
 use crate::client::api_client::ApiClient;
 use crate::config::Config;
+use crate::schedule::lateness::Lateness;
 use crate::sync::idle::Marker;
 
 /// What `--assist` needs before the parts are connected.
@@ -39,17 +40,15 @@ impl Parts {
         marker: Option<Marker>,
     ) -> Option<impl Future<Output = ()> + Send + use<>> {
         let Assisting { way, metrics } = self.assisting.as_ref()?;
-        let client = || {
-            let (transport, metrics) = (self.transport.clone(), self.client_metrics.clone());
-            ApiClient::new(transport, self.clock.clone(), self.config.rate, metrics)
-        };
+        let (transport, requests) = (self.transport.clone(), self.client_metrics.clone());
+        let lateness = Lateness::new(self.handler.queue.metrics().clone());
         let assistant = Arc::new(Assistant {
             way: *way,
             built_in: self.config.controller(),
             hpas: self.handler.cache.clone(),
             gatherer: self.reconciler.gatherer.clone(),
-            looks: client(),
-            client: client(),
+            turns: Turns::new(self.rates(), lateness, self.clock.clone()),
+            client: ApiClient::new(transport, self.clock.clone(), self.config.rate, requests),
             recorder: self.reconciler.actor.recorder.clone(),
             marker,
             metrics: metrics.clone(),

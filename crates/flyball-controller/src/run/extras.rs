@@ -10,6 +10,8 @@ pub struct Extras {
     pub idle_pods_first: bool,
     /// `--keep-history`: where to store the history for windows and rate policies.
     pub history: Option<super::HistoryPlace>,
+    /// `--adapter-qps`: the rate limit for each of the custom and external metrics APIs; `None` for that of the configuration.
+    pub adapter_rate: Option<crate::client::api_client::Rate>,
     /// The MetricSources, which are asked before the metrics APIs.
     pub sources: Option<crate::metrics::sources::Sources>,
 }

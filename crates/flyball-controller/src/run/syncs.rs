@@ -11,6 +11,7 @@ use crate::config::Mode;
 use crate::key::ObjectKey;
 use crate::schedule::lanes::{self, Lanes, Seat};
 use crate::schedule::lateness::Lateness;
+use crate::schedule::limit::Throttled;
 use crate::schedule::queue::{Origin, Run};
 use crate::schedule::workqueue::Next;
 use crate::sync::act::regarding;
@@ -30,7 +31,7 @@ impl Syncs {
         additions: Additions,
     ) -> Self {
         Self {
-            lateness: Lateness::new(handler.queue.metrics().interval_ratio.clone()),
+            lateness: Lateness::new(handler.queue.metrics().clone()),
             handler,
             reconciler,
             additions,
@@ -70,17 +71,20 @@ impl Syncs {
                 .catch_unwind();
             (
                 next.await.unwrap_or(Next::AfterInterval),
-                lanes::throttled_ms(),
+                lanes::throttled(),
             )
         });
-        let (next, throttled_ms) = seat.hold(due, sync).await.unwrap_or((Next::Nothing, 0));
-        if throttled_ms > 0 {
-            self.handler.queue.throttled(&run.key, throttled_ms);
+        let ended = seat.hold(due, sync).await;
+        let (next, throttled) = ended.unwrap_or((Next::Nothing, Throttled::default()));
+        if throttled.total_ms() > 0 {
+            self.handler.queue.throttled(&run.key, throttled.total_ms());
         }
         if next == Next::Nothing {
             self.lateness.forget(&run.key);
         } else if run.origin != Origin::Event
-            && let Some(event) = self.lateness.ended(&run.key, due, clock.now_ms())
+            && let Some(event) = self
+                .lateness
+                .ended(&run.key, due, throttled, clock.now_ms())
             && let Some(hpa) = cache.get(&run.key).filter(|_| actor.mode == Mode::Act)
         {
             actor.recorder.record(&regarding(&hpa), event);

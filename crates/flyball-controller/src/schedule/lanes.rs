@@ -24,6 +24,7 @@ use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 use crate::client::api_client::Rate;
+use crate::schedule::limit::{Rates, Throttled};
 use crate::schedule::overdue::Due;
 use place::Place;
 use schedule::{Schedule, SyncId};
@@ -150,8 +151,17 @@ impl Lanes {
     /// Makes `seats` seats. `rate` applies to each backend separately, so that a failing one does
     /// not use up the limit of the others.
     pub fn new(seats: usize, rate: Rate, clock: Clock) -> Self {
+        let rates = Rates {
+            kube_api: rate,
+            adapter: None,
+        };
+        Self::with_rates(seats, rates, clock)
+    }
+
+    /// The same if metrics adapters can have a limit of their own.
+    pub(crate) fn with_rates(seats: usize, rates: Rates, clock: Clock) -> Self {
         let shared = Shared {
-            schedule: Mutex::new(Schedule::new(seats, rate)),
+            schedule: Mutex::new(Schedule::new(seats, rates)),
             clock,
             waiting: Notify::new(),
         };
@@ -349,7 +359,7 @@ pub(crate) fn is_busy(backend: &Backend) -> bool {
 }
 
 /// How long the sync of this task has waited for rate limits so far.
-pub(crate) fn throttled_ms() -> i64 {
-    SEAT.try_with(|seat| seat.lanes.lock().throttled_ms(seat.id))
-        .unwrap_or(0)
+pub(crate) fn throttled() -> Throttled {
+    SEAT.try_with(|seat| seat.lanes.lock().throttled(seat.id))
+        .unwrap_or_default()
 }

@@ -3,16 +3,17 @@
 //! Source: component-base/metrics/prometheus/workqueue/metrics.go, v0.37.2.
 
 use prometheus::{
-    Gauge, Histogram, HistogramOpts, HistogramVec, IntCounter, IntGauge, Opts, Registry,
-    core::Collector, exponential_buckets,
+    Gauge, Histogram, HistogramOpts, HistogramVec, IntCounter, IntCounterVec, IntGauge, Opts,
+    Registry, core::Collector, exponential_buckets,
 };
 
+use crate::schedule::limit::RateLimit;
 use crate::schedule::queue::DelaySample;
 
 /// Label `name` of every metric; the same as that of the built-in controller's queue.
 const QUEUE_NAME: &str = "horizontalpodautoscaler";
 
-/// The seven workqueue metrics and two ratios for late runs.
+/// The seven workqueue metrics and three for late runs.
 #[derive(Clone, Debug)]
 pub struct QueueMetrics {
     /// Keys ready to run.
@@ -32,6 +33,7 @@ pub struct QueueMetrics {
     delay_ratio: HistogramVec,
     /// Time between the ends of two runs, in sync periods.
     pub(crate) interval_ratio: Histogram,
+    late_syncs: IntCounterVec,
 }
 
 impl QueueMetrics {
@@ -90,11 +92,28 @@ impl QueueMetrics {
                 )
                 .buckets(vec![1.05, 1.1, 1.25, 1.5, 2.0, 3.0, 5.0, 10.0]),
             )?,
+            late_syncs: IntCounterVec::new(
+                Opts::new(
+                    "horizontal_pod_autoscaler_controller_late_syncs_total",
+                    "[ALPHA] Number of syncs that were late by a quarter of their period and by at least a second. The label 'cause' \
+                     is the rate limit that they waited for, 'kube-api-qps' or 'adapter-qps', or else 'other'.",
+                ),
+                &["cause"],
+            )?,
         };
         for collector in metrics.collectors() {
             registry.register(collector)?;
         }
+        for cause in RateLimit::ALL.map(Some).into_iter().chain([None]) {
+            metrics.late_syncs(cause);
+        }
         Ok(metrics)
+    }
+
+    /// The counter of the syncs that are late because of this limit, or for another reason.
+    pub(crate) fn late_syncs(&self, cause: Option<RateLimit>) -> IntCounter {
+        let cause = cause.map_or("other", RateLimit::flag);
+        self.late_syncs.with_label_values(&[cause])
     }
 
     /// Compares a start with the configured delay and counts it.
@@ -126,6 +145,7 @@ impl QueueMetrics {
             Box::new(self.longest_seconds.clone()),
             Box::new(self.delay_ratio.clone()),
             Box::new(self.interval_ratio.clone()),
+            Box::new(self.late_syncs.clone()),
         ]
     }
 }

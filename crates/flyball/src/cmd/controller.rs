@@ -29,6 +29,8 @@ use crate::{go_flag, output, signal};
 pub(crate) use flags::AutoscalerArgs;
 pub(crate) use observer::recorded;
 pub(crate) use replica::Replica;
+#[cfg(test)]
+pub(crate) use replica::tasks_gauge;
 
 /// From this verbosity on, decisions are logged, as in kube-controller-manager.
 const VERBOSITY_OF_DECISIONS: u8 = 4;
@@ -55,6 +57,10 @@ pub(crate) struct Args {
     /// Burst of requests of each client
     #[arg(long, value_name = "N", default_value_t = 30, allow_negative_numbers = true, value_parser = go_flag::burst)]
     kube_api_burst: u32,
+
+    /// Requests per second to each of the custom and external metrics APIs; below zero for no limit. The default is --kube-api-qps
+    #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = go_flag::rate)]
+    adapter_qps: Option<f64>,
 
     /// Verbosity of the log on stderr; from 4 on it has each decision
     #[arg(short, long, value_name = "N", default_value_t = 0)]
@@ -151,6 +157,12 @@ fn spread(percent: &str) -> Result<Spread, String> {
         .ok_or_else(|| "must be a whole number from 0 to 100".to_owned())
 }
 
+/// A rate limit whose burst is half as high again, as in the defaults of kube-controller-manager.
+fn with_usual_burst(per_second: f64) -> Rate {
+    let burst = (per_second * 1.5).ceil().max(1.0) as u32;
+    Rate { per_second, burst }
+}
+
 pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     output::log(output::Voice::Service, args.v);
     let stop = signal::stop_token()?;
@@ -186,6 +198,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     let readers = args.decision_readers;
     let mut extras = Extras::default();
     extras.assist = args.assist.assist;
+    extras.adapter_rate = args.adapter_qps.map(with_usual_burst);
     args.additions.add_to(&mut extras, &args.leader);
     let pod_metrics = args.pod_metrics.settings()?;
     let serving = args.custom_metrics.clone();

@@ -26,8 +26,8 @@ use tokio::sync::Notify;
 use super::place::Place;
 use super::record::{PROMPT_MS, Promptness, Record, Whole};
 use super::{Backend, Lane};
-use crate::client::api_client::Rate;
 use crate::client::token_bucket::TokenBucket;
+use crate::schedule::limit::{Rates, Throttled};
 use crate::schedule::overdue::{Due, Overdue};
 
 /// How long only one request tries a backend that is down, before another may try.
@@ -50,7 +50,7 @@ struct Sync {
     /// Its position in the queue.
     order: u64,
     /// How long its requests have waited for rate limits.
-    throttled_ms: i64,
+    throttled: Throttled,
     /// When the request was sent.
     sent_ms: UnixMs,
     /// How often the request was cancelled for others.
@@ -70,7 +70,7 @@ struct Served {
 #[derive(Debug)]
 pub(super) struct Schedule {
     seats: usize,
-    rate: Rate,
+    rates: Rates,
     syncs: BTreeMap<SyncId, Sync>,
     seated: BTreeSet<SyncId>,
     /// The waiting syncs by lane; a new sync has none yet.
@@ -83,10 +83,10 @@ pub(super) struct Schedule {
 }
 
 impl Schedule {
-    pub(super) fn new(seats: usize, rate: Rate) -> Self {
+    pub(super) fn new(seats: usize, rates: Rates) -> Self {
         Self {
             seats: seats.max(1),
-            rate,
+            rates,
             syncs: BTreeMap::new(),
             seated: BTreeSet::new(),
             line: BTreeMap::new(),
@@ -105,7 +105,7 @@ impl Schedule {
             place: Place::InLine,
             lane: None,
             order,
-            throttled_ms: 0,
+            throttled: Throttled::default(),
             sent_ms: now_ms,
             displaced: 0,
         };

@@ -11,7 +11,7 @@ use flyball_controller::report::Observer;
 use flyball_controller::rights::MissingRights;
 use flyball_controller::run::{Controller, Extras, Surroundings};
 use flyball_controller::transport::Transport;
-use prometheus::Registry;
+use prometheus::{IntGauge, Registry};
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
@@ -53,6 +53,8 @@ impl Replica {
         } = self;
         let (registry, running) = (Registry::new(), Running::default());
         registry.register(rights.collector())?;
+        let tasks = tasks_gauge()?;
+        registry.register(Box::new(tasks.clone()))?;
         let candidate = match candidate {
             Some(candidate) => Some(candidate.with_metrics(ElectionMetrics::register(&registry)?)),
             None => None,
@@ -63,6 +65,7 @@ impl Replica {
                 running: running.clone(),
                 obstacle: candidate.as_ref().map(Candidate::obstacle),
                 observer: observer.clone(),
+                tasks,
             }),
             clock: clock.clone(),
         };
@@ -84,6 +87,14 @@ impl Replica {
     }
 }
 
+/// What `go_goroutines` is for kube-controller-manager.
+pub(crate) fn tasks_gauge() -> prometheus::Result<IntGauge> {
+    IntGauge::new(
+        "flyball_tasks",
+        "[ALPHA] Number of concurrent tasks in the process. If it keeps growing while the cluster doesn't, there is a leak.",
+    )
+}
+
 /// The controller, once this replica leads.
 type Running = Arc<OnceLock<Arc<Controller>>>;
 
@@ -92,6 +103,7 @@ struct ControllerProbes {
     /// Why this replica cannot lead; `None` without an election.
     obstacle: Option<watch::Receiver<Option<String>>>,
     observer: Arc<dyn Observer>,
+    tasks: IntGauge,
 }
 
 impl ControllerProbes {
@@ -121,6 +133,10 @@ impl Probes for ControllerProbes {
     }
 
     fn before_metrics(&self) {
+        let tasks = tokio::runtime::Handle::current()
+            .metrics()
+            .num_alive_tasks();
+        self.tasks.set(tasks.try_into().unwrap_or(i64::MAX));
         if let Some(controller) = self.running.get() {
             controller.queue().update_gauges();
         }

@@ -6,6 +6,7 @@ use super::super::place::Place;
 use super::super::record::Whole;
 use super::{Backend, Schedule, Served, SyncId};
 use crate::client::token_bucket::TokenBucket;
+use crate::schedule::limit::Throttled;
 use crate::schedule::overdue::{Due, Overdue};
 
 /// A backend that has not been used for this time is forgotten.
@@ -22,17 +23,18 @@ impl Schedule {
                 now_ms - served.asked_ms < FORGET_MS || !served.throttled.is_empty()
             });
         }
+        let (_, rate) = self.rates.of(&lane.backend);
         let served = self
             .backends
             .entry(lane.backend.clone())
             .or_insert_with(|| Served {
-                bucket: TokenBucket::new(self.rate.per_second, self.rate.burst.max(1), now_ms),
+                bucket: TokenBucket::new(rate.per_second, rate.burst.max(1), now_ms),
                 throttled: Overdue::default(),
                 whole: Whole::default(),
                 asked_ms: now_ms,
             });
         served.asked_ms = now_ms;
-        let has_no_limit = self.rate.per_second <= 0.0;
+        let has_no_limit = rate.per_second <= 0.0;
         if has_no_limit || served.throttled.is_empty() && served.bucket.try_take(now_ms) {
             return false;
         }
@@ -45,14 +47,15 @@ impl Schedule {
     /// Lets as many syncs continue as the rate limits allow now.
     pub(super) fn release(&mut self, now_ms: UnixMs) {
         let mut released = Vec::new();
-        for served in self.backends.values_mut() {
+        for (backend, served) in &mut self.backends {
+            let (limit, _) = self.rates.of(backend);
             while !served.throttled.is_empty() && (self.closed || served.bucket.try_take(now_ms)) {
-                released.extend(served.throttled.pop(now_ms));
+                released.extend(served.throttled.pop(now_ms).map(|sync| (sync, limit)));
             }
         }
-        for (id, since_ms) in released {
+        for ((id, since_ms), limit) in released {
             if let Some(sync) = self.syncs.get_mut(&id) {
-                sync.throttled_ms += now_ms - since_ms;
+                sync.throttled.add(limit, now_ms - since_ms);
             }
             if self.closed {
                 self.put(id, Place::Abandoned);
@@ -68,11 +71,13 @@ impl Schedule {
             .backends
             .get(backend)
             .map_or(0, |served| served.throttled.len());
-        waiting > 0 && waiting as f64 >= self.rate.per_second / 2.0
+        let (_, rate) = self.rates.of(backend);
+        waiting > 0 && waiting as f64 >= rate.per_second / 2.0
     }
 
-    pub(in crate::schedule::lanes) fn throttled_ms(&self, id: SyncId) -> i64 {
-        self.syncs.get(&id).map_or(0, |sync| sync.throttled_ms)
+    pub(in crate::schedule::lanes) fn throttled(&self, id: SyncId) -> Throttled {
+        let sync = self.syncs.get(&id);
+        sync.map(|sync| sync.throttled).unwrap_or_default()
     }
 
     /// The backends for whose rate limit a sync waits.

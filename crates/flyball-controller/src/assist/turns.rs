@@ -1,0 +1,76 @@
+//! The rate limit of `--assist`: each time that Flyball reads the metrics of an HPA, it first waits for its turn.
+
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_clock::Clock;
+use flyball_core::time::Span;
+
+use crate::cache::hpa_cache::key_of;
+use crate::client::token_bucket::TokenBucket;
+use crate::events::event::Event;
+use crate::key::ObjectKey;
+use crate::schedule::lanes::{Backend, MetricsApi};
+use crate::schedule::lateness::Lateness;
+use crate::schedule::limit::{RateLimit, Rates, Throttled};
+use crate::schedule::overdue::Due;
+
+pub(crate) struct Turns {
+    rates: Rates,
+    /// One for each [`RateLimit`].
+    buckets: Mutex<[Option<TokenBucket>; 2]>,
+    lateness: Lateness,
+    clock: Clock,
+}
+
+impl Turns {
+    pub(crate) fn new(rates: Rates, lateness: Lateness, clock: Clock) -> Self {
+        Self {
+            rates,
+            buckets: Mutex::default(),
+            lateness,
+            clock,
+        }
+    }
+
+    /// Waits until the metrics of an HPA may be read. Returns an event if the waits keep it from its period.
+    pub(super) async fn wait(&self, hpa: &HorizontalPodAutoscaler, period: Span) -> Option<Event> {
+        let mut apis = (hpa.spec.metrics.iter()).map(|metric| MetricsApi::of_type(&metric.r#type));
+        let api = apis.find(|api| *api != MetricsApi::Resource);
+        let asked_ms = self.clock.now_ms();
+        let (limit, wait) = self.reserve(&Backend::Metrics(api.unwrap_or(MetricsApi::Resource)));
+        if !wait.is_zero() {
+            self.clock.sleep(wait).await;
+        }
+        let mut throttled = Throttled::default();
+        throttled.add(limit, wait.as_millis() as i64);
+        // A wait that is shorter than the period only shifts the reads. A longer one is the time between two of them.
+        let due = Due {
+            at_ms: asked_ms + period.0,
+            period_ms: period.0,
+        };
+        (self.lateness).ended(&key_of(hpa), due, throttled, self.clock.now_ms())
+    }
+
+    /// Waits for a turn that reads no metrics.
+    pub(super) async fn wait_for_api_server(&self) {
+        let (_, wait) = self.reserve(&Backend::WriteStatus);
+        if !wait.is_zero() {
+            self.clock.sleep(wait).await;
+        }
+    }
+
+    /// An HPA is no longer assisted.
+    pub(super) fn forget(&self, hpa: &ObjectKey) {
+        self.lateness.forget(hpa);
+    }
+
+    fn reserve(&self, backend: &Backend) -> (RateLimit, Duration) {
+        let ((limit, rate), now_ms) = (self.rates.of(backend), self.clock.now_ms());
+        let mut buckets = self.buckets.lock().unwrap_or_else(PoisonError::into_inner);
+        let bucket = buckets[limit as usize]
+            .get_or_insert_with(|| TokenBucket::new(rate.per_second, rate.burst, now_ms));
+        (limit, bucket.reserve(now_ms))
+    }
+}
