@@ -33,6 +33,14 @@ replicaCount: 2
 # Namespaces with commas between, such as shop,office. Flyball then serves only these, and gets a Role in each instead of a ClusterRole.
 watchNamespace: ""
 
+# Rate limits. If extraArgs has --kube-api-qps, that flag is the limit for everything, and these values are not used.
+requestsPerSecond:
+  # For each kind of request, such as writes of statuses. 5,000 HPAs with a sync period of 15 seconds need 334.
+  apiServer: 500
+  # For each of the custom and external metrics APIs. Priority and Fairness doesn't protect an adapter, or the queues behind KEDA.
+  # 20 are enough for 300 metrics with a sync period of 15 seconds, or 60 with 3 seconds.
+  adapters: 20
+
 # Feature gates, such as HPAConfigurableSyncPeriod=true.
 featureGates: ""
 # Further flags of `flyball controller`, such as --horizontal-pod-autoscaler-tolerance=0.2.
@@ -112,11 +120,11 @@ serviceAccount:
   annotations: {}
   automountServiceAccountToken: true
 
-# The requests are enough for 1,000 HPAs with 10,000 pods (docs/benchmarks.md).
+# 5,000 HPAs with 50,000 pods take about 135 MiB and 0.3 cores; the limit is enough for 150,000 pods (docs/operations.md).
 resources:
   requests:
     cpu: 100m
-    memory: 64Mi
+    memory: 160Mi
   limits:
     memory: 512Mi
 

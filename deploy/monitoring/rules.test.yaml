@@ -112,3 +112,23 @@ tests:
             value: 1
       - <<: *nothing
         eval_time: 6m
+
+  - name: a rate limit that makes syncs late is named, and late syncs after a start are no alert
+    interval: 1m
+    input_series:
+      - series: horizontal_pod_autoscaler_controller_num_horizontal_pod_autoscalers{job="flyball"}
+        values: 0+0x30
+      - series: horizontal_pod_autoscaler_controller_late_syncs_total{job="flyball",cause="adapter-qps"}
+        values: 0+100x30
+      - series: horizontal_pod_autoscaler_controller_late_syncs_total{job="flyball",cause="kube-api-qps"}
+        values: 0 500+0x29
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: FlyballRateLimited
+        exp_alerts:
+          - exp_labels: {job: flyball, cause: adapter-qps, severity: warning}
+            exp_annotations:
+              summary: Syncs are late, because they wait for Flyball's own limit --adapter-qps.
+              description: >-
+                If the metrics adapters and the systems behind them can handle more requests, raise requestsPerSecond.adapters in the
+                Helm chart, or else the flag. `flyball capacity -A` prints the requests per second that your HPAs need.

@@ -62,6 +62,19 @@ groups:
             then its adapter. For `update ...`, check admission webhooks, which delay writes: `kubectl get
             validatingwebhookconfigurations,mutatingwebhookconfigurations`. For `get .../scale`, check the API server of this kind.
 
+      # Unlike FlyballLate, this also fires if syncs have always been late.
+      - alert: FlyballRateLimited
+        expr: sum by (job, cause) (rate(horizontal_pod_autoscaler_controller_late_syncs_total{job="flyball",cause!="other"}[5m])) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Syncs are late, because they wait for Flyball's own limit --{{ $labels.cause }}.
+          description: >-
+            {{ if eq $labels.cause "adapter-qps" }}If the metrics adapters and the systems behind them can handle more requests, raise
+            requestsPerSecond.adapters{{ else }}Raise requestsPerSecond.apiServer{{ end }} in the Helm chart, or else the flag.
+            `flyball capacity -A` prints the requests per second that your HPAs need.
+
       # One third of the shortest sync period.
       - alert: FlyballSaturated
         expr: flyball:queue_seconds:mean10m > 1
@@ -84,8 +97,8 @@ groups:
         annotations:
           summary: One sync has been running for {{ $value | humanizeDuration }}.
           description: >-
-            It waits for a backend that is too slow for its number of HPAs, or for the limit --kube-api-qps. The alert FlyballBackend names
-            slow backends. If it does not fire, raise --kube-api-qps.
+            It waits for a backend that is too slow for its number of HPAs, or for a rate limit. The alert FlyballBackend names
+            slow backends, and FlyballRateLimited names the limit.
 
       # With 10 %, a failing metrics API causes an alert, but a single misconfigured HPA in a large cluster does not.
       - alert: FlyballMetricsFail

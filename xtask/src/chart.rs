@@ -22,7 +22,7 @@ const COPIES: [(&str, &str); 4] = [
     ("monitoring/dashboard.json", "dashboard.json"),
 ];
 
-const MODES: [&str; 4] = ["shadow", "assist", "twin", "replace"];
+pub(crate) const MODES: [&str; 4] = ["shadow", "assist", "twin", "replace"];
 
 const HEAD: &str = "# Written by `cargo xtask chart`; docs/install.md says how to use it.\n";
 

@@ -57,6 +57,18 @@ spec:
             {{- else if eq .Values.mode "replace" }}
             - --take-over
             {{- end }}
+            {{- /* After an upgrade with --reuse-values, the values may be missing. */}}
+            {{- if not (contains "--kube-api-qps" (toString .Values.extraArgs)) }}
+            - --kube-api-qps={{ (.Values.requestsPerSecond).apiServer | default 500 | int }}
+            - --kube-api-burst=100
+            - --adapter-qps={{ (.Values.requestsPerSecond).adapters | default 20 | int }}
+            {{- end }}
+            {{- if ne .Values.mode "assist" }}
+            - --concurrent-horizontal-pod-autoscaler-syncs=20
+            {{- end }}
+            {{- if has .Values.mode (list "twin" "replace") }}
+            - --spread=100
+            {{- end }}
             {{- with $namespaces }}
             - --namespaces={{ join "," . }}
             {{- end }}

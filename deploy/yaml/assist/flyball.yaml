@@ -266,6 +266,9 @@ spec:
             - --leader-elect-resource-namespace=flyball
             - --leader-elect-resource-name=flyball
             - --assist=wake
+            - --kube-api-qps=500
+            - --kube-api-burst=100
+            - --adapter-qps=20
           ports:
             - name: http-metrics
               containerPort: 8357

@@ -266,6 +266,11 @@ spec:
             - --leader-elect-resource-namespace=flyball
             - --leader-elect-resource-name=flyball
             - --take-over
+            - --kube-api-qps=500
+            - --kube-api-burst=100
+            - --adapter-qps=20
+            - --concurrent-horizontal-pod-autoscaler-syncs=20
+            - --spread=100
           ports:
             - name: http-metrics
               containerPort: 8357

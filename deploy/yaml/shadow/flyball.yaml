@@ -191,6 +191,10 @@ spec:
             - --admin-address=0.0.0.0:8357
             - --decision-readers=loopback
             - --mode=shadow
+            - --kube-api-qps=500
+            - --kube-api-burst=100
+            - --adapter-qps=20
+            - --concurrent-horizontal-pod-autoscaler-syncs=20
           ports:
             - name: http-metrics
               containerPort: 8357

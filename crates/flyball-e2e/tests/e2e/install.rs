@@ -112,6 +112,31 @@ fn the_account_may_scale_every_built_in_kind_and_its_lease_has_the_priority_of_a
 }
 
 #[test]
+fn the_limits_for_a_large_cluster_are_the_default_and_extra_arguments_replace_them() {
+    let cluster = cluster();
+    let own = ["--kube-api-qps=500", "--adapter-qps=20"];
+    for (value, limits) in [
+        ("mode=replace", &own[..]),
+        // A release of an earlier chart has no such values.
+        ("requestsPerSecond=null", &own),
+        (
+            "requestsPerSecond.adapters=80",
+            &["--kube-api-qps=500", "--adapter-qps=80"],
+        ),
+        // This flag has always applied to adapters, too.
+        ("extraArgs[0]=--kube-api-qps=5", &["--kube-api-qps=5"]),
+    ] {
+        let (_, objects, error) = rendered(&cluster, &[IMAGE, "--set", value]);
+        let flags = objects
+            .lines()
+            .map(|line| line.trim().replace(['"', ' '], ""));
+        let flags = flags.filter_map(|line| Some(line.strip_prefix('-')?.to_owned()));
+        let flags: Vec<_> = flags.filter(|flag| flag.contains("-qps=")).collect();
+        assert_eq!(flags, limits, "{value}: {error}");
+    }
+}
+
+#[test]
 fn decisions_are_kept_to_loopback_unless_a_value_opens_them() {
     let cluster = cluster();
     // A release of an earlier chart has no such value.

@@ -55,7 +55,11 @@ impl Release {
         command
             .args(arguments.filter(|one| !one.starts_with("--admin-address")))
             .args(["--admin-address=127.0.0.1:0", "--leader-elect=false"])
-            .args(["--kube-api-qps=200", "--kube-api-burst=200"])
+            .args([
+                "--kube-api-qps=200",
+                "--kube-api-burst=200",
+                "--adapter-qps=200",
+            ])
             .arg("--horizontal-pod-autoscaler-sync-period=1s")
             .arg("--kubeconfig")
             .arg(self.cluster.path("account"));
