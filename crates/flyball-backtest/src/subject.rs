@@ -81,7 +81,7 @@ impl Subject {
                     return (manifest["kind"] == AUTOSCALER)
                         .then(|| Self::of(manifest, namespace, workload));
                 }
-                let scaled = ScaledObject::read(manifest);
+                let scaled = ScaledObject::read_among(manifest, objects.iter().copied());
                 let derived = scaled.autoscaler();
                 let mut subject = Self::of(hpa.unwrap_or(&derived), namespace, workload);
                 if hpa.is_none() {

@@ -7,7 +7,7 @@ use crate::list::{self, Resource};
 use crate::{Cluster, ClusterError};
 
 /// What is read besides the autoscalers.
-const RESOURCES: [Resource; 8] = [
+const RESOURCES: [Resource; 9] = [
     list::DEPLOYMENTS,
     list::STATEFUL_SETS,
     Resource::new("policy/v1", "poddisruptionbudgets", "PodDisruptionBudget"),
@@ -18,6 +18,7 @@ const RESOURCES: [Resource; 8] = [
         "VerticalPodAutoscaler",
     ),
     list::SCALED_OBJECTS,
+    Resource::new("http.keda.sh/v1beta1", "interceptorroutes", "InterceptorRoute"),
     Resource::new("metrics.flyball.dev/v1", "metricsources", "MetricSource"),
     list::ROLLOUTS,
 ];

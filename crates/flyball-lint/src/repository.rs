@@ -3,6 +3,7 @@
 
 mod index;
 mod prune;
+mod scaled_objects;
 mod unscaled;
 
 use std::collections::BTreeSet;
@@ -92,7 +93,10 @@ impl FileContents {
             .filter(|object| object.kind == SCALED_OBJECT);
         let unread = scaled.flat_map(|object| {
             let remarks = ScaledObject::read(&object.value).remarks.into_iter();
-            let unknown = remarks.filter(|remark| remark.concern == Concern::Unknown);
+            let unknown = remarks.filter(|remark| {
+                // Another file can have the object that a trigger of the HTTP add-on names.
+                remark.concern == Concern::Unknown && !keda::http::is_reference(&remark.field)
+            });
             unknown.map(move |Remark { field, message, .. }| {
                 let (place, name) = (object.location(&field), object.name());
                 format!("{place}: {field} of the ScaledObject {name} is not checked: {message}")
@@ -150,7 +154,6 @@ impl Item {
             }
         } else if item.kind == SCALED_OBJECT {
             item.problems = keda::problems(object.node());
-            item.stands_for = Some(ScaledObject::read(&object.value).unpaused);
         } else if source::is_source(&item.api_version, &item.kind) {
             item.problems = source::problems(object.node());
         } else if (&*item.api_version, &*item.kind) == ("apps/v1", "Deployment")
@@ -283,6 +286,8 @@ pub(crate) enum Scope {
 pub(crate) struct Repository {
     pub items: Vec<Item>,
     pub scope: Scope,
+    /// What could not be checked, because another object is missing.
+    pub notes: Vec<String>,
     index: Index,
     /// Folders with a `kustomization.yaml`.
     kustomized: BTreeSet<String>,
@@ -305,13 +310,16 @@ impl Repository {
                 index.add(key, scope.place(item), number);
             }
         }
-        Self {
+        let mut repository = Self {
             items,
             scope,
             index,
             unscaled: OnceLock::new(),
             kustomized: lists.map(|file| folder(file).to_owned()).collect(),
-        }
+            notes: Vec::new(),
+        };
+        repository.read_scaled_objects();
+        repository
     }
 
     pub(crate) fn all<'r>(

@@ -92,11 +92,7 @@ impl<'r> Subject<'r> {
         mark::forget(&mut written);
         mark::forget(&mut complete);
         defaults::apply(&mut complete);
-        let scaled = (item.kind == SCALED_OBJECT).then(|| {
-            let mut value = item.value.clone();
-            value["apiVersion"] = item.api_version.as_str().into();
-            ScaledObject::read(&value)
-        });
+        let scaled = (item.kind == SCALED_OBJECT).then(|| repository.scaled_object(item));
         if scaled.is_some() {
             // If no trigger can be read, there is no default metric in their place.
             complete.spec.metrics.clone_from(&written.spec.metrics);

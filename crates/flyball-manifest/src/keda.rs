@@ -7,11 +7,13 @@
 mod cron;
 mod fields;
 mod formula;
+pub mod http;
 mod ineffective;
 mod operator;
 mod scalers;
 mod trigger;
 
+use flyball_api::object;
 use serde_json::{Value, json};
 
 use crate::objects::{AUTOSCALER, Object};
@@ -107,6 +109,9 @@ impl Remarks {
     }
 }
 
+/// Returns the object of a kind and a name, if it is known.
+pub type Find<'f, 'o> = &'f dyn Fn(&str, &str) -> Option<&'o Value>;
+
 /// A metric of the autoscaler, with the path of its origin.
 type Metric = (String, Value);
 
@@ -137,14 +142,32 @@ pub fn autoscaler(object: &Object) -> Result<Value, (String, String)> {
 }
 
 impl ScaledObject {
-    /// Reads a manifest.
+    /// Reads a manifest alone. The target of a trigger of the HTTP add-on is then unknown.
     pub fn read(object: &Value) -> Self {
+        Self::read_with(object, &|_, _| None)
+    }
+
+    /// Reads a manifest, and takes what its triggers name from the `others`. An object without a namespace can be in any.
+    pub fn read_among<'o>(
+        object: &Value,
+        others: impl IntoIterator<Item = &'o Value, IntoIter: Clone>,
+    ) -> Self {
+        let (others, own) = (others.into_iter(), object::namespace(object));
+        Self::read_with(object, &|kind, name| {
+            let named = (others.clone()).filter(|one| one["kind"] == kind && object::name(one) == name);
+            let near = named.filter(|one| own.is_empty() || [own, ""].contains(&object::namespace(one)));
+            near.min_by_key(|one| object::namespace(one) != own)
+        })
+    }
+
+    /// Reads a manifest. `find` returns the object of a kind and a name in its namespace.
+    pub fn read_with(object: &Value, find: Find<'_, '_>) -> Self {
         let spec = &object["spec"];
         let mut remarks = Remarks::default();
         let max = operator::count(spec, "maxReplicaCount", &mut remarks).unwrap_or(100);
         let mut operator = Operator::read(object, &mut remarks);
         let is_certain = remarks.0.is_empty() && is_whole(object);
-        let mut metrics = trigger::all(object, &mut operator.triggers, &mut remarks);
+        let mut metrics = trigger::all(object, find, &mut operator.triggers, &mut remarks);
         if has_formula(spec) {
             operator.composite = composite(object, &mut metrics, &mut remarks);
         }

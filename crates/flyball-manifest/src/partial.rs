@@ -77,7 +77,7 @@ pub fn variable(object: &Value) -> Option<&str> {
 pub fn holds_autoscaler(object: &Value) -> bool {
     let kind = text(&object["kind"]);
     let is_custom = text(&object["apiVersion"]).contains('.') || ["Template", ""].contains(&kind);
-    kind == "HTTPScaledObject"
+    kind == crate::keda::http::HTTP_SCALED_OBJECT
         || is_custom && !kind.ends_with("List") && has_autoscaler_below(object)
 }
 

@@ -188,7 +188,8 @@ fn add_hpas<Row>(
     let (mut rows, mut left_out) = (Vec::new(), Vec::new());
     for scaler in resolved.scalers.iter().filter(|one| one.hpa.is_none()) {
         let object = &objects[scaler.manifest];
-        let (scaled, name) = (ScaledObject::read(object), object::name(object));
+        let scaled = ScaledObject::read_among(object, &*objects);
+        let name = object::name(object);
         let why = if let Some(row) = stopped(object) {
             rows.push(row);
             continue;

@@ -23,11 +23,8 @@ pub(crate) fn trigger_index(metric: &MetricSpec) -> Option<usize> {
 
 /// KEDA sorts the metrics, so their positions are not those of the triggers.
 fn trigger(hpa: &HorizontalPodAutoscaler, path: &str) -> String {
-    let index = || {
-        let (index, _) = path.strip_prefix('[')?.split_once(']')?;
-        trigger_index(hpa.spec.metrics.get(index.parse::<usize>().ok()?)?)
-    };
-    let index = index().map_or_else(String::new, |index| index.to_string());
+    let index = metric_at(hpa, path).and_then(trigger_index);
+    let index = index.map_or_else(String::new, |index| index.to_string());
     let part = if path.contains(".target.") {
         ".metadata"
     } else {
@@ -36,8 +33,24 @@ fn trigger(hpa: &HorizontalPodAutoscaler, path: &str) -> String {
     format!("spec.triggers[{index}]{part}")
 }
 
+/// The metric for a path such as `[1].external.target`.
+fn metric_at<'h>(hpa: &'h HorizontalPodAutoscaler, path: &str) -> Option<&'h MetricSpec> {
+    let (index, _) = path.strip_prefix('[')?.split_once(']')?;
+    hpa.spec.metrics.get(index.parse::<usize>().ok()?)
+}
+
+/// The place of a metric's target, if KEDA's HTTP add-on takes it from another object than the ScaledObject.
+fn target_of_http_add_on(hpa: &HorizontalPodAutoscaler, path: &str) -> Option<String> {
+    let metric = metric_at(hpa, path.strip_prefix("spec.metrics")?)?;
+    let place = flyball_manifest::keda::http::place_of_target(&identifier(metric)?.name);
+    place.filter(|_| owner(hpa).is_some() && path.contains(".target."))
+}
+
 /// How advice names a field of the autoscaler: as that of the ScaledObject, if there is one.
 pub(crate) fn name(hpa: &HorizontalPodAutoscaler, path: &str) -> String {
+    if let Some(place) = target_of_http_add_on(hpa, path) {
+        return place;
+    }
     let found = owner(hpa).zip(field(hpa, path));
     found.map_or_else(
         || path.to_owned(),

@@ -1,6 +1,6 @@
 //! Removes the fields that no rule reads, so that thousands of files need little memory.
 
-use flyball_manifest::keda::SCALED_OBJECT;
+use flyball_manifest::keda::{SCALED_OBJECT, http};
 use flyball_manifest::objects::Object;
 use flyball_manifest::source;
 use serde_json::Value;
@@ -8,8 +8,10 @@ use serde_json::Value;
 use super::is_autoscaler;
 
 /// Kinds whose specification is kept as a whole, besides autoscalers.
-const WHOLE: [&str; 5] = [
+const WHOLE: [&str; 7] = [
     SCALED_OBJECT,
+    http::ROUTE,
+    http::HTTP_SCALED_OBJECT,
     source::KIND,
     "PodDisruptionBudget",
     "VerticalPodAutoscaler",

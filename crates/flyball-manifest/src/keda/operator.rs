@@ -103,6 +103,9 @@ pub struct Trigger {
     pub activation_milli: i64,
     /// Whether the autoscaler gets the value of the last poll.
     pub is_cached: bool,
+    /// Whether its scaler tells KEDA at once that it is active, so that a workload at zero doesn't wait for a poll.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_pushed: bool,
     /// The source of the values of a cron trigger.
     pub timetable: Option<Timetable>,
 }

@@ -7,8 +7,9 @@ use flyball_api::Quantity;
 use flyball_api::quantity::Format;
 use serde_json::{Value, json};
 
+use super::http::Reference;
 use super::scalers::{self, SCALERS, Scaler};
-use super::{Concern, Metric, Remarks, Schedule, Timetable, Trigger, has_formula, text};
+use super::{Concern, Find, Metric, Remarks, Schedule, Timetable, Trigger, has_formula, text};
 use crate::field::spellings;
 
 /// Fields of the metadata that KEDA has removed: type of the trigger, field, release, and what to do.
@@ -66,6 +67,7 @@ pub fn is_capped_by_partitions(metric: &str) -> bool {
 /// The metrics of all triggers. The external ones are also added to `triggers`.
 pub(super) fn all(
     object: &Value,
+    find: Find<'_, '_>,
     triggers: &mut Vec<Trigger>,
     remarks: &mut Remarks,
 ) -> Vec<Metric> {
@@ -90,7 +92,7 @@ pub(super) fn all(
             metrics.extend(reader.resource().map(|metric| (origin, metric)));
             continue;
         }
-        for (trigger, metric) in reader.externals().unwrap_or_default() {
+        for (trigger, metric) in reader.externals(find).unwrap_or_default() {
             triggers.push(trigger);
             metrics.push((origin.clone(), metric));
         }
@@ -175,7 +177,7 @@ impl Reader<'_> {
             );
             self.remark(Concern::Simplified, "", message, "");
         }
-        if ["etcd", "external-push"].contains(&kind) {
+        if ["etcd", "external-push"].contains(&kind) && !self.is_pushed() {
             let message = format!("the trigger {kind} can become active between two polls");
             self.remark(Concern::Simplified, "", message, "");
         }
@@ -218,12 +220,15 @@ impl Reader<'_> {
     }
 
     /// The metrics of any other trigger.
-    fn externals(&mut self) -> Option<Vec<(Trigger, Value)>> {
+    fn externals(&mut self, find: Find<'_, '_>) -> Option<Vec<(Trigger, Value)>> {
         if self.trigger["metricType"] == "Utilization" {
             let message = "only cpu and memory have a utilization";
             let advice = "write AverageValue, or Value";
             self.remark(Concern::Refused, ".metricType", message, advice);
             return None;
+        }
+        if let Some(reference) = Reference::of(self.trigger) {
+            return self.of_http_add_on(&reference, find);
         }
         let mut scalers = Scaler::of_type(self.kind);
         if scalers.is_empty() {
@@ -286,9 +291,56 @@ impl Reader<'_> {
             metric: name,
             activation_milli,
             is_cached: self.trigger["useCachedMetrics"] == true,
+            is_pushed: self.is_pushed(),
             timetable: None,
         };
         (trigger, metric)
+    }
+
+    /// Other scalers that push have their own rules for when they do.
+    fn is_pushed(&self) -> bool {
+        self.kind == "external-push" && Reference::of(self.trigger).is_some()
+    }
+
+    /// The metrics of a trigger of the HTTP add-on, whose targets are in the object that it names.
+    fn of_http_add_on(
+        &mut self,
+        reference: &Reference,
+        find: Find<'_, '_>,
+    ) -> Option<Vec<(Trigger, Value)>> {
+        let Reference { field, kind, name } = reference;
+        let field = format!(".metadata.{field}");
+        let Some(found) = find(kind, name) else {
+            if has_formula(&self.object["spec"]) || self.field("targetValue").is_some() {
+                return Some(vec![self.foreign()?]);
+            }
+            let message = format!("its target is in the {kind} {name}, which is missing");
+            let advice = format!("add it, for example from `kubectl get {} {name} -o yaml`", kind.to_lowercase());
+            self.remark(Concern::Unknown, &field, message, &advice);
+            return None;
+        };
+        let namespace = self.object["metadata"]["namespace"].as_str();
+        let metrics = reference.metrics(&found["spec"], namespace.unwrap_or("default"));
+        if metrics.is_empty() {
+            let message = format!("the {kind} {name} has no valid target");
+            let advice = "give its spec.scalingMetric.concurrency or requestRate a targetValue of at least 1";
+            self.remark(Concern::Unknown, &field, message, advice);
+        }
+        if self.field("targetValue").is_some() {
+            let message = format!("the HTTP add-on ignores targetValue, and uses that of the {kind} {name}");
+            self.remark(Concern::Ineffective, ".metadata.targetValue", message, "remove it");
+        }
+        for window in metrics.iter().filter_map(|metric| metric.window.as_ref()) {
+            let message = format!(
+                "the add-on averages the request rate over {window}; the load stands for that average, so a real spike shows later"
+            );
+            self.remark(Concern::Simplified, "", message, "");
+        }
+        let metrics = metrics.iter().map(|metric| {
+            let name = format!("s{}-{}", self.index, metric.name);
+            self.metric(name, metric.target * 1000, 0)
+        });
+        Some(metrics.collect())
     }
 
     /// An external scaler, or a type that KEDA 2.21 does not have. A field that is the target of any other scaler is used as its target.

@@ -3,6 +3,7 @@
 use flyball_api::{list, object};
 use serde_json::Value;
 
+use crate::keda::http::HTTP_SCALED_OBJECT;
 use crate::objects::{AUTOSCALER, Contents, Object};
 use crate::{Problem, partial, upgrade};
 
@@ -102,7 +103,7 @@ pub fn values(
     let mut read = Manifests::new(file, bytes, origin, (objects, contents))?;
     read.objects.retain_mut(|object| {
         let why = why_incomplete(object).map(|why| format!("{file}: {why}"));
-        let is_complete = why.is_none();
+        let is_complete = why.is_none() || object["kind"] == HTTP_SCALED_OBJECT;
         read.notes.extend(why.or_else(|| removed_version(object)));
         upgrade(object);
         is_complete
@@ -125,7 +126,7 @@ pub fn keep_complete(objects: &mut Vec<Object>) -> Vec<String> {
     objects.retain(|object| {
         let why =
             why_incomplete(&object.value).map(|why| format!("{}: {why}", object.location("")));
-        let is_complete = why.is_none();
+        let is_complete = why.is_none() || object.kind == HTTP_SCALED_OBJECT;
         notes.extend(why.or_else(|| removed_version(&object.value)));
         is_complete
     });
@@ -150,6 +151,12 @@ pub fn why_incomplete(object: &Value) -> Option<String> {
         }
         None if partial::is_patch(object) => "it is a patch, or lacks its selector".to_owned(),
         None if !partial::holds_autoscaler(object) => return None,
+        None if object["kind"] == HTTP_SCALED_OBJECT => {
+            let name = object::name(object);
+            return Some(format!(
+                "{HTTP_SCALED_OBJECT}/{name} only gives the target to its ScaledObject, which `kubectl get scaledobject {name} -o yaml` prints"
+            ));
+        }
         None if object["kind"] == "Template" => {
             return Some("an OpenShift Template is left out; pipe the output of `oc process --local -f FILE` to flyball".to_owned());
         }

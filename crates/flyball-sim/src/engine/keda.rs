@@ -17,8 +17,9 @@ pub(crate) use plan::{ANNOTATION, Plan};
 
 /// The operator of one ScaledObject, which was created at second 0.
 pub(crate) struct Keda<'w> {
-    /// The second of its next poll.
+    /// The second in which it next reads a trigger.
     pub due: Second,
+    next_poll: Second,
     /// Whether the autoscaler could compute a replica count at its last sync.
     pub is_hpa_active: bool,
     autoscaler: &'w Autoscaler,
@@ -82,6 +83,7 @@ impl<'w> Keda<'w> {
         operator.min = if min > 1 { min } else { operator.min.min(1) };
         Some(Self {
             due: 0,
+            next_poll: 0,
             is_hpa_active: false,
             autoscaler,
             formula: operator.formula(),
@@ -105,7 +107,18 @@ impl<'w> Keda<'w> {
             let replicas = pause.replicas.unwrap_or(current);
             return Some((replicas, "KEDA is paused by an annotation"));
         }
-        self.due = now.saturating_add(self.operator.polling.max(1));
+        let is_poll = now >= self.next_poll;
+        if is_poll {
+            self.next_poll = now.saturating_add(self.operator.polling.max(1));
+        }
+        let is_pushed = self.operator.triggers.iter().any(|one| one.is_pushed);
+        self.due = match self.operator.rest() {
+            Some(_) if is_pushed => now.saturating_add(1),
+            _ => self.next_poll,
+        };
+        if !is_poll {
+            return self.pushed(fleet, now);
+        }
         // If nothing depends on the polls, they use what the autoscaler has read.
         let operator = &self.operator;
         let is_needed = operator.rest().is_some()
@@ -129,6 +142,15 @@ impl<'w> Keda<'w> {
         // The autoscaler does nothing without pods, so the first entry of the log is this one.
         let at_start = (now == 0 && current == 0).then_some((0, "KEDA waits for a trigger"));
         step.or(at_start)
+    }
+
+    /// Between two polls, a scaler that pushes can activate the target. Only a poll deactivates it.
+    fn pushed(&mut self, fleet: &Fleet<'_>, now: Second) -> Option<Step> {
+        let mut triggers = self.triggers.iter_mut().zip(&self.operator.triggers);
+        let is_active = triggers.any(|(watched, of)| {
+            of.is_pushed && watched.source.read(fleet, now) > Some(of.activation_milli)
+        });
+        is_active.then(|| self.wake(fleet.scale().spec, false, now))?
     }
 
     fn polled(&self) -> impl Iterator<Item = Read> + Clone {

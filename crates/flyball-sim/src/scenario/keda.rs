@@ -5,6 +5,7 @@ use flyball_api::options::PREFIX;
 use flyball_manifest::keda::{
     COMPOSITE_METRIC, Concern, Remark, SCALED_OBJECT, ScaledObject, Timetable,
 };
+use flyball_manifest::objects::Object;
 use jiff::civil::{DateTime, date};
 use serde_json::{Map, Value, json};
 
@@ -47,11 +48,12 @@ impl Scenario {
 impl Managed {
     /// `None` for other kinds.
     pub(super) fn of(manifest: &Value) -> Option<Result<Self, Note>> {
-        (manifest["kind"] == SCALED_OBJECT).then(|| Self::read(manifest))
+        (manifest["kind"] == SCALED_OBJECT).then(|| Self::read(manifest, &[]))
     }
 
-    pub(super) fn read(manifest: &Value) -> Result<Self, Note> {
-        let scaled = ScaledObject::read(manifest);
+    /// The `others` can have the target of a trigger.
+    pub(super) fn read(manifest: &Value, others: &[Object]) -> Result<Self, Note> {
+        let scaled = ScaledObject::read_among(manifest, others.iter().map(|one| &one.value));
         if let Some(obstacle) = scaled.obstacle() {
             return Err(note(obstacle));
         }
@@ -172,7 +174,12 @@ impl Managed {
         }
         let rest = operator.rest().map(|rest| {
             let (polling, cooldown) = (Seconds(operator.polling), Seconds(operator.cooldown));
-            format!("KEDA polls every {polling}, and scales to {rest} after {cooldown} without an active trigger")
+            let notices = if operator.triggers.iter().any(|trigger| trigger.is_pushed) {
+                "KEDA notices the first request at once".to_owned()
+            } else {
+                format!("KEDA polls every {polling}")
+            };
+            format!("{notices}, and scales to {rest} after {cooldown} without an active trigger")
         });
         let annotated = [
             (operator.is_scale_out_paused, "pauses scaling out"),

@@ -199,7 +199,7 @@ fn autoscalers(
             )
         };
         let (hpa, managed) = if object.kind == keda::SCALED_OBJECT {
-            let managed = Managed::read(&dated(object.value.clone(), start_ms));
+            let managed = Managed::read(&dated(object.value.clone(), start_ms), objects);
             let managed = managed.map_err(|(field, message, advice)| {
                 refused(vec![object.problem(&field, message, advice)])
             })?;
