@@ -159,7 +159,7 @@ class Cluster(contextlib.ExitStack):
                 resource = {"name": "metrics", "namespaced": True, "kind": "MetricValueList", "verbs": ["get"]}
                 found: Object = {"kind": "APIResourceList", "apiVersion": "v1", "groupVersion": f"{group}/{version}"}
                 found["resources"] = [resource]
-                if "/namespaces/" in self.path:
+                if self.path.partition("?")[0].strip("/").count("/") > 2:
                     found = answer(self.path, self.headers.get("X-Remote-User", ""))
                 body = json.dumps(found).encode()
                 self.send_response(200 if group in self.path else 404)
@@ -208,6 +208,7 @@ class Queues(dict[str, int]):
     def __init__(self, cluster: Cluster) -> None:
         super().__init__()
         self.reads: list[tuple[str, str]] = []
+        self.read_times: list[float] = []
         self.slow: dict[str, float] = {}
         """Seconds that a read of a queue takes."""
         cluster.serve_metrics(EXTERNAL, "v1beta1", self.answer)
@@ -218,6 +219,7 @@ class Queues(dict[str, int]):
         time.sleep(self.slow.get(name, 0))
         item: Object = {"metricName": name, "metricLabels": {}, "timestamp": None, "value": str(self[name])}
         self.reads.append((name, user))
+        self.read_times.append(time.time())
         return {"kind": kind, "apiVersion": version, "items": [item]}
 
     def await_looks(self, name: str, count: int = 1) -> None:

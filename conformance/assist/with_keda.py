@@ -46,7 +46,6 @@ def start_keda(cluster: Cluster, keda: Path) -> None:
     cluster.tool("kubectl", "wait", "--for=condition=Established", "crd", "--all")
     environment = {"KUBECONFIG": config, "WATCH_NAMESPACE": ""}
     environment |= {"POD_NAMESPACE": "default", "KEDA_CLUSTER_OBJECT_NAMESPACE": "default"}
-    cluster.start("redis", "redis-server", "--bind", "127.0.0.1", "--port", REDIS, "--save", "")
     cluster.start(
         "operator",
         *(keda / "operator", f"--cert-dir={keys}", f"--metrics-service-bind-address=127.0.0.1:{GRPC}"),
@@ -190,6 +189,7 @@ def main() -> None:
     parser.add_argument("--count", type=int, default=20, help="assisted workloads with jumps")
     arguments = parser.parse_args()
     with Cluster(arguments) as cluster:
+        cluster.start("redis", "redis-server", "--bind", "127.0.0.1", "--port", REDIS, "--save", "")
         start_keda(cluster, arguments.keda)
         measure(cluster, arguments.count)
 

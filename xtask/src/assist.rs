@@ -1,4 +1,4 @@
-//! `cargo xtask conform assist`, `assist-keda`, `assist-argocd`, `protection` and `releases`: `--assist`, the options and the modes with the real controllers
+//! `cargo xtask conform assist`, `assist-keda`, `assist-http`, `assist-argocd`, `protection` and `releases`: `--assist`, the options and the modes with the real controllers
 //! of Kubernetes and their neighbours. This starts the servers; the scripts in `conformance/assist` do the rest.
 
 use std::fs;
@@ -11,11 +11,14 @@ use serde_json::Value;
 use crate::{golang, project, realplane, tools};
 
 /// The scripts start the autoscaler themselves, with a period of their choice.
-const CONTROLLERS: &str = "deployment-controller,replicaset-controller,serviceaccount-controller";
+pub(crate) const CONTROLLERS: &str =
+    "deployment-controller,replicaset-controller,serviceaccount-controller";
 /// The older releases of Kubernetes that conda-forge has. Their autoscalers don't sync after a change of the spec.
 const OLDER: [&str; 4] = ["1.31.4", "1.32.3", "1.33.4", "1.34.3"];
 /// The Go module of KEDA; `conformance/keda` has its version.
 const KEDA: &str = "github.com/kedacore/keda/v2";
+/// The Go module of KEDA's HTTP add-on, with its version.
+const HTTP_ADD_ON: &str = "github.com/kedacore/http-add-on@v0.15.0";
 /// The program `argocd` of this package is also Argo CD's controller and repo server.
 const ARGO_CD: &str = "argocd-cli=3.4.3";
 /// The first argument of this program in its own network namespace.
@@ -128,11 +131,28 @@ pub(crate) fn with_keda(args: &[&str]) -> Result<ExitCode> {
     foreground(command.args(args)).map(|()| ExitCode::SUCCESS)
 }
 
-/// This program with a task, in a network namespace of its own.
+/// The same with the real HTTP add-on, whose interceptor and scaler listen on all addresses.
+pub(crate) fn with_http_add_on(args: &[&str]) -> Result<ExitCode> {
+    let programs = realplane::build()?;
+    let add_on = project::root().join("target/tools/http-add-on");
+    if let [ISOLATED, flyball, rest @ ..] = args {
+        realplane::with_programs(&programs, CONTROLLERS, |state| {
+            let files = [state, &programs, Path::new(flyball), &keda_folder(), &add_on];
+            foreground(python("with_http_add_on.py").args(files).args(rest))
+        })?;
+        return Ok(ExitCode::SUCCESS);
+    }
+    let mut command = isolated("assist-http")?;
+    build_keda()?;
+    build(HTTP_ADD_ON, &["interceptor", "scaler", "operator"], &add_on)?;
+    foreground(command.args(args)).map(|()| ExitCode::SUCCESS)
+}
+
+/// This program with a task, in a network namespace of its own, where it may also replace `/etc/hosts`.
 fn isolated(task: &str) -> Result<Command> {
     let mut command = Command::new("unshare");
     command
-        .args(["--map-root-user", "--net", "sh", "-c"])
+        .args(["--map-root-user", "--net", "--mount", "sh", "-c"])
         .arg(r#"ip link set lo up && exec "$0" "$@""#)
         .arg(std::env::current_exe()?)
         .args(["conform", task, ISOLATED])
@@ -141,7 +161,7 @@ fn isolated(task: &str) -> Result<Command> {
 }
 
 /// The program to test, after the tools that the scripts need are installed.
-fn flyball() -> Result<PathBuf> {
+pub(crate) fn flyball() -> Result<PathBuf> {
     tools::kubectl()?;
     tools::helm()?;
     match std::env::var_os("FLYBALL_BINARY") {
@@ -150,14 +170,14 @@ fn flyball() -> Result<PathBuf> {
     }
 }
 
-fn python(script: &str) -> Command {
+pub(crate) fn python(script: &str) -> Command {
     let mut command = Command::new("python3");
     let script = project::root().join("conformance/assist").join(script);
     command.arg("-B").arg(script);
     command
 }
 
-fn foreground(command: &mut Command) -> Result<()> {
+pub(crate) fn foreground(command: &mut Command) -> Result<()> {
     let status = command.status();
     let status = status.with_context(|| format!("cannot start {}", project::typed(command)))?;
     ensure!(status.success(), "a case has failed");
@@ -179,37 +199,26 @@ fn keda_folder() -> PathBuf {
     project::root().join("target/tools/keda")
 }
 
-/// Builds KEDA's operator and adapter in its own module, and links its CustomResourceDefinitions beside them.
 fn build_keda() -> Result<()> {
+    build(KEDA, &["cmd/operator", "cmd/adapter"], &keda_folder())
+}
+
+/// Builds these packages of a Go module into a folder, and links its CustomResourceDefinitions there.
+fn build(module: &str, packages: &[&str], folder: &Path) -> Result<()> {
     let pins = project::root().join("conformance/keda");
-    let module = project::stdout(&mut golang::command(
-        &pins,
-        &["mod", "download", "-json", KEDA],
-    )?)?;
-    let module: Value = serde_json::from_str(&module)?;
-    let source = Path::new(
-        module["Dir"]
-            .as_str()
-            .context("Go names no folder of KEDA")?,
-    );
-    fs::create_dir_all(keda_folder())?;
-    for program in ["operator", "adapter"] {
-        let out = keda_folder().join(program);
+    let mut download = golang::command(&pins, &["mod", "download", "-json", module])?;
+    let found: Value = serde_json::from_str(&project::stdout(&mut download)?)?;
+    let source = found["Dir"].as_str();
+    let source = Path::new(source.with_context(|| format!("Go names no folder of {module}"))?);
+    fs::create_dir_all(folder)?;
+    for package in packages {
+        let out = folder.join(package.trim_start_matches("cmd/"));
         if !out.exists() {
-            eprintln!("assist: building KEDA's {program}; this takes some minutes");
-            let (package, out) = (format!("./cmd/{program}"), out.to_string_lossy());
-            let build = [
-                "build",
-                "-mod=readonly",
-                "-ldflags=-s -w",
-                "-o",
-                &out,
-                &package,
-            ];
-            project::stdout(&mut golang::command(source, &build)?)?;
+            eprintln!("assist: building {package} of {module}; this takes some minutes");
+            golang::build(source, &format!("./{package}"), "-s -w", &out)?;
         }
     }
-    let definitions = keda_folder().join("crds");
+    let definitions = folder.join("crds");
     if !definitions.exists() {
         std::os::unix::fs::symlink(source.join("config/crd/bases"), definitions)?;
     }

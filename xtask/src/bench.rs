@@ -1,8 +1,10 @@
 //! `cargo xtask bench cluster`: compares `flyball controller` with the genuine kube-controller-manager. Both sync the same
-//! autoscalers on the genuine etcd and API server. They take turns, so that a busy machine affects both.
+//! autoscalers on the genuine etcd and API server. Flyball runs as the chart installs it.
 
+mod chart;
 mod cluster;
 mod controller;
+mod large;
 mod options;
 mod periods;
 mod pod_metrics;
@@ -28,37 +30,47 @@ struct Configuration {
     what: &'static str,
     /// Flags of `population`.
     flags: &'static [&'static str],
-    /// Whether Flyball has `--status-min-interval=60s`.
-    has_fewer_statuses: bool,
-    /// Flags of both controllers that raise their limits.
-    limits: &'static [&'static str],
+    /// Flags of Flyball after those of the chart.
+    flyball: &'static [&'static str],
+    /// Flags of kube-controller-manager that raise its limits.
+    genuine: &'static [&'static str],
 }
 
-/// So many requests that neither controller ever waits for its own rate limit.
+/// So many requests that a controller never waits for its own rate limit.
 const NO_RATE_LIMIT: &[&str] = &["--kube-api-qps=2000", "--kube-api-burst=2000"];
+const FEWER_STATUSES: &str = "--status-min-interval=60s";
+/// The defaults of the flags that the chart raises.
+const DEFAULT_LIMITS: [&str; 3] = [
+    "--kube-api-qps=20",
+    "--kube-api-burst=30",
+    "--concurrent-horizontal-pod-autoscaler-syncs=5",
+];
 
 const STEADY: Configuration = Configuration {
     name: "steady",
     what: "a namespace for each, steady load",
     flags: &[],
-    has_fewer_statuses: false,
-    limits: NO_RATE_LIMIT,
+    flyball: &[],
+    genuine: NO_RATE_LIMIT,
+};
+
+const REALISTIC: Configuration = Configuration {
+    name: "realistic",
+    what: "cpu of pods with a sidecar",
+    flags: &["-moving", "-uneven"],
+    ..STEADY
 };
 
 /// How many of the configurations are measured by default, and are in the manual.
-const PUBLISHED: usize = 2;
+const PUBLISHED: usize = 1;
 
 const CONFIGURATIONS: [Configuration; 8] = [
-    Configuration {
-        name: "realistic",
-        what: "cpu of pods with a sidecar",
-        flags: &["-moving", "-uneven"],
-        ..STEADY
-    },
+    REALISTIC,
     Configuration {
         name: "external",
         what: "an external metric for each",
         flags: &["-moving", "-uneven", "-external"],
+        flyball: &["--adapter-qps=2000"],
         ..STEADY
     },
     STEADY,
@@ -72,7 +84,7 @@ const CONFIGURATIONS: [Configuration; 8] = [
         name: "fewer-writes",
         what: "moving load, `--status-min-interval=60s`",
         flags: &["-moving"],
-        has_fewer_statuses: true,
+        flyball: &[FEWER_STATUSES],
         ..STEADY
     },
     Configuration {
@@ -84,15 +96,21 @@ const CONFIGURATIONS: [Configuration; 8] = [
     Configuration {
         name: "limited",
         what: "steady load, default limits",
-        limits: &[],
+        flyball: &DEFAULT_LIMITS,
+        genuine: &[],
         ..STEADY
     },
     Configuration {
         name: "limited-moving",
         what: "moving load, `--status-min-interval=60s`, default limits",
         flags: &["-moving"],
-        has_fewer_statuses: true,
-        limits: &[],
+        flyball: &[
+            FEWER_STATUSES,
+            DEFAULT_LIMITS[0],
+            DEFAULT_LIMITS[1],
+            DEFAULT_LIMITS[2],
+        ],
+        genuine: &[],
     },
 ];
 
@@ -102,6 +120,7 @@ const PODS: u32 = 10;
 pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
     match args {
         ["cluster", rest @ ..] => compare(&Options::parse(rest)?)?,
+        ["large", rest @ ..] => large::run(&Options::parse(&[&large::DEFAULTS, rest].concat())?)?,
         ["pod-metrics", rest @ ..] => pod_metrics::run(rest)?,
         ["page"] => table::write_page(&results(&CONFIGURATIONS.each_ref()[..PUBLISHED])?)?,
         _ => bail!(USAGE),
@@ -139,9 +158,7 @@ fn results(configurations: &[&Configuration]) -> Result<Value> {
 
 fn compare(options: &Options) -> Result<()> {
     let version = project::stdout(Command::new(&options.flyball).arg("version"))?;
-    let bin = realplane::build()?;
-    let kube = realplane::modules().join("kube");
-    golang::build(&kube, "./population", "-s -w", &bin.join("population"))?;
+    let bin = programs()?;
     let mut result = json!({
         "machine": machine()?,
         "kubernetes": realplane::KUBERNETES_VERSION,
@@ -158,28 +175,32 @@ fn compare(options: &Options) -> Result<()> {
         eprintln!("{}: {}", configuration.name, configuration.what);
         realplane::measured(|processes, run| {
             let mut cluster = Cluster::fill((processes, run), &bin, configuration, options)?;
-            // The last turn is for the periods.
-            for turn in 0..=options.windows {
-                for controller in Controller::BOTH {
-                    let mut window = if turn < options.windows {
-                        cluster.costs(controller)?
-                    } else {
-                        cluster.periods(controller)?
-                    };
+            for controller in Controller::BOTH {
+                let mut measured = cluster.costs(controller)?;
+                measured.push(cluster.periods(controller)?);
+                for mut window in measured {
                     window["configuration"] = configuration.name.into();
                     window["controller"] = controller.name().into();
                     eprintln!("{window}");
                     windows.push(window);
-                    // After each window, so that an interrupted measurement has a result.
-                    result["windows"] = windows.clone().into();
-                    write(&file(configuration), &result)?;
                 }
+                // After each controller, so that an interrupted measurement has a result.
+                result["windows"] = windows.clone().into();
+                write(&file(configuration), &result)?;
             }
             Ok(())
         })?;
     }
     println!("{}", table::text(&results(&options.only)?));
     Ok(())
+}
+
+/// Builds the servers and `population`, and returns their folder.
+fn programs() -> Result<PathBuf> {
+    let bin = realplane::build()?;
+    let kube = realplane::modules().join("kube");
+    golang::build(&kube, "./population", "-s -w", &bin.join("population"))?;
+    Ok(bin)
 }
 
 fn write(file: &Path, result: &Value) -> Result<()> {

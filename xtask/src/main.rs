@@ -21,6 +21,7 @@ mod instructions;
 mod node;
 mod oracle;
 mod panel;
+mod production;
 mod project;
 mod python;
 mod realplane;
@@ -58,6 +59,10 @@ usage: cargo xtask COMMAND
   conform assist-argocd test --assist with a real Argo CD
   conform protection    test busy-above, the pause and a wake at zero with the real controllers
   conform assist-keda   measure --assist with the genuine KEDA, whose first build takes long
+  conform assist-http   the same with its HTTP add-on
+  conform upgrade [MODE...]  upgrade the chart from the last release and roll it back, under load
+  conform soak [--minutes N]  run all features for 90 minutes, and look for leaks and wrong replica counts
+  conform saturation    test the Lease and the back-off on an API server without free seats
   conform faults [DIR]  test the controller with failing API servers (default: conformance/faults)
   conform idle-pods     test which pods the genuine ReplicaSet controller removes, and the stored history
   conform install       run the commands of docs/install.md on the genuine control plane
@@ -71,6 +76,7 @@ usage: cargo xtask COMMAND
   realplane COMMAND     build, up or down: start the genuine control plane on this machine
   node [COMMAND]        as root: try image and chart on a real kubelet, in an emulated machine
   bench cluster --flyball FILE  compare the controller's CPU time, requests and memory with those of the genuine one
+  bench large --flyball FILE  measure both with 5,000 autoscalers, and find the largest number that is on time
   bench pod-metrics     measure how fast workloads grow on metrics straight from their pods, and through Prometheus
   bench page            write the result into docs/benchmarks.md
   chart                 regenerate deploy/yaml and the chart's copies; tests fail if they are outdated
@@ -105,8 +111,12 @@ fn main() -> ExitCode {
         ["conform", "manual", rest @ ..] => tools::helm().and_then(|_| conform::MANUAL.run(rest)),
         ["conform", "assist"] => assist::run(),
         ["conform", "assist-keda", rest @ ..] => assist::with_keda(rest),
+        ["conform", "assist-http", rest @ ..] => assist::with_http_add_on(rest),
         ["conform", "assist-argocd", rest @ ..] => assist::with_argo_cd(rest),
         ["conform", "releases", rest @ ..] => assist::releases(rest),
+        ["conform", "upgrade", modes @ ..] => production::upgrade(modes),
+        ["conform", "soak", rest @ ..] => production::soak(rest),
+        ["conform", "saturation"] => production::saturation(),
         ["conform", "protection"] => assist::protection(),
         ["conform", "install-source"] => install_source::run(),
         ["conform", "neighbours"] => conform::neighbours(),

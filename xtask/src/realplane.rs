@@ -19,6 +19,8 @@ pub(crate) const KUBERNETES_VERSION: &str = "v1.37.2";
 /// The programs of the Go module.
 const PROGRAMS: [&str; 4] = ["etcd", "key", "kube-apiserver", "kube-controller-manager"];
 
+pub(crate) const NO_AUDIT_LOG: &str = "--audit-log-path=";
+
 const USAGE: &str = "usage: cargo xtask realplane build | up [CONTROLLER,...] | down";
 
 pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
@@ -98,10 +100,21 @@ pub(crate) fn with_programs<T>(
     })
 }
 
+/// The same as [`with`], with further flags of the API server.
+pub(crate) fn with_flags<T>(
+    controllers: &str,
+    flags: &[&str],
+    work: impl FnOnce(&Path) -> Result<T>,
+) -> Result<T> {
+    serve(&build()?, controllers, flags, |_, run| {
+        work(&run.join("state.json"))
+    })
+}
+
 /// The same for a measurement: without an audit log, which would take the API server's time. `work`
 /// gets the folder of the run, and can start more processes there.
 pub(crate) fn measured<T>(work: impl FnOnce(&mut Processes, &Path) -> Result<T>) -> Result<T> {
-    serve(&build()?, "", &["--audit-log-path="], work)
+    serve(&build()?, "", &[NO_AUDIT_LOG], work)
 }
 
 fn serve<T>(

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::controller::{Controller, PERIOD_SECONDS};
 use super::options::Options;
 use super::window::{self, Metrics};
-use super::{Configuration, PODS, periods};
+use super::{Configuration, PODS, chart, periods};
 use crate::realplane::{self, Processes};
 use crate::{project, tools};
 
@@ -20,7 +20,8 @@ use crate::{project, tools};
 const READY_TRIES: usize = 240;
 /// How long it then gets to list the pods, before there are autoscalers.
 const START: Duration = Duration::from_secs(10);
-const PERIOD: Duration = Duration::from_secs(PERIOD_SECONDS as u64);
+/// Caches fill, connections are made, and `--spread` lengthens the first period of each autoscaler.
+const WARM_UP: Duration = Duration::from_secs(2 * PERIOD_SECONDS as u64);
 
 pub(super) struct Cluster<'a> {
     processes: &'a mut Processes,
@@ -29,6 +30,8 @@ pub(super) struct Cluster<'a> {
     bin: &'a Path,
     configuration: &'a Configuration,
     options: &'a Options,
+    /// How many of the workloads get an autoscaler.
+    autoscalers: u32,
     /// For the metrics of each controller. One that has just ended can still hold its port.
     ports: [u16; 2],
 }
@@ -49,6 +52,7 @@ impl<'a> Cluster<'a> {
             bin,
             configuration,
             options,
+            autoscalers: options.autoscalers,
             ports: [genuine, own],
         };
         let mut serve = cluster.population("serve");
@@ -58,6 +62,7 @@ impl<'a> Cluster<'a> {
             register_metrics(run, group, metrics_port)?;
         }
         project::stdout(&mut cluster.population("create"))?;
+        chart::install(run)?;
         Ok(cluster)
     }
 
@@ -66,58 +71,94 @@ impl<'a> Cluster<'a> {
         population
             .arg(command)
             .arg(format!("-kubeconfig={}", self.kubeconfig.display()))
-            .arg(format!("-autoscalers={}", self.options.autoscalers))
+            .arg(format!("-autoscalers={}", self.autoscalers))
             .arg(format!("-pods={PODS}"))
             .args(self.configuration.flags);
         population
     }
 
-    /// Runs a controller and measures what it costs in one window.
-    pub(super) fn costs(&mut self, controller: Controller) -> Result<Value> {
+    /// Runs a controller and measures what it costs in each window.
+    pub(super) fn costs(&mut self, controller: Controller) -> Result<Vec<Value>> {
         let id = self.start(controller, &[])?;
-        // Caches fill, and connections are made.
-        sleep(PERIOD);
-        let read = || {
-            controller
-                .metrics(self.ports[controller as usize])
-                .map(Metrics)
-        };
-        let server = self.processes.id("kube-apiserver");
-        let server = server.context("kube-apiserver has ended")?;
-        let window = window::measure([id, server], self.options, &read)?;
+        let windows = (0..self.options.windows).map(|_| self.window(controller, id));
+        let windows = windows.collect::<Result<_>>()?;
         self.stop()?;
-        Ok(window)
+        Ok(windows)
     }
 
     /// Runs a controller that logs each sync, which would add to its costs, and reads the periods from that log.
     pub(super) fn periods(&mut self, controller: Controller) -> Result<Value> {
-        self.start(controller, &[controller.logs_syncs()])?;
-        sleep(Duration::from_secs(self.options.seconds.into()));
-        self.stop()?;
-        periods::of(&fs::read_to_string(self.processes.log(controller.name()))?)
+        let seconds = Duration::from_secs(self.options.seconds.into());
+        self.with_periods(controller, &[], |_, _| {
+            sleep(seconds);
+            Ok(json!({}))
+        })
     }
 
-    /// Starts a controller, and then creates the autoscalers within one period, which spreads their syncs over it. Returns its id.
+    /// Measures costs and periods in the same window, with an autoscaler for only so many of the workloads.
+    pub(super) fn under_load(
+        &mut self,
+        controller: Controller,
+        flags: &[&str],
+        autoscalers: u32,
+    ) -> Result<Value> {
+        self.autoscalers = autoscalers;
+        self.with_periods(controller, flags, |cluster, id| {
+            cluster.window(controller, id)
+        })
+    }
+
+    /// What `measure` returns for the controller's process id, and the periods that end meanwhile.
+    fn with_periods(
+        &mut self,
+        controller: Controller,
+        flags: &[&str],
+        measure: impl FnOnce(&Self, u32) -> Result<Value>,
+    ) -> Result<Value> {
+        let id = self.start(controller, &[flags, &[controller.logs_syncs()]].concat())?;
+        let log = self.processes.log(controller.name());
+        let earlier = fs::read_to_string(&log)?.lines().count();
+        let mut measured = measure(self, id)?;
+        let periods = periods::of(&fs::read_to_string(&log)?, earlier)?;
+        self.stop()?;
+        for (key, value) in periods.as_object().into_iter().flatten() {
+            measured[key] = value.clone();
+        }
+        Ok(measured)
+    }
+
+    fn window(&self, controller: Controller, id: u32) -> Result<Value> {
+        let port = self.ports[controller as usize];
+        let server = self.processes.id("kube-apiserver");
+        let server = server.context("kube-apiserver has ended")?;
+        let read = || controller.metrics(port).map(Metrics);
+        window::measure([id, server], self.options, &read)
+    }
+
+    /// Starts a controller, and then creates the autoscalers within one period, which spreads their syncs over it. Returns its id
+    /// after the warm-up.
     fn start(&mut self, controller: Controller, flags: &[&str]) -> Result<u32> {
         let (name, port) = (controller.name(), self.ports[controller as usize]);
-        let mut command = match controller {
-            Controller::Genuine => controller.command(&self.bin.join(name), self.run, port),
-            Controller::Flyball => {
-                let mut command = controller.command(&self.options.flyball, self.run, port);
-                if self.configuration.has_fewer_statuses {
-                    command.arg("--status-min-interval=60s");
-                }
-                command.args(&self.options.flags);
-                command
+        let mut command;
+        match controller {
+            Controller::Genuine => {
+                command = controller.command(&self.bin.join(name), self.run, port);
+                command.args(self.configuration.genuine);
             }
-        };
-        command.args(self.configuration.limits).args(flags);
+            Controller::Flyball => {
+                command = chart::command(&self.options.flyball, self.run, port)?;
+                command.args(self.configuration.flyball);
+                command.args(&self.options.flags);
+            }
+        }
+        command.args(flags);
         let id = self.processes.start(name, &mut command)?;
         let answers = || controller.metrics(port).is_ok();
         self.processes.wait(name, READY_TRIES, answers)?;
         sleep(START);
         let over = format!("-over={PERIOD_SECONDS}s");
         project::stdout(self.population("autoscalers").arg(over))?;
+        sleep(WARM_UP);
         Ok(id)
     }
 
@@ -155,14 +196,14 @@ pub(super) fn register_metrics(run: &Path, group: &str, port: u16) -> Result<()>
         "apiservice",
         name,
     ];
-    kubectl(run, &wait)
+    kubectl(run, &wait).map(drop)
 }
 
-pub(super) fn kubectl(run: &Path, args: &[&str]) -> Result<()> {
+pub(super) fn kubectl(run: &Path, args: &[&str]) -> Result<String> {
     let mut command = Command::new(tools::kubectl()?);
     command
         .arg("--kubeconfig")
         .arg(run.join("kubeconfig"))
         .args(args);
-    project::stdout(&mut command).map(drop)
+    project::stdout(&mut command)
 }

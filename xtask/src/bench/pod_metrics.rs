@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 use super::cluster::{kubectl, register_metrics};
 use super::controller::{Controller, PERIOD_SECONDS};
 use super::options::number;
-use super::window::{cpu_ms, memory_mib};
-use super::{NO_RATE_LIMIT, PODS, machine, write};
+use super::window::{cpu_ms, idle_seconds, memory_mib, uptime_seconds};
+use super::{NO_RATE_LIMIT, PODS, machine, programs, write};
 use crate::realplane::{self, Processes};
 use crate::{golang, project, tools};
 
@@ -90,13 +90,11 @@ impl Options {
 pub(super) fn run(args: &[&str]) -> Result<()> {
     let options = Options::parse(args)?;
     let flyball = options.program()?;
-    let bin = realplane::build()?;
-    let kube = realplane::modules().join("kube");
-    golang::build(&kube, "./population", "-s -w", &bin.join("population"))?;
+    let bin = programs()?;
     let mut result = realplane::measured(|processes, run| {
         let mut cluster = Cluster::fill(processes, run, &bin, options.autoscalers)?;
-        let programs = cluster.with_sources(&flyball)?;
-        cluster.measure(&programs, FAST_SECONDS, options.seconds)
+        let ids = cluster.with_sources(&flyball)?;
+        cluster.measure(&ids, FAST_SECONDS, options.seconds)
     })?;
     let version = project::stdout(Command::new(&flyball).arg("version"))?;
     result["flyball"] = version.lines().next().into();
@@ -108,8 +106,8 @@ pub(super) fn run(args: &[&str]) -> Result<()> {
         let (prometheus, adapter) = (tools::prometheus()?, adapter()?);
         result["usual"] = realplane::measured(|processes, run| {
             let mut cluster = Cluster::fill(processes, run, &bin, options.usual)?;
-            let programs = cluster.with_adapter(&prometheus, &adapter)?;
-            cluster.measure(&programs, PERIOD_SECONDS, options.seconds)
+            let ids = cluster.with_adapter(&prometheus, &adapter)?;
+            cluster.measure(&ids, PERIOD_SECONDS, options.seconds)
         })?;
         write(&file, &result)?;
     }
@@ -185,6 +183,8 @@ impl<'a> Cluster<'a> {
         let mut command =
             Controller::Flyball.with_period(FAST_SECONDS, flyball, self.run, self.ports[1]);
         command.args(["--pod-metrics", "--pod-metrics-host-network"]);
+        // As in the chart.
+        command.arg("--concurrent-horizontal-pod-autoscaler-syncs=20");
         Ok(vec![self.start(Controller::Flyball, command)?])
     }
 
@@ -254,6 +254,7 @@ impl<'a> Cluster<'a> {
             |of: fn(u32) -> Result<f64>| programs.iter().map(|id| of(*id)).sum::<Result<f64>>();
         let mut jump = self.population("jump");
         jump.arg(format!("-over={seconds}s"));
+        let (before, idle_before) = (uptime_seconds()?, idle_seconds()?);
         let (printed, cpu, memory) = scope(|scope| {
             let jumps = scope.spawn(|| project::stdout(&mut jump));
             let (before, mut memory) = (sum(cpu_ms)?, 0.0_f64);
@@ -265,6 +266,7 @@ impl<'a> Cluster<'a> {
             let printed = jumps.join().ok().context("the jumps have failed")??;
             anyhow::Ok((printed, cpu, memory))
         })?;
+        let idle = (idle_seconds()? - idle_before) / (uptime_seconds()? - before);
         let jumps: Value = serde_json::from_str(&printed)?;
         let mut reactions: Vec<f64> = serde_json::from_value(jumps["reactions"].clone())?;
         let missing = self.autoscalers as usize - reactions.len();
@@ -282,6 +284,7 @@ impl<'a> Cluster<'a> {
             "reactionP99Seconds": percentile(&reactions, 99),
             "reactionMaxSeconds": percentile(&reactions, 100),
             "cores": cpu / 1000.0 / f64::from(seconds),
+            "idleCores": idle,
             "memoryMib": memory,
         }))
     }

@@ -42,12 +42,13 @@ pub(super) fn measure(
 ) -> Result<Value> {
     let (seconds, before) = (options.seconds, read()?);
     let [own, server] = [cpu_ms(ids[0])?, cpu_ms(ids[1])?];
-    let mut memory = Vec::new();
+    let (mut memory, began, idle) = (Vec::new(), uptime_seconds()?, idle_seconds()?);
     for _ in 0..seconds {
         sleep(Duration::from_secs(1));
         memory.push(memory_mib(ids[0])?);
     }
     let [own, server] = [cpu_ms(ids[0])? - own, cpu_ms(ids[1])? - server];
+    let (elapsed, idle) = (uptime_seconds()? - began, idle_seconds()? - idle);
     let after = read()?;
     let counted = |series: &str| after.total(series) - before.total(series);
     let syncs = counted(SYNCS);
@@ -58,7 +59,12 @@ pub(super) fn measure(
         "cpuMsPerSync": own / syncs,
         "serverCpuMsPerSync": server / syncs,
         "requestsPerSync": counted(REQUESTS) / syncs,
+        "syncsPerSecond": syncs / elapsed,
+        "cores": own / 1000.0 / elapsed,
+        "serverCores": server / 1000.0 / elapsed,
+        "idleCores": idle / elapsed,
         "memoryMib": median(memory),
+        "peakMemoryMib": status_mib(ids[0], "VmHWM:")?,
     }))
 }
 
@@ -85,9 +91,29 @@ pub(super) fn cpu_ms(id: u32) -> Result<f64> {
     Ok(f64::from(ticks) * TICK_MS)
 }
 
+/// On a saturated machine, a window lasts longer than the sum of its sleeps.
+pub(super) fn uptime_seconds() -> Result<f64> {
+    uptime_field(0)
+}
+
+/// How long all cores together have had nothing to do.
+pub(super) fn idle_seconds() -> Result<f64> {
+    uptime_field(1)
+}
+
+fn uptime_field(index: usize) -> Result<f64> {
+    let text = fs::read_to_string("/proc/uptime")?;
+    let field = text.split_whitespace().nth(index);
+    Ok(field.unwrap_or_default().parse()?)
+}
+
 pub(super) fn memory_mib(id: u32) -> Result<f64> {
+    status_mib(id, "VmRSS:")
+}
+
+fn status_mib(id: u32, field: &str) -> Result<f64> {
     let text = fs::read_to_string(format!("/proc/{id}/status")).context("a process has ended")?;
-    let line = text.lines().find_map(|line| line.strip_prefix("VmRSS:"));
+    let line = text.lines().find_map(|line| line.strip_prefix(field));
     let kib = line.and_then(|line| line.split_whitespace().next()?.parse::<f64>().ok());
     Ok(kib.context("the process has ended")? / 1024.0)
 }

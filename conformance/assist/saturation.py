@@ -1,0 +1,98 @@
+"""Flyball on an API server whose seats for workloads are all taken, as the chart's ServiceAccount. With the chart's
+FlowSchema it keeps its Lease, and it waits as long as each 429 asks it to. Without the FlowSchema it loses the Lease."""
+
+import contextlib
+import itertools
+import json
+import threading
+import time
+from collections import defaultdict
+from collections.abc import Iterator
+from datetime import datetime
+from functools import partial
+from pathlib import Path
+
+from beside import EXTERNAL, Cluster, Object, Queues, Workload, command_line, run_side_by_side, until
+from release import Release
+
+SECONDS = 45
+CLIENTS = 40
+"""More than the server has seats for workloads; the task starts it with few."""
+
+
+@contextlib.contextmanager
+def saturated(cluster: Cluster, queues: Queues) -> Iterator[None]:
+    """Another ServiceAccount reads a metric whose adapter takes very long. Each such request keeps its seat."""
+    queues["stuck"], queues.slow["stuck"] = 0, SECONDS + 10
+    token = cluster.api("POST", "/api/v1/namespaces/default/serviceaccounts/default/token", {"spec": {}})
+    over = threading.Event()
+
+    def read() -> None:
+        while not over.is_set():
+            with contextlib.suppress(OSError):
+                path = f"/apis/{EXTERNAL}/v1beta1/namespaces/default/stuck"
+                cluster.api("GET", path, token=token["status"]["token"])
+
+    for _ in range(CLIENTS):
+        threading.Thread(target=read, daemon=True).start()
+    yield
+    over.set()
+
+
+def requests_of(cluster: Cluster, user: str, since: float) -> list[Object]:
+    """From the server's audit log, with the times `begin` and `end` in seconds."""
+
+    def seconds(text: str) -> float:
+        return datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp()
+
+    lines = Path(cluster.state["audit_log"]).read_text().splitlines()[:-1]
+    own = [one for one in map(json.loads, lines) if one["user"].get("username") == user and one["verb"] != "watch"]
+    own = [one | {"begin": seconds(one["requestReceivedTimestamp"]), "end": seconds(one["stageTimestamp"])} for one in own]
+    return sorted((one for one in own if one["begin"] > since), key=lambda one: one["begin"])
+
+
+def keeps_its_lease_and_backs_off(cluster: Cluster) -> None:
+    queues, release = Queues(cluster), Release(cluster, "flyball", {"new": cluster.binary})
+    cluster.tool("kubectl", "create", "clusterrole", "reader", "--verb=list", f"--resource=*.{EXTERNAL}")
+    binding = ("clusterrolebinding", "reader", "--clusterrole=reader", "--serviceaccount=default:default")
+    cluster.tool("kubectl", "create", *binding)
+    workloads = [Workload(cluster, f"web-{number}") for number in range(30)]
+    for workload in workloads:
+        queues[workload.name] = 20
+        workload.create(workload.manifest())
+    release.install("mode=replace,image.tag=new,replicaCount=1")
+    leader = release.replicas[0].process
+    queues.await_looks(workloads[-1].name, 2)
+    with saturated(cluster, queues):
+        began = time.time() + 5
+        time.sleep(SECONDS)
+        requests, lasted = requests_of(cluster, release.user, began), time.time() - began
+    assert leader.poll() is None, "it has lost its Lease"
+    leases = [one for one in requests if "/leases/" in one["requestURI"]]
+    renewals = [one["end"] for one in leases if one["verb"] == "update" and one["responseStatus"]["code"] == 200]
+    longest = max(later - earlier for earlier, later in itertools.pairwise([began, *renewals, began + lasted]))
+    by_path = defaultdict(list)
+    for one in requests:
+        if one not in leases:
+            by_path[one["requestURI"]].append(one)
+    pairs = [pair for same in by_path.values() for pair in itertools.pairwise(same)]
+    pauses = [later["begin"] - earlier["end"] for earlier, later in pairs if earlier["responseStatus"]["code"] == 429]
+    others = len(requests) - len(leases)
+    print(f"the Lease was renewed at least every {longest:.1f} s; {others / lasted:.1f} other requests a second")
+    print(f"{len(pauses)} requests were repeated after a 429, at the earliest after {min(pauses, default=0):.1f} s")
+    # Without the flood, each of the autoscalers sends two requests every three seconds.
+    assert longest < 5 and others / lasted < len(workloads) / 3
+    queues["web-0"] = 40
+    workloads[0].await_size(4)
+    cluster.tool("kubectl", "delete", "flowschema", "flyball-lease")
+    with saturated(cluster, queues):
+        until("the loss of the Lease without the FlowSchema", lambda: leader.poll() is not None)
+
+
+def main() -> None:
+    with Cluster(command_line().parse_args()) as cluster:
+        run_side_by_side({"saturation": partial(keeps_its_lease_and_backs_off, cluster)})
+
+
+if __name__ == "__main__":
+    main()

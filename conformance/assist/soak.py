@@ -1,0 +1,134 @@
+"""Three releases of the chart run for a long time: twins with all features, assist mode and a shadow. The load moves,
+and pods and autoscalers come and go. Each keeps its leader for two thirds of the time; then the leaders change three
+times. It fails if memory, tasks, connections or writes keep growing, or if a replica count is wrong."""
+
+import itertools
+import re
+import statistics
+import time
+from collections import defaultdict
+from functools import partial
+from pathlib import Path
+
+from beside import Cluster, command_line, run_side_by_side
+from fleet import NATIVE, PREFIX, TWINS, Fleet
+from release import Release, Replica
+
+PERIOD = "--horizontal-pod-autoscaler-sync-period=10s"
+RELEASES = {
+    "twin": "podMetrics.enabled=true,podMetrics.hostNetwork=true,history.enabled=true,idlePodsFirst.enabled=true,"
+    f"extraArgs={{{PERIOD},--explain-events,--record=records}}",
+    "assist": f"crds.install=false,extraArgs={{{PERIOD}}}",
+    "shadow": f"crds.install=false,extraArgs={{{PERIOD}}}",
+}
+OPTIONS = {
+    f"{PREFIX}fallback-replicas": "6",
+    f"{PREFIX}schedule": "2 from 0 * * * * to 30 * * * * in Europe/Berlin",
+    f"{PREFIX}safer-rules": "count-owned-pods-only,no-growth-below-target",
+}
+SAMPLES = 90
+"""With the default length, one a minute."""
+NOISE = {"memory, MiB": 2, "tasks": 20, "connections": 10, "writes a minute": 20}
+"""What a value may grow by, in addition to a tenth."""
+LEADERS_CHANGE = (60, 70, 80)
+WARM_UP = 12
+"""Samples until windows and caches are full."""
+
+Series = dict[tuple[str, str], list[float]]
+
+
+def populate(fleet: Fleet) -> None:
+    for number in range(8):
+        fleet.add(f"queue-{number}", "queue", TWINS, OPTIONS)
+        fleet.add(f"cpu-{number}", "cpu", TWINS, {f"{PREFIX}scale-down-order": "least-loaded"})
+        fleet.add(f"source-{number}", "source", TWINS)
+        fleet.add(f"assisted-{number}", "queue", NATIVE)
+
+
+def measure(replica: Replica) -> dict[str, float]:
+    """The writes are those since its start."""
+    assert replica.process.poll() is None, f"the process of {replica.log} has ended"
+    process = Path(f"/proc/{replica.process.pid}")
+    sockets = sum("socket" in str(file.resolve()) for file in (process / "fd").iterdir())
+    # Pages of the program file come and go with the memory of the machine.
+    memory = int(re.findall(r"RssAnon:\s+(\d+)", (process / "status").read_text())[0]) / 1024
+    writes = replica.total(r'rest_client_requests_total\{.*method="(?!GET)')
+    return dict(zip(NOISE, (memory, replica.total("flyball_tasks"), sockets, writes), strict=True))
+
+
+def growth(values: list[float], noise: float) -> str:
+    """How a value has grown, in words; empty if it has not."""
+    steady = values[WARM_UP : LEADERS_CHANGE[0]]
+    third = len(steady) // 3
+    parts = [statistics.median(steady[start : start + third]) for start in (0, third, 2 * third)]
+    if all(earlier < later for earlier, later in itertools.pairwise(parts)) and parts[2] > 1.1 * parts[0] + noise:
+        return "keeps growing"
+    is_higher = statistics.median(values[LEADERS_CHANGE[-1] :]) > 1.25 * max(parts) + noise
+    return "is higher after the changes of leader" if is_higher else ""
+
+
+def change_leader(release: Release, is_crash: bool) -> None:
+    leader = release.leader()
+    release.replicas.remove(leader)
+    (leader.process.kill if is_crash else leader.process.terminate)()
+    leader.process.wait()
+    release.start_replica()
+
+
+def soak(cluster: Cluster, minutes: float) -> None:
+    fleet, series = Fleet(cluster, load_seconds=120), defaultdict[tuple[str, str], list[float]](list)
+    cluster.start_built_in("10s")
+    releases = {mode: Release(cluster, f"flyball-{mode}", {"new": cluster.binary}) for mode in RELEASES}
+    for mode, release in releases.items():
+        release.install(f"mode={mode},image.tag=new,{RELEASES[mode]}")
+    populate(fleet)
+    fleet.move()
+    began, writes = time.time(), dict[Path, tuple[float, float]]()
+    for sample in range(SAMPLES):
+        if sample in LEADERS_CHANGE:
+            for mode in ("twin", "assist"):
+                change_leader(releases[mode], is_crash=sample != LEADERS_CHANGE[1])
+        collection = (TWINS, NATIVE)[sample % 2]
+        fleet.add(f"brief-{sample}", "queue", collection)
+        end = began + 60 * minutes * (sample + 1) / SAMPLES
+        while (left := end - time.time()) > 0:
+            fleet.replace_a_pod()
+            time.sleep(min(left, 5))
+        fleet.remove(f"brief-{sample}", collection)
+        fleet.check()
+        for mode, release in releases.items():
+            leader = release.leader()
+            values, now = measure(leader), time.time()
+            earlier, since = writes.get(leader.log, (0, now - 60 * minutes / SAMPLES))
+            writes[leader.log] = (values["writes a minute"], now)
+            values["writes a minute"] = (values["writes a minute"] - earlier) * 60 / (now - since)
+            for name, value in values.items():
+                series[mode, name].append(value)
+            if sample % 10 == 9:
+                print(f"{(now - began) / 60:.0f} min, {mode}: {({k: round(v, 1) for k, v in values.items()})}", flush=True)
+    fleet.settle()
+    report(series, fleet.scalings)
+    refusals = [line for release in releases.values() for line in release.refusals()]
+    assert not refusals, refusals[:3]
+
+
+def report(series: Series, scalings: int) -> None:
+    """Prints the median of each sixth of the time, and fails if a value has grown."""
+    print(f"{scalings} scaling actions, none of them wrong")
+    verdicts = {key: growth(values, NOISE[key[1]]) for key, values in series.items()}
+    for (mode, name), values in series.items():
+        medians = [statistics.median(values[start : start + SAMPLES // 6]) for start in range(0, SAMPLES, SAMPLES // 6)]
+        print(f"{mode:7}{name:16}{''.join(f'{median:8.1f}' for median in medians)}  {verdicts[mode, name]}", flush=True)
+    assert not any(verdicts.values()), "a value has grown"
+
+
+def main() -> None:
+    parser = command_line()
+    parser.add_argument("--minutes", type=float, default=90)
+    arguments = parser.parse_args()
+    with Cluster(arguments) as cluster:
+        run_side_by_side({"soak": partial(soak, cluster, arguments.minutes)})
+
+
+if __name__ == "__main__":
+    main()

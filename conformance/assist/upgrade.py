@@ -1,0 +1,119 @@
+"""`helm upgrade` from the last release, `helm rollback` to it, and an upgrade with `--reuse-values`, in one mode of the
+chart, while the load moves."""
+
+import itertools
+import json
+import time
+from functools import partial
+from pathlib import Path
+
+from beside import PERIOD, Cluster, Object, command_line, run_side_by_side, until
+from fleet import NATIVE, PODS, PREFIX, SOURCES, TWINS, Fleet
+from release import CHART, LEASE_SECONDS, Release
+
+BUILT_IN = 10
+VALUES = "podMetrics.enabled=true,podMetrics.hostNetwork=true,history.enabled=true,idlePodsFirst.enabled=true"
+VALUES += f",extraArgs={{--horizontal-pod-autoscaler-sync-period={BUILT_IN}s}}"
+ONE_POD_IN_HALF_AN_HOUR = {"stabilizationWindowSeconds": 0, "policies": [{"type": "Pods", "value": 1, "periodSeconds": 1800}]}
+MARKS = ("6003", "flyball-assist", "LentToFlyball", "deletion-cost")
+
+
+def populate(fleet: Fleet, mode: str) -> None:
+    """Every mode gets all kinds of objects. A workload that no controller of this mode can scale keeps its two pods."""
+    own, acts = (TWINS if mode == "twin" else NATIVE), mode in ("twin", "replace")
+    for number in range(3):
+        fleet.add(f"queue-{number}", "queue", own)
+        fleet.add(f"cpu-{number}", "cpu", own, {f"{PREFIX}scale-down-order": "least-loaded"})
+        fleet.add(f"source-{number}", "source", own).fixed = None if acts else 2
+    fleet.add("other-kind", "queue", NATIVE if mode == "twin" else TWINS).fixed = None if mode == "twin" else 2
+    # In assist mode, an HPA that Argo CD tracks gets another mark.
+    tracking = {"argocd.argoproj.io/tracking-id": "shop:autoscaling/HorizontalPodAutoscaler:default/tracked"}
+    fleet.add("tracked", "queue", own, tracking)
+    if acts:
+        paused = fleet.add("paused", "queue", own, {f"{PREFIX}paused": "all"})
+        fleet.set_load(paused, 6)
+        paused.fixed = 2
+    # Without the stored history, each new leader would remove another pod.
+    slow = fleet.add("slow", "queue", own, behavior={"scaleDown": ONE_POD_IN_HALF_AN_HOUR})
+    fleet.cluster.tool("kubectl", "scale", "deployment/slow", "--replicas=6")
+    fleet.await_replicas(slow, 5)
+    slow.fixed = 5
+
+
+def objects(cluster: Cluster) -> Object:
+    """What users have written, and the ConfigMaps of the history."""
+    paths = (NATIVE, TWINS, SOURCES, "/api/v1/namespaces/flyball/configmaps")
+    items = [item for path in paths for item in cluster.api("GET", path)["items"]]
+    return {item["metadata"]["uid"]: (item["metadata"]["name"], item.get("spec")) for item in items}
+
+
+def marked(cluster: Cluster) -> list[str]:
+    """The names of the HPAs and pods with something that Flyball should only add for a short time."""
+
+    def is_marked(item: Object) -> bool:
+        metadata = item["metadata"]
+        managers = [entry["manager"] for entry in metadata["managedFields"]]
+        text = json.dumps([item["spec"].get(part) for part in ("metrics", "behavior")])
+        return any(mark in text + json.dumps([metadata.get("annotations"), managers]) for mark in MARKS)
+
+    items = cluster.api("GET", NATIVE)["items"] + cluster.api("GET", PODS)["items"]
+    return [item["metadata"]["name"] for item in items if is_marked(item)]
+
+
+def longest_delay(fleet: Fleet, user: str, since: float, period: int) -> float:
+    """The most seconds by which a read of a queue came later than one period after the last."""
+    delays = []
+    for name in ("queue-0", "queue-1", "queue-2"):
+        reads = zip(fleet.queues.reads, fleet.queues.read_times, strict=False)
+        times = [since, *(at for read, at in reads if read == (name, user) and at > since), time.time()]
+        delays += [later - earlier - period for earlier, later in itertools.pairwise(times)]
+    return max(delays)
+
+
+def upgrade_and_go_back(cluster: Cluster, mode: str, old_chart: Path, old_program: Path) -> None:
+    fleet = Fleet(cluster, load_seconds=40)
+    release = Release(cluster, "flyball", {"old": old_program, "new": cluster.binary})
+    if mode != "replace":
+        cluster.start_built_in(f"{BUILT_IN}s")
+    values = f"mode={mode},{VALUES}"
+    release.install(f"{values},image.tag=old", old_chart)
+    populate(fleet, mode)
+    before, began = objects(cluster), time.time()
+    fleet.move()
+    for words in (
+        ("upgrade", CHART, f"--set=image.repository=flyball,{values},image.tag=new"),
+        ("rollback", 1),
+        ("upgrade", CHART, "--reuse-values", "--set=image.tag=new"),
+        ("rollback", 1),
+    ):
+        time.sleep(25)
+        # The replicas are replaced in the middle of a scale-up.
+        tracked = fleet.members["tracked"]
+        fleet.set_load(tracked, min(tracked.replicas + 2, 16))
+        fleet.await_replicas(tracked, tracked.loads[-1][1])
+        release.helm(*words)
+        fleet.check()
+    time.sleep(25)
+    fleet.settle()
+    period = BUILT_IN if mode == "shadow" else PERIOD
+    delay = longest_delay(fleet, release.user, began, period)
+    print(f"{mode}: {fleet.scalings} scaling actions; the latest sync was {delay:.1f} s late", flush=True)
+    assert delay <= LEASE_SECONDS + period and fleet.scalings > 20
+    until(f"no marks; there were {marked(cluster)}", lambda: not marked(cluster))
+    after = objects(cluster)
+    assert after == before, [(one, after.get(uid)) for uid, one in before.items() if after.get(uid) != one]
+    assert not release.refusals(), release.refusals()[:3]
+
+
+def main() -> None:
+    parser = command_line()
+    parser.add_argument("mode", choices=["shadow", "assist", "twin", "replace"])
+    parser.add_argument("chart", type=Path, help="the chart of the last release")
+    parser.add_argument("program", type=Path, help="its program")
+    given = parser.parse_args()
+    with Cluster(given) as cluster:
+        run_side_by_side({given.mode: partial(upgrade_and_go_back, cluster, given.mode, given.chart, given.program)})
+
+
+if __name__ == "__main__":
+    main()
