@@ -137,7 +137,13 @@ pub(crate) fn with_http_add_on(args: &[&str]) -> Result<ExitCode> {
     let add_on = project::root().join("target/tools/http-add-on");
     if let [ISOLATED, flyball, rest @ ..] = args {
         realplane::with_programs(&programs, CONTROLLERS, |state| {
-            let files = [state, &programs, Path::new(flyball), &keda_folder(), &add_on];
+            let files = [
+                state,
+                &programs,
+                Path::new(flyball),
+                &keda_folder(),
+                &add_on,
+            ];
             foreground(python("with_http_add_on.py").args(files).args(rest))
         })?;
         return Ok(ExitCode::SUCCESS);

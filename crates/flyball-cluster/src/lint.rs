@@ -18,7 +18,11 @@ const RESOURCES: [Resource; 9] = [
         "VerticalPodAutoscaler",
     ),
     list::SCALED_OBJECTS,
-    Resource::new("http.keda.sh/v1beta1", "interceptorroutes", "InterceptorRoute"),
+    Resource::new(
+        "http.keda.sh/v1beta1",
+        "interceptorroutes",
+        "InterceptorRoute",
+    ),
     Resource::new("metrics.flyball.dev/v1", "metricsources", "MetricSource"),
     list::ROLLOUTS,
 ];

@@ -132,7 +132,9 @@ pub fn lint_deployed(
     let (items, mut comments) = report.read(files, read, config);
     let mut repositories = vec![("", Repository::new(items, files, Scope::Folders))];
     repositories.extend(report.read_groups(groups, config));
-    let notes = repositories.iter().flat_map(|(_, one)| one.notes.iter().cloned());
+    let notes = repositories
+        .iter()
+        .flat_map(|(_, one)| one.notes.iter().cloned());
     report.notes.extend(notes.collect::<BTreeSet<_>>());
     let is_checked = files_of(groups, files);
     comments.par_extend(is_checked.par_iter().flat_map(|(file, _)| {

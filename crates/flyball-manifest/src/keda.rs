@@ -154,8 +154,10 @@ impl ScaledObject {
     ) -> Self {
         let (others, own) = (others.into_iter(), object::namespace(object));
         Self::read_with(object, &|kind, name| {
-            let named = (others.clone()).filter(|one| one["kind"] == kind && object::name(one) == name);
-            let near = named.filter(|one| own.is_empty() || [own, ""].contains(&object::namespace(one)));
+            let named =
+                (others.clone()).filter(|one| one["kind"] == kind && object::name(one) == name);
+            let near =
+                named.filter(|one| own.is_empty() || [own, ""].contains(&object::namespace(one)));
             near.min_by_key(|one| object::namespace(one) != own)
         })
     }

@@ -23,9 +23,13 @@ impl Repository {
             }
             let scaled = self.scaled_object(item);
             let unknown = scaled.about(Concern::Unknown);
-            for Remark { field, message, .. } in unknown.filter(|one| http::is_reference(&one.field)) {
+            for Remark { field, message, .. } in
+                unknown.filter(|one| http::is_reference(&one.field))
+            {
                 let (file, name) = (&item.file, item.name());
-                self.notes.push(format!("{file}: {field} of the ScaledObject {name} is not checked: {message}"));
+                self.notes.push(format!(
+                    "{file}: {field} of the ScaledObject {name} is not checked: {message}"
+                ));
             }
             self.items[number].stands_for = Some(scaled.unpaused);
         }

@@ -89,15 +89,22 @@ pub fn is_reference(field: &str) -> bool {
 /// `s0-http_shop_rate`, that is `InterceptorRoute/shop spec.scalingMetric.requestRate.targetValue`.
 pub fn place_of_target(metric: &str) -> Option<String> {
     let (_, name) = metric.split_once('-')?;
-    if let Some((_, object)) = name.strip_prefix("http-").and_then(|rest| rest.split_once("_002F")) {
-        return Some(format!("{HTTP_SCALED_OBJECT}/{object} targetValue in spec.scalingMetric"));
+    if let Some((_, object)) = name
+        .strip_prefix("http-")
+        .and_then(|rest| rest.split_once("_002F"))
+    {
+        return Some(format!(
+            "{HTTP_SCALED_OBJECT}/{object} targetValue in spec.scalingMetric"
+        ));
     }
     let (route, field) = match name.strip_prefix("http_")?.rsplit_once('_')? {
         (route, "concurrency") => (route, "concurrency"),
         (route, "rate") => (route, "requestRate"),
         _ => return None,
     };
-    Some(format!("{ROUTE}/{route} spec.scalingMetric.{field}.targetValue"))
+    Some(format!(
+        "{ROUTE}/{route} spec.scalingMetric.{field}.targetValue"
+    ))
 }
 
 #[cfg(test)]
@@ -119,10 +126,19 @@ mod tests {
         if let Some(obstacle) = scaled.obstacle() {
             return Err(obstacle.message.clone());
         }
-        let metrics = scaled.unpaused["spec"]["metrics"].as_array().unwrap().iter();
+        let metrics = scaled.unpaused["spec"]["metrics"]
+            .as_array()
+            .unwrap()
+            .iter();
         let metrics = metrics.map(|one| &one["external"]);
         Ok(metrics
-            .map(|one| format!("{} {}", one["metric"]["name"], one["target"]["averageValue"]).replace('"', ""))
+            .map(|one| {
+                format!(
+                    "{} {}",
+                    one["metric"]["name"], one["target"]["averageValue"]
+                )
+                .replace('"', "")
+            })
             .collect())
     }
 
@@ -130,7 +146,10 @@ mod tests {
     fn a_route_has_a_metric_for_each_target() {
         let spec = json!({"scalingMetric": {"requestRate": {"targetValue": 20}, "concurrency": {"targetValue": 5}}});
         let metrics = read("interceptorRoute", ROUTE, &spec).unwrap();
-        assert_eq!(metrics, ["s0-http_shop_concurrency 5", "s0-http_shop_rate 20"]);
+        assert_eq!(
+            metrics,
+            ["s0-http_shop_concurrency 5", "s0-http_shop_rate 20"]
+        );
     }
 
     #[test]
@@ -138,8 +157,14 @@ mod tests {
         for (spec, target) in [
             (json!({}), 100),
             (json!({"targetPendingRequests": 7}), 7),
-            (json!({"targetPendingRequests": 7, "scalingMetric": {"concurrency": {}}}), 100),
-            (json!({"scalingMetric": {"requestRate": {"targetValue": 20}, "concurrency": {"targetValue": 5}}}), 20),
+            (
+                json!({"targetPendingRequests": 7, "scalingMetric": {"concurrency": {}}}),
+                100,
+            ),
+            (
+                json!({"scalingMetric": {"requestRate": {"targetValue": 20}, "concurrency": {"targetValue": 5}}}),
+                20,
+            ),
         ] {
             let metrics = read("httpScaledObject", HTTP_SCALED_OBJECT, &spec).unwrap();
             assert_eq!(metrics, [format!("s0-http-store_002Fshop {target}")]);
@@ -162,7 +187,10 @@ mod tests {
     #[test]
     fn the_name_of_a_metric_says_where_its_target_is() {
         let place = place_of_target("s1-http_my-shop_rate").unwrap();
-        assert_eq!(place, "InterceptorRoute/my-shop spec.scalingMetric.requestRate.targetValue");
+        assert_eq!(
+            place,
+            "InterceptorRoute/my-shop spec.scalingMetric.requestRate.targetValue"
+        );
         let place = place_of_target("s0-http-store_002Fshop").unwrap();
         assert!(place.starts_with("HTTPScaledObject/shop "));
         assert_eq!(place_of_target("s0-prometheus-http_requests_rate"), None);

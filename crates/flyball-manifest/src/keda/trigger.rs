@@ -315,7 +315,10 @@ impl Reader<'_> {
                 return Some(vec![self.foreign()?]);
             }
             let message = format!("its target is in the {kind} {name}, which is missing");
-            let advice = format!("add it, for example from `kubectl get {} {name} -o yaml`", kind.to_lowercase());
+            let advice = format!(
+                "add it, for example from `kubectl get {} {name} -o yaml`",
+                kind.to_lowercase()
+            );
             self.remark(Concern::Unknown, &field, message, &advice);
             return None;
         };
@@ -327,8 +330,14 @@ impl Reader<'_> {
             self.remark(Concern::Unknown, &field, message, advice);
         }
         if self.field("targetValue").is_some() {
-            let message = format!("the HTTP add-on ignores targetValue, and uses that of the {kind} {name}");
-            self.remark(Concern::Ineffective, ".metadata.targetValue", message, "remove it");
+            let message =
+                format!("the HTTP add-on ignores targetValue, and uses that of the {kind} {name}");
+            self.remark(
+                Concern::Ineffective,
+                ".metadata.targetValue",
+                message,
+                "remove it",
+            );
         }
         for window in metrics.iter().filter_map(|metric| metric.window.as_ref()) {
             let message = format!(
