@@ -4,6 +4,7 @@ mod additions;
 mod assisting;
 mod extras;
 mod feed;
+mod reading;
 mod scale_watches;
 mod syncs;
 mod unserved;
@@ -31,7 +32,6 @@ use crate::events::sink::{self, EventSink};
 use crate::gates::Gate;
 use crate::key::ObjectKey;
 use crate::metrics::apis::MetricsClient;
-use crate::scale::client::ScaleClient;
 use crate::schedule::lanes::Lanes;
 use crate::schedule::lanes::health::Health;
 use crate::schedule::limit::Rates;
@@ -39,7 +39,6 @@ use crate::schedule::queue_metrics::QueueMetrics;
 use crate::schedule::workqueue::WorkQueue;
 use crate::shadow::watching::Watching;
 use crate::sync::act::Actor;
-use crate::sync::gather::Gatherer;
 pub use crate::sync::history::HistoryPlace;
 use crate::sync::reconcile::Reconciler;
 use crate::sync::report::Observer;
@@ -175,7 +174,7 @@ impl Parts {
         let (recorder, sink) = sink::channel(client(config.rate), clock.clone());
         let handler = handler(&config, &clock, queue_metrics, monitor.clone());
         let records = handler.records.clone();
-        let gatherer = gatherer((&config, &extras), client, records.clone(), &clock);
+        let gatherer = reading::gatherer((&config, &extras), client, records.clone(), &clock);
         let (pods, mapper) = (gatherer.pods.clone(), gatherer.mapper.clone());
         let metrics = gatherer.metrics.clone();
         let actor = Actor {
@@ -399,29 +398,6 @@ impl Parts {
         let transport = feed.through(self.transport.clone(), failed);
         let metrics = self.client_metrics.clone();
         ApiClient::new(transport, self.clock.clone(), self.config.rate, metrics)
-    }
-}
-
-/// What reads for a sync. `client` makes a client with its own rate limit.
-fn gatherer(
-    (config, extras): (&Config, &Extras),
-    client: impl Fn(Rate) -> ApiClient,
-    records: Records,
-    clock: &Clock,
-) -> Gatherer {
-    let mapper = RestMapper::new(client(config.rate));
-    let mut metrics =
-        MetricsClient::new(client(UNLIMITED), mapper.clone()).with_sources(extras.sources.clone());
-    if config.shares_reads() {
-        metrics = metrics.with_shared_reads(clock, config.rate, config.namespaces.is_empty());
-    }
-    Gatherer {
-        mapper,
-        scales: ScaleClient::new(client(UNLIMITED)),
-        metrics,
-        pods: SharedPodIndex::default(),
-        records,
-        clock: clock.clone(),
     }
 }
 

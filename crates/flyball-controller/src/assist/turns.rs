@@ -18,8 +18,8 @@ use crate::schedule::overdue::Due;
 
 pub(crate) struct Turns {
     rates: Rates,
-    /// One for each [`RateLimit`].
-    buckets: Mutex<[Option<TokenBucket>; 2]>,
+    /// One for each [`MetricsApi`]. That of resource metrics is also for all other requests.
+    buckets: Mutex<[Option<TokenBucket>; 3]>,
     lateness: Lateness,
     clock: Clock,
 }
@@ -36,10 +36,14 @@ impl Turns {
 
     /// Waits until the metrics of an HPA may be read. Returns an event if the waits keep it from its period.
     pub(super) async fn wait(&self, hpa: &HorizontalPodAutoscaler, period: Span) -> Option<Event> {
-        let mut apis = (hpa.spec.metrics.iter()).map(|metric| MetricsApi::of_type(&metric.r#type));
-        let api = apis.find(|api| *api != MetricsApi::Resource);
+        let apis = (hpa.spec.metrics.iter()).map(|metric| MetricsApi::of_type(&metric.r#type));
         let asked_ms = self.clock.now_ms();
-        let (limit, wait) = self.reserve(&Backend::Metrics(api.unwrap_or(MetricsApi::Resource)));
+        // Without a limit of their own, the reads of one HPA count as one.
+        let of_adapters =
+            apis.filter(|api| *api != MetricsApi::Resource && self.rates.adapter.is_some());
+        let waits = of_adapters.map(|api| self.reserve(api));
+        let longest = waits.max_by_key(|(_, wait)| *wait);
+        let (limit, wait) = longest.unwrap_or_else(|| self.reserve(MetricsApi::Resource));
         if !wait.is_zero() {
             self.clock.sleep(wait).await;
         }
@@ -55,7 +59,7 @@ impl Turns {
 
     /// Waits for a turn that reads no metrics.
     pub(super) async fn wait_for_api_server(&self) {
-        let (_, wait) = self.reserve(&Backend::WriteStatus);
+        let (_, wait) = self.reserve(MetricsApi::Resource);
         if !wait.is_zero() {
             self.clock.sleep(wait).await;
         }
@@ -66,10 +70,10 @@ impl Turns {
         self.lateness.forget(hpa);
     }
 
-    fn reserve(&self, backend: &Backend) -> (RateLimit, Duration) {
-        let ((limit, rate), now_ms) = (self.rates.of(backend), self.clock.now_ms());
+    fn reserve(&self, api: MetricsApi) -> (RateLimit, Duration) {
+        let ((limit, rate), now_ms) = (self.rates.of(&Backend::Metrics(api)), self.clock.now_ms());
         let mut buckets = self.buckets.lock().unwrap_or_else(PoisonError::into_inner);
-        let bucket = buckets[limit as usize]
+        let bucket = buckets[api as usize]
             .get_or_insert_with(|| TokenBucket::new(rate.per_second, rate.burst, now_ms));
         (limit, bucket.reserve(now_ms))
     }

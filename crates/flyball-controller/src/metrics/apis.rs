@@ -98,6 +98,8 @@ pub struct Described<'a> {
 #[derive(Clone, Debug)]
 pub struct MetricsClient {
     client: ApiClient,
+    /// For the values of custom and of external metrics.
+    adapters: [ApiClient; 2],
     mapper: RestMapper,
     custom_version: Arc<Mutex<Option<&'static str>>>,
     lists: Option<SharedLists>,
@@ -109,6 +111,7 @@ impl MetricsClient {
     /// A client that shares the rate limit of `client`.
     pub fn new(client: ApiClient, mapper: RestMapper) -> Self {
         Self {
+            adapters: [client.clone(), client.clone()],
             client,
             mapper,
             custom_version: Arc::default(),
@@ -116,6 +119,15 @@ impl MetricsClient {
             external: None,
             sources: None,
         }
+    }
+
+    /// The same client with a limit for each adapter. A sync has already waited for its turn when it asks, so this only delays
+    /// requests while others are being repeated, as after a 429.
+    pub(crate) fn with_adapter_rate(mut self, rate: Option<Rate>) -> Self {
+        if let Some(rate) = rate {
+            self.adapters = [self.client.with_rate(rate), self.client.with_rate(rate)];
+        }
+        self
     }
 
     /// The same client with the MetricSources. Its own methods only ask the APIs.
@@ -239,8 +251,8 @@ impl MetricsClient {
             resource: &resource,
             name: "",
         };
-        let list: ExternalList = self
-            .client
+        let [_, external] = &self.adapters;
+        let list: ExternalList = external
             .object(Call::get(path, asked))
             .await
             .map_err(|cause| fetch("external", cause))?;
@@ -302,7 +314,8 @@ impl MetricsClient {
             resource: &resource,
             name: rest.first().copied().unwrap_or_default(),
         };
-        Ok(self.client.object(Call::get(&path, asked)).await?)
+        let [custom, _] = &self.adapters;
+        Ok(custom.object(Call::get(&path, asked)).await?)
     }
 
     /// The preferred version if this client knows it, else the first known one in the server's
