@@ -33,13 +33,13 @@ replicaCount: 2
 # Namespaces with commas between, such as shop,office. Flyball then serves only these, and gets a Role in each instead of a ClusterRole.
 watchNamespace: ""
 
-# Rate limits. If extraArgs has --kube-api-qps, that flag is the limit for everything, and these values are not used.
+# Rate limits. If extraArgs has --kube-api-qps, that flag replaces `apiServer` and the default of `adapters`.
 requestsPerSecond:
   # For each kind of request, such as writes of statuses. 5,000 HPAs with a sync period of 15 seconds need 334.
   apiServer: 500
   # For each of the custom and external metrics APIs. Priority and Fairness doesn't protect an adapter, or the queues behind KEDA.
-  # 20 are enough for 300 metrics with a sync period of 15 seconds, or 60 with 3 seconds.
-  adapters: 20
+  # The default of 20 is enough for 300 metrics with a sync period of 15 seconds, or 60 with 3 seconds.
+  adapters: null
 
 # Feature gates, such as HPAConfigurableSyncPeriod=true.
 featureGates: ""

@@ -80,3 +80,14 @@ helm.sh/hook: pre-delete
 helm.sh/hook-weight: {{ . | quote }}
 helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end -}}
+
+{{/* An API server refuses a request above the limit, so a lower limit of the user also lowers the default request. */}}
+{{- define "flyball.resources" -}}
+{{- $resources := deepCopy (.Values.resources | default dict) -}}
+{{- $limit := toString ($resources.limits).memory -}}
+{{- $isLow := and (regexMatch "^[0-9]+Mi?$" $limit) (lt (int (regexFind "^[0-9]+" $limit)) 168) -}}
+{{- if and $isLow (eq (toString ($resources.requests).memory) "160Mi") -}}
+{{- $_ := set $resources.requests "memory" $limit -}}
+{{- end -}}
+{{- toYaml $resources -}}
+{{- end -}}

@@ -62,6 +62,8 @@ spec:
             - --kube-api-qps={{ (.Values.requestsPerSecond).apiServer | default 500 | int }}
             - --kube-api-burst=100
             - --adapter-qps={{ (.Values.requestsPerSecond).adapters | default 20 | int }}
+            {{- else if (.Values.requestsPerSecond).adapters }}
+            - --adapter-qps={{ int .Values.requestsPerSecond.adapters }}
             {{- end }}
             {{- if ne .Values.mode "assist" }}
             - --concurrent-horizontal-pod-autoscaler-syncs=20
@@ -112,7 +114,7 @@ spec:
             preStop:
               sleep: {seconds: 5}
           {{- end }}
-          resources: {{- toYaml .Values.resources | nindent 12 }}
+          resources: {{- include "flyball.resources" . | nindent 12 }}
           securityContext: {{- toYaml .Values.securityContext | nindent 12 }}
           {{- $mounts := .Values.volumeMounts | default list }}
           {{- $volumes := .Values.volumes | default list }}

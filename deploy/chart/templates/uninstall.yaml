@@ -82,7 +82,7 @@ spec:
           image: {{ include "flyball.image" $ | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           args: [adopt, --to=native, {{ if $namespace }}--all, --namespace={{ $namespace }}{{ else }}--all-namespaces{{ end }}]
-          resources: {{- toYaml $.Values.resources | nindent 12 }}
+          resources: {{- include "flyball.resources" $ | nindent 12 }}
           securityContext: {{- toYaml $.Values.securityContext | nindent 12 }}
         {{- end }}
 {{- end }}

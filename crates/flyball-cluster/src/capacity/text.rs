@@ -68,7 +68,23 @@ fn one(demand: &Demand, limits: Limits, request: Duration) -> String {
         demand.busy_workers(request),
         limits.workers,
     );
+    if matches!(demand.controller, Controller::Flyball) {
+        text += &in_chart(demand);
+    }
     text
+}
+
+/// The chart has a higher limit than the flag, and one for adapters. A user who copied the flag would lower the first.
+fn in_chart(demand: &Demand) -> String {
+    let adapters = ["custom metrics", "external metrics"].map(|api| demand.requests.get(api));
+    let most = adapters.into_iter().flatten().copied().reduce(f64::max);
+    let adapters = most.map_or_else(String::new, |most| {
+        format!(", and .adapters (--adapter-qps) at least {}", most.ceil())
+    });
+    let server = demand.needed_requests();
+    format!(
+        "  with the Helm chart, set no flag: requestsPerSecond.apiServer must be at least {server}{adapters}\n"
+    )
 }
 
 /// The same figures for programs.

@@ -125,6 +125,10 @@ fn the_limits_for_a_large_cluster_are_the_default_and_extra_arguments_replace_th
         ),
         // This flag has always applied to adapters, too.
         ("extraArgs[0]=--kube-api-qps=5", &["--kube-api-qps=5"]),
+        (
+            "extraArgs[0]=--kube-api-qps=200,requestsPerSecond.adapters=5",
+            &["--adapter-qps=5", "--kube-api-qps=200"],
+        ),
     ] {
         let (_, objects, error) = rendered(&cluster, &[IMAGE, "--set", value]);
         let flags = objects
@@ -133,6 +137,17 @@ fn the_limits_for_a_large_cluster_are_the_default_and_extra_arguments_replace_th
         let flags = flags.filter_map(|line| Some(line.strip_prefix('-')?.to_owned()));
         let flags: Vec<_> = flags.filter(|flag| flag.contains("-qps=")).collect();
         assert_eq!(flags, limits, "{value}: {error}");
+    }
+}
+
+#[test]
+fn a_low_memory_limit_lowers_the_default_request() {
+    let cluster = cluster();
+    for (limit, has_default) in [("128Mi", false), ("256Mi", true), ("1Gi", true)] {
+        let value = format!("resources.limits.memory={limit}");
+        let (_, objects, error) = rendered(&cluster, &[IMAGE, "--set", &value]);
+        assert!(objects.contains(&format!("memory: {limit}")), "{error}");
+        assert_eq!(objects.contains("memory: 160Mi"), has_default, "{limit}");
     }
 }
 
