@@ -7,7 +7,7 @@ use crate::list::{self, Resource};
 use crate::{Cluster, ClusterError};
 
 /// What is read besides the autoscalers.
-const RESOURCES: [Resource; 9] = [
+const RESOURCES: [Resource; 10] = [
     list::DEPLOYMENTS,
     list::STATEFUL_SETS,
     Resource::new("policy/v1", "poddisruptionbudgets", "PodDisruptionBudget"),
@@ -22,6 +22,11 @@ const RESOURCES: [Resource; 9] = [
         "http.keda.sh/v1beta1",
         "interceptorroutes",
         "InterceptorRoute",
+    ),
+    Resource::new(
+        "http.keda.sh/v1alpha1",
+        "httpscaledobjects",
+        "HTTPScaledObject",
     ),
     Resource::new("metrics.flyball.dev/v1", "metricsources", "MetricSource"),
     list::ROLLOUTS,

@@ -79,6 +79,11 @@ impl Reference {
     }
 }
 
+/// Whether a trigger of a ScaledObject is one of the add-on.
+pub fn is_trigger(trigger: &Value) -> bool {
+    Reference::of(trigger).is_some()
+}
+
 /// Whether a remark about this field of a ScaledObject is about the object that a trigger of the add-on names.
 pub fn is_reference(field: &str) -> bool {
     let last = field.rsplit('.').next();

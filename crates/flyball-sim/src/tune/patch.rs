@@ -85,6 +85,11 @@ fn with_target(object: &Value, field: &str, value: &Value) -> Option<Value> {
     let milli = |value: &Value| Some(Quantity::deserialize(value).ok()?.milli_value());
     let wanted = milli(value)?;
     let metric: usize = field.split(['[', ']']).nth(1)?.parse().ok()?;
+    // The targets of the HTTP add-on are in other objects. Without those, the metrics would have other numbers.
+    let mut triggers = object["spec"]["triggers"].as_array()?.iter();
+    if triggers.any(keda::http::is_trigger) {
+        return None;
+    }
     let origin = ScaledObject::read(object).origins.get(metric)?.clone();
     let mut scratch = object.clone();
     let kind = below(&mut scratch, &origin)["type"].as_str();
@@ -120,6 +125,17 @@ mod tests {
 
     fn fields(set: &Value) -> Fields {
         Fields::deserialize(set).unwrap()
+    }
+
+    #[test]
+    fn the_target_of_the_http_add_on_is_not_written_into_another_trigger() {
+        let triggers = json!([{"type": "external-push", "metadata": {"interceptorRoute": "shop"}},
+            {"type": "prometheus", "metadata": {"threshold": "5"}}]);
+        let object = json!({"kind": "ScaledObject", "metadata": {"name": "shop"},
+            "spec": {"scaleTargetRef": {"name": "shop"}, "triggers": triggers}});
+        let set = fields(&json!({"spec.metrics[0].external.target.averageValue": "30"}));
+        let why = patched(&object, &set).unwrap_err().to_string();
+        assert!(why.contains("by hand"), "{why}");
     }
 
     #[test]
