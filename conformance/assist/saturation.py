@@ -73,8 +73,9 @@ def keeps_its_lease_and_backs_off(cluster: Cluster) -> None:
     longest = max(later - earlier for earlier, later in itertools.pairwise([began, *renewals, began + lasted]))
     by_path = defaultdict(list)
     for one in requests:
-        if one not in leases:
-            by_path[one["requestURI"]].append(one)
+        # Only one sync at a time uses the paths with the name of an autoscaler.
+        if "/web-" in one["requestURI"]:
+            by_path[one["verb"], one["requestURI"]].append(one)
     pairs = [pair for same in by_path.values() for pair in itertools.pairwise(same)]
     pauses = [later["begin"] - earlier["end"] for earlier, later in pairs if earlier["responseStatus"]["code"] == 429]
     others = len(requests) - len(leases)
@@ -82,6 +83,7 @@ def keeps_its_lease_and_backs_off(cluster: Cluster) -> None:
     print(f"{len(pauses)} requests were repeated after a 429, at the earliest after {min(pauses, default=0):.1f} s")
     # Without the flood, each of the autoscalers sends two requests every three seconds.
     assert longest < 5 and others / lasted < len(workloads) / 3
+    assert min(pauses) > 0.9, "the server asks for a pause of at least a second"
     queues["web-0"] = 40
     workloads[0].await_size(4)
     cluster.tool("kubectl", "delete", "flowschema", "flyball-lease")

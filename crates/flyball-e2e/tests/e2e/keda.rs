@@ -272,3 +272,20 @@ fn an_object_of_keda_1_is_refused_for_that_and_not_for_its_fields() {
         assert!(!notes.contains("image"), "{notes}");
     }
 }
+
+#[test]
+fn the_http_add_on_takes_its_target_from_the_route_and_none_is_guessed() {
+    let spec = "triggers: [{type: external-push, metadata: {interceptorRoute: shop}}]";
+    let fast = "{name: web, annotations: {autoscaling.flyball.dev/sync-period-seconds: '3'}}\nspec";
+    let alone = DEPLOYMENT.to_owned() + &scaled(spec).replacen("{name: web}\nspec", fast, 1);
+    let route = "---\napiVersion: http.keda.sh/v1beta1\nkind: InterceptorRoute\nmetadata: {name: shop}\n\
+                 spec: {scalingMetric: {concurrency: {targetValue: 20}}}\n";
+    let (report, _) = simulate(&(alone.clone() + route), "--load 20..100");
+    assert_eq!(report["autoscalers"][0]["figures"]["final_replicas"], 5);
+    let (code, _, why) = on_file(&alone, "simulate --load 20..100");
+    assert!(code == Some(6) && why.contains("is missing"), "{why}");
+    let (findings, notes) = lint(&alone);
+    assert!(notes.contains("InterceptorRoute shop"), "{notes}");
+    let findings = findings.concat();
+    assert!(!findings.contains("below-metric-window"), "{findings}");
+}

@@ -4,6 +4,7 @@ use flyball_api::options::sync_period_path;
 use flyball_bridge::assist::Limit;
 use flyball_bridge::lower;
 use flyball_core::time::Span;
+use flyball_manifest::keda::Concern;
 
 use super::{Check, Rule, Severity, Subject, Violation};
 
@@ -32,6 +33,11 @@ spec:
 const MEASURED: i32 = 15;
 
 fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
+    // A trigger that was left out may have a faster metric.
+    let mut left_out = (subject.scaled.iter()).flat_map(|scaled| scaled.about(Concern::Unknown));
+    if left_out.next().is_some() {
+        return Vec::new();
+    }
     let period = subject
         .options()
         .sync_period_seconds
