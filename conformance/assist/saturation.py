@@ -16,6 +16,8 @@ from beside import EXTERNAL, Cluster, Object, Queues, Workload, command_line, ru
 from release import Release
 
 SECONDS = 45
+QUEUE_SECONDS = 4.9
+"""How long the server lets a request wait for a seat."""
 CLIENTS = 40
 """More than the server has seats for workloads; the task starts it with few."""
 
@@ -51,6 +53,11 @@ def requests_of(cluster: Cluster, user: str, since: float) -> list[Object]:
     return sorted((one for one in own if one["begin"] > since), key=lambda one: one["begin"])
 
 
+def was_refused(request: Object) -> bool:
+    """The server also logs a 429 if Flyball cancels a queued request, which it does to give another sync its worker."""
+    return bool(request["responseStatus"]["code"] == 429 and request["end"] - request["begin"] > QUEUE_SECONDS)
+
+
 def keeps_its_lease_and_backs_off(cluster: Cluster) -> None:
     queues, release = Queues(cluster), Release(cluster, "flyball", {"new": cluster.binary})
     cluster.tool("kubectl", "create", "clusterrole", "reader", "--verb=list", f"--resource=*.{EXTERNAL}")
@@ -77,7 +84,7 @@ def keeps_its_lease_and_backs_off(cluster: Cluster) -> None:
         if "/web-" in one["requestURI"]:
             by_path[one["verb"], one["requestURI"]].append(one)
     pairs = [pair for same in by_path.values() for pair in itertools.pairwise(same)]
-    pauses = [later["begin"] - earlier["end"] for earlier, later in pairs if earlier["responseStatus"]["code"] == 429]
+    pauses = [later["begin"] - earlier["end"] for earlier, later in pairs if was_refused(earlier)]
     others = len(requests) - len(leases)
     print(f"the Lease was renewed at least every {longest:.1f} s; {others / lasted:.1f} other requests a second")
     print(f"{len(pauses)} requests were repeated after a 429, at the earliest after {min(pauses, default=0):.1f} s")

@@ -56,12 +56,13 @@ def measure(replica: Replica) -> dict[str, float]:
     return dict(zip(NOISE, (memory, replica.total("flyball_tasks"), sockets, writes), strict=True))
 
 
-def growth(values: list[float], noise: float) -> str:
-    """How a value has grown, in words; empty if it has not."""
-    steady = values[WARM_UP : LEADERS_CHANGE[0]]
+def growth(values: list[float], noise: float, has_leaders: bool) -> str:
+    """How a value has grown, in words; empty if it has not. Growth that ends is no leak: the buffer of recent decisions
+    takes 4 MiB, and a shadow fills it in about 50 minutes."""
+    steady = values[WARM_UP : LEADERS_CHANGE[0] if has_leaders else SAMPLES]
     third = len(steady) // 3
     parts = [statistics.median(steady[start : start + third]) for start in (0, third, 2 * third)]
-    if all(earlier < later for earlier, later in itertools.pairwise(parts)) and parts[2] > 1.1 * parts[0] + noise:
+    if all(later > 1.05 * earlier + noise / 2 for earlier, later in itertools.pairwise(parts)):
         return "keeps growing"
     is_higher = statistics.median(values[LEADERS_CHANGE[-1] :]) > 1.25 * max(parts) + noise
     return "is higher after the changes of leader" if is_higher else ""
@@ -115,7 +116,7 @@ def soak(cluster: Cluster, minutes: float) -> None:
 def report(series: Series, scalings: int) -> None:
     """Prints the median of each sixth of the time, and fails if a value has grown."""
     print(f"{scalings} scaling actions, none of them wrong")
-    verdicts = {key: growth(values, NOISE[key[1]]) for key, values in series.items()}
+    verdicts = {key: growth(values, NOISE[key[1]], key[0] != "shadow") for key, values in series.items()}
     for (mode, name), values in series.items():
         medians = [statistics.median(values[start : start + SAMPLES // 6]) for start in range(0, SAMPLES, SAMPLES // 6)]
         print(f"{mode:7}{name:16}{''.join(f'{median:8.1f}' for median in medians)}  {verdicts[mode, name]}", flush=True)

@@ -1,9 +1,11 @@
 """`helm upgrade` from the last release, `helm rollback` to it, and an upgrade with `--reuse-values`, in one mode of the
 chart, while the load moves."""
 
+import contextlib
 import itertools
 import json
 import time
+import urllib.error
 from functools import partial
 from pathlib import Path
 
@@ -40,10 +42,23 @@ def populate(fleet: Fleet, mode: str) -> None:
     slow.fixed = 5
 
 
+def listed(cluster: Cluster, path: str) -> list[Object]:
+    """After a change of its CRD, the server responds to the first lists of a resource with 429."""
+    lists: list[list[Object]] = []
+
+    def is_read() -> bool:
+        with contextlib.suppress(urllib.error.HTTPError):
+            lists.append(cluster.api("GET", path)["items"])
+        return bool(lists)
+
+    until(f"a list of {path}", is_read)
+    return lists[0]
+
+
 def objects(cluster: Cluster) -> Object:
     """What users have written, and the ConfigMaps of the history."""
     paths = (NATIVE, TWINS, SOURCES, "/api/v1/namespaces/flyball/configmaps")
-    items = [item for path in paths for item in cluster.api("GET", path)["items"]]
+    items = [item for path in paths for item in listed(cluster, path)]
     return {item["metadata"]["uid"]: (item["metadata"]["name"], item.get("spec")) for item in items}
 
 

@@ -287,7 +287,7 @@ spec:
               memory: 512Mi
             requests:
               cpu: 100m
-              memory: 64Mi
+              memory: 160Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
