@@ -49,7 +49,9 @@ def requests_of(cluster: Cluster, user: str, since: float) -> list[Object]:
 
     lines = Path(cluster.state["audit_log"]).read_text().splitlines()[:-1]
     own = [one for one in map(json.loads, lines) if one["user"].get("username") == user and one["verb"] != "watch"]
-    own = [one | {"begin": seconds(one["requestReceivedTimestamp"]), "end": seconds(one["stageTimestamp"])} for one in own]
+    own = [
+        one | {"begin": seconds(one["requestReceivedTimestamp"]), "end": seconds(one["stageTimestamp"])} for one in own
+    ]
     return sorted((one for one in own if one["begin"] > since), key=lambda one: one["begin"])
 
 

@@ -106,7 +106,10 @@ def soak(cluster: Cluster, minutes: float) -> None:
             for name, value in values.items():
                 series[mode, name].append(value)
             if sample % 10 == 9:
-                print(f"{(now - began) / 60:.0f} min, {mode}: {({k: round(v, 1) for k, v in values.items()})}", flush=True)
+                print(
+                    f"{(now - began) / 60:.0f} min, {mode}: { ({k: round(v, 1) for k, v in values.items()}) }",
+                    flush=True,
+                )
     fleet.settle()
     report(series, fleet.scalings)
     refusals = [line for release in releases.values() for line in release.refusals()]

@@ -16,7 +16,10 @@ from release import CHART, LEASE_SECONDS, Release
 BUILT_IN = 10
 VALUES = "podMetrics.enabled=true,podMetrics.hostNetwork=true,history.enabled=true,idlePodsFirst.enabled=true"
 VALUES += f",extraArgs={{--horizontal-pod-autoscaler-sync-period={BUILT_IN}s}}"
-ONE_POD_IN_HALF_AN_HOUR = {"stabilizationWindowSeconds": 0, "policies": [{"type": "Pods", "value": 1, "periodSeconds": 1800}]}
+ONE_POD_IN_HALF_AN_HOUR = {
+    "stabilizationWindowSeconds": 0,
+    "policies": [{"type": "Pods", "value": 1, "periodSeconds": 1800}],
+}
 MARKS = ("6003", "flyball-assist", "LentToFlyball", "deletion-cost")
 
 

@@ -86,9 +86,15 @@ class Service(Workload):
             self.post(ROUTES, "InterceptorRoute", spec | {"target": target, "rules": [{"hosts": [name]}]})
             metadata = {"scalerAddress": f"127.0.0.1:{SCALER}", "interceptorRoute": name}
             spec = {"scaleTargetRef": {"name": name}, "minReplicaCount": minimum, "maxReplicaCount": 50}
-            self.post(SCALED_OBJECTS, "ScaledObject", spec | {"triggers": [{"type": "external-push", "metadata": metadata}]})
+            self.post(
+                SCALED_OBJECTS, "ScaledObject", spec | {"triggers": [{"type": "external-push", "metadata": metadata}]}
+            )
         else:
-            spec |= {"hosts": [name], "scaleTargetRef": target | {"name": name}, "replicas": {"min": minimum, "max": 50}}
+            spec |= {
+                "hosts": [name],
+                "scaleTargetRef": target | {"name": name},
+                "replicas": {"min": minimum, "max": 50},
+            }
             self.post(HTTP_SCALED_OBJECTS, "HTTPScaledObject", spec)
         until(f"the HPA of {name}", lambda: "external" in self.hpa()["spec"]["metrics"][0])
         self.metric: str = self.hpa()["spec"]["metrics"][0]["external"]["metric"]["name"]
@@ -145,7 +151,9 @@ def measure(cluster: Cluster, fast: list[Service], alone: list[Service]) -> None
     start = time.time()
     with ThreadPoolExecutor(len(fast + alone)) as pool:
         groups = {
-            name: [pool.submit(spikes, one, start + ROUND_SECONDS * index / len(group)) for index, one in enumerate(group)]
+            name: [
+                pool.submit(spikes, one, start + ROUND_SECONDS * index / len(group)) for index, one in enumerate(group)
+            ]
             for name, group in (("with --assist", fast), ("KEDA alone", alone))
         }
     most = {}
@@ -171,7 +179,9 @@ def wake_from_zero(cluster: Cluster) -> None:
 def commands_agree(cluster: Cluster, service: Service) -> None:
     def flyball(*words: object) -> str:
         environment = {"KUBECONFIG": cluster.state["kubeconfig"], "HOME": str(cluster.folder)}
-        done = subprocess.run([cluster.binary, *map(str, words)], env=environment, capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            [cluster.binary, *map(str, words)], env=environment, capture_output=True, text=True, check=False
+        )
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout + done.stderr
 
@@ -202,7 +212,9 @@ def main() -> None:
         prepare_network(cluster, [*fast, *alone, "asleep"])
         start_keda(cluster, arguments.keda)
         start_add_on(cluster, arguments.add_on)
-        groups = [[Service(cluster, name, index % 2 == 0) for index, name in enumerate(names)] for names in (fast, alone)]
+        groups = [
+            [Service(cluster, name, index % 2 == 0) for index, name in enumerate(names)] for names in (fast, alone)
+        ]
         measure(cluster, *groups)
         wake_from_zero(cluster)
         for service in groups[0][:2]:

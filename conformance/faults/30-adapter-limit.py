@@ -24,11 +24,19 @@ def check(binary: str, faulty: bool) -> Verdict:
         if faulty:
             api.faults.append(lambda request: failure(429, "TooManyRequests") if EXTERNAL in request.path else None)
         start = time.monotonic()
-        flags = ("--assist", "--horizontal-pod-autoscaler-sync-period=15s", "--kube-api-qps=500", f"--adapter-qps={LIMIT}")
+        flags = (
+            "--assist",
+            "--horizontal-pod-autoscaler-sync-period=15s",
+            "--kube-api-qps=500",
+            f"--adapter-qps={LIMIT}",
+        )
         with Controller(binary, api, *flags):
             need(lambda: len(api.asked("GET", EXTERNAL)) >= 30, "30 requests", 60)
             requests, seconds = len(api.asked("GET", EXTERNAL)), time.monotonic() - start
-    return requests <= LIMIT * seconds + BURST + 1, f"{requests} requests in {seconds:.0f} s, with a limit of {LIMIT} a second"
+    return (
+        requests <= LIMIT * seconds + BURST + 1,
+        f"{requests} requests in {seconds:.0f} s, with a limit of {LIMIT} a second",
+    )
 
 
 if __name__ == "__main__":
