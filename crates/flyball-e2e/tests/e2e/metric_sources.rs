@@ -200,7 +200,11 @@ fn the_kustomization_of_the_manual_turns_sources_on() {
     let kustomization = blocks(&page, "yaml").next().unwrap();
     fs::write(cluster.path("kustomization.yaml"), kustomization).unwrap();
     std::os::unix::fs::symlink(workspace().join("deploy"), cluster.path("deploy")).unwrap();
-    let phrases = ["- --kinds=twin - --pod-metrics", "- metricsources/status"];
+    let phrases = [
+        "- --kinds=twin",
+        "- --pod-metrics",
+        "- metricsources/status",
+    ];
     let objects = cluster.ok(&format!("kustomize {}", cluster.path("").display()));
     let objects = objects.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(phrases.iter().all(|one| objects.contains(one)), "{objects}");

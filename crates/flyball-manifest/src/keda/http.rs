@@ -56,7 +56,11 @@ impl Reference {
             &spec["scalingMetric"]["requestRate"],
         );
         let metric = |name: String, target: &Value, default: Option<i64>, is_rate: bool| {
-            let target = target.as_i64().or(default.filter(|_| target.is_null()));
+            let target = if target.is_null() {
+                default
+            } else {
+                target.as_i64()
+            };
             Some(Metric {
                 name,
                 target: target.filter(|target| (1..=i32::MAX.into()).contains(target))?,
