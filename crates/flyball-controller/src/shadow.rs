@@ -137,7 +137,8 @@ impl Shadow {
         let published = Published::read(hpa);
         let policy = flyball_bridge::lower::policy(hpa, &self.settings);
         let mut state = self.state();
-        let is_hidden = (published.as_ref()).is_some_and(|one| one.hides_value_in(state.release));
+        let is_hidden = (published.as_ref()).is_some_and(|one| one.hides_value_in(state.release))
+            || published::is_overridden(&hpa.status);
         let published = published.filter(|_| !is_hidden);
         let Some((record, mut common)) = state.record(&key, self.period) else {
             let is_new = hpa.status.conditions.is_empty();

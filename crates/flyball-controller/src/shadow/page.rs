@@ -114,6 +114,10 @@ impl fmt::Display for Page {
         let differing = self.differing();
         let all = self.autoscalers.len();
         let hpas = if all == 1 { "HPA" } else { "HPAs" };
+        let (decisions, agree) = match self.decisions {
+            1 => ("decision", "agrees"),
+            _ => ("decisions", "agree"),
+        };
         let differ = match differing {
             0 => "none differs".to_owned(),
             1 => "1 HPA differs".to_owned(),
@@ -121,7 +125,7 @@ impl fmt::Display for Page {
         };
         writeln!(
             f,
-            "{} of {} decisions of {all} {hpas} agree; {differ}",
+            "{} of {} {decisions} of {all} {hpas} {agree}; {differ}",
             percent(self.agreed, self.decisions),
             grouped(self.decisions),
         )?;

@@ -6,6 +6,7 @@ use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition, HorizontalPodAutoscalerStatus,
     MetricStatus, MetricValueStatus,
 };
+use flyball_core::options::OVERRIDDEN;
 use flyball_core::outcome::Slot;
 use flyball_core::release::{Change, Release};
 use flyball_core::time::Instant;
@@ -104,6 +105,12 @@ pub(super) fn failure(status: &HorizontalPodAutoscalerStatus) -> Option<&str> {
                 && !is_scaling_disabled(&one.reason)
     };
     Some(&status.conditions.iter().find(has_failed)?.message)
+}
+
+/// Whether an option of another Flyball has changed the result. Then the status says nothing about that controller's settings.
+pub(super) fn is_overridden(status: &HorizontalPodAutoscalerStatus) -> bool {
+    let mut conditions = status.conditions.iter();
+    conditions.any(|one| one.r#type == OVERRIDDEN && one.status == "True")
 }
 
 /// Whether the autoscaler itself has scaled the target to zero.

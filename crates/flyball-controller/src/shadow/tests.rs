@@ -482,3 +482,5 @@ fn a_summary_comes_first_and_percentages_are_rounded_down() {
         serde_json::from_str(&serde_json::to_string(&page).expect("json")).expect("it");
     assert_eq!(read, page);
 }
+
+mod options;

@@ -81,7 +81,7 @@ fn files_are_the_same_as_arguments_and_after_f() {
         }
     }
     let report = printed(folder.path(), "shadow report report.json");
-    assert!(report.contains("decisions of 1 HPA agree"), "{report}");
+    assert!(report.contains(" of 1 HPA agree"), "{report}");
     assert_eq!(
         printed(folder.path(), "shadow report -f report.json"),
         report
