@@ -19,7 +19,12 @@ pub(crate) struct KubeconfigError {
     source: Box<dyn std::error::Error + Send + Sync>,
 }
 
-crate::exit::exit_code!(Cluster: KubeconfigError);
+/// There is no kubeconfig at all.
+#[derive(Debug, Error)]
+#[error("no cluster found: set KUBECONFIG, or start `flyball up` first")]
+struct NoCluster;
+
+crate::exit::exit_code!(Cluster: KubeconfigError, NoCluster);
 
 /// Which cluster.
 #[derive(Debug, clap::Args)]
@@ -48,6 +53,13 @@ impl KubeconfigArgs {
     /// The cluster. The error advises to start a local one, unless only the context is wrong.
     pub(crate) fn connect(&self) -> crate::Result<Cluster> {
         let transport = match self.transport() {
+            // If KUBECONFIG is set, the other message says which files are missing.
+            Err(ConnectError::NoCluster { .. })
+                if self.kubeconfig.is_none() && std::env::var_os("KUBECONFIG").is_none() =>
+            {
+                Err(NoCluster)?
+            }
+            Err(error @ ConnectError::NoCluster { .. }) if self.kubeconfig.is_none() => Err(error)?,
             Err(error) if self.context.is_none() => Err(KubeconfigError {
                 path: self.kubeconfig.as_ref().map_or_else(
                     || "the default kubeconfig".to_owned(),

@@ -156,16 +156,6 @@ pub(crate) fn table() -> String {
 pub(crate) const HELP: &str = "\
 Exit codes: 0 done, also after Ctrl-C; 1 unexpected; 2 command line; 3 address; 4 data directory; 5 cluster; 6 object.";
 
-/// Ends the help of a subcommand with the exit codes, unless it describes its own.
-pub(crate) fn with_codes(command: clap::Command) -> clap::Command {
-    let help = match command.get_after_help().map(ToString::to_string) {
-        Some(own) if own.contains("Exit codes:") => own,
-        Some(own) => format!("{own}\n\n{HELP}"),
-        None => HELP.to_owned(),
-    };
-    command.after_help(help)
-}
-
 /// How a command ends after an error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Exit {

@@ -1,6 +1,36 @@
-//! The top-level help, with the commands grouped by task. Each command describes itself in its own file.
+//! The top-level help, with the commands grouped by task. Each command describes itself in its own file. `-h` fits on one screen,
+//! and `--help` has everything.
+
+mod commands;
 
 use std::fmt::Write as _;
+
+pub(crate) use commands::of_command;
+
+use crate::exit;
+
+/// The layout for clap, which would list all commands under one heading.
+pub(crate) const TEMPLATE: &str = "{about-with-newline}\n{usage-heading} {usage}{after-help}";
+
+/// The commands that `-h` lists.
+const MAIN: [&str; 9] = [
+    "explain",
+    "doctor",
+    "lint",
+    "simulate",
+    "panel",
+    "tune",
+    "backtest",
+    "up",
+    "controller",
+];
+
+const START: &str = "\
+Examples:
+  flyball up                            # watch a sample scale, without a cluster
+  flyball explain -A                    # why do your HPAs have these replicas?
+  flyball simulate web.yaml --load x3   # what if the traffic triples? Also for KEDA
+  flyball controller --mode assist      # make the built-in controller scale up sooner";
 
 /// Each task, and its commands with a few words.
 const TASKS: [(&str, &[(&str, &str)]); 6] = [
@@ -59,7 +89,10 @@ const TASKS: [(&str, &[(&str, &str)]); 6] = [
     (
         "Run the controller in your cluster",
         &[
-            ("controller", "Run the autoscaler"),
+            (
+                "controller",
+                "Run the autoscaler, with options such as a schedule or a pause",
+            ),
             (
                 "shadow",
                 "Compare its decisions with those of the acting controller",
@@ -81,16 +114,30 @@ const TASKS: [(&str, &[(&str, &str)]); 6] = [
     ),
 ];
 
-/// The layout for clap, which would list all commands under one heading.
-pub(crate) fn template() -> String {
-    let mut text = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
+/// The end of `flyball -h`.
+pub(crate) fn short() -> String {
+    let all = TASKS.iter().flat_map(|(_, commands)| *commands);
+    let main = rows(all.filter(|(name, _)| MAIN.contains(name)));
+    format!(
+        "{main}\n`flyball --help` lists all commands, and `flyball COMMAND -h` the usual flags of one.\n\n{START}"
+    )
+}
+
+/// The end of `flyball --help`. The examples come last, so that they stay on the screen.
+pub(crate) fn long() -> String {
+    let mut text = String::new();
     for (task, commands) in TASKS {
-        let _ = writeln!(text, "\n{task}:");
-        for (name, what) in commands {
-            let _ = writeln!(text, "  {name:16}{what}");
-        }
+        let _ = writeln!(text, "{task}:\n{}", rows(commands.iter()));
     }
-    text + "\n`flyball COMMAND --help` has the flags of a command. -n, -A, --context, -f and -o work as in kubectl.{after-help}"
+    let flags = "`flyball COMMAND --help` has the flags of a command. -n, -A, --context, -f and -o work as in kubectl.";
+    format!("{text}{flags}\n\n{}\n{START}", exit::table())
+}
+
+fn rows<'a>(commands: impl Iterator<Item = &'a (&'static str, &'static str)>) -> String {
+    commands.fold(String::new(), |mut text, (name, what)| {
+        let _ = writeln!(text, "  {name:16}{what}");
+        text
+    })
 }
 
 #[cfg(test)]
@@ -110,6 +157,26 @@ mod tests {
         commands.sort_unstable();
         listed.sort_unstable();
         assert_eq!(listed, commands);
+    }
+
+    #[test]
+    fn each_short_help_fits_on_a_screen_and_has_examples_that_can_be_typed() {
+        let mut program = Cli::command().term_width(100);
+        program.build();
+        let mut helps = vec![program.render_help().to_string()];
+        let commands = program.get_subcommands_mut();
+        let commands = commands.filter(|command| command.get_name() != "help");
+        helps.extend(commands.map(|command| command.render_help().to_string()));
+        for help in helps {
+            assert!(help.lines().count() <= 32, "{help}");
+            let (_, examples) = help.split_once("Examples:\n").expect(&help);
+            for example in examples.lines() {
+                let words = example.split_whitespace();
+                let words = words.take_while(|word| !["#", ">"].contains(word));
+                let parsed = Cli::command().try_get_matches_from(words);
+                assert!(parsed.is_ok(), "{example}: {}", parsed.unwrap_err());
+            }
+        }
     }
 
     #[test]

@@ -37,8 +37,8 @@ type Result<T> = std::result::Result<T, CommandError>;
 /// A Kubernetes Horizontal Pod Autoscaler whose every decision can be explained, and a cluster small enough to try it on.
 #[derive(Debug, Parser)]
 #[command(name = "flyball", version, max_term_width = 120)]
-#[command(help_template = help::template(), after_help = exit::HELP, after_long_help = exit::table())]
-#[command(mut_subcommands = exit::with_codes)]
+#[command(help_template = help::TEMPLATE, after_help = help::short(), after_long_help = help::long())]
+#[command(mut_subcommands = help::of_command)]
 struct Cli {
     #[command(subcommand)]
     command: Command,

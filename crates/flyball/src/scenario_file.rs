@@ -14,7 +14,6 @@ use flyball_manifest::resolve::read::{self as reader, FileOrigin, Manifests, is_
 use flyball_manifest::resolve::{Entry, Resolved};
 use flyball_manifest::{Fault, Problem, Report};
 use flyball_sim::figures::Yardstick;
-use flyball_sim::scenario::of_manifests::Missing;
 use flyball_sim::scenario::{Document, Refused, Scenario};
 use flyball_sim::sweep::{self, Axis};
 use flyball_sim::tune::{TuneError, is_named};
@@ -22,6 +21,7 @@ use flyball_sim::tune::{TuneError, is_named};
 pub(crate) use self::load::LoadArgs;
 use self::load::{Export, Loads};
 pub(crate) use self::measure::MeasureArgs;
+use crate::cmd::lint::Linter;
 use crate::exit::{FileError, ManifestsRefused, UsageError};
 use crate::flags::{self, FileArgs};
 use crate::manifest_files::Input;
@@ -46,8 +46,8 @@ pub(crate) struct ScenarioArgs {
     #[command(flatten)]
     measure: MeasureArgs,
 
-    /// Change a field, such as target=60, min=4, max=20, startup=45s or controller.tolerance=0
-    #[arg(long = "set", value_name = "PATH=VALUE")]
+    /// Change a field or an option, such as target=60, min=4, max=20, startup=45s, paused=down or controller.tolerance=0
+    #[arg(long = "set", visible_alias = "option", value_name = "PATH=VALUE")]
     set: Vec<String>,
 
     /// Decide as this release of Kubernetes: 1.31 to 1.38, or cluster for that of a bundle. Also upstream (1.37.2), upstream-1.32 or
@@ -100,6 +100,7 @@ impl ScenarioArgs {
         for Source {
             document,
             minor_version,
+            origin,
             ..
         } in &mut sources
         {
@@ -108,6 +109,7 @@ impl ScenarioArgs {
                     .split_once('=')
                     .ok_or_else(|| UsageError(format!("--set {change}: write PATH=VALUE")))?;
                 let path = names::path(document.value(), self.hpa.as_deref(), path)?;
+                names::check(origin, &path)?;
                 document
                     .set(&path, sweep::scalar(value))
                     .map_err(UsageError)?;
@@ -125,13 +127,10 @@ impl ScenarioArgs {
     }
 
     /// Replaces short names in the axes of a sweep.
-    pub(crate) fn complete(
-        &self,
-        axes: &mut [Axis],
-        document: &Document,
-    ) -> Result<(), UsageError> {
+    pub(crate) fn complete(&self, axes: &mut [Axis], source: &Source) -> crate::Result<()> {
         for Axis { path, .. } in axes {
-            *path = names::path(document.value(), self.hpa.as_deref(), path)?;
+            *path = names::path(source.document.value(), self.hpa.as_deref(), path)?;
+            names::check(&source.origin, path)?;
         }
         Ok(())
     }
@@ -155,6 +154,12 @@ impl ScenarioArgs {
             (0, Some(wanted)) => Err(TuneError::Autoscaler { wanted, known }),
             (count, _) => Ok(count),
         }
+    }
+
+    /// Checks the same files as `flyball lint` would without a configuration.
+    pub(crate) fn linter(&self) -> std::io::Result<Linter> {
+        let options = self.load.render.options();
+        Linter::of_paths(self.files.paths(), options, flyball_lint::Config::default())
     }
 
     /// What overload is, and what pods cost.
@@ -213,7 +218,7 @@ pub(crate) fn scenario(file: &Path) -> crate::Result<Scenario> {
 pub(crate) fn watched(paths: &[PathBuf], load: &LoadArgs) -> crate::Result<Vec<Source>> {
     let found = sources(paths, load);
     let is_loadless =
-        |error: &crate::CommandError| matches!(error.downcast_ref(), Some(Missing::Load));
+        |error: &crate::CommandError| error.downcast_ref::<manifests::NoLoad>().is_some();
     match found {
         Err(error) if is_loadless(&error) => {
             output::to_stderr(

@@ -1,6 +1,7 @@
 //! Prints a report for people: results, two charts, the syncs, and the parts of the delay. All
 //! values are taken from the report.
 
+mod brief;
 mod chart;
 pub mod grid;
 
@@ -15,6 +16,7 @@ use crate::number::{index, integer};
 use crate::output::report::{
     AutoscalerReport, FiguresReport, MetricReport, Rated, Report, Results, SyncReport,
 };
+pub use brief::brief;
 use chart::Chart;
 
 /// Which syncs are printed.
@@ -85,19 +87,32 @@ pub fn report(report: &Report, log: Log, width: usize) -> String {
 
 /// The same for a part of a scenario that has `all` autoscalers, of which `before` are in earlier parts.
 pub fn part(report: &Report, (log, width): (Log, usize), before: usize, all: usize) -> String {
-    write_part(report, None, (log, width), (before, all))
+    write_part(
+        (report, None),
+        (log, width),
+        (before, all),
+        write_autoscaler,
+    )
 }
 
 /// [`part`] with overload and cost, and with the times of the export.
 pub fn rated(rated: &Rated, form: (Log, usize), before: usize, all: usize) -> String {
-    write_part(&rated.report, Some(rated), form, (before, all))
+    write_part(
+        (&rated.report, Some(rated)),
+        form,
+        (before, all),
+        write_autoscaler,
+    )
 }
 
+/// Writes the text about one autoscaler.
+type Writer = fn(&mut String, &Report, (&AutoscalerReport, More<'_>), (Log, usize)) -> fmt::Result;
+
 fn write_part(
-    report: &Report,
-    rated: Option<&Rated>,
+    (report, rated): (&Report, Option<&Rated>),
     form: (Log, usize),
     (before, all): (usize, usize),
+    write: Writer,
 ) -> String {
     let mut text = String::new();
     for (index, autoscaler) in report.autoscalers.iter().enumerate() {
@@ -111,7 +126,7 @@ fn write_part(
             results: rated.results.get(index),
             start_ms: rated.start_ms,
         });
-        let _ = write_autoscaler(&mut text, report, (autoscaler, more), form);
+        let _ = write(&mut text, report, (autoscaler, more), form);
     }
     text
 }
@@ -207,24 +222,8 @@ fn write_autoscaler(
     } else {
         "the controller's defaults, because spec.behavior is not set"
     };
-    writeln!(text, "{}\n", harmless(&autoscaler.summary))?;
-    let pace = more.results.and_then(|results| results.pace.clone());
-    let pace = pace.unwrap_or_else(|| format!("a sync every {} s", autoscaler.period_seconds));
-    writeln!(
-        text,
-        "{} for {}, {pace}, profile {}",
-        harmless(&autoscaler.name),
-        clock(report.seconds),
-        report.profile
-    )?;
+    write_head(text, report, (autoscaler, more), log)?;
     writeln!(text, "windows and limits: {rules}")?;
-    let mut syncs = autoscaler.syncs.iter();
-    if log == Log::None && syncs.all(|sync| sync.recommendation.is_none()) {
-        // The first line only has the end of a long reason.
-        let first = autoscaler.syncs.first();
-        let sentence = first.map_or("", |sync| &sync.text);
-        writeln!(text, "{}", harmless(sentence))?;
-    }
     writeln!(text)?;
     for (value, name, what) in more.results.map(results).unwrap_or_default() {
         writeln!(text, "{value:>10}  {name:<21}  {what}")?;
@@ -233,6 +232,32 @@ fn write_autoscaler(
     write_charts(text, report, autoscaler, (width, more.start_ms))?;
     write_log(text, &autoscaler.syncs, log, more.start_ms)?;
     write_budget(text, autoscaler)
+}
+
+/// The verdict, and what was simulated.
+fn write_head(
+    text: &mut String,
+    report: &Report,
+    (autoscaler, more): (&AutoscalerReport, More<'_>),
+    log: Log,
+) -> fmt::Result {
+    writeln!(text, "{}\n", harmless(&autoscaler.summary))?;
+    let pace = more.results.and_then(|results| results.pace.clone());
+    let pace = pace.unwrap_or_else(|| format!("a sync every {} s", autoscaler.period_seconds));
+    let (name, length) = (harmless(&autoscaler.name), clock(report.seconds));
+    writeln!(
+        text,
+        "{name} for {length}, {pace}, profile {}",
+        report.profile
+    )?;
+    let mut syncs = autoscaler.syncs.iter();
+    if log == Log::None && syncs.all(|sync| sync.recommendation.is_none()) {
+        // The first line only has the end of a long reason.
+        let first = autoscaler.syncs.first();
+        let sentence = first.map_or("", |sync| &sync.text);
+        writeln!(text, "{}", harmless(sentence))?;
+    }
+    Ok(())
 }
 
 /// Overload and cost, in the form of [`figures`].

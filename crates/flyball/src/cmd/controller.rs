@@ -16,12 +16,12 @@ use flyball_controller::config::{Config, Detail, Kind, Mode};
 use flyball_controller::lease::Ended;
 use flyball_controller::ownership::Ownership;
 use flyball_controller::rights::{MissingRights, Reach, Role};
-use flyball_controller::run::Extras;
+use flyball_controller::run::{Extras, Way};
 use flyball_controller::spread::Spread;
 use tokio::net::TcpListener;
 
 use crate::connection::KubeconfigArgs;
-use crate::exit::AddressError;
+use crate::exit::{AddressError, UsageError};
 use crate::journal::RecordArgs;
 use crate::leader::LeaderArgs;
 use crate::{go_flag, output, signal};
@@ -66,9 +66,9 @@ pub(crate) struct Args {
     #[arg(short, long, value_name = "N", default_value_t = 0)]
     v: u8,
 
-    /// `act` scales; `shadow` scales nothing and logs what it would do, while another controller acts
-    #[arg(long, value_name = "MODE", default_value = "act", value_parser = mode)]
-    mode: Mode,
+    /// What the controller does, as the chart's value of this name
+    #[arg(long, value_enum, default_value = "act")]
+    mode: ModeName,
 
     /// Which autoscalers it handles: `native` (autoscaling/v2), `twin` (autoscaling.flyball.dev/v2) or both
     #[arg(long, value_name = "KIND,...", default_value = "native", value_delimiter = ',', value_parser = kind)]
@@ -117,12 +117,19 @@ pub(crate) struct Args {
     autoscaler: AutoscalerArgs,
 }
 
-fn mode(name: &str) -> Result<Mode, String> {
-    match name {
-        "act" => Ok(Mode::Act),
-        "shadow" => Ok(Mode::Shadow),
-        _ => Err("must be act or shadow".to_owned()),
-    }
+/// The values of `--mode`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum ModeName {
+    /// Scale nothing, and compare decisions with those of the controller that acts
+    Shadow,
+    /// Make the built-in controller scale up sooner; the same as --assist
+    Assist,
+    /// Scale the twins; the same as --kinds=twin
+    Twin,
+    /// Scale all HPAs, because the built-in controller is turned off; the same as --take-over
+    Replace,
+    /// Scale the autoscalers of --kinds, unless another controller does
+    Act,
 }
 
 fn readers(name: &str) -> Result<Readers, String> {
@@ -164,6 +171,7 @@ fn with_usual_burst(per_second: f64) -> Rate {
 }
 
 pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
+    args.apply_mode()?;
     output::log(output::Voice::Service, args.v);
     let stop = signal::stop_token()?;
     let transport = args.cluster.transport()?;
@@ -177,7 +185,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
         listener.local_addr()?
     ));
     let clock = Clock::system();
-    let role = Role::of(args.mode, &args.kinds);
+    let role = Role::of(args.mode(), &args.kinds);
     let rights = MissingRights::new(role, Reach::of(&args.namespaces), clock.clone())?;
     let cluster = Cluster::new(transport.clone(), clock.clone());
     if role == Role::Twin {
@@ -190,7 +198,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     };
     let transport = rights.watch(transport);
     // A shadow scales nothing, so it needs no Lease.
-    let candidate = match args.mode {
+    let candidate = match args.mode() {
         Mode::Act => args.leader.candidate(transport.clone(), clock.clone())?,
         Mode::Shadow => None,
     };
@@ -231,8 +239,36 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
 }
 
 impl Args {
+    fn mode(&self) -> Mode {
+        if self.mode == ModeName::Shadow {
+            Mode::Shadow
+        } else {
+            Mode::Act
+        }
+    }
+
+    /// Sets the flags that `--mode` stands for.
+    fn apply_mode(&mut self) -> Result<(), UsageError> {
+        match self.mode {
+            ModeName::Assist => _ = self.assist.assist.get_or_insert(Way::Wake),
+            ModeName::Twin if self.kinds == [Kind::Native] => self.kinds = vec![Kind::Twin],
+            ModeName::Replace => self.take_over = true,
+            ModeName::Twin | ModeName::Shadow | ModeName::Act => {}
+        }
+        let fits_assist = matches!(self.mode, ModeName::Assist | ModeName::Act)
+            && self.kinds == [Kind::Native]
+            && !(self.take_over || self.explain_events || self.record.is_on());
+        if self.assist.assist.is_some() && !fits_assist {
+            let why = "in assist mode the built-in controller scales, so it can't be combined with another --mode, or with \
+                       --kinds, --take-over, --explain-events or --record";
+            return Err(UsageError(why.to_owned()));
+        }
+        Ok(())
+    }
+
     fn config(self) -> Config {
-        let is_shown = self.v >= VERBOSITY_OF_DECISIONS || self.mode == Mode::Shadow;
+        let mode = self.mode();
+        let is_shown = self.v >= VERBOSITY_OF_DECISIONS || mode == Mode::Shadow;
         Config {
             rate: Rate {
                 per_second: self.kube_api_qps,
@@ -246,7 +282,7 @@ impl Args {
                 Detail::Changes
             },
             explain_events: self.explain_events,
-            mode: self.mode,
+            mode,
             kinds: self.kinds.into_iter().collect(),
             namespaces: self.namespaces.into_iter().collect(),
             spread: self.spread,
@@ -324,6 +360,31 @@ mod tests {
     }
 
     #[test]
+    fn each_mode_of_the_chart_stands_for_its_flags() {
+        let applied = |line: &str| {
+            let mut args = parse(&line.split(' ').collect::<Vec<_>>())?;
+            args.apply_mode().map_err(|error| error.0)?;
+            Ok::<_, String>(format!(
+                "{:?} {:?}",
+                args.assist.assist.take(),
+                args.config()
+            ))
+        };
+        for (mode, flags) in [
+            ("--mode=assist", "--assist"),
+            ("--mode=assist --assist=write", "--assist=write"),
+            ("--mode=twin", "--kinds=twin"),
+            ("--mode=replace", "--take-over"),
+        ] {
+            assert_eq!(applied(mode).unwrap(), applied(flags).unwrap());
+            assert_ne!(applied(mode), applied("--mode=act"));
+        }
+        for line in ["--mode=shadow --assist", "--mode=assist --take-over"] {
+            assert!(applied(line).is_err(), "{line}");
+        }
+    }
+
+    #[test]
     fn native_autoscalers_are_served_unless_others_are_named() {
         for (flags, kinds) in [
             (&[][..], &[Kind::Native][..]),
@@ -368,7 +429,7 @@ mod tests {
             ),
             ("--feature-gates=Nothing=true", "unknown feature gate"),
             ("--profile=next", "must be upstream"),
-            ("--mode=watch", "must be act or shadow"),
+            ("--mode=watch", "shadow, assist, twin, replace, act"),
             ("--decision-readers=pods", "must be any or loopback"),
             ("--kinds=both", "must be native, twin"),
             ("--spread=101", "from 0 to 100"),

@@ -10,8 +10,6 @@ use crate::Cli;
 
 /// Write the manual pages, one for each command
 #[derive(Debug, clap::Args)]
-#[command(after_help = "\
-For you alone:  flyball man ~/.local/share/man/man1, then: man flyball")]
 pub(crate) struct Args {
     /// Directory for the pages; it is made if it does not exist
     directory: PathBuf,

@@ -1,5 +1,7 @@
 //! `flyball simulate`: runs a scenario and prints the results.
 
+mod assist;
+
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
@@ -23,7 +25,7 @@ const AT_ONCE: usize = 4096;
 /// The width of charts in characters. With the scale they fit into 80 columns.
 const WIDTH: usize = 72;
 
-/// The longest run, in seconds, whose syncs are printed by default.
+/// The longest run, in seconds, whose syncs `--details` prints.
 const SHORT: Second = 2 * 3600;
 
 /// Simulate how an autoscaler reacts to a load: the number of pods over time, and the reason for
@@ -33,7 +35,11 @@ pub(crate) struct Args {
     #[command(flatten)]
     scenario: ScenarioArgs,
 
-    /// Which syncs to print [default: all, or none if the run is longer than two hours]
+    /// Print all results, and each sync unless the run is longer than two hours
+    #[arg(long)]
+    details: bool,
+
+    /// Which syncs to print
     #[arg(long, value_enum, value_name = "SYNCS")]
     log: Option<Printed>,
 
@@ -70,6 +76,8 @@ pub(crate) struct Args {
 enum Printed {
     /// All syncs
     All,
+    /// Syncs that scaled
+    Changes,
     /// Syncs that did not scale
     Holds,
     /// No syncs
@@ -110,8 +118,8 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
         scenario.split()?
     };
     let log = match args.log {
-        Some(Printed::All) => Log::All,
-        None if !is_long => Log::All,
+        Some(Printed::All | Printed::Changes) => Log::All,
+        None if args.details && !is_long => Log::All,
         Some(Printed::Holds) => Log::Holds,
         Some(Printed::None) | None => Log::None,
     };
@@ -123,9 +131,9 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
         rated.start_ms = source.export.start_ms;
         Ok(rated)
     };
-    let mut printed = 0;
+    let (mut printed, mut gains) = (0, String::new());
     for (index, part) in parts.iter().enumerate() {
-        let rated = rate(part)?;
+        let mut rated = rate(part)?;
         let report = &rated.report;
         if let Some(file) = &args.svg {
             text_file::write(file, drawing::svg(report)?.as_bytes())
@@ -139,11 +147,30 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
             Form::Yaml => output::yaml(&rated)?,
             Form::Csv if index == 0 => output::text(&text::csv(report))?,
             Form::Csv => output::text(&text::csv(report)[text::CSV_HEADER.len()..])?,
-            Form::Text => output::text(&text::rated(&rated, (log, WIDTH), printed, all))?,
+            Form::Text => {
+                if args.assist {
+                    gains += &assist::gains(report, &rate(&assist::left_alone(part))?.report);
+                }
+                if matches!(args.log, Some(Printed::Changes)) {
+                    for autoscaler in &mut rated.report.autoscalers {
+                        autoscaler.syncs.retain(|sync| sync.from != sync.to);
+                    }
+                }
+                let form = if args.details {
+                    text::rated
+                } else {
+                    text::brief
+                };
+                output::text(&form(&rated, (log, WIDTH), printed, all))?;
+            }
         }
-        printed += report.autoscalers.len();
+        printed += rated.report.autoscalers.len();
     }
-    if is_long && args.log.is_none() && args.output == Form::Text {
+    if !gains.is_empty() {
+        output::text(&format!("\n{gains}"))?;
+    } else if args.log.is_none() && args.output == Form::Text && !args.details {
+        output::text("\n--details prints all results, and --log all each sync\n")?;
+    } else if args.log.is_none() && args.output == Form::Text && is_long {
         output::text("\n--log all prints each sync\n")?;
     }
     Ok(())
@@ -161,8 +188,9 @@ fn compare(args: &Args, one: &Rated, other: &Rated) -> crate::Result<()> {
 fn run_sweep(args: &Args) -> crate::Result<()> {
     let axes = args.sweep.iter().map(|text| Axis::parse(text));
     let mut axes = axes.collect::<Result<Vec<_>, _>>().map_err(UsageError)?;
-    let document = args.scenario.source()?.document;
-    args.scenario.complete(&mut axes, &document)?;
+    let source = args.scenario.source()?;
+    args.scenario.complete(&mut axes, &source)?;
+    let document = source.document;
     let map = args
         .map
         .as_deref()
@@ -187,7 +215,12 @@ fn run_sweep(args: &Args) -> crate::Result<()> {
         Form::Yaml => output::yaml_of_lines(lines),
         _ => output::text(lines),
     };
-    print(&rows.head(&axes))?;
+    let shown = if args.details || rows != Rows::Columns {
+        grid::FIGURES.to_vec()
+    } else {
+        overload_and_cost(document.value())
+    };
+    print(&rows.head_with(&axes, &shown))?;
     progress::watch("runs", points.len(), |ran| {
         for from in points.clone().step_by(AT_ONCE) {
             let found = sweep
@@ -196,13 +229,25 @@ fn run_sweep(args: &Args) -> crate::Result<()> {
             print(
                 &found
                     .iter()
-                    .map(|point| rows.row(&axes, point))
+                    .map(|point| rows.row_with(&axes, point, &shown))
                     .collect::<String>(),
             )?;
             ran.fetch_add(found.len(), Ordering::Relaxed);
         }
         Ok(())
     })
+}
+
+/// The columns of a sweep without `--details`. Only a load of CPU can be unserved.
+fn overload_and_cost(scenario: &serde_json::Value) -> Vec<grid::Figure> {
+    let overload = if scenario["workloads"][0]["load"]["cpu"].is_null() {
+        "seconds_above_target"
+    } else {
+        "unserved_core_seconds"
+    };
+    let names = ["peak_percent", overload, "pod_seconds"];
+    let named = |name| grid::FIGURES.into_iter().find(|(known, _)| *known == name);
+    names.into_iter().filter_map(named).collect()
 }
 
 /// Prints the problems of an invalid scenario. The type of the returned error determines the exit

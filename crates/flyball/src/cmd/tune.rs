@@ -3,6 +3,7 @@
 
 mod change;
 
+use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
@@ -112,9 +113,23 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
     } else {
         args.output.lines(&text)?;
     }
-    for (path, old, new) in changed.into_iter().filter(|_| args.write) {
+    if !args.write || changed.is_empty() {
+        return Ok(());
+    }
+    for (path, old, new) in changed {
         text_file::change(&path, &old, &new)
             .with_context(|| format!("can't write {}; the file is unchanged", path.display()))?;
+    }
+    warn_of_replicas(args)
+}
+
+/// The user's next step is to apply the files, which would also apply the `spec.replicas` of a target.
+fn warn_of_replicas(args: &Args) -> crate::Result<()> {
+    let report = args.scenario.linter()?.run(&BTreeMap::new());
+    let findings = report.findings.iter();
+    for one in findings.filter(|one| one.rule.id == "replicas-in-manifest") {
+        let line = format!("warning: {}: {}; {}", one.file, one.message, one.help);
+        output::to_stderr(output::harmless(&line));
     }
     Ok(())
 }

@@ -40,8 +40,31 @@ fn made(objects: &[Object], wishes: &[Wish]) -> crate::Result<Made> {
             let problems = problems.len();
             ManifestsRefused { problems }.into()
         }
-        missing => crate::CommandError::from(missing),
+        Missing::Load => NoLoad(for_trigger(objects).unwrap_or_else(|| missing.to_string())).into(),
+        missing @ Missing::Asked(_) => crate::CommandError::from(missing),
     })
+}
+
+/// The manifests need a load. The text says how to give one.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(super) struct NoLoad(String);
+
+crate::exit::exit_code!(Usage: NoLoad);
+
+/// Asks for the load of the first trigger of a ScaledObject that has its own scaler.
+fn for_trigger(objects: &[Object]) -> Option<String> {
+    let scaled = objects.iter().find(|one| one.kind == keda::SCALED_OBJECT)?;
+    let mut triggers = scaled.value["spec"]["triggers"].as_array()?.iter();
+    let trigger = triggers.find(|one| one["type"] != "cron")?;
+    let kind = trigger["type"].as_str();
+    let kind = kind.filter(|kind| !["cpu", "memory"].contains(kind))?;
+    let name = trigger["name"].as_str();
+    let name = name.map_or_else(String::new, |name| format!("{name}="));
+    Some(output::harmless(&format!(
+        "add a load for the {kind} trigger, which is the value that its scaler reports: --load {name}0..200 for a rise, or \
+         --load {name}export.csv"
+    )))
 }
 
 /// A problem of the scenario that was made of `objects`, with the file and line of its object.

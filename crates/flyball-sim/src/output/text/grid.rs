@@ -48,10 +48,15 @@ pub enum Rows {
 impl Rows {
     /// The text above the rows.
     pub fn head(self, axes: &[Axis]) -> String {
+        self.head_with(axes, &FIGURES)
+    }
+
+    /// The same if a table has only the results `shown`. JSON always has all.
+    pub fn head_with(self, axes: &[Axis], shown: &[Figure]) -> String {
         let names = |name: fn(&str) -> String| -> Vec<String> {
             let swept = axes.iter().map(|axis| name(&axis.path));
             swept
-                .chain(FIGURES.iter().map(|(figure, _)| name(figure)))
+                .chain(shown.iter().map(|(figure, _)| name(figure)))
                 .collect()
         };
         match self {
@@ -65,12 +70,17 @@ impl Rows {
                 )
             }
             Self::Csv => names(ToOwned::to_owned).join(",") + "\n",
-            Self::Columns => columns(axes, &names(|name| short(name).replace('_', " "))),
+            Self::Columns => columns(axes, shown, &names(|name| short(name).replace('_', " "))),
         }
     }
 
     /// The row of a point.
     pub fn row(self, axes: &[Axis], point: &Point) -> String {
+        self.row_with(axes, point, &FIGURES)
+    }
+
+    /// The row of a point below [`Self::head_with`].
+    pub fn row_with(self, axes: &[Axis], point: &Point, shown: &[Figure]) -> String {
         if let Self::Json(_) = self {
             let named = |figures| {
                 FIGURES
@@ -84,18 +94,18 @@ impl Rows {
         let figures = point.figures.first().cloned().unwrap_or_default();
         let values = point.values.iter().map(plain);
         let cells: Vec<String> = values
-            .chain(FIGURES.iter().map(|(_, of)| of(&figures).to_string()))
+            .chain(shown.iter().map(|(_, of)| of(&figures).to_string()))
             .collect();
         if self == Self::Csv {
             cells.join(",") + "\n"
         } else {
-            columns(axes, &cells)
+            columns(axes, shown, &cells)
         }
     }
 }
 
 /// Aligned cells. The width of a column depends on its name and the values of the axis.
-fn columns(axes: &[Axis], cells: &[String]) -> String {
+fn columns(axes: &[Axis], shown: &[Figure], cells: &[String]) -> String {
     let swept = axes.iter().map(|axis| {
         let values = axis.values.iter().map(|value| plain(value).chars().count());
         values
@@ -103,7 +113,7 @@ fn columns(axes: &[Axis], cells: &[String]) -> String {
             .max()
             .unwrap_or(0)
     });
-    let widths = swept.chain(FIGURES.iter().map(|(name, _)| name.len()));
+    let widths = swept.chain(shown.iter().map(|(name, _)| name.len()));
     words::row(cells, &widths.collect::<Vec<_>>(), 0) + "\n"
 }
 

@@ -19,12 +19,7 @@ use crate::release::{self, Named};
 use crate::scenario_file::MeasureArgs;
 use crate::{go_flag, when};
 
-const EXAMPLES: &str = "\
-Examples:
-  flyball backtest -A --report report.html
-  flyball backtest web -n shop --prometheus http://localhost:9090 --since 14d
-  flyball backtest --with new-hpa.yaml
-
+const EXIT_CODES: &str = "\
 Exit codes: 0 done; 1 a proposal is worse; 2 command line; 5 the cluster or Prometheus can't be used; 6 there is no such \
 autoscaler, or a proposal can't be judged.";
 
@@ -33,7 +28,7 @@ autoscaler, or a proposal can't be judged.";
 /// It reads the series of kube-state-metrics and cAdvisor, and changes nothing. It only gives advice for autoscalers whose replayed
 /// sizes agree with the recorded ones. With files, it reads their autoscalers in place of those of a cluster.
 #[derive(Debug, clap::Args)]
-#[command(after_help = EXAMPLES)]
+#[command(after_help = EXIT_CODES)]
 pub(crate) struct Args {
     #[command(flatten)]
     pub(super) names: NameArgs,

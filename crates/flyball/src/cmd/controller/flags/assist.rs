@@ -13,7 +13,7 @@ pub(crate) struct AssistArgs {
         num_args = 0..=1,
         require_equals = true,
         default_missing_value = "wake",
-        conflicts_with_all = ["mode", "kinds", "take_over", "explain_events", "record"]
+        conflicts_with_all = ["kinds", "take_over", "explain_events", "record"]
     )]
     pub(crate) assist: Option<Way>,
 }

@@ -1,0 +1,47 @@
+//! The short form of a report: the verdict, the chart, and overload, cost and scaling actions.
+
+use std::fmt::{self, Write as _};
+
+use flyball_api::words::harmless;
+
+use super::{Log, More, figures, results, write_charts, write_head, write_log, write_part};
+use crate::engine::figures::Basis;
+use crate::output::report::{AutoscalerReport, Rated, Report};
+
+/// The short form of [`rated`](super::rated). Without a log, it fits on one screen for each autoscaler.
+pub fn brief(rated: &Rated, form: (Log, usize), before: usize, all: usize) -> String {
+    write_part((&rated.report, Some(rated)), form, (before, all), write)
+}
+
+fn write(
+    text: &mut String,
+    report: &Report,
+    (autoscaler, more): (&AutoscalerReport, More<'_>),
+    (log, width): (Log, usize),
+) -> fmt::Result {
+    write_head(text, report, (autoscaler, more), log)?;
+    write_charts(text, report, autoscaler, (width, more.start_ms))?;
+    write_log(text, &autoscaler.syncs, log, more.start_ms)?;
+    writeln!(text)?;
+    let all = figures(&autoscaler.figures);
+    let named = |wanted: &str| {
+        let (value, name, what) = all.iter().find(|(_, name, _)| *name == wanted)?;
+        Some((value.clone(), *name, (*what).to_owned()))
+    };
+    // Without a capacity, the time above the target stands for overload. If no metric reads a load, it is unknown.
+    let line = more.results.and_then(|results| results.usage.line.as_ref());
+    let has_capacity = line.is_some_and(|line| line.basis != Basis::Target);
+    let above = named("above target").filter(|_| !has_capacity && !autoscaler.metrics.is_empty());
+    let rows = above
+        .into_iter()
+        .chain(more.results.map(results).unwrap_or_default())
+        .chain(named("scaling actions"));
+    for (value, name, what) in rows {
+        writeln!(text, "{value:>10}  {name:<17}  {what}")?;
+    }
+    // A log may have pushed the first line off the screen.
+    if log != Log::None {
+        writeln!(text, "\n{}", harmless(&autoscaler.summary))?;
+    }
+    Ok(())
+}

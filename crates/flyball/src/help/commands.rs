@@ -1,0 +1,80 @@
+//! What the short help of each command shows: its usual flags, and examples.
+
+use clap::Command;
+
+use crate::exit;
+
+/// Each command, its usual flags, and the arguments of its examples.
+#[rustfmt::skip]
+const USUAL: [(&str, &str, &[&str]); 24] = [
+    ("explain", "namespace all-namespaces filename watch pods output", &["hpa/web", "-A", "-f describe.txt"]),
+    ("doctor", "namespace all-namespaces context output", &["-A"]),
+    ("timeline", "namespace all-namespaces since until output", &["records hpa/web --since 1h"]),
+    ("replay", "namespace all-namespaces since until with", &["records hpa/web --with new-hpa.yaml"]),
+    ("bundle", "namespace context redact output", &["hpa/web --redact > web.json"]),
+    ("lint", "live all-namespaces fail-on fix write output", &["deploy", "--live -A"]),
+    ("validate", "kube-version output", &["hpa.yaml"]),
+    ("convert", "to strict", &["--to v2 hpa.yaml"]),
+    ("simulate", "load set sweep details log", &["web.yaml --load 800m..x3", "web.yaml --load x3 --sweep target=50,60,70"]),
+    ("panel", "load kubeconfig context port", &["", "web.yaml --load 800m..x3"]),
+    ("tune", "load capacity keep write output", &["web.yaml --load export.csv"]),
+    ("backtest", "namespace all-namespaces since prometheus with report", &["-A --report report.html", "web -n shop --prometheus http://localhost:9090 --since 14d", "--with new-hpa.yaml"]),
+    ("merge", "", &["part-0.json part-1.json"]),
+    ("up", "scenario reset data-dir panel-port", &["", "--scenario web.yaml"]),
+    ("load", "cpu memory namespace", &["deploy/web --cpu 6"]),
+    ("plane", "data-dir port in-memory", &["--in-memory"]),
+    ("metrics-server", "kubeconfig listen service external-name", &["--kubeconfig test-cluster.yaml"]),
+    ("controller", "mode kubeconfig context namespaces pod-metrics profile", &["--mode shadow", "--mode assist"]),
+    ("shadow", "address output", &["report"]),
+    ("adopt", "to dry-run namespace all-namespaces", &["hpa/web", "--to native -A"]),
+    ("capacity", "namespace all-namespaces filename request-duration", &["-A"]),
+    ("completion", "", &["zsh > ~/.zfunc/_flyball"]),
+    ("man", "", &["~/.local/share/man/man1"]),
+    ("version", "output", &[""]),
+];
+
+/// Leaves the other flags and the exit codes to `--help`. A command may describe its own exit codes.
+pub(crate) fn of_command(command: Command) -> Command {
+    let Some((name, flags, examples)) = USUAL.iter().find(|row| row.0 == command.get_name()) else {
+        return command;
+    };
+    let line = |words: &&str| format!("  flyball {name} {words}").trim_end().to_owned();
+    let examples: Vec<_> = examples.iter().map(line).collect();
+    let examples = format!("Examples:\n{}", examples.join("\n"));
+    let end = match command.get_after_help().map(ToString::to_string) {
+        Some(own) if own.contains("Exit codes:") => own,
+        Some(own) => format!("{own}\n\n{}", exit::HELP),
+        None => exit::HELP.to_owned(),
+    };
+    let is_usual = |long: &str| flags.split(' ').any(|flag| flag == long);
+    command
+        .mut_args(|arg| {
+            let is_rare = arg.get_long().is_some_and(|long| !is_usual(long));
+            arg.hide_short_help(is_rare)
+        })
+        .after_long_help(format!("{end}\n\n{examples}"))
+        .after_help(examples)
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory as _;
+
+    use super::USUAL;
+    use crate::Cli;
+
+    #[test]
+    fn each_usual_flag_exists() {
+        let program = Cli::command();
+        for (name, flags, _) in USUAL {
+            let command = program.find_subcommand(name).unwrap();
+            for flag in flags.split_whitespace() {
+                let mut known = command.get_arguments();
+                assert!(
+                    known.any(|arg| arg.get_long() == Some(flag)),
+                    "{name} --{flag}"
+                );
+            }
+        }
+    }
+}
