@@ -168,7 +168,9 @@ pub enum ReadError {
     #[error("this is not a decision record: {0}")]
     Shape(#[source] serde_json::Error),
     /// Written by another version.
-    #[error("the record has schema version {found}; this program reads version {SCHEMA}")]
+    #[error(
+        "the record has schema version {found}; this version of Flyball reads version {SCHEMA}"
+    )]
     Schema {
         /// The version in the line.
         found: u32,

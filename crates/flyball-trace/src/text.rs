@@ -14,8 +14,8 @@ pub use steps::steps;
 /// The decision in one line, without a newline: the replica count and, in a few words, why.
 ///
 /// ```text
-/// web 4 -> 5  cpu 96% of 80%: above target
-/// web stays at 4: inside-tolerance (cpu 84% of 80%, ratio 1.05 in 0.9..1.1)
+/// web 4 -> 5  CPU is at 96% (target 80%): above target
+/// web stays at 4: CPU is at 84% (target 80%), and the ratio 1.05 is within 0.9..1.1 (inside-tolerance)
 /// ```
 pub fn line(record: &DecisionRecord) -> impl fmt::Display + '_ {
     fmt::from_fn(|f| write_line(f, record))
@@ -55,7 +55,11 @@ fn write_change(f: &mut fmt::Formatter<'_>, record: &DecisionRecord) -> fmt::Res
     }
     if let Some(found) = Deciding::of(record) {
         let metric = Name::at(record, found.metric);
-        write!(f, "{metric} {}: ", Compare(&found.first.compared, metric))?;
+        write!(
+            f,
+            "{metric} is at {}: ",
+            Compare(&found.first.compared, metric)
+        )?;
     }
     f.write_str(match record.action {
         Action::ScaleUp => "above target",
@@ -64,7 +68,7 @@ fn write_change(f: &mut fmt::Formatter<'_>, record: &DecisionRecord) -> fmt::Res
     for step in &record.steps {
         match step {
             Step::Limited { stabilized, by, .. } if *by != Limit::Nothing => {
-                write!(f, ", {stabilized} wanted but {}", figure::limit(*by))?;
+                write!(f, ", {stabilized} desired but {}", figure::limit(*by))?;
             }
             Step::RaisedToMin { .. } => f.write_str(", raised to minReplicas")?,
             _ => {}
@@ -78,34 +82,60 @@ fn write_stay(f: &mut fmt::Formatter<'_>, record: &DecisionRecord) -> fmt::Resul
     let Some(hold) = record.hold.as_deref() else {
         return f.write_str(record.error.as_deref().unwrap_or("no reason recorded"));
     };
-    f.write_str(hold)?;
     if let Some(why) = record.overridden() {
-        return write!(f, " ({why})");
+        return write!(f, "{hold} ({why})");
     }
     if let Some(text) = record.steps.iter().find_map(problem) {
-        return write!(f, ": {text}");
+        return write!(f, "{hold}: {text}");
     }
     let wanted = record.recommendation.map(|found| found.replicas);
-    match (Deciding::of(record), wanted) {
-        (Some(found), Some(wanted)) => {
-            let Deciding {
-                metric,
-                first,
-                last,
-                band,
-            } = found;
-            let metric = Name::at(record, metric);
-            write!(f, " ({metric} {}", Compare(&first.compared, metric))?;
-            if wanted == record.from.unwrap_or(wanted) {
-                let (ratio, low, high) =
-                    (Brief(last.ratio), Brief(band.lowest), Brief(band.highest));
-                let word = if inside(hold) { "in" } else { "against" };
-                write!(f, ", ratio {ratio} {word} {low}..{high})")
-            } else {
-                write!(f, ", {wanted} wanted)")
-            }
-        }
-        _ => Ok(()),
+    let (Some(found), Some(wanted)) = (Deciding::of(record), wanted) else {
+        return f.write_str(hold);
+    };
+    let metric = Name::at(record, found.metric);
+    write!(
+        f,
+        "{metric} is at {}",
+        Compare(&found.first.compared, metric)
+    )?;
+    let refilled = record.steps.iter().find_map(|step| match step {
+        Step::Refilled {
+            metric,
+            missing_pods,
+            unready_pods,
+            ..
+        } if *metric == found.metric => Some((*missing_pods, *unready_pods)),
+        _ => None,
+    });
+    if wanted != record.from.unwrap_or(wanted) {
+        write!(f, ", which recommends {wanted}")?;
+    } else if let Some((missing, unready)) = refilled.filter(|pods| *pods != (0, 0)) {
+        write_uncounted(f, missing, unready)?;
+    } else if inside(hold) {
+        let (low, high) = (Brief(found.band.lowest), Brief(found.band.highest));
+        let ratio = Brief(found.last.ratio);
+        write!(f, ", and the ratio {ratio} is within {low}..{high}")?;
+    } else {
+        write!(f, ", a ratio of {}", Brief(found.last.ratio))?;
+    }
+    write!(f, " ({hold})")
+}
+
+/// Names the pods for which the controller assumed a usage.
+fn write_uncounted(f: &mut fmt::Formatter<'_>, missing: i64, unready: i64) -> fmt::Result {
+    match unready {
+        0 => {}
+        1 => f.write_str(", but 1 pod is not ready yet and counts as idle")?,
+        _ => write!(
+            f,
+            ", but {unready} pods are not ready yet and count as idle"
+        )?,
+    }
+    let word = if unready == 0 { "but" } else { "and" };
+    match missing {
+        0 => Ok(()),
+        1 => write!(f, ", {word} 1 pod has no metrics"),
+        _ => write!(f, ", {word} {missing} pods have no metrics"),
     }
 }
 

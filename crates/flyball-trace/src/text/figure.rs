@@ -31,7 +31,8 @@ impl fmt::Display for Name<'_> {
         } else {
             &metric.name
         };
-        f.write_str(name)?;
+        let is_cpu = metric.name == "cpu" && metric.kind.ends_with("Resource");
+        f.write_str(if is_cpu { "CPU" } else { name.as_str() })?;
         if let Some(container) = &metric.container {
             write!(f, " of container {container}")?;
         }
@@ -42,21 +43,21 @@ impl fmt::Display for Name<'_> {
     }
 }
 
-/// `96% of 80%`, `1500m of 1`, `300Mi of 200Mi`.
+/// `96% (target 80%)`, `1500m (target 1)`, `300Mi (target 200Mi)`.
 pub(super) struct Compare<'a>(pub(super) &'a Compared, pub(super) Name<'a>);
 
 impl fmt::Display for Compare<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
             Compared::Percent { value, target } => {
-                write!(f, "{}% of {target}%", Brief(*value))
+                write!(f, "{}% (target {target}%)", Brief(*value))
             }
             Compared::Milli { value, target } => {
                 let target = Real(*target as f64);
                 let is_bytes = self.1.is_bytes();
                 write!(
                     f,
-                    "{} of {}",
+                    "{} (target {})",
                     Amount(*value, is_bytes),
                     Amount(target, is_bytes)
                 )

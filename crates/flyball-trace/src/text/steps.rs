@@ -68,7 +68,7 @@ fn write_step(f: &mut fmt::Formatter<'_>, record: &DecisionRecord, step: &Step) 
             exact,
             hold,
         } => {
-            write!(f, "{}: asks for {replicas}", name(*metric))?;
+            write!(f, "{}: recommends {replicas}", name(*metric))?;
             if let Some(exact) = exact {
                 write!(f, ", rounded up from {exact}")?;
             }
