@@ -149,7 +149,7 @@ fn time(view: &View<'_>) -> Option<Change> {
     let text = if view.knows_history() {
         let sync = clock(Instant(inputs.now.0 + syncs * period));
         format!(
-            "if the load stays as it is, the size goes to {replicas} with the sync at about {sync}"
+            "if the load stays as it is, the replica count goes to {replicas} with the sync at about {sync}"
         )
     } else {
         // The recommendation that holds the size may be older, and nobody knows when the syncs are.
@@ -162,7 +162,11 @@ fn time(view: &View<'_>) -> Option<Change> {
         } else {
             format!("within {}", span(latest.since(inputs.now)))
         };
-        let verb = if replicas < to { "shrinks" } else { "grows" };
+        let verb = if replicas < to {
+            "scales down"
+        } else {
+            "scales up"
+        };
         format!("if the load stays as it is, it {verb} {end}")
     };
     Some(Change {

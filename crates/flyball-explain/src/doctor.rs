@@ -157,7 +157,7 @@ impl Report {
     pub fn text(&self, style: Style) -> String {
         let (problems, fine) = self.findings.split_at(self.problems);
         let mut out = String::new();
-        for (title, findings) in [("Problems", problems), ("Fine", fine)] {
+        for (title, findings) in [("Problems", problems), ("Healthy", fine)] {
             if findings.is_empty() {
                 continue;
             }
@@ -187,7 +187,7 @@ mod tests {
         ]);
         assert_eq!(
             report.text(Style::Plain),
-            "Problems\n  - B is missing.\n    Next: Install B.\n\nFine\n  - A is there.\n  - C is there.\n"
+            "Problems\n  - B is missing.\n    Next: Install B.\n\nHealthy\n  - A is there.\n  - C is there.\n"
         );
         assert_eq!(report.problems, 1);
     }

@@ -103,7 +103,7 @@ impl DeadTime {
             ("metrics", "age of the values", Took::new(ages)),
             (
                 "sync",
-                "until the controller looks",
+                "until the controller syncs",
                 // A change comes at any time between two syncs.
                 Took::new([0, sync_period.0 / 2, sync_period.0]),
             ),

@@ -38,11 +38,11 @@ impl fmt::Display for State {
         f.write_str(match self {
             Self::Failing => "Failing",
             Self::AtMaximum => "At the maximum, and the load needs more",
-            Self::Overridden => "Changed by somebody else, too",
+            Self::Overridden => "Also changed by a user or another controller",
             Self::Flapping => "Up and down",
             Self::Off => "Switched off",
             Self::Unknown => "Not known",
-            Self::Fine => "Fine",
+            Self::Fine => "Healthy",
         })
     }
 }

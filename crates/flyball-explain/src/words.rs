@@ -100,6 +100,14 @@ pub(crate) fn list<T: AsRef<str>>(names: &[T]) -> String {
     }
 }
 
+/// Returns a metric's name as a sentence spells it: `cpu` becomes `CPU`.
+pub(crate) fn in_prose(name: &str) -> String {
+    match name.strip_prefix("cpu") {
+        Some(rest) if rest.is_empty() || rest.starts_with(' ') => format!("CPU{rest}"),
+        _ => name.to_owned(),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

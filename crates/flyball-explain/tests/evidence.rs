@@ -121,7 +121,7 @@ fn the_status_says_what_happened_and_only_certain_causes_are_named() {
             kept(4, 52),
             &[NearTarget],
             &[],
-            "stays at 4: cpu is at 52 % of 50 %, and changes below 10 % are ignored.",
+            "stays at 4: CPU is at 52% (target 50%), and changes below 10% are ignored.",
         ),
         (
             kept(3, 40),
@@ -139,19 +139,19 @@ fn the_status_says_what_happened_and_only_certain_causes_are_named() {
             held(10, 30),
             &[Window],
             &[],
-            "but a higher recommendation of the last 5 min holds the size.",
+            "but a higher recommendation in the last 5 min delays the scale-down.",
         ),
         (
             at_max,
             &[Window, Bound],
             &[],
-            "asks for 36, but maxReplicas is 20.",
+            "recommends 36, but maxReplicas is 20.",
         ),
         (
             scaled((3, 6), 200, "ScaleUpLimit"),
             &[Scaled, Rate],
             &[],
-            "asks for 12, but one step may go to 6 at most.",
+            "recommends 12, but one scale-up may go to 6 at most.",
         ),
         (
             scaled((10, 8), 30, "DesiredWithinRange"),
@@ -204,8 +204,8 @@ fn newer_values_get_a_sentence_of_their_own() {
     let found = report(with_pods(kept(4, 52), 4, 75));
     assert_eq!(
         found.explanation.answer.text,
-        "web stays at 4: cpu is at 52 % of 50 %, and changes below 10 % are ignored. \
-        With the newest values, the next sync goes from 4 to 6: cpu is at 75 % of 50 %."
+        "web stays at 4: CPU is at 52% (target 50%), and changes below 10% are ignored. \
+        With the newest values, the next sync goes from 4 to 6: CPU is at 75% (target 50%)."
     );
     assert_eq!(
         (found.last_sync.unwrap().to, found.explanation.to),
@@ -233,7 +233,7 @@ fn a_status_that_the_flags_do_not_explain_names_the_flag_that_would() {
     let found = report_with(objects, |options| {
         options.controller.settings.tolerance = 0.5;
     });
-    let text = "web stays at 2: cpu is at 70 % of 50 %, and changes below 50 % are ignored.";
+    let text = "web stays at 2: CPU is at 70% (target 50%), and changes below 50% are ignored.";
     assert_eq!(
         (&*found.explanation.answer.text, found.assumed.len()),
         (text, 0)
@@ -261,7 +261,7 @@ fn a_record_gives_the_flags_and_the_history() {
     for age in [5_000, 100_000] {
         let record = Some(record(objects.clone(), age));
         let found = report_with(objects.clone(), |options| options.record = record);
-        let text = "web stays at 10: 2 would do now, but 10 were needed 2 min ago, and it may not shrink before 08:03:00 UTC.";
+        let text = "web stays at 10: 2 would do now, but 10 were needed 2 min ago, and it may not scale down before 08:03:00 UTC.";
         assert_eq!(found.explanation.answer.text, text);
         assert!(found.explanation.missing.is_empty());
     }
@@ -275,7 +275,7 @@ fn a_record_gives_the_flags_and_the_history() {
 #[test]
 fn a_past_decision_has_the_sentences_of_a_present_one() {
     let found = Report::recorded(&record(with_pods(kept(10, 50), 10, 80), 0)).unwrap();
-    let text = "web went from 10 to 16: cpu is at 80 % of 50 %.";
+    let text = "web went from 10 to 16: CPU is at 80% (target 50%).";
     assert_eq!(found.explanation.answer.text, text);
 }
 

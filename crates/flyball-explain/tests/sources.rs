@@ -69,7 +69,7 @@ fn an_autoscaler_alone_is_explained_as_far_as_its_status_allows() {
         (
             json!({"currentReplicas": 4}),
             State::Unknown,
-            "web is at 4, and its next size is not known",
+            "web is at 4, and its next replica count is not known",
         ),
         (json!({}), State::Unknown, "web has no status"),
         (

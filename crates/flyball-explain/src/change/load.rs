@@ -97,7 +97,7 @@ fn change(
     let is_average =
         matches!(metric.metric.aim(), Aim::AverageValue(_)) && metric.samples().is_some();
     let shown = match metric.metric.aim() {
-        Aim::Utilization(_) => format!("{value} %"),
+        Aim::Utilization(_) => format!("{value}%"),
         _ if is_average => format!("{} per pod", amount(value as f64, metric.unit())),
         _ => amount(value as f64, metric.unit()),
     };

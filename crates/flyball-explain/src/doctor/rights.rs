@@ -46,7 +46,7 @@ const READ: [(&str, &str, &str, &str); 12] = [
         "",
         "events",
         "list",
-        "`flyball explain` does not see how often the size changes",
+        "`flyball explain` does not see how often the replica count changes",
     ),
     ("", "limitranges", "list", NEIGHBOURS),
     ("policy", "poddisruptionbudgets", "list", NEIGHBOURS),

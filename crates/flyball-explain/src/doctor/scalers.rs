@@ -73,7 +73,7 @@ pub fn no_namespace(name: &str) -> Finding {
 /// ScaledObjects.
 pub fn findings(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
     if autoscalers.is_empty() {
-        let text = "There are no autoscalers here; -A looks at all namespaces.";
+        let text = "There are no autoscalers here; -A checks all namespaces.";
         return vec![Finding::fine("scalers", text)];
     }
     let objects: Vec<_> = around.iter().flat_map(items).collect();
@@ -99,12 +99,17 @@ pub fn findings(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
     if findings.is_empty() {
         // A target that doesn't exist is a finding of its autoscaler.
         let refused = of_kind("Status").count();
-        let text = match (
-            refused,
-            targets.iter().filter(|one| known.contains_key(one)).count(),
-        ) {
+        let seen: Vec<_> = targets
+            .iter()
+            .filter(|one| known.contains_key(one))
+            .collect();
+        let text = match (refused, seen.len()) {
             (0, 0) => "No target has two autoscalers.".to_owned(),
-            (0, seen) => format!("Nobody else scales {}.", count(seen as i64, "target")),
+            (0, 1) => format!("Nothing else changes the replicas of {}.", seen[0].title()),
+            (0, seen) => format!(
+                "Nothing else changes the replicas of the {}.",
+                count(seen as i64, "target")
+            ),
             _ => format!(
                 "No target has two autoscalers. Who else writes spec.replicas of {} isn't known, because you can't read it.",
                 count(refused as i64, "target")
@@ -139,7 +144,7 @@ fn shared<'a>(autoscalers: &'a [Value], scaled: impl Iterator<Item = &'a Value>)
             target.title()
         );
         let next =
-            "Put all metrics into one of them, and delete the others: the largest proposal counts.";
+            "Put all metrics into one of them, and delete the others: the highest recommendation is used.";
         Finding::problem("scalers", text, next)
     });
     findings.collect()
@@ -237,7 +242,10 @@ mod tests {
             ];
             let found = findings(&autoscalers, &around);
             let wanted = scalers.map_or_else(
-                || "Nobody else scales 1 target.".to_owned(),
+                || {
+                    "Nothing else changes the replicas of deployment/web in namespace shop."
+                        .to_owned()
+                },
                 |scalers| {
                     format!("{scalers} scale deployment/web in namespace shop against each other.")
                 },

@@ -107,7 +107,7 @@ impl Inputs {
                 Answer::BadSelector(text) => Gathered::BadSelector(text.clone()),
                 Answer::Unavailable(text) => Gathered::Unavailable(text.clone()),
                 Answer::InStatus(figure) => of_status(metric, &policy, figure, replicas),
-                Answer::Unknown => Gathered::Unavailable("nobody has asked for it".into()),
+                Answer::Unknown => Gathered::Unavailable("it was not requested".into()),
             }
         });
         let readings = readings.collect();

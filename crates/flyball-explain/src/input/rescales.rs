@@ -177,7 +177,7 @@ impl Rescales {
     /// What the events show, as a clause.
     pub(crate) fn clause(self) -> String {
         format!(
-            "by its events it grows about {} and shrinks about {} an hour",
+            "by its events it scales up about {} and down about {} an hour",
             count(self.grew as i64, "time"),
             count(self.shrank as i64, "time")
         )
@@ -186,7 +186,7 @@ impl Rescales {
     /// What to do about a size that goes up and down.
     pub(crate) fn note(self) -> Option<Statement> {
         let text = format!(
-            "{}: a longer stabilizationWindowSeconds for scaling down keeps the size",
+            "{}: a longer stabilizationWindowSeconds for scaling down keeps the replica count steady",
             self.clause()
         );
         let field = "spec.behavior.scaleDown.stabilizationWindowSeconds";

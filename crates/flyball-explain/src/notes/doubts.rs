@@ -137,7 +137,7 @@ impl Fact {
 
     fn wrapping_count(&self) -> Option<Statement> {
         let text = format!(
-            "{} is so far above its target that the replica count overflows, and the controller asks for no pods; that ends with Kubernetes {}",
+            "{} is so far above its target that the replica count overflows, and the controller recommends 0 replicas; that ends with Kubernetes {}",
             self.name,
             self.lacks?.since()
         );

@@ -75,7 +75,7 @@ pub(crate) fn notes(view: &View<'_>) -> Option<Statement> {
             ),
         };
         let text = format!(
-            "an idle pod already uses {} % of its memory request ({} of {request}), so no number of pods gets below {} %; a request of {} would",
+            "an idle pod already uses {}% of its memory request ({} of {request}), so no number of pods gets below {}%; a request of {} would",
             number(measure.value),
             amount(used as f64, Unit::Memory),
             measure.target,

@@ -67,7 +67,7 @@ pub(super) fn whose(view: &View<'_>) -> Vec<Statement> {
         let text = format!(
             "only {} of the {} {}",
             count(exist, "pod"),
-            count(wanted, "wanted replica"),
+            count(wanted, "desired replica"),
             if exist == 1 { "exists" } else { "exist" }
         );
         notes.push(Statement::new("fewer-pods-than-replicas", text));
@@ -177,7 +177,7 @@ fn start_up(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
         .iter()
         .any(|container| container.readiness_probe.is_some());
     let mut text = format!(
-        "{} just started and already {} as load, {} with {} % of its request",
+        "{} just started and already {} as load, {} with {}% of its request",
         count(pods.len() as i64, "pod"),
         if pods.len() == 1 { "counts" } else { "count" },
         pods.first().copied().unwrap_or_default(),
@@ -213,7 +213,7 @@ fn hot(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
     let others = cool.iter().map(|(_, used)| *used).sum::<f64>() / cool.len() as f64;
     let pods: Vec<_> = hot.iter().map(|(name, _)| *name).collect();
     let text = format!(
-        "the average hides {} that use {} % of their {} request or more, while the others use {} %: {}",
+        "the average hides {} that use {}% of their {} request or more, while the others use {}%: {}",
         count(pods.len() as i64, "pod"),
         number(least.floor()),
         metric.metric_name(),
@@ -261,7 +261,7 @@ fn unready_but_counted(view: &View<'_>, metric: &MetricView<'_>) -> Option<State
         return None;
     }
     let text = format!(
-        "unready pods still count if they were ready before, or if the metric is not cpu: {}",
+        "unready pods still count if they were ready before, or if the metric is not CPU: {}",
         list(&names(&pods))
     );
     Some(Statement::new("unready-pods-counted", text).pods(&names(&pods)))

@@ -164,7 +164,7 @@ fn diluted(view: &View<'_>, metric: &MetricView<'_>, pod: &Pod) -> Option<Statem
     let other = other.max_by_key(|one| request(one, &source.name))?;
     let share = request(other, &source.name)?.checked_mul(100)? / requests;
     let text = format!(
-        "container {} is at {} %, but {} owns {share} % of the {} request and hides it: the pod is at {} %; a ContainerResource metric on {} would ask for {size}",
+        "container {} is at {}%, but {} owns {share}% of the {} request and hides it: the pod is at {}%; a ContainerResource metric on {} would recommend {size}",
         busy.name,
         number(percent),
         other.name,
@@ -196,7 +196,7 @@ fn sidecar(metric: &MetricView<'_>, pod: &Pod) -> Option<Statement> {
     }
     let unit = metric.unit();
     let text = format!(
-        "the sidecar {} counts with what it uses and requests: {} of {} per pod",
+        "the usage and the request of the sidecar {} are included: {} of {} per pod",
         sidecars.join(", "),
         quantity(measure.usage / measure.entries, unit),
         quantity(measure.request / measure.entries, unit)
@@ -250,7 +250,7 @@ fn granted(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
         percent.map(|percent| format!(", of which {} uses {percent}%", pod.metadata.name));
     let of_granted = of_granted.unwrap_or_default();
     let text = format!(
-        "pods are being resized: utilization is divided by the wanted {resource} request, {}, not by the granted one, {}{of_granted}",
+        "pods are being resized: utilization is divided by the desired {resource} request, {}, not by the granted one, {}{of_granted}",
         quantity(sum(&pod.spec.containers, resource), unit),
         quantity(granted, unit)
     );
@@ -281,7 +281,7 @@ fn only_one(metric: &MetricView<'_>, pod: &Pod) -> Option<Statement> {
         return None;
     }
     let text = format!(
-        "only container {container} counts; {} doesn't",
+        "only container {container} is measured; {} isn't",
         others.join(", ")
     );
     Some(Statement::new("container-only", text).containers(&[container]))

@@ -36,7 +36,7 @@ fn wide_tolerance(view: &View<'_>) -> Option<Statement> {
         Some((side, tolerance))
     })?;
     let text = format!(
-        "a tolerance is a fraction: {} means {} %, and {} % is {}m",
+        "a tolerance is a fraction: {} means {}%, and {}% is {}m",
         number(tolerance),
         number(tolerance * 100.0),
         number(tolerance),
@@ -59,12 +59,12 @@ fn raised_by_window(view: &View<'_>) -> Option<Statement> {
     let raises = stabilized.replicas > view.from();
     let text = if raises {
         format!(
-            "the window holds recommendations, not sizes that people set: it raises the size to {}, which an autoscaler with spec.behavior doesn't do",
+            "the window remembers recommendations, not replica counts that users set: it raises the replica count to {}, which an autoscaler with spec.behavior doesn't do",
             by.replicas
         )
     } else {
         format!(
-            "the window holds recommendations, not sizes that people set: {} is still in it",
+            "the window remembers recommendations, not replica counts that users set: {} is still in it",
             by.replicas
         )
     };
@@ -85,7 +85,7 @@ fn whole_fleet(view: &View<'_>) -> Option<Statement> {
     };
     let policy = behavior.down.policies.iter().find(all)?;
     let text = format!(
-        "the policy of {} limits nothing: it lets {from} pods go down to {} in one step",
+        "the policy of {} limits nothing: it lets {from} pods go down to {} in one scale-down",
         written(policy),
         from.saturating_sub(policy.value).max(0)
     );
@@ -117,7 +117,7 @@ fn unset_and_default(view: &View<'_>) -> Option<Statement> {
         (limited.replicas, other)
     };
     let text = format!(
-        "this step reaches {unset} pods without spec.behavior, and {explicit} with the default behavior written out"
+        "this scale-up reaches {unset} pods without spec.behavior, and {explicit} with the default behavior written out"
     );
     (unset != explicit)
         .then(|| Statement::new("defaults-differ-from-unset", text).field("spec.behavior"))
@@ -157,7 +157,7 @@ fn fewer_would_exceed(view: &View<'_>) -> Option<Statement> {
     let fewer = measure.entries - 1;
     let would_be = (measure.value * measure.entries as f64 / fewer as f64).round();
     let text = format!(
-        "with {} it would be at about {} %",
+        "with {} it would be at about {}%",
         count(fewer, "pod"),
         number(would_be)
     );

@@ -51,7 +51,7 @@ pub(super) fn after(view: &View<'_>) -> Vec<Statement> {
     );
     let is_written = !status.conditions.is_empty() || status.current_replicas > 0;
     if undecided && is_written && status.desired_replicas == 0 && view.from() > 0 {
-        let text = "desiredReplicas 0 in the status only means that no size could be computed yet";
+        let text = "desiredReplicas 0 in the status only means that no replica count could be computed yet";
         return vec![Statement::new("zero-desired-not-decided", text)];
     }
     Vec::new()
@@ -59,7 +59,7 @@ pub(super) fn after(view: &View<'_>) -> Vec<Statement> {
 
 fn selector(view: &View<'_>) -> Option<Statement> {
     if view.situation.around.claimants.len() > 1 {
-        let text = "put all metrics into one autoscaler: the largest proposal counts, and spec.behavior limits each direction";
+        let text = "put all metrics into one autoscaler: the highest recommendation is used, and spec.behavior limits each direction";
         return Some(Statement::new("merge-hpas", text).field("spec.metrics"));
     }
     let needs_no_pods = view
@@ -79,7 +79,7 @@ fn outside(view: &View<'_>) -> Option<Statement> {
     let is_below = view.needs? == Needs::NothingBelowMin && decided >= view.inputs.policy.min();
     (is_below && was_written && !view.situation.around.lacks_targets).then(|| {
         let text = format!(
-            "the autoscaler had set {decided}, and somebody wrote {from}: an apply of a manifest with spec.replicas does that each time, so leave spec.replicas out of it"
+            "the autoscaler had set {decided}, and a user or another controller wrote {from}: an apply of a manifest with spec.replicas does that each time, so leave spec.replicas out of it"
         );
         Statement::new("fights-with-manifest", text).field("the target's spec.replicas")
     })

@@ -94,7 +94,7 @@ fn value_target(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
     }
     let ready = (exact / ratio).round();
     let text = format!(
-        "a target of type Value multiplies {} by the ready pods ({}) at every sync, whatever they achieve; averageValue {} doesn't depend on them and asks for {}",
+        "a target of type Value multiplies {} by the ready pods ({}) at every sync, whatever they achieve; averageValue {} doesn't depend on them and recommends {}",
         number(ratio),
         number(ready),
         amount(target as f64, metric.unit()),
@@ -134,14 +134,14 @@ fn cut_percent(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
     if whole > measure.value && decides && view.inputs.policy.settings.profile == Profile::Upstream
     {
         let text = format!(
-            "utilization is a whole percent: {:.2} % is cut to {} % before it is compared",
+            "utilization is a whole percent: {:.2}% is cut to {}% before it is compared",
             whole,
             number(measure.value)
         );
         return Some(Statement::new("truncated-percent", text));
     }
     let text = format!(
-        "with a target of {target} % one percent more or less moves the result by {} %",
+        "with a target of {target}% one percent more or less moves the result by {}%",
         100 / target.max(1)
     );
     (target < SMALL_TARGET)

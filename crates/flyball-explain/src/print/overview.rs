@@ -115,7 +115,7 @@ mod tests {
             overview(rows, Style::Plain),
             "autoscalers: 4, with problems: 3\n\nFailing\n  - shop/d stays at 3: it does.\n\n\
             At the maximum, and the load needs more\n  - shop/b stays at 3: it does.\n  - shop/c stays at 3: it does.\n\n\
-            Fine\n  - shop/a stays at 3: it does.\n"
+            Healthy\n  - shop/a stays at 3: it does.\n"
         );
     }
 }

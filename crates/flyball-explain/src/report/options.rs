@@ -29,7 +29,9 @@ use crate::state::State;
 use crate::statement::Statement;
 
 /// The end of the message of [`OVERRIDDEN`], before the size without options.
-const OTHERWISE: &str = "; otherwise the size would be ";
+const OTHERWISE: &str = "; otherwise the replica count would be ";
+/// The same, as earlier versions of the controller write it.
+const OTHERWISE_EARLIER: &str = "; otherwise the size would be ";
 
 /// Which controller scales an autoscaler.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -265,10 +267,10 @@ impl Chosen {
 
 /// The size that the last sync would have given without options, if they have changed it.
 fn without_options(status: &Status<'_>) -> Option<i32> {
-    let (_, size) = status
-        .condition(OVERRIDDEN)?
-        .message
-        .split_once(OTHERWISE)?;
+    let message = &status.condition(OVERRIDDEN)?.message;
+    let (_, size) = message
+        .split_once(OTHERWISE)
+        .or_else(|| message.split_once(OTHERWISE_EARLIER))?;
     size.parse().ok()
 }
 

@@ -43,7 +43,7 @@ pub(crate) fn rows(situation: &Situation) -> Vec<PodRow> {
             let used = sample.map(|sample| {
                 let used = amount(sample.value as f64, metric.unit());
                 match percent(metric, pod).filter(|_| metric.is_utilization()) {
-                    Some(percent) => format!("{used}, {} %", number(percent.round())),
+                    Some(percent) => format!("{used}, {}%", number(percent.round())),
                     None => used,
                 }
             });

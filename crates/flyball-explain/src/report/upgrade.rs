@@ -90,7 +90,7 @@ impl Goal {
 impl fmt::Display for Goal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Scales { replicas } => write!(f, "asks for {replicas}"),
+            Self::Scales { replicas } => write!(f, "recommends {replicas}"),
             Self::Fails => f.write_str("fails and stops scaling"),
             Self::Off => f.write_str("leaves the workload at zero whatever its metrics are"),
         }

@@ -66,7 +66,7 @@ fn sentence(view: &View<'_>, goes: &str) -> Statement {
     let begin = if let Some((least, most)) = view.range {
         format!("{name} is at {from}, and the next sync gives {least} to {most}")
     } else if from == to && reason.ids.is_empty() && view.metrics.iter().any(is_unknown) {
-        format!("{name} is at {from}, and its next size is not known")
+        format!("{name} is at {from}, and its next replica count is not known")
     } else if from == to {
         format!("{name} stays at {to}")
     } else {
@@ -87,7 +87,7 @@ fn reason(view: &View<'_>) -> Statement {
     {
         let why = failure::of(view, failed);
         said.text = format!(
-            "{}; {}, and while a metric fails the size can't shrink",
+            "{}; {}, and it can't scale down while a metric fails",
             said.text, why.text
         );
         said.ids.extend(why.ids);
@@ -150,7 +150,7 @@ fn changes(view: &View<'_>) -> Statement {
     }
     let Some(metric) = view.winner().filter(|metric| metric.first.is_some()) else {
         let text = format!(
-            "no metric asks for pods, and minReplicas is {}",
+            "no metric recommends any replicas, and minReplicas is {}",
             policy.min()
         );
         return Statement::new("clamped-to-min", text);
@@ -160,7 +160,7 @@ fn changes(view: &View<'_>) -> Statement {
     let mut text = compare(metric);
     if let Some(failed) = view.metrics.iter().find(|one| one.failure.is_some()) {
         text = format!(
-            "{text}, and a failing metric ({}) doesn't stop growth",
+            "{text}, and a failing metric ({}) doesn't block a scale-up",
             failed.name()
         );
     }
@@ -176,12 +176,12 @@ fn changes(view: &View<'_>) -> Statement {
     }
     if wanted != to {
         let obstacle = match view.limited.map(|limited| limited.by) {
-            Some(Limit::UpRate) => format!("one step may go to {to} at most"),
-            Some(Limit::DownRate) => format!("one step may shrink to {to}"),
+            Some(Limit::UpRate) => format!("one scale-up may go to {to} at most"),
+            Some(Limit::DownRate) => format!("one scale-down may go no lower than {to}"),
             Some(Limit::Max) => format!("maxReplicas is {}", policy.replicas_max),
             Some(Limit::Min) => format!("minReplicas is {}", policy.min()),
-            _ if wanted > to => format!("{to} is the lowest size that was needed lately"),
-            _ => format!("{to} is the highest size that was needed lately"),
+            _ if wanted > to => format!("{to} is the lowest recent recommendation"),
+            _ => format!("{to} is the highest recent recommendation"),
         };
         said.text = format!("{}, but {obstacle}", said.text);
     }
@@ -212,9 +212,10 @@ fn stays(view: &View<'_>) -> Statement {
                 .unwrap_or_default();
             Statement::of(&[], text)
         }
-        Hold::SaferRule => {
-            Statement::of(&[], format!("{compared}, and a safer rule keeps the size"))
-        }
+        Hold::SaferRule => Statement::of(
+            &[],
+            format!("{compared}, and a safer rule prevents the change"),
+        ),
         Hold::SameCount => {
             let text = metric
                 .map(|metric| product(metric, wanted))
@@ -233,7 +234,7 @@ fn stays(view: &View<'_>) -> Statement {
         Hold::StabilizationWindow => held_by_window(view, &compared, wanted),
         Hold::RateLimit => {
             let text = format!(
-                "{compared}, which asks for {wanted}, but the scaling policies allow no step yet"
+                "{compared}, which recommends {wanted}, but the scaling policies allow no further change yet"
             );
             Statement::new("rate-limit-policy", text)
         }
@@ -254,7 +255,8 @@ fn stays(view: &View<'_>) -> Statement {
 }
 
 pub(crate) fn paused() -> Statement {
-    let text = "somebody else set the target to 0 replicas, which switches autoscaling off";
+    let text =
+        "a user or another controller set the target to 0 replicas, which switches autoscaling off";
     Statement::new("paused-at-zero", text)
 }
 
@@ -268,7 +270,7 @@ fn forbidden(policy: &Policy, hold: Hold, compared: &str, wanted: i32, from: i32
         }
         Hold::BoundMax => {
             let max = policy.replicas_max;
-            let text = format!("{compared}, which asks for {wanted}, but maxReplicas is {max}");
+            let text = format!("{compared}, which recommends {wanted}, but maxReplicas is {max}");
             Statement::new("clamped-to-max", text)
         }
         _ => {
@@ -278,7 +280,7 @@ fn forbidden(policy: &Policy, hold: Hold, compared: &str, wanted: i32, from: i32
                 ("down", "scaleDown")
             };
             let text = format!(
-                "{compared}, which asks for {wanted}, but selectPolicy Disabled switches scaling {direction} off"
+                "{compared}, which recommends {wanted}, but selectPolicy Disabled switches scaling {direction} off"
             );
             Statement::new("direction-disabled", text)
                 .field(format!("spec.behavior.{rules}.selectPolicy"))
@@ -295,11 +297,11 @@ fn partial(view: &View<'_>) -> Statement {
         .iter()
         .filter_map(|one| Some((one.name(), one.replicas?)));
     let asked: Vec<_> = asked
-        .map(|(name, replicas)| format!("{name} asks for {replicas}"))
+        .map(|(name, replicas)| format!("{name} recommends {replicas}"))
         .collect();
     let mut said = failure::of(view, failed);
     said.text = format!(
-        "{}, and while a metric fails the size can grow but not shrink; {}",
+        "{}, and while a metric fails it can scale up but not down; {}",
         said.text,
         words::list(&asked)
     );
@@ -324,7 +326,7 @@ fn selector(view: &View<'_>) -> Statement {
             Statement::new("ambiguous-selector", text).field("spec.scaleTargetRef")
         }
         ComputeError::SelectorMissing => {
-            let text = "the scale of its target has no selector, so nobody can tell which pods belong to it";
+            let text = "the scale of its target has no selector, so the controller can't tell which pods belong to it";
             Statement::new("selector-missing", text)
         }
         other => Statement::of(&["selector-missing"], other.to_string()),
@@ -336,12 +338,12 @@ fn held_by_window(view: &View<'_>, compared: &str, wanted: i32) -> Statement {
         return Statement::default();
     };
     if let Some(mut said) = window::surge(view) {
-        said.text = format!("{compared}, which asks for {wanted}, but {}", said.text);
+        said.text = format!("{compared}, which recommends {wanted}, but {}", said.text);
         return said;
     }
     if !view.knows_history() {
         let holds = window::holds(view, held);
-        let text = format!("{compared}, which asks for {wanted}, but {holds}");
+        let text = format!("{compared}, which recommends {wanted}, but {holds}");
         return Statement::new("stabilization-window-holds", text);
     }
     let (by, from) = (window::newest(view, by), view.from());
@@ -349,12 +351,12 @@ fn held_by_window(view: &View<'_>, compared: &str, wanted: i32) -> Statement {
     let text = if wanted < from {
         let needed = by.replicas;
         format!(
-            "{wanted} would do now, but {needed} were needed {} ago, and it may not shrink before {until}",
+            "{wanted} would do now, but {needed} were needed {} ago, and it may not scale down before {until}",
             span(age)
         )
     } else {
         format!(
-            "{wanted} are needed now, but {} were enough {} ago, and it may not grow before {until}",
+            "{wanted} are needed now, but {} were enough {} ago, and it may not scale up before {until}",
             by.replicas,
             span(age)
         )
@@ -362,9 +364,9 @@ fn held_by_window(view: &View<'_>, compared: &str, wanted: i32) -> Statement {
     Statement::new("stabilization-window-holds", text)
 }
 
-/// `cpu is at 83 % of 80 %`.
+/// `CPU is at 83% (target 80%)`.
 pub(crate) fn compare(metric: &MetricView<'_>) -> String {
-    let name = metric.name();
+    let name = words::in_prose(&metric.name());
     let Some(Measure {
         usage,
         value,
@@ -379,28 +381,28 @@ pub(crate) fn compare(metric: &MetricView<'_>) -> String {
     let target_text = amount(target as f64, unit);
     let is_total = metric.metric.is_object() || metric.metric.is_external();
     match metric.metric.aim() {
-        Aim::Utilization(_) => format!("{name} is at {} % of {target} %", number(value)),
+        Aim::Utilization(_) => format!("{name} is at {}% (target {target}%)", number(value)),
         // The status has the average, but not the total.
         Aim::AverageValue(_) if matches!(metric.answer, Answer::InStatus(_)) => format!(
-            "{name} is at {} per pod, with a target of {target_text}",
+            "{name} is at {} per pod (target {target_text})",
             amount(value, unit)
         ),
         Aim::AverageValue(_) if is_total && entries > 0 => {
             let (total, each) = (amount(usage as f64, unit), amount(value, unit));
-            format!("{name} is at {total}, or {each} per pod, with a target of {target_text}")
+            format!("{name} is at {total}, or {each} per pod (target {target_text})")
         }
         Aim::AverageValue(_) if is_total => {
             format!(
-                "{name} is at {}, with a target of {target_text} per pod",
+                "{name} is at {} (target {target_text} per pod)",
                 amount(usage as f64, unit)
             )
         }
         Aim::AverageValue(_) => format!(
-            "{name} is at {} per pod, with a target of {target_text}",
+            "{name} is at {} per pod (target {target_text})",
             amount(value, unit)
         ),
         _ => format!(
-            "{name} is at {}, with a target of {target_text}",
+            "{name} is at {} (target {target_text})",
             amount(value, unit)
         ),
     }
@@ -409,7 +411,7 @@ pub(crate) fn compare(metric: &MetricView<'_>) -> String {
 /// How many pods a metric asks for, and the arithmetic: `0.817 x 3 pods is 2.45, rounded up to 3`.
 pub(crate) fn product(metric: &MetricView<'_>, wanted: i32) -> String {
     let (Some(measure), Some(exact)) = (metric.last(), metric.exact) else {
-        return format!("that asks for {wanted}");
+        return format!("that recommends {wanted}");
     };
     let rounded = if exact.fract() == 0.0 {
         String::new()
@@ -449,7 +451,7 @@ fn kept_by_silent_pods(metric: &MetricView<'_>, hold: Hold) -> String {
     let unit = metric.unit();
     let show = |value: f64| {
         if metric.is_utilization() {
-            format!("{} %", number(value))
+            format!("{}%", number(value))
         } else {
             amount(value, unit)
         }
@@ -481,7 +483,7 @@ fn tolerance(metric: &MetricView<'_>) -> String {
     let band = metric
         .band
         .map_or(0.1, |band| if above { band.up } else { band.down });
-    format!("{} %", number(band * 100.0))
+    format!("{}%", number(band * 100.0))
 }
 
 /// Whether a failure is that of an API or of what it serves.

@@ -106,7 +106,7 @@ pub(crate) fn reported(
         "FailedUpdateScale" => (
             "write-refused",
             format!(
-                "the new size of {} could not be written (\"{}\")",
+                "the new replica count of {} could not be written (\"{}\")",
                 target.name,
                 after("target scale: ")
             ),
@@ -206,9 +206,9 @@ pub(crate) fn set_aside(view: &View<'_>, pods: &[&Pod]) -> String {
         }
         0 => "not ready and left out".to_owned(),
         ready if ready == pods.len() => format!(
-            "ready, but left out: in the first {warm}, a cpu value counts only if it was measured while the pod was ready"
+            "ready, but left out: in the first {warm}, a CPU value is used only if it was measured while the pod was ready"
         ),
-        _ => "left out, because the cpu values were measured before they were ready".to_owned(),
+        _ => "left out, because the CPU values were measured before they were ready".to_owned(),
     }
 }
 

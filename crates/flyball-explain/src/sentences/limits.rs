@@ -46,7 +46,7 @@ pub(crate) fn step(view: &View<'_>, limited: Limited) -> Statement {
 }
 
 fn disabled(wanted: i32, direction: &str) -> Statement {
-    let text = format!("selectPolicy Disabled forbids the step to {wanted}");
+    let text = format!("selectPolicy Disabled forbids scaling to {wanted}");
     Statement::new("direction-disabled", text)
         .field(format!("spec.behavior.{direction}.selectPolicy"))
 }
@@ -56,8 +56,8 @@ fn rate(view: &View<'_>, rules: &Rules, (wanted, to): (i32, i32), direction: &st
     let written: Vec<_> = rules.policies.iter().map(written).collect();
     let which = match (rules.select, written.len()) {
         (_, 0 | 1) => "",
-        (SelectPolicy::Min, _) => ", of which the smaller step counts",
-        _ => ", of which the larger step counts",
+        (SelectPolicy::Min, _) => ", of which the smaller change applies",
+        _ => ", of which the larger change applies",
     };
     let mut text = format!(
         "{wanted} is cut to {to}: the policy allows {}{which}",

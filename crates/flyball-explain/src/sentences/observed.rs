@@ -38,9 +38,9 @@ pub(crate) fn answer(status: &Status<'_>, last: &LastSync) -> Statement {
             "does not scale".to_owned()
         }
         (End::Unknown, None, _) if status.is_manifest() => return manifest::answer(status.hpa, ""),
-        (End::Unknown, None, _) => "has a size that is not shown".to_owned(),
+        (End::Unknown, None, _) => "has a replica count that is not shown".to_owned(),
         (_, _, Some(to)) => format!("stays at {to}"),
-        (_, _, None) => "keeps its size".to_owned(),
+        (_, _, None) => "keeps its replica count".to_owned(),
     };
     let mut said = reason(status, last);
     said.text = format!("{name} {begin}: {}.", said.text.trim_end_matches('.'));
@@ -50,7 +50,7 @@ pub(crate) fn answer(status: &Status<'_>, last: &LastSync) -> Statement {
 fn reason(status: &Status<'_>, last: &LastSync) -> Statement {
     let failed = status.failed();
     let has_figures = status.figures().next().is_some();
-    let partial = "while a metric fails the size can grow but not shrink";
+    let partial = "while a metric fails it can scale up but not down";
     if let Some(condition) = status.failure() {
         let mut said = failure::reported(status.hpa, condition);
         if status.end() == End::NoSize && has_figures && !failed.is_empty() {
@@ -71,11 +71,14 @@ fn reason(status: &Status<'_>, last: &LastSync) -> Statement {
             let text = if status.gaps.has(Gap::Metrics) {
                 format!("{without}, and {partial}; a metric that is not shown may have one")
             } else {
-                format!("{without}, so the controller can't compute a size")
+                format!("{without}, so the controller can't compute a replica count")
             };
             return Statement::new("metric-failed", text);
         }
-        End::NoSize => Statement::new("metric-failed", "the controller could not compute a size"),
+        End::NoSize => Statement::new(
+            "metric-failed",
+            "the controller could not compute a replica count",
+        ),
         End::Unknown => undecided(status),
         _ if !status.is_current() => {
             let text = "that is from before the autoscaler was last changed";
@@ -135,7 +138,7 @@ fn decided(status: &Status<'_>, last: &LastSync) -> Statement {
         && !last.has(Cause::Window)
         && asked.is_some_and(|(_, asked)| Some(*asked.end()) < status.max);
     if wanted_more {
-        said.text += ", but the controller wanted more pods";
+        said.text += ", but the controller recommended more replicas";
     }
     for (index, obstacle) in obstacles.into_iter().enumerate() {
         let word = if index == 0 && !wanted_more {
@@ -160,7 +163,10 @@ fn unsized_figures(status: &Status<'_>, is_unchanged: bool) -> Statement {
     let figures = figures.join("; ");
     let highest = status.figures().map(Figure::ratio).fold(0.0, f64::max);
     let (asked, fits) = match (status.end(), status.limit()) {
-        _ if is_unchanged => ("the present size", highest <= 1.0 + status.band().up),
+        _ if is_unchanged => (
+            "the current replica count",
+            highest <= 1.0 + status.band().up,
+        ),
         (_, Some(Limit::Min | Limit::DownRate))
         | (End::Kept(Some(Held::Down)), Some(Limit::Nothing)) => ("fewer pods", highest < 1.0),
         (End::Kept(Some(Held::Up)), _) | (End::Kept(None), Some(_)) => ("more pods", highest > 1.0),
@@ -174,12 +180,12 @@ fn unsized_figures(status: &Status<'_>, is_unchanged: bool) -> Statement {
         }
     };
     if figures.is_empty() {
-        Statement::of(&[], format!("the metrics ask for {asked}"))
+        Statement::of(&[], format!("the metrics recommend {asked}"))
     } else if fits || !status.has_all_figures() {
-        Statement::of(&[], format!("the metrics ask for {asked} ({figures})"))
+        Statement::of(&[], format!("the metrics recommend {asked} ({figures})"))
     } else {
         let text = format!(
-            "the metrics ask for {asked}, which their values alone don't explain ({figures})"
+            "the metrics recommend {asked}, which their values alone don't explain ({figures})"
         );
         Statement::new("several-causes", text)
     }
@@ -196,7 +202,7 @@ fn near(status: &Status<'_>, figure: &Figure) -> Statement {
         } else {
             " unless spec.behavior has another tolerance"
         };
-        let text = format!("{compared}, and changes below {percent} % are ignored{unless}");
+        let text = format!("{compared}, and changes below {percent}% are ignored{unless}");
         return Statement::new("inside-tolerance", text);
     }
     if figure.is_divided() {
@@ -225,11 +231,11 @@ fn asks(
         _ => sizes(asked),
     };
     let text = if differs {
-        format!("which asks for {sizes} if {}", all_count(pods))
+        format!("which recommends {sizes} if {}", all_count(pods))
     } else if is_reached {
-        format!("which asks for {sizes}")
+        format!("which recommends {sizes}")
     } else {
-        format!("which with {} asks for {sizes}", count(pods, "pod"))
+        format!("which with {} recommends {sizes}", count(pods, "pod"))
     };
     let is_free = is_reached && !differs && status.end() == End::Scaled;
     Statement::of(&[], format!("{}, {text}", compare(figure)))
@@ -269,12 +275,13 @@ fn obstacles(status: &Status<'_>, last: &LastSync) -> Vec<Statement> {
     if last.has(Cause::Window) && !is_at_max {
         let held = if is_up { Held::Up } else { Held::Down };
         let which = if is_up { "lower" } else { "higher" };
+        let action = if is_up { "scale-up" } else { "scale-down" };
         let length = window::of_policy(&status.policy, held);
         let text = if status.gaps.has(Gap::Behavior) || length.0 == 0 {
-            format!("a {which} recommendation in the stabilization window holds the size")
+            format!("a {which} recommendation in the stabilization window delays the {action}")
         } else {
             let length = span(length);
-            format!("a {which} recommendation of the last {length} holds the size")
+            format!("a {which} recommendation in the last {length} delays the {action}")
         };
         found.push(Statement::new("stabilization-window-holds", text));
     }
@@ -302,10 +309,10 @@ fn rate(status: &Status<'_>, last: &LastSync, is_up: bool) -> Statement {
         return Statement::new("direction-disabled", text).field(format!("{field}.selectPolicy"));
     }
     let text = match last.to {
-        Some(to) if last.from != last.to && is_up => format!("one step may go to {to} at most"),
-        Some(to) if last.from != last.to => format!("one step may shrink to {to}"),
-        _ if status.end() == End::Scaled => "the size of one step is limited".to_owned(),
-        _ => "the scaling policies allow no step now".to_owned(),
+        Some(to) if last.from != last.to && is_up => format!("one scale-up may go to {to} at most"),
+        Some(to) if last.from != last.to => format!("one scale-down may go no lower than {to}"),
+        _ if status.end() == End::Scaled => "the scaling rate is limited".to_owned(),
+        _ => "the scaling policies allow no further change now".to_owned(),
     };
     let is_built_in = behavior.is_none() && !status.gaps.has(Gap::Behavior);
     let id = if is_built_in {
@@ -343,7 +350,7 @@ fn choice(status: &Status<'_>, last: &LastSync) -> Option<Statement> {
             "the pods that count are not the replicas (some are not ready, have no metrics, or are extra)".to_owned()
         }),
         open(Cause::Window, "a stabilization window applied"),
-        open(Cause::Rate, "the size of a step is limited"),
+        open(Cause::Rate, "the scaling rate is limited"),
         open(Cause::Bound, "it is at minReplicas or maxReplicas"),
         is_hidden.then(|| "spec.behavior has another tolerance".to_owned()),
         tolerance.clone(),
@@ -382,7 +389,7 @@ fn undecided(status: &Status<'_>) -> Statement {
         near(status, figure)
     } else {
         let (compared, pods, sizes) = (compare(figure), count(pods, "pod"), sizes(&asked));
-        let text = format!("{compared}, which with {pods} asks for {sizes}");
+        let text = format!("{compared}, which with {pods} recommends {sizes}");
         Statement::of(&[], text)
     };
     let is_above = status.asks_above_max();
@@ -393,7 +400,7 @@ fn undecided(status: &Status<'_>) -> Statement {
         said.ids.extend(bound.ids);
     }
     if !status.has_all_figures() {
-        said.text += "; a metric that is not shown may ask for more";
+        said.text += "; a metric that is not shown may recommend more";
     }
     let is_stuck = is_above && status.max == Some(pods) || is_below && status.min == Some(pods);
     if !asked.contains(&pods) && !is_stuck && status.desired.is_none_or(|one| one == pods) {
@@ -411,21 +418,28 @@ fn hint(status: &Status<'_>) -> String {
         "TooManyReplicas" => ("more", "maxReplicas"),
         _ => return "too little of its status is shown to say why".to_owned(),
     };
-    format!("the last sync that computed a size wanted {wanted} pods than {bound} allows")
+    format!(
+        "the last sync that computed a replica count recommended {wanted} pods than {bound} allows"
+    )
 }
 
-/// `cpu is at 83 % of 80 %`.
+/// `CPU is at 83% (target 80%)`.
 pub(crate) fn compare(figure: &Figure) -> String {
-    let (name, unit) = (&figure.name, view::unit(&figure.metric));
+    let (name, unit) = (
+        crate::words::in_prose(&figure.name),
+        view::unit(&figure.metric),
+    );
     let [value, target] = [figure.value, figure.target].map(|one| amount(one as f64, unit));
     match figure.metric.aim() {
-        Aim::Utilization(_) => format!("{name} is at {} % of {} %", figure.value, figure.target),
+        Aim::Utilization(_) => {
+            format!("{name} is at {}% (target {}%)", figure.value, figure.target)
+        }
         Aim::AverageValue(_)
             if figure.is_divided() || !view::metric_name(&figure.metric).is_empty() =>
         {
-            format!("{name} is at {value} per pod, with a target of {target}")
+            format!("{name} is at {value} per pod (target {target})")
         }
-        _ => format!("{name} is at {value}, with a target of {target}"),
+        _ => format!("{name} is at {value} (target {target})"),
     }
 }
 
@@ -440,7 +454,7 @@ pub(crate) fn steps(status: &Status<'_>) -> Vec<Step> {
             (Reading::Known(figure), Some(pods)) => {
                 let asked = sizes(&figure.asks(pods, status.band()));
                 let (compared, all) = (compare(figure), count(pods, "pod"));
-                let text = format!("{compared}, which with {all} asks for {asked}");
+                let text = format!("{compared}, which with {all} recommends {asked}");
                 (&figure.name, text)
             }
             (Reading::Known(figure), None) => (&figure.name, compare(figure)),

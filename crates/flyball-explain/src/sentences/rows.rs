@@ -21,7 +21,7 @@ pub(super) fn why_unchanged(status: &Status<'_>, is_down: bool) -> Statement {
         (false, false) => "",
     };
     let text = format!(
-        "If the size doesn't follow, {causes}pods that don't count or a failure can be why; the conditions would say which"
+        "If the replica count doesn't follow, {causes}pods that don't count or a failure can be why; the conditions would say which"
     );
     Statement::of(&[], text)
 }
@@ -58,7 +58,7 @@ fn earlier_peak(status: &Status<'_>) -> Option<Statement> {
         ""
     };
     let text = format!(
-        "But in an earlier row {}, which with {} asks for {}, and the stabilization window delays a scale-down for {} after that{usual}",
+        "But in an earlier row {}, which with {} recommends {}, and the stabilization window delays a scale-down for {} after that{usual}",
         observed::compare(&figure),
         count(replicas, "pod"),
         observed::sizes(&asked),

@@ -38,15 +38,15 @@ pub(crate) fn steps(view: &View<'_>) -> Vec<Step> {
     let Ok(scale) = &view.inputs.scale else {
         return steps;
     };
-    let mut text = format!("{} wanted", count(scale.spec, "replica"));
+    let mut text = format!("{} desired", count(scale.spec, "replica"));
     // A manifest has no status.
     if scale.status > 0 {
-        text = format!("{text}, {} there", scale.status);
+        text = format!("{text}, {} current", scale.status);
     }
     add("target", Statement::of(&[], text));
     match view.needs {
         Some(Needs::NothingAboveMax | Needs::NothingBelowMin) => {
-            let text = "the size is outside minReplicas and maxReplicas, so it goes there at once, without metrics, windows and policies";
+            let text = "the replica count is outside minReplicas and maxReplicas, so it goes there at once, without metrics, windows and policies";
             add("limits", Statement::new("clamp-bypasses-policies", text));
             return steps;
         }
@@ -191,13 +191,13 @@ fn put_back(view: &View<'_>, metric: &MetricView<'_>, refill: Refill) -> Stateme
     let unit = metric.unit();
     let show = |value: f64| {
         if metric.is_utilization() {
-            format!("{} %", number(value))
+            format!("{}%", number(value))
         } else {
             amount(value, unit)
         }
     };
     let assumed = match metric.metric.aim() {
-        Aim::Utilization(target) => format!("{} % of their request", target.max(100)),
+        Aim::Utilization(target) => format!("{}% of their request", target.max(100)),
         Aim::AverageValue(target) => format!("the target, {}", amount(target as f64, unit)),
         _ => "the target".to_owned(),
     };
@@ -251,11 +251,11 @@ fn asks(view: &View<'_>, metric: &MetricView<'_>) -> Statement {
             inside(view, metric, &format!("ratio {ratio} is inside {range}"))
         }
         Some(Hold::InsideToleranceAfterRefill) => {
-            let text = format!("that is inside {range}, so it asks for no change");
+            let text = format!("that is inside {range}, so it recommends no change");
             Statement::of(&["inside-tolerance", "direction-would-flip"], text)
         }
         Some(Hold::DirectionFlip) => {
-            let text = "that is on the other side of 1, so it asks for no change";
+            let text = "that is on the other side of 1, so it recommends no change";
             Statement::new("direction-would-flip", text)
         }
         Some(Hold::CountGuard) => {
@@ -266,7 +266,7 @@ fn asks(view: &View<'_>, metric: &MetricView<'_>) -> Statement {
                 ("above", "fewer")
             };
             let text = format!(
-                "{ratio} x {} would be {}, {more} than {from} although the load is {side} the target, so it asks for no change",
+                "{ratio} x {} would be {}, {more} than {from} although the load is {side} the target, so it recommends no change",
                 count((exact / measure.ratio).round() as i64, "pod"),
                 number(exact.ceil())
             );
@@ -284,7 +284,7 @@ fn inside(view: &View<'_>, metric: &MetricView<'_>, text: &str) -> Statement {
     let is_total = metric.metric.is_object() || metric.metric.is_external();
     if is_average && is_total && scale.status != scale.spec {
         let text = format!(
-            "{text}; the answer is then the {} that exist, surplus ones of a rollout included, not the {} wanted",
+            "{text}; the answer is then the {} that exist, surplus ones of a rollout included, not the {} desired",
             count(scale.status, "pod"),
             scale.spec
         );
@@ -295,14 +295,14 @@ fn inside(view: &View<'_>, metric: &MetricView<'_>, text: &str) -> Statement {
     }
     Statement::new(
         "inside-tolerance",
-        format!("{text}, so it asks for no change"),
+        format!("{text}, so it recommends no change"),
     )
 }
 
 fn proposal(view: &View<'_>, metric: &MetricView<'_>, replicas: i32) -> Statement {
     let from = view.from();
     let (Some(measure), Some(exact)) = (metric.last(), metric.exact) else {
-        return Statement::of(&[], format!("it asks for {replicas}"));
+        return Statement::of(&[], format!("it recommends {replicas}"));
     };
     let is_total = metric.metric.is_object() || metric.metric.is_external();
     let is_average = matches!(metric.metric.aim(), Aim::AverageValue(_));
@@ -331,11 +331,11 @@ fn winner(view: &View<'_>) -> Option<Statement> {
         .iter()
         .filter_map(|metric| Some((metric.name(), metric.replicas?)));
     let asked: Vec<_> = asked
-        .map(|(name, replicas)| format!("{name} asks for {replicas}"))
+        .map(|(name, replicas)| format!("{name} recommends {replicas}"))
         .collect();
     let failed = view.metrics.iter().any(|metric| metric.failure.is_some());
     let text = format!(
-        "{}; the largest counts, so {} decides",
+        "{}; the highest recommendation is used, so {} decides",
         list(&asked),
         winner.name()
     );

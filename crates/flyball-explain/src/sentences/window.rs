@@ -60,11 +60,15 @@ pub(crate) fn until(view: &View<'_>, by: Recommendation) -> String {
 /// What a window does whose recommendations are not known. None of them is newer than now, and a
 /// sync follows within one period.
 pub(crate) fn holds(view: &View<'_>, held: Held) -> String {
-    let which = if held == Held::Up { "lower" } else { "higher" };
-    let verb = if view.range.is_some() {
-        "can hold"
+    let (which, action) = if held == Held::Up {
+        ("lower", "scale-up")
     } else {
-        "holds"
+        ("higher", "scale-down")
+    };
+    let verb = if view.range.is_some() {
+        "can delay"
+    } else {
+        "delays"
     };
     let length = length(view, held);
     let end = if view.knows_time() {
@@ -79,7 +83,7 @@ pub(crate) fn holds(view: &View<'_>, held: Held) -> String {
         String::new()
     };
     format!(
-        "a {which} recommendation of the last {} {verb} the size{end}",
+        "a {which} recommendation in the last {} {verb} the {action}{end}",
         span(length)
     )
 }
@@ -119,7 +123,7 @@ pub(crate) fn bridged(view: &View<'_>, last: &LastSync) -> Option<Statement> {
         && view.range.is_none()
         && view.hold() == Some(Hold::InsideTolerance);
     let text = format!(
-        "{} stays at {size}: in the last sync the stabilization window delayed a change that {} no longer asks for.",
+        "{} stays at {size}: in the last sync the stabilization window delayed a change that {} no longer recommends.",
         view.name(),
         winner.name()
     );
@@ -142,8 +146,8 @@ pub(crate) fn step(view: &View<'_>, stabilized: &Stabilized) -> Option<Statement
     }
     let (by, window) = (newest(view, by), length(view, held));
     let (which, still) = match held {
-        Held::Down => ("highest", "shrink"),
-        Held::Up => ("lowest", "grow"),
+        Held::Down => ("highest", "scale down"),
+        Held::Up => ("lowest", "scale up"),
     };
     let edge = if view.has_behavior() {
         ""
@@ -151,7 +155,7 @@ pub(crate) fn step(view: &View<'_>, stabilized: &Stabilized) -> Option<Statement
         " (inclusive)"
     };
     let mut text = format!(
-        "{} is the {which} recommendation of the last {}, made {} ago at {}; the window counts from there, so nothing may {still} because of it until {}{edge}",
+        "{} is the {which} recommendation of the last {}, made {} ago at {}; the window starts there, so the workload may not {still} because of it until {}{edge}",
         by.replicas,
         span(window),
         span(view.age(by.at)),
@@ -161,7 +165,7 @@ pub(crate) fn step(view: &View<'_>, stabilized: &Stabilized) -> Option<Statement
     let is_cold = begins_within(view, window);
     if let Some(first) = is_cold {
         text = format!(
-            "{text}; the controller's memory begins at {} with {}, the size at that time",
+            "{text}; the controller's memory begins at {} with {}, the replica count at that time",
             clock(first.at),
             first.replicas
         );

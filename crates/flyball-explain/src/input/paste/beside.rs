@@ -152,7 +152,7 @@ impl Beside {
                     ""
                 };
                 format!(
-                    "{shown}. {percent} % is the average over the pods in percent of their request: if {is_named}these are all pods at the same moment, each requests about {request}"
+                    "{shown}. {percent}% is the average over the pods in percent of their request: if {is_named}these are all pods at the same moment, each requests about {request}"
                 )
             }
             _ => shown,

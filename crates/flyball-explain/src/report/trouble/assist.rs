@@ -23,7 +23,7 @@ pub(super) fn note(subject: &Subject<'_>) -> Option<Statement> {
     });
     let Some(last) = last else {
         let text = format!(
-            "the built-in controller ignores the sync period of {period}; it counts only while `flyball controller {}` runs, and \
+            "the built-in controller ignores the sync period of {period}; it takes effect only while `flyball controller {}` runs, and \
              no event shows that",
             assisted.flag()
         );

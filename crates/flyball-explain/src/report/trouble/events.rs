@@ -48,7 +48,7 @@ fn refused(case: &Case<'_>, writes: &[Write<'_>], report: &mut Report) {
     let mut conditions = hpa.status.conditions.iter();
     let able = conditions.find(|one| one.r#type == "AbleToScale");
     let tried = format!(
-        "has tried {} to set the size to {}",
+        "has tried {} to set the replica count to {}",
         write.times(),
         write.size
     );
@@ -99,7 +99,7 @@ fn other_writer(case: &Case<'_>, writes: &[Write<'_>], report: &mut Report) {
         return;
     };
     let text = format!(
-        "something else keeps setting the size {side}, and the autoscaler has {verb} it to {} again {}",
+        "something else keeps setting the replica count {side}, and the autoscaler has {verb} it to {} again {}",
         write.size,
         write.times()
     );
@@ -175,8 +175,8 @@ fn next_step(case: &Case<'_>, writes: &[Write<'_>], report: &Report) -> Option<S
     let status = Status::new(&case.situation.hpa, &case.situation.controller.settings);
     let behavior = status.policy.behavior.as_ref()?;
     let (rules, verb) = match (status.limit()?, write.why) {
-        (Limit::UpRate, Why::Grow) => (&behavior.up, "grow"),
-        (Limit::DownRate, Why::Shrink) => (&behavior.down, "shrink"),
+        (Limit::UpRate, Why::Grow) => (&behavior.up, "scale up"),
+        (Limit::DownRate, Why::Shrink) => (&behavior.down, "scale down"),
         _ => return None,
     };
     let ([policy], age) = (&rules.policies[..], write.age?) else {
@@ -186,7 +186,7 @@ fn next_step(case: &Case<'_>, writes: &[Write<'_>], report: &Report) -> Option<S
     let is_held = [last.from, last.to] == [Some(write.size); 2] && age < period;
     let step = match policy.kind {
         PolicyKind::Pods => count(policy.value, "pod"),
-        _ => format!("{} %", policy.value),
+        _ => format!("{}%", policy.value),
     };
     let left = Span(period.0 - age.0);
     let asked = status.asked(status.band());
@@ -207,7 +207,7 @@ fn next_step(case: &Case<'_>, writes: &[Write<'_>], report: &Report) -> Option<S
         })
     });
     let text = format!(
-        "it may {verb} by {step} in {}, and did so {} ago: the next step is allowed in about {} at the latest{}",
+        "it may {verb} by {step} in {}, and did so {} ago: the next scaling action is allowed in about {} at the latest{}",
         span(period),
         span(age),
         span(left),
@@ -242,7 +242,8 @@ fn last_change(writes: &[Write<'_>]) -> Option<Statement> {
         Why::Unknown => "",
     };
     let (size, when) = (write.size, when.unwrap_or_default());
-    let text = format!("set the size to {size} in the last event that is shown{when}{why}");
+    let text =
+        format!("set the replica count to {size} in the last event that is shown{when}{why}");
     Some(Statement::new("last-change", text))
 }
 

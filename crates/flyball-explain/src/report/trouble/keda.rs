@@ -13,8 +13,8 @@ use crate::state::State;
 const PAUSED: &str = "autoscaling.keda.sh/paused";
 const PAUSED_REPLICAS: &str = "autoscaling.keda.sh/paused-replicas";
 const ONE_WAY: [(&str, &str); 2] = [
-    ("autoscaling.keda.sh/paused-scale-out", "grow"),
-    ("autoscaling.keda.sh/paused-scale-in", "shrink"),
+    ("autoscaling.keda.sh/paused-scale-out", "scale up"),
+    ("autoscaling.keda.sh/paused-scale-in", "scale down"),
 ];
 
 /// A ScaledObject, as far as it is known.
@@ -108,7 +108,7 @@ impl<'a> Scaled<'a> {
         let text = format!(
             "{} is paused{}: ScaledObject {} has the annotation {}.",
             self.subject,
-            size.map_or_else(String::new, |size| format!(" at a size of {size}")),
+            size.map_or_else(String::new, |size| format!(" at a replica count of {size}")),
             self.name,
             set.first()?
         );

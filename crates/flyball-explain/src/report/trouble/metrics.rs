@@ -47,7 +47,7 @@ pub(super) fn problems(subject: &Subject<'_>, pods_are_stuck: bool) -> Vec<Probl
     found.dedup_by(|(_, one), (_, other)| one == other);
     let problems = found.into_iter().map(|(mut said, next)| {
         let effect = if subject.hpa.spec.metrics.len() > 1 {
-            "can't shrink"
+            "can't scale down"
         } else {
             "can't scale"
         };
@@ -238,7 +238,7 @@ fn explained(subject: &Subject<'_>, unread: &Unread) -> (Statement, Next) {
     let keda = owner(subject.hpa).filter(|_| api == "external");
     let server = match (api, keda) {
         ("resource", _) => "metrics-server",
-        (_, Some(_)) => "the metrics server of KEDA",
+        (_, Some(_)) => "KEDA's metrics server",
         _ => "an adapter such as prometheus-adapter",
     };
     let next = match (unread.cause, keda) {
@@ -322,7 +322,7 @@ fn asked(subject: &Subject<'_>, mut next: Next, unread: &Unread) -> Next {
         next.text += " This shows what the API serves:";
         return served(subject, next, unread.api);
     };
-    next.text += " This asks for the metric:";
+    next.text += " This command requests the metric:";
     let query = question.query.iter().find(|(_, value)| !value.is_empty());
     let query = query.map(|(key, value)| format!("?{key}={}", value.replace(' ', "%20")));
     let path = format!(

@@ -62,9 +62,9 @@ pub(super) fn paused(subject: &Subject<'_>) -> Option<Problem> {
         .pause
         .filter(|_| chosen.scaled_by == ScaledBy::Flyball)?;
     let verb = match (pause.up, pause.down) {
-        (true, true) => "grow or shrink",
-        (true, false) => "grow",
-        (false, _) => "shrink",
+        (true, true) => "scale up or down",
+        (true, false) => "scale up",
+        (false, _) => "scale down",
     };
     let until = pause
         .until
@@ -107,7 +107,7 @@ pub(super) fn amend(subject: &Subject<'_>, report: &mut Report) {
         ScaledBy::Flyball => drop(notes.splice(..0, applied(subject))),
         ScaledBy::Unknown => drop(notes.splice(..0, ignored.iter().map(|one| {
             let text = format!(
-                "the option {} counts only if Flyball's controller scales it, and nothing here shows that",
+                "the option {} takes effect only if Flyball's controller scales it, and nothing here shows that",
                 short(&one.annotation)
             );
             Statement::new("option-needs-flyball", text)

@@ -69,7 +69,7 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Problem> {
             let message = quoted(&condition(all[0].pod, "PodScheduled")["message"]);
             let what = format!("{pending}, because no node fits{message}");
             let advice = format!(
-                "Add nodes with room for {}, or change what the pods ask for:",
+                "Add nodes with room for {}, or change what the pods request:",
                 count(all.len() as i64, "pod")
             );
             ("pods-pending", what, advice)

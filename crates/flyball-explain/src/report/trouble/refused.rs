@@ -27,7 +27,7 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Problem> {
     }
     let message = refusal(subject)?;
     let begin = format!(
-        "{} wants {} and has {has}",
+        "{} should have {} but has {has}",
         subject.name,
         count(wanted, "pod")
     );

@@ -34,7 +34,7 @@ fn switched_off(subject: &Subject<'_>) -> Option<Next> {
     // A paste may have lost the name and the labels that show the ScaledObject.
     let mut metrics = subject.hpa.spec.metrics.iter();
     if metrics.any(|metric| trigger_index(metric).is_some()) {
-        let advice = "Its metrics are named like those of KEDA, which wakes its targets itself. Look for the ScaledObject:";
+        let advice = "Its metrics are named like those of a KEDA HPA, and KEDA wakes its targets itself. Look for the ScaledObject:";
         return Some(subject.kubectl(Next::new("keda-asleep", advice), &["get", "scaledobjects"]));
     }
     let size = if subject.lacks(Gap::MinReplicas) {
@@ -94,7 +94,7 @@ fn value_target(subject: &Subject<'_>) -> Option<Next> {
         let (value, each) = (current.value.as_ref()?.milli_value(), wanted.milli_value());
         let pods = (value > each).then(|| (value - 1) / each + 1)?;
         let advice = format!(
-            "A target of type Value multiplies the pods at every sync, so a higher maximum doesn't help unless more pods lower {name}. With averageValue {wanted}, it asks for {}.",
+            "A target of type Value multiplies the pods at every sync, so a higher maximum doesn't help unless more pods lower {name}. With averageValue {wanted}, it recommends {}.",
             count(pods, "pod")
         );
         let average = json!({"type": "AverageValue", "averageValue": wanted.to_string()});
