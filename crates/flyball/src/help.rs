@@ -8,7 +8,7 @@ const TASKS: [(&str, &[(&str, &str)]); 6] = [
         "Find out why it did or did not scale",
         &[
             ("explain", "Say why, and what would change it"),
-            ("doctor", "Check whether a cluster is fine for autoscalers"),
+            ("doctor", "Check whether a cluster is ready for autoscalers"),
             ("timeline", "Print the recorded decisions of a controller"),
             (
                 "replay",
@@ -90,7 +90,7 @@ pub(crate) fn template() -> String {
             let _ = writeln!(text, "  {name:16}{what}");
         }
     }
-    text + "\n`flyball COMMAND --help` has the flags of a command. -n, -A, --context, -f and -o work as in kubectl.{after-help}"
+    text + "\n`flyball COMMAND --help` lists a command's flags. -n, -A, --context, -f and -o work as in kubectl.{after-help}"
 }
 
 #[cfg(test)]

@@ -74,7 +74,7 @@ pub(crate) struct RecordArgs {
     #[arg(long, value_name = "DIR")]
     record: Option<PathBuf>,
 
-    /// How much the folder may hold, in MiB; the oldest decisions are removed
+    /// How much the folder may contain, in MiB; the oldest decisions are removed
     #[arg(long, value_name = "MIB", default_value_t = 1024, value_parser = clap::value_parser!(u64).range(32..), requires = "record")]
     record_max: u64,
 }

@@ -66,7 +66,7 @@ pub(crate) struct LeaderArgs {
     )]
     lease: String,
 
-    /// How long others wait for a leader that does not renew
+    /// How long the other replicas wait for a leader that does not renew
     #[arg(long = "leader-elect-lease-duration", value_name = "DURATION", default_value = "15s", value_parser = go_flag::positive_duration)]
     lease_duration: Duration,
 

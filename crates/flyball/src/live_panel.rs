@@ -30,7 +30,7 @@ pub(crate) struct LivePanel {
 /// The flag of the commands that serve the page.
 #[derive(Debug, clap::Args)]
 pub(crate) struct PageArgs {
-    /// Where your copy of the static page is hosted; links that the page makes lead there
+    /// Where your copy of the static web UI is hosted; links that the web UI makes lead there
     #[arg(long, env = "FLYBALL_PAGE_URL", value_name = "URL", value_parser = page_url)]
     pub(crate) page_url: Option<String>,
 }

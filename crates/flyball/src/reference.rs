@@ -27,7 +27,7 @@ const OWN_REASONS: &str = "\
 
 | reason | event | when |
 |---|---|---|
-| `Assisted` | Normal | [`--assist`](../assist.md) has made a workload grow earlier |
+| `Assisted` | Normal | [`--assist`](../assist.md) has made a workload scale up earlier |
 | `AssistLimited` | Warning | it [gains nothing](../assist.md#where-it-gains-nothing) for this autoscaler, or [holds back](../assist.md#when-flyball-holds-back) |
 | `FailedAssist` | Warning | one of its requests has failed; the built-in controller goes on alone |
 | `InvalidOption` | Warning | an [option](../options.md) is misspelled, has a wrong value, or has no effect where it is set |
@@ -217,10 +217,8 @@ fn reasons() -> String {
 
 fn meaning(hold: Hold) -> &'static str {
     match hold {
-        Hold::SameCount => "the metrics call for the present number of replicas",
-        Hold::InsideTolerance => {
-            "the metric is within the tolerance of its target, by default 10 %"
-        }
+        Hold::SameCount => "the metrics recommend the current replica count",
+        Hold::InsideTolerance => "the metric is within the tolerance of its target, by default 10%",
         Hold::InsideToleranceAfterRefill => {
             "the same, after unready pods and pods without metrics are counted, too"
         }
@@ -241,7 +239,9 @@ fn meaning(hold: Hold) -> &'static str {
         Hold::BoundMin => "the target is at `minReplicas`",
         Hold::BoundMax => "the target is at `maxReplicas`",
         Hold::MetricsFailed => "no metric can be read",
-        Hold::PartialFailure => "a metric can't be read, and the others call for fewer replicas",
+        Hold::PartialFailure => {
+            "a metric can't be read, and the other metrics recommend fewer replicas"
+        }
         Hold::Selector => {
             "the target's selector is missing or invalid, or another autoscaler selects the same pods"
         }

@@ -45,7 +45,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "ADDR:PORT", default_value = "127.0.0.1:8357")]
     admin_address: SocketAddr,
 
-    /// Who may read /decisions and /shadow there, which have names, sizes and loads: `any`, or `loopback` for this machine or
+    /// Who may read /decisions and /shadow there, which have names, replica counts and loads: `any`, or `loopback` for this machine or
     /// `kubectl port-forward`
     #[arg(long, value_name = "WHO", default_value = "any", value_parser = readers)]
     decision_readers: Readers,

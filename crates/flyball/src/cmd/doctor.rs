@@ -9,7 +9,7 @@ use crate::flags::OutputArgs;
 use crate::output;
 use crate::release::{self, Choice, Named};
 
-/// Check whether a cluster is fine for autoscalers: metrics, permissions, other scalers, clocks.
+/// Check whether a cluster is ready for autoscalers: metrics, permissions, other scalers, clocks.
 ///
 /// It only reads.
 #[derive(Debug, clap::Args)]

@@ -77,7 +77,7 @@ pub(crate) struct Args {
 
     #[command(
         flatten,
-        next_help_heading = "Flags of your controller, if they are not the defaults"
+        next_help_heading = "Your controller's flags, if they are not the defaults"
     )]
     controller: DecisionArgs,
 }

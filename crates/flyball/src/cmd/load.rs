@@ -20,7 +20,7 @@ use crate::{data_dir, output};
 
 /// Change the load on a running workload: the resources that all its pods use together
 #[derive(Debug, clap::Args)]
-#[command(mut_arg("kubeconfig", |arg| arg.help("Kubeconfig of the plane")))]
+#[command(mut_arg("kubeconfig", |arg| arg.help("Kubeconfig of the embedded API server")))]
 #[command(group(ArgGroup::new("amount").required(true).multiple(true)))]
 pub(crate) struct Args {
     /// The workload, such as deploy/web or deploy web; also sts, rs, rc and pod
@@ -38,7 +38,7 @@ pub(crate) struct Args {
     #[command(flatten)]
     cluster: ClusterArgs,
 
-    /// Data directory of the plane [default: that of `KUBECONFIG`, as `flyball up` prints it, or the
+    /// Data directory of the embedded API server [default: that of `KUBECONFIG`, as `flyball up` prints it, or the
     /// default one of `flyball up`]
     #[arg(long, value_name = "DIR", conflicts_with = "kubeconfig")]
     data_dir: Option<PathBuf>,

@@ -39,7 +39,7 @@ pub(crate) struct Args {
     #[command(flatten)]
     cluster: KubeconfigArgs,
 
-    /// Port of the page on this machine; 0 is any free one
+    /// Port of the web UI on this machine; 0 is any free one
     #[arg(long, default_value_t = 0, value_name = "N")]
     port: u16,
 
@@ -130,7 +130,7 @@ async fn watch(
 }
 
 fn introduce(address: impl std::fmt::Display) -> std::io::Result<()> {
-    output::to_stderr("the panel is at the address below; end with Ctrl-C");
+    output::to_stderr("the web UI is at the address below; end with Ctrl-C");
     output::data(address)
 }
 

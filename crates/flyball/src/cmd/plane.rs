@@ -64,7 +64,7 @@ pub(crate) struct ServerArgs {
     #[arg(long, default_value_t = 0, value_name = "N")]
     port: u16,
 
-    /// Address to listen on; one that others can reach needs --expose-to-everybody-on-the-network
+    /// Address to listen on; one that other machines can reach needs --expose-to-everybody-on-the-network
     #[arg(long, default_value_t = IpAddr::V4(Ipv4Addr::LOCALHOST), value_name = "ADDR")]
     listen: IpAddr,
 

@@ -178,7 +178,7 @@ async fn populate(
     let earlier = all.saturating_sub(scenario.autoscalers().len());
     if earlier > 0 {
         story.push(format!(
-            "autoscalers of an earlier run beside it: {earlier}; --reset removes them"
+            "autoscalers left from an earlier run: {earlier}; --reset removes them"
         ));
     }
     tokio::spawn(staging::roll_out(cluster.clone(), scenario.clone()));

@@ -5,7 +5,7 @@ use serde_json::json;
 use crate::flags::OutputArgs;
 use crate::output;
 
-/// Print the version of this program and of the Kubernetes release whose decisions it makes.
+/// Print the version of Flyball and of the Kubernetes release whose decisions it makes.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
     #[command(flatten)]

@@ -31,7 +31,7 @@ autoscaler, or a proposal can't be judged.";
 /// Replay last week's load from Prometheus, and find better settings for each autoscaler.
 ///
 /// It reads the series of kube-state-metrics and cAdvisor, and changes nothing. It only gives advice for autoscalers whose replayed
-/// sizes agree with the recorded ones. With files, it reads their autoscalers in place of those of a cluster.
+/// replica counts agree with the recorded ones. With files, it reads their autoscalers in place of those of a cluster.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Args {
@@ -67,7 +67,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(i64).range(1..), conflicts_with = "with")]
     peak: Option<i64>,
 
-    /// How long to search fully, the most promising autoscalers first; the others get about ten candidates
+    /// How long to search fully, the most promising autoscalers first; the rest get about ten candidates
     #[arg(long, value_name = "DURATION", default_value = "1m", value_parser = go_flag::duration)]
     pub(super) search_time: Duration,
 

@@ -54,7 +54,7 @@ pub(crate) struct DecisionArgs {
     #[arg(long, value_name = "FRACTION", default_value_t = 0.1, value_parser = go_flag::number)]
     horizontal_pod_autoscaler_tolerance: f64,
 
-    /// For this time after its start, a pod's cpu usage counts only while it is ready
+    /// For this time after its start, a pod's CPU usage is used only while it is ready
     #[arg(long, value_name = "DURATION", default_value = "5m0s", value_parser = go_flag::duration)]
     horizontal_pod_autoscaler_cpu_initialization_period: Duration,
 

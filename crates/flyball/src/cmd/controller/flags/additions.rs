@@ -11,7 +11,7 @@ pub(crate) struct AdditionArgs {
     #[arg(long)]
     idle_pods_first: bool,
 
-    /// Let windows and rate policies go on after a restart or a change of leader. Their history is stored in ConfigMaps beside
+    /// Let windows and rate policies go on after a restart or a change of leader. Their history is stored in ConfigMaps alongside
     /// the Lease
     #[arg(long)]
     keep_history: bool,

@@ -14,7 +14,7 @@ const INSTEAD: [(&str, &str); 7] = [
     ("bind-address", "write --admin-address=ADDR:PORT"),
     (
         "controllers",
-        "leave it out: this program has only the autoscaler",
+        "leave it out: Flyball has only the autoscaler",
     ),
     ("logging-format", "leave it out: the log is text"),
     (
