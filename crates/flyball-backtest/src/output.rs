@@ -27,7 +27,7 @@ const HEADS: [&str; 6] = [
 const NAMED_MAX: usize = 5;
 
 const FIT: &str = "FIT is the time in which the replayed replica count was within one pod or 10% of the recorded one. \
-    The other figures are simulated with today's settings; behavior is assumed unchanged.";
+    The other results are simulated with today's settings; behavior is assumed unchanged.";
 const UNSEARCHED: &str = "* Not searched: only about ten settings were tried. --search-time gives the full search more time.";
 
 /// The table with its notes, for a terminal. If it `is_wide`, a note names all its autoscalers.
@@ -268,7 +268,10 @@ fn gain(today: &Figures, changed: &Figures) -> String {
     if percent > -4.0 && changed.flaps < today.flaps {
         parts.push(format!("{:+} flaps", changed.flaps - today.flaps));
     } else if percent.abs() < 1.0 && longer == 0 && changed.changes != today.changes {
-        parts.push(format!("{:+} changes", changed.changes - today.changes));
+        parts.push(format!(
+            "{:+} scaling actions",
+            changed.changes - today.changes
+        ));
     }
     parts.join(", ")
 }

@@ -45,7 +45,7 @@ const OPTIONAL: [(&str, &str); 11] = [
     (STATUS, "only cpu and memory can be replayed"),
     (CPU, "cpu is taken from the status of autoscalers"),
     (MEMORY, "memory is taken from the status of autoscalers"),
-    (POD_READY, "the cpu of starting pods counts as load"),
+    (POD_READY, "the CPU usage of starting pods counts as load"),
     (REQUESTS, "requests are those of the manifests"),
     (READY, "available pods count as ready"),
     (CREATED, NO_STARTUP),
