@@ -164,7 +164,7 @@ impl fmt::Display for Limit {
             ),
             Self::StrictScaleUp => f.write_str(
                 "--assist=write leaves this autoscaler out, because its scale-up policies or window are stricter than the \
-                 default, and the built-in controller would not count the steps of Flyball",
+                 default, and the built-in controller would not count Flyball's scaling actions",
             ),
             Self::NoWake => f.write_str(
                 "--assist can't wake the built-in controller, because it does not sync when the spec of an autoscaler changes",
@@ -181,7 +181,7 @@ impl fmt::Display for Limit {
                  three wakes in a row",
             ),
             Self::ResourcesAlone => f.write_str(
-                "the sync period gains little or nothing, because metrics-server measures cpu and memory only every 15 to 60 s",
+                "the sync period gains little or nothing, because metrics-server measures CPU and memory only every 15 to 60 s",
             ),
             Self::Cached(period) => write!(
                 f,
