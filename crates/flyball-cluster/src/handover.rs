@@ -286,7 +286,7 @@ impl<'a> Handover<'a> {
         }
         let advice = match self.to {
             Kind::Twin => {
-                "upgrade the Helm chart with `--set mode=twin`, or run `flyball controller --kinds=twin`, not older than this program, and try again"
+                "upgrade the Helm chart with `--set mode=twin`, or run `flyball controller --kinds=twin`, not older than this CLI, and try again"
             }
             Kind::Native => "turn one on for autoscaling/v2 and try again",
         };
@@ -361,7 +361,7 @@ impl<'a> Handover<'a> {
         }
         let (name, namespace, new) = (&self.name, &self.namespace, self.to.short_name());
         let left = format!(
-            "{} stays, and {new}/{name} is left beside it (`kubectl delete {new} {name} -n {namespace}` removes that)",
+            "{} stays, and {new}/{name} is left alongside it (`kubectl delete {new} {name} -n {namespace}` removes that)",
             self.id(self.from),
         );
         HandoverError::Unfinished {
