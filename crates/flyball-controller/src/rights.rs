@@ -110,8 +110,8 @@ pub const RIGHTS: &[Right] = &[
         group: flyball_bridge::keda::GROUP,
         resources: &["scaledobjects"],
         verbs: &["list", "watch"],
-        purpose: "Reads the options of KEDA's autoscalers from their ScaledObjects. Without KEDA it is not used.",
-        without: "KEDA's autoscalers wait a minute after each start, and get a changed annotation only when KEDA has copied it",
+        purpose: "Reads the options of KEDA HPAs from their ScaledObjects. Without KEDA it is not used.",
+        without: "KEDA HPAs wait a minute after each start, and get a changed annotation only when KEDA has copied it",
         ..ROW
     },
     Right {

@@ -363,7 +363,7 @@ impl Follower {
 
     fn report(&self, hpa: &HorizontalPodAutoscaler, (from, to): (i32, i32), gained: Option<Span>) {
         let how = match self.shared.way {
-            Way::Write => "Flyball has written the size",
+            Way::Write => "Flyball has set the replica count",
             _ => "Flyball has woken the built-in controller",
         };
         let earlier =

@@ -392,7 +392,7 @@ impl Candidate {
 /// Advice for errors that do not go away without help.
 fn advice(error: &ApiError) -> &'static str {
     match error.code() {
-        Some(403) => "; this user needs the rights to get, create and update leases there",
+        Some(403) => "; this user needs permission to get, create and update leases there",
         Some(404) => {
             "; create the namespace, or name another one with --leader-elect-resource-namespace"
         }

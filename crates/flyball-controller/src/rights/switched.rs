@@ -14,7 +14,7 @@ pub(super) const SWITCHED: &[Right] = &[
         resources: &["horizontalpodautoscalers"],
         verbs: &["get", "patch"],
         purpose: "--assist wakes the built-in controller.",
-        without: "workloads grow only at the syncs of the built-in controller",
+        without: "workloads scale up only when the built-in controller syncs",
         ..SWITCHED_ROW
     },
     Right {

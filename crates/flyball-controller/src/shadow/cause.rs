@@ -55,7 +55,7 @@ impl Cause {
                 "the other controller has a different downscale stabilization"
             }
             Self::InitializationPeriods => {
-                "the other controller has a different cpu initialization period or initial readiness delay"
+                "the other controller has a different CPU initialization period or initial readiness delay"
             }
             Self::SyncPeriod => "the other controller has a different sync period",
             Self::MissingMetric => "the shadow cannot read a metric that the other controller can",

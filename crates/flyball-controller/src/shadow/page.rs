@@ -103,9 +103,9 @@ fn percent(part: u64, whole: u64) -> String {
     }
     let tenths = u128::from(part) * 1000 / u128::from(whole);
     if tenths == 1000 {
-        "100 %".to_owned()
+        "100%".to_owned()
     } else {
-        format!("{}.{} %", tenths / 10, tenths % 10)
+        format!("{}.{}%", tenths / 10, tenths % 10)
     }
 }
 

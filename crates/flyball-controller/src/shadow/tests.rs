@@ -476,7 +476,7 @@ fn a_summary_comes_first_and_percentages_are_rounded_down() {
     });
     let text = page.to_string();
     let first = text.lines().next();
-    let summary = "99.9 % of 4,000 decisions of 2 HPAs agree; 1 HPA differs";
+    let summary = "99.9% of 4,000 decisions of 2 HPAs agree; 1 HPA differs";
     assert_eq!(first, Some(summary));
     let read: Page =
         serde_json::from_str(&serde_json::to_string(&page).expect("json")).expect("it");

@@ -199,7 +199,7 @@ async fn a_replica_reports_why_it_cannot_lead() {
     assert_eq!(now(), "the lease kube-system/flyball has not been read yet");
     assert!(waiting.attempt().await.is_err());
     let cannot = "cannot read or write the lease kube-system/flyball";
-    let advice = "; this user needs the rights to get, create and update leases there";
+    let advice = "; this user needs permission to get, create and update leases there";
     assert_eq!(now(), format!("{cannot}: {forbidden}{advice}"));
     server.serve(&get, lease("other", "t0"));
     assert_eq!(waiting.attempt().await.ok(), Some(false));

@@ -108,7 +108,7 @@ impl fmt::Display for Obstacle<'_> {
             ),
             Self::ForeignCosts(pod) => write!(
                 f,
-                "somebody else has set the deletion cost of pods such as {pod}, and it is left alone"
+                "a user or another controller has set the deletion cost of pods such as {pod}, so Flyball leaves it alone"
             ),
         }
     }
