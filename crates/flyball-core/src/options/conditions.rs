@@ -124,7 +124,7 @@ pub(super) fn report_rules(decision: &mut Decision, rules: SaferRules, now: Inst
     let message = format!("the replica count is computed with {}", names.join(", "));
     let hold = decision.recommendation.as_ref().and_then(|best| best.hold);
     let said = if hold == Some(Hold::SaferRule) {
-        let message = format!("{message}; a rule has changed what a metric asks for");
+        let message = format!("{message}; a rule has changed what a metric recommends");
         ("ProposalChanged", message)
     } else {
         ("InUse", message)
@@ -140,7 +140,7 @@ pub(super) fn report_size(decision: &mut Decision, size: &Size, decided: i32, no
     let asked = texts.join("; ");
     let (state, said) = match &size.changed {
         Some((by, _)) if size.to != decided => {
-            let message = format!("{asked}; otherwise the size would be {decided}");
+            let message = format!("{asked}; otherwise the replica count would be {decided}");
             (ConditionState::True, (by.reason(), message))
         }
         _ if texts.is_empty() => return remove(conditions, OVERRIDDEN),

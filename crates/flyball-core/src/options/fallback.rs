@@ -45,13 +45,13 @@ pub(super) fn apply(
         return None;
     };
     let wait = duration(after);
-    let message = format!("a metric fails; after {wait} the fallback asks for at least {replicas}");
+    let message = format!("a metric fails; after {wait} the fallback requires at least {replicas}");
     let failing = (METRICS_FAILING, ConditionState::True);
     if conditions::set(conditions, failing, ("MetricFailed", message), now) < after {
         return None;
     }
     let text =
-        format!("a metric has failed for {wait}, so the fallback asks for at least {replicas}");
+        format!("a metric has failed for {wait}, so the fallback requires at least {replicas}");
     size.raise(replicas, policy, Override::Fallback, text);
     Some(replicas)
 }

@@ -19,7 +19,7 @@ impl Minimum {
 
 pub(super) fn apply(minimum: Option<&Minimum>, policy: &Policy, size: &mut Size) {
     if let Some(Minimum { replicas, until }) = minimum {
-        let text = format!("the schedule asks for at least {replicas} until {until}");
+        let text = format!("the schedule requires at least {replicas} until {until}");
         size.raise(*replicas, policy, Override::Schedule, text);
     }
 }

@@ -99,7 +99,7 @@ fn asleep() -> Condition {
 fn the_event_about_a_new_size_names_the_option() {
     let mut world = world(2, Some(3));
     world.options.minimum = Some(minimum(10));
-    let why = "New size: 10; reason: the schedule asks for at least 10 until 18:00; otherwise the size would be 3";
+    let why = "New size: 10; reason: the schedule requires at least 10 until 18:00; otherwise the replica count would be 3";
     assert_eq!(last_event(&world.sync().0).unwrap(), why);
     world.write = WriteResult::Failed("forbidden".into());
     let failed = last_event(&world.sync().0).unwrap();
@@ -118,7 +118,7 @@ fn the_fallback_waits_and_begins_again_after_one_good_sync() {
     assert_eq!(steps(&mut world), [2, 2, 5, 5]);
     assert_eq!(
         condition(&world.previous.conditions, OVERRIDDEN).unwrap(),
-        "False SizeUnchanged: a metric has failed for 2m, so the fallback asks for at least 5"
+        "False SizeUnchanged: a metric has failed for 2m, so the fallback requires at least 5"
     );
 }
 
@@ -219,7 +219,7 @@ fn a_scale_down_stops_where_busy_pods_are_safe_and_says_so() {
     assert_eq!(
         last_event(&world.sync().0).unwrap(),
         "New size: 6; reason: 3 pods are busy and might be removed with fewer than 6 replicas, and a scale-down waits for at \
-         most 1m; otherwise the size would be 1"
+         most 1m; otherwise the replica count would be 1"
     );
 }
 
