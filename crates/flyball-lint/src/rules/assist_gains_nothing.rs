@@ -12,7 +12,7 @@ use super::{Check, Rule, Severity, Subject, Violation};
 pub(super) const RULE: Rule = Rule {
     id: "assist-gains-nothing",
     severity: Severity::Warning,
-    summary: "A sync period gains nothing beside the built-in controller",
+    summary: "A sync period gains nothing alongside the built-in controller",
     reason: "`flyball controller --assist` only makes scaling up faster, and only if the metrics change between its reads. With \
         `assist: wake` or `assist: write` in the configuration file, the rule also finds the autoscalers that it leaves out.",
     also: &[],

@@ -8,8 +8,8 @@ pub(super) const RULE: Rule = Rule {
     id: "behavior-differs-from-unset",
     severity: Severity::Info,
     summary: "`behavior` is there, but empty",
-    reason: "The default values of `behavior` are not the same as no `behavior`: a workload then grows by 4 pods or 100 % \
-        every 15 seconds, instead of to at least 4 pods or to the double size in every sync.",
+    reason: "The default values of `behavior` are not the same as no `behavior`: a workload then scales up by 4 pods or 100% \
+        every 15 seconds, instead of to at least 4 pods or to twice its replicas in every sync.",
     also: &[],
     bad: "\
 spec: {behavior: {}}
@@ -26,7 +26,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         && subject
             .directions()
             .all(|(_, rules)| *rules == HpaScalingRules::default());
-    let text = "an empty behavior sets other limits for growth than none: 4 pods or 100 % per 15 s";
+    let text = "an empty behavior sets other scale-up limits than none: 4 pods or 100% per 15 s";
     let found =
         Violation::new("spec.behavior", text).help("remove it, or write the limits that you want");
     is_empty.then_some(found).into_iter().collect()

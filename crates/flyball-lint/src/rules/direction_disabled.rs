@@ -6,7 +6,7 @@ pub(super) const RULE: Rule = Rule {
     id: "direction-disabled",
     severity: Severity::Info,
     summary: "Scaling in one direction is forbidden",
-    reason: "Somebody has to change the number of pods in that direction by hand.",
+    reason: "A user has to change the number of pods in that direction by hand.",
     also: &[],
     bad: "\
 spec: {behavior: {scaleDown: {selectPolicy: Disabled}}}

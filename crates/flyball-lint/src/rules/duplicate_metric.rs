@@ -10,7 +10,7 @@ pub(super) const RULE: Rule = Rule {
     id: "duplicate-metric",
     severity: Severity::Warning,
     summary: "The same metric is there twice",
-    reason: "The larger result counts, so one of the two targets never matters.",
+    reason: "The higher recommendation is used, so one of the two targets never matters.",
     also: &[],
     bad: "\
 spec:

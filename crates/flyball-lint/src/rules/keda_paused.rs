@@ -8,7 +8,7 @@ pub(super) const RULE: Rule = Rule {
     id: "keda-paused",
     severity: Severity::Info,
     summary: "An annotation pauses a ScaledObject",
-    reason: "Pauses are easily forgotten. Any value that is not a spelling of `false` counts, also `no` and `off`.",
+    reason: "Pauses are easily forgotten. Any value that is not a spelling of `false` takes effect, even `no` and `off`.",
     also: &[],
     bad: "\
 kind: ScaledObject

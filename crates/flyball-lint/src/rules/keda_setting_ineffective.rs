@@ -9,7 +9,7 @@ pub(super) const RULE: Rule = Rule {
     severity: Severity::Warning,
     summary: "A setting of a ScaledObject does not have the effect that it seems to have",
     reason: "Each scaler has its own names for its target and its activation threshold, and ignores all others. Some settings \
-        don't work together, such as a minimum of 0 with only cpu and memory.",
+        don't work together, such as a minimum of 0 with only CPU and memory.",
     also: &[],
     bad: "\
 kind: ScaledObject

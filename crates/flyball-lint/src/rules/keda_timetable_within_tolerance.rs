@@ -6,7 +6,7 @@ pub(super) const RULE: Rule = Rule {
     id: "keda-timetable-within-tolerance",
     severity: Severity::Info,
     summary: "The tolerance can keep a cron trigger from its number of pods",
-    reason: "A cron trigger is a metric like any other. If the target has almost as many pods as it asks for, the controller \
+    reason: "A cron trigger is a metric like any other. If the target has almost as many pods as the trigger recommends, the controller \
         sees no reason to scale.",
     also: &[],
     bad: "\
@@ -43,7 +43,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         let help = if subject.takes_tolerance() {
             "write tolerance: 0 in behavior.scaleUp"
         } else {
-            "if every pod is needed, ask for a tenth more"
+            "if every pod is needed, raise desiredReplicas by 10%"
         };
         let found = Violation::new(field, text).help(help);
         (least < wanted.min(subject.max())).then_some(found)

@@ -7,7 +7,7 @@ pub(super) const RULE: Rule = Rule {
     severity: Severity::Info,
     summary: "Memory is a metric, although it rarely falls with the load",
     reason: "Most programs keep the memory that they once needed. The number of pods then rises with the load and doesn't \
-        fall again. The finding says how little memory a pod must use before the workload shrinks.",
+        fall again. The finding says how little memory a pod must use before the workload scales down.",
     also: &[],
     bad: "\
 spec:
@@ -34,7 +34,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
             .filter(|_| more <= decision::PODS_MAX)
             .map_or_else(String::new, |used| {
                 format!(
-                    ": {more} pods become {} only when each uses {used} % of its request or less",
+                    ": {more} pods become {} only when each uses {used}% of its request or less",
                     more - 1
                 )
             });

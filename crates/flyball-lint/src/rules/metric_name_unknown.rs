@@ -7,7 +7,7 @@ pub(super) const RULE: Rule = Rule {
     id: "metric-name-unknown",
     severity: Severity::Error,
     summary: "No metrics API serves the metric, but one with a similar name",
-    reason: "The metric fails. The rule needs a MetricSource or the answers of the metrics APIs beside the manifests, such as \
+    reason: "The metric fails. The rule needs a MetricSource or the answers of the metrics APIs alongside the manifests, such as \
         `kubectl get --raw` prints them.",
     also: &[],
     bad: "\

@@ -8,8 +8,8 @@ use super::{Check, Rule, Severity, Subject, Violation};
 pub(super) const RULE: Rule = Rule {
     id: "option-outside-bounds",
     severity: Severity::Warning,
-    summary: "A fallback or a schedule asks for a size that the bounds rule out",
-    reason: "No option takes a workload above its maximum, and one that asks for the minimum or less changes nothing.",
+    summary: "A fallback or a schedule requires a replica count outside the minimum and maximum",
+    reason: "No option takes a workload above its maximum, and one that requires the minimum or less changes nothing.",
     also: &[],
     bad: "\
 metadata: {annotations: {autoscaling.flyball.dev/fallback-replicas: '20'}}
@@ -40,13 +40,13 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         let (message, help) = match size? {
             size if size > max && max > 0 => (
                 format!(
-                    "the {option} asks for {size} replicas, but gets only the maximum of {max}"
+                    "the {option} requires {size} replicas, but gets only the maximum of {max}"
                 ),
-                "raise the maximum, or ask for fewer replicas",
+                "raise the maximum, or set fewer replicas",
             ),
             size if size <= min => (
-                format!("the {option} asks for at most {size}, and the minimum is {min} anyway"),
-                "ask for more replicas, or remove the annotation",
+                format!("the {option} requires at most {size}, and the minimum is {min} anyway"),
+                "set more replicas, or remove the annotation",
             ),
             _ => return None,
         };

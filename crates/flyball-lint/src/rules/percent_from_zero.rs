@@ -5,7 +5,7 @@ use super::{Check, Rule, Severity, Subject, Violation};
 pub(super) const RULE: Rule = Rule {
     id: "percent-from-zero",
     severity: Severity::Warning,
-    summary: "The workload can go to zero, and only percentages let it grow",
+    summary: "The workload can go to zero, and only percentages let it scale up",
     reason: "A percentage of 0 pods is 0 pods, so the workload never starts again.",
     also: &[],
     bad: "\

@@ -6,7 +6,7 @@ pub(super) const RULE: Rule = Rule {
     id: "readiness-probe-missing",
     severity: Severity::Info,
     summary: "CPU is a metric, and a container has no readiness probe",
-    reason: "A pod without a readiness probe counts as soon as its containers run. The CPU that it needs to start then \
+    reason: "A pod without a readiness probe is measured as soon as its containers run. The CPU that it needs to start then \
         looks like load, and more pods are added, which start as well.",
     also: &["no-readiness-probe", "pod-probes", "readinessProbeMissing"],
     bad: "\
@@ -47,7 +47,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         return Vec::new();
     };
     let text = format!(
-        "{} has no readiness probe, so the cpu that it needs to start counts as load",
+        "{} has no readiness probe, so the CPU that it needs to start counts as load",
         first.name
     );
     let found = Violation::new(path.clone(), text)

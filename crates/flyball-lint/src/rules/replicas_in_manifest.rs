@@ -38,7 +38,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         let manifest = if item.is_stored() { applied.as_ref()? } else { &item.value };
         let replicas = manifest.pointer("/spec/replicas")?.as_i64()?;
         let unit = if replicas == 1 { "replica" } else { "replicas" };
-        let text = format!("each time {} is applied, it has {replicas} {unit} again, whatever the load is", item.title());
+        let text = format!("every apply resets {} to {replicas} {unit}", item.title());
         let help = "remove spec.replicas; if kubectl applies the manifest, remove it from the annotation \
             last-applied-configuration first, or there is one pod for a moment";
         let of_overlay = item.rendered.as_ref().filter(|one| !one.is_of_template());

@@ -14,8 +14,7 @@ pub(super) const RULE: Rule = Rule {
     id: "selectors-overlap",
     severity: Severity::Error,
     summary: "The selector of the target also selects pods of another workload",
-    reason: "The autoscaler averages over all selected pods. Those of others hide the load, or make the workload grow \
-        without any. A workload of another kind with the same name in another file may be an alternative, and is only a warning.",
+    reason: "The autoscaler averages over all selected pods. Pods of other workloads hide the load, or cause a scale-up without any load. A workload of another kind with the same name in another file may be an alternative, and is only a warning.",
     also: &[],
     bad: "\
 spec: {minReplicas: 2}

@@ -6,7 +6,7 @@ pub(super) const RULE: Rule = Rule {
     id: "short-period-without-behavior",
     severity: Severity::Warning,
     summary: "The sync period is shorter than 15 seconds, and there is no `behavior`",
-    reason: "Without `behavior` the limit for growth counts per sync, not per time: the workload can double at every sync, \
+    reason: "Without `behavior` the scale-up limit applies to each sync, not to a period of time: the workload can double at every sync, \
         however short the period is.",
     also: &[],
     bad: "\
@@ -35,7 +35,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         .sync_period_seconds
         .filter(|period| *period < 15);
     let found = period.filter(|_| subject.written.spec.behavior.is_none()).map(|period| {
-        let text = format!("the workload can double every {period} s, because without behavior only the step of a sync is limited");
+        let text = format!("the workload can double every {period} s, because without behavior the scale-up limit applies to each sync");
         Violation::new("spec.behavior", text).help("write behavior.scaleUp.policies")
     });
     found.into_iter().collect()

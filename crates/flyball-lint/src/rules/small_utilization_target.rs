@@ -5,9 +5,8 @@ use super::{Check, Rule, Severity, Subject, Violation};
 pub(super) const RULE: Rule = Rule {
     id: "small-utilization-target",
     severity: Severity::Info,
-    summary: "A utilization target is below 20 %",
-    reason: "The controller computes with whole percents. With a small target one percent more or less is already a large \
-        step.",
+    summary: "A utilization target is below 20%",
+    reason: "The controller computes with whole percents. With a small target one percent more or less already changes the replica count a lot.",
     also: &[],
     bad: "\
 spec:
@@ -28,10 +27,15 @@ const SMALL: i32 = 20;
 
 fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
     let small = subject.metrics().filter_map(|metric| {
-        let percent = metric.percent().filter(|percent| (1..SMALL).contains(percent))?;
+        let percent = metric
+            .percent()
+            .filter(|percent| (1..SMALL).contains(percent))?;
         let step = 100 / percent;
-        let text = format!("with a target of {percent} %, one percent more load already asks for {step} % more pods");
-        let help = "lower the requests to what a pod needs, and raise the target in the same proportion";
+        let text = format!(
+            "with a target of {percent}%, one percent more load already leads to {step}% more pods"
+        );
+        let help =
+            "lower the requests to what a pod needs, and raise the target in the same proportion";
         Some(Violation::new(metric.target_field("averageUtilization"), text).help(help))
     });
     small.collect()

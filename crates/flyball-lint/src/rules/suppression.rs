@@ -27,7 +27,7 @@ pub(super) const WITHOUT_REASON: Rule = Rule {
     id: "suppression-without-reason",
     severity: Severity::Warning,
     summary: "A suppression gives no reason",
-    reason: "Without it nobody knows later whether the suppression is still needed.",
+    reason: "Without it, later readers can't tell whether the suppression is still needed.",
     also: &[],
     bad: "\
 metadata:

@@ -6,7 +6,7 @@ pub(super) const RULE: Rule = Rule {
     id: "tolerance-blocks-scale-down",
     severity: Severity::Warning,
     summary: "A tolerance of 1 or more prevents scaling down",
-    reason: "A tolerance of 1 means 100 %. The load can't be more than 100 % below the target, so no pod is ever removed.",
+    reason: "A tolerance of 1 means 100%. The load can't be more than 100% below the target, so no pod is ever removed.",
     also: &[],
     bad: "\
 spec: {behavior: {scaleDown: {tolerance: '1'}}}
@@ -27,7 +27,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
             .as_ref()
             .filter(|one| one.approximate_f64() >= 1.0)?;
         let text = format!(
-            "a tolerance of {tolerance} means {} %, so no pod is ever removed",
+            "a tolerance of {tolerance} means {}%, so no pod is ever removed",
             tolerance.approximate_f64() * 100.0
         );
         let help = "write a fraction such as 0.05, or selectPolicy: Disabled if that is meant";

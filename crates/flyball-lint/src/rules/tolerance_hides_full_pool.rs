@@ -6,7 +6,7 @@ pub(super) const RULE: Rule = Rule {
     id: "tolerance-hides-full-pool",
     severity: Severity::Info,
     summary: "The tolerance lets work wait although all pods are busy",
-    reason: "The controller ignores differences of up to 10 %. If a pod can only do a few things at the same time, some of \
+    reason: "The controller ignores differences of up to 10%. If a pod can only do a few things at the same time, some of \
         them wait within this tolerance, and no pod is added.",
     also: &[],
     bad: "\
@@ -40,7 +40,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         let each = target.milli_value() / 1000;
         let waiting = (each as f64 * f64::from(subject.max()) * tolerance).floor();
         let text = format!(
-            "{} pods that handle {target} each can be full while {waiting} more wait: the controller tolerates {} %",
+            "{} pods that handle {target} each can be full while {waiting} more wait: the controller tolerates {}%",
             subject.max(),
             (tolerance * 100.0).round()
         );

@@ -11,8 +11,7 @@ pub(super) const RULE: Rule = Rule {
     id: "unknown-field",
     severity: Severity::Error,
     summary: "A field does not exist in this version, or is written twice",
-    reason: "`kubectl` refuses the object. Clients that ignore unknown fields apply it without the setting, and nobody \
-        notices.",
+    reason: "`kubectl` refuses the object. Clients that ignore unknown fields apply it without the setting, and show no error.",
     also: &[],
     bad: "\
 spec: {minReplica: 3}

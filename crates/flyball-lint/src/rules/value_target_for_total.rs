@@ -94,7 +94,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         if serving(&sources, subject.item.namespace(), metric.spec, None).is_some_and(|(_, own)| own.histogram.is_some()) {
             return None;
         }
-        let text = format!("{} is a total that more pods don't lower, so at more than {value} the number of pods grows at every sync", metric.name());
+        let text = format!("{} is a total that more pods don't lower, so at more than {value} the workload scales up at every sync", metric.name());
         let help = "write type: AverageValue, and as averageValue what one pod can handle";
         Some(Violation::new(metric.target_field("type"), text).help(help))
     });

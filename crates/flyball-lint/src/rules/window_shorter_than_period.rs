@@ -6,7 +6,7 @@ pub(super) const RULE: Rule = Rule {
     id: "window-shorter-than-period",
     severity: Severity::Info,
     summary: "A stabilization window is shorter than the time between two syncs",
-    reason: "The window holds the recommendations of earlier syncs. If it is shorter than the sync period, there is none in \
+    reason: "The window remembers the recommendations of earlier syncs. If it is shorter than the sync period, there is none in \
         it, and it delays nothing.",
     also: &[],
     bad: "\
