@@ -179,7 +179,7 @@ impl ScaledObject {
         }
         if is_of_keda_1(object) {
             remarks.0.clear();
-            let message = "this is a ScaledObject of KEDA 1, which KEDA 2 does not read";
+            let message = "this is a KEDA 1 ScaledObject, which KEDA 2 does not read";
             let advice = "write keda.sh/v1alpha1, rename scaleTargetRef.deploymentName to name, and check the triggers again";
             remarks.add(Concern::Refused, "apiVersion", message, advice);
         }

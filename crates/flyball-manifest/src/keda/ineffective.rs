@@ -38,7 +38,7 @@ pub(super) fn check(spec: &Value, operator: &Operator, max: i32, remarks: &mut R
         .filter(|replicas| *replicas > max)
     {
         let message =
-            format!("the fallback asks for {replicas} replicas, but maxReplicaCount is {max}");
+            format!("the fallback requires {replicas} replicas, but maxReplicaCount is {max}");
         add(
             "spec.fallback.replicas",
             message,
@@ -89,7 +89,7 @@ fn schedule(path: &str, timetable: &Timetable, max: i32, add: &mut impl FnMut(&s
         };
         let [first, last] = [first, last].map(|time| time.strftime("%A at %H:%M").to_string());
         let message = format!(
-            "the {event} on {first} has no effect, and the trigger stays {state} until {last}: only the last {event} before the next {other} counts"
+            "the {event} on {first} has no effect, and the trigger stays {state} until {last}: only the last {event} before the next {other} takes effect"
         );
         add(
             &format!("{path}.{event}"),

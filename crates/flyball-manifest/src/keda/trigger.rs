@@ -23,7 +23,7 @@ const REMOVED: [(&str, &str, &str, &str); 8] = [
     ("temporal", "selectAllActive", "2.21", WORKER),
     ("temporal", "selectUnversioned", "2.21", WORKER),
 ];
-const METRIC_TYPE: &str = "write metricType beside metadata";
+const METRIC_TYPE: &str = "write metricType next to metadata";
 const ACTIVATION: &str = "write activationTargetMetricValue";
 const WORKER: &str = "remove it, or write workerDeploymentName and workerDeploymentBuildId";
 
@@ -173,7 +173,7 @@ impl Reader<'_> {
         }
         if PARTITIONED.contains(&kind) && self.metadata["allowIdleConsumers"] != "true" {
             let message = format!(
-                "the trigger {kind} asks for at most one pod for each partition, but their number is unknown"
+                "the trigger {kind} recommends at most one pod for each partition, but their number is unknown"
             );
             self.remark(Concern::Simplified, "", message, "");
         }

@@ -118,7 +118,7 @@ impl<'t> Parser<'t> {
         let all = operators.clone();
         while let Some(&(sign, precedence)) = operators.find(|(sign, _)| self.take(sign)) {
             if previous == "??" && sign != "??" {
-                let why = format!("?? needs parentheses beside {sign}");
+                let why = format!("?? needs parentheses next to {sign}");
                 return Err(FormulaError::Invalid(why));
             }
             let right = self.expression(precedence + u16::from(sign != "**"))?;
