@@ -76,7 +76,7 @@ pub enum Storage {
 pub enum OpenError {
     /// The folder contains something else.
     #[error(
-        "{} holds {found:?} but no plane data: choose an empty folder or one that a plane has used",
+        "{} contains {found:?} but no data of the embedded API server: choose an empty folder or one that it has used",
         folder.display()
     )]
     Foreign {

@@ -82,7 +82,7 @@ impl Disk for FolderDisk {
         Err(io::Error::new(
             io::ErrorKind::NotFound,
             format!(
-                "the data folder {} was removed or replaced: restart the program",
+                "the data folder {} was removed or replaced: restart Flyball",
                 self.folder.display()
             ),
         ))
