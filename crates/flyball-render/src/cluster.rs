@@ -65,7 +65,7 @@ impl Cluster {
     pub(crate) fn of_overlay(name: String, overlay: &Overlay<'_>, options: &Options) -> Self {
         let mut cluster = Self::rendered_or_written(name, overlay, options);
         for file in overlay.absent() {
-            let note = format!("{file} does not exist, so what it would hold was not checked");
+            let note = format!("{file} does not exist, so what it would contain was not checked");
             cluster.notes.push(note);
             cluster.is_whole &= !overlay.has_unseen();
         }
