@@ -149,7 +149,7 @@ fn refuse_percent(series: &Series, words: &Words, reading: &Reading) -> Result<(
         return Ok(());
     }
     Err(file(format!(
-        "{} is a percentage, but the file does not say of what; export absolute numbers, or add {} and {} with the amount that is 100 %",
+        "{} is a percentage, but the file does not say of what; export absolute numbers, or add {} and {} with the amount that is 100%",
         series.name.metric,
         reading.option("unit", "percent"),
         reading.option("factor", "N"),

@@ -266,7 +266,7 @@ fn results(results: &Results) -> Vec<(String, &'static str, String)> {
 /// The results, one line each: value, name, explanation.
 pub fn figures(figures: &FiguresReport) -> Vec<(String, &'static str, &'static str)> {
     let percent =
-        |value: Option<f64>| value.map_or_else(|| "-".to_owned(), |value| format!("{value} %"));
+        |value: Option<f64>| value.map_or_else(|| "-".to_owned(), |value| format!("{value}%"));
     vec![
         (
             format!("{} s", figures.seconds_above_target),
@@ -274,14 +274,14 @@ pub fn figures(figures: &FiguresReport) -> Vec<(String, &'static str, &'static s
             "time with the load per pod above a target",
         ),
         (
-            format!("{} %", figures.peak_percent),
+            format!("{}%", figures.peak_percent),
             "peak utilization",
             "highest load, in percent of request or target",
         ),
         (
             percent(figures.p95_percent),
             "95th percentile",
-            "load not exceeded in 95 % of the time",
+            "load not exceeded in 95% of the time",
         ),
         (
             percent(figures.median_percent),
@@ -348,7 +348,7 @@ fn write_figures(text: &mut String, autoscaler: &AutoscalerReport) -> fmt::Resul
             let name = harmless(name);
             writeln!(
                 text,
-                "{above:>8} s  above target: {name}, highest load {peak} %, target {target} %"
+                "{above:>8} s  above target: {name}, highest load {peak}%, target {target}%"
             )?;
         }
     }

@@ -166,7 +166,8 @@ fn unshared(scenario: &Scenario) -> Option<Doubt> {
     let nodes: Vec<_> = nodes.collect();
     let has_pool = nodes.iter().any(|(_, nodes)| nodes.pool.is_some());
     let (index, _) = nodes.get(1).filter(|_| !has_pool)?;
-    let message = "this workload has its own nodes, and does not share those of others".to_owned();
+    let message =
+        "this workload has its own nodes, and does not share those of other workloads".to_owned();
     let advice =
         "if they share the places, add the same pool: NAME to the nodes of each".to_owned();
     Some((format!("workloads[{index}].nodes"), message, advice))

@@ -71,7 +71,7 @@ impl Ceiling {
             name, most, wanted, ..
         } = self;
         format!(
-            "{autoscaler} is stuck at its maximum of {most} pods, but {name} calls for {wanted}"
+            "{autoscaler} is stuck at its maximum of {most} pods, but {name} recommends {wanted}"
         )
     }
 

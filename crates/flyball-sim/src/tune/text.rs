@@ -57,7 +57,7 @@ impl fmt::Display for Advice {
 impl fmt::Display for Group {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Reaction => "reaction time",
+            Self::Reaction => "time to react",
             Self::Headroom => "capacity in reserve",
         })
     }

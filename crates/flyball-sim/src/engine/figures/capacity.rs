@@ -130,7 +130,7 @@ impl Line {
             Basis::Given => ("the given capacity".to_owned(), self.per_pod_milli),
             Basis::Limit => ("its limit".to_owned(), self.per_pod_milli),
             Basis::NearLimit => (
-                format!("{NEAR_PERCENT} % of its limit"),
+                format!("{NEAR_PERCENT}% of its limit"),
                 self.allowed / NEAR_PERCENT,
             ),
             Basis::Request => ("its request".to_owned(), self.per_pod_milli),

@@ -28,17 +28,17 @@ pub(super) fn sentence(
     let (most, last) = (figures.replicas_max, figures.replicas_final);
     let is_stuck = most == autoscaler.policy.replicas_max && figures.held(Hold::BoundMax) > 0;
     let bound = if is_stuck { ", its maximum" } else { "" };
-    let grown = format!("Grows from {first} to {}{bound}", pods(most));
+    let grown = format!("Scales up from {first} to {}{bound}", pods(most));
     let size = match (most > first, last < most) {
         (true, false) => grown,
-        (true, true) if is_stuck => format!("{grown}, and shrinks to {last}"),
-        (true, true) => format!("{grown} and shrinks to {last}"),
-        (false, true) => format!("Shrinks from {first} to {}", pods(last)),
+        (true, true) if is_stuck => format!("{grown}, and back down to {last}"),
+        (true, true) => format!("{grown} and back down to {last}"),
+        (false, true) => format!("Scales down from {first} to {}", pods(last)),
         (false, false) => format!("Stays at {}{bound}", pods(first)),
     };
     let flaps = if figures.flaps >= FLAPS {
         format!(
-            "; {} changes were reversed within 10 minutes",
+            "; {} scaling actions were reversed within 10 minutes",
             figures.flaps
         )
     } else {
@@ -141,7 +141,7 @@ fn shortage(workload: &Workload, wanted: i32) -> Option<String> {
     let places = workload.pace.places().filter(|it| it.wait_ms().is_none());
     let places = places.map(|it| (count(it.count), "the nodes have room for"));
     let (most, why) = quota.into_iter().chain(places).min()?;
-    (most < wanted).then(|| format!("Wants {}, but {why} {most}", pods(wanted)))
+    (most < wanted).then(|| format!("Needs {}, but {why} {most}", pods(wanted)))
 }
 
 fn pods(count: i32) -> String {

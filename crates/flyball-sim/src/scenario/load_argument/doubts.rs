@@ -62,7 +62,7 @@ fn doubt(metric: &Metric<'_>, curve: &Value, workload: &Value, most: i64) -> Opt
     }
     if !metric.source["target"]["value"].is_null() {
         return (peak > 1.0).then(|| format!(
-            "the target of {name} has the type Value, and this load does not fall when pods are added, so they grow at each sync; if the target is meant for one pod, use AverageValue"
+            "the target of {name} has the type Value, and this load does not fall when pods are added, so the workload scales up at each sync; if the target is meant for one pod, use AverageValue"
         ));
     }
     let is_measured = curve["points"].is_array();

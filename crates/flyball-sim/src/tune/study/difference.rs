@@ -67,7 +67,7 @@ impl Difference {
         } else if !is_slight(old) {
             let what = match old.line.as_ref().map(|line| line.basis) {
                 Some(Basis::Given | Basis::Limit) | None => "overload".to_owned(),
-                Some(_) => format!("load {words}"),
+                Some(_) => format!("overload (load {words})"),
             };
             self.add_percent(new.missing_pod_seconds, old.missing_pod_seconds, &what);
         } else if seconds != before {

@@ -74,7 +74,7 @@ impl Verdict {
         let time = overloaded(&self.today);
         let cost = self.price.map(|_| "cost");
         let names = [first, time, "of the load", "peak", "pod-hours"].into_iter();
-        let names = names.chain(cost).chain(["changes", "flaps"]);
+        let names = names.chain(cost).chain(["scaling actions", "flaps"]);
         names.map(str::to_owned).collect()
     }
 
