@@ -58,7 +58,7 @@ fn points_of(object: &Map<String, Value>) -> Result<Form, InputError> {
     let known = ["points", "shape", "repeatSeconds"];
     if let Some(stray) = object.keys().find(|key| !known.contains(&key.as_str())) {
         return Err(format!(
-            "unknown field \"{stray}\"; beside points there may be shape and repeatSeconds"
+            "unknown field \"{stray}\"; alongside points there may be shape and repeatSeconds"
         )
         .into());
     }
@@ -305,7 +305,7 @@ mod tests {
             ),
             (
                 json!({"points": [[0, 1]], "every": 0}),
-                "unknown field \"every\"; beside points",
+                "unknown field \"every\"; alongside points",
             ),
             (json!({"point": []}), "unknown field \"point\"; a curve is"),
             (
