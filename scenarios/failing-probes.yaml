@@ -1,5 +1,5 @@
 description: >-
-  After five minutes, two of six pods fail their readiness probe for 90 seconds. The others have their load meanwhile.
+  After five minutes, two of six pods fail their readiness probe for 90 seconds. The other four take their load.
 duration: 15m
 workloads:
 - load:

@@ -1,5 +1,5 @@
 description: >-
-  Every type of metric with every type of target, each with its own workload. After 22 s each metric grows by half, and 2
+  Every type of metric with every type of target, each with its own workload. After 22 s each metric rises by half, and 2
   pods become 3. See docs/metrics.md.
 duration: 2m
 workloads:

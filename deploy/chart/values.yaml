@@ -1,14 +1,14 @@
 # How Flyball works with the autoscaler that is built into Kubernetes:
 #   shadow   decides for every HPA and writes nothing; `flyball shadow report` compares
 #   assist   makes it scale up sooner, for HPAs and ScaledObjects with a short sync period
-#   twin     scales the HPAs that `flyball adopt` hands to it; all others stay with the built-in autoscaler
+#   twin     scales the HPAs that `flyball adopt` hands to it; all other HPAs stay with the built-in autoscaler
 #   replace  scales every HPA; the built-in autoscaler must be off
 mode: shadow
 
 assist:
   # What happens when a scale-up is due (docs/assist.md):
   #   wake   the built-in autoscaler syncs at once; needs Kubernetes 1.37
-  #   write  Flyball raises the size itself
+  #   write  Flyball raises the replica count itself
   way: wake
   # A ValidatingAdmissionPolicy that allows no change of an HPA but a wake. It belongs to no namespace.
   admissionPolicy: true
@@ -17,7 +17,7 @@ image:
   registry: ""
   # Required: there is no public image. docs/install.md says how to make one.
   repository: ""
-  # The version of the chart's program, if empty.
+  # The version of the chart's Flyball image, if empty.
   tag: ""
   # Such as sha256:...; goes before the tag.
   digest: ""
@@ -27,7 +27,7 @@ imagePullSecrets: []
 nameOverride: ""
 fullnameOverride: ""
 
-# One replica scales, the others wait. A shadow has one, unless it serves podMetrics.
+# One replica scales, the other replicas wait. A shadow has one, unless it serves podMetrics.
 replicaCount: 2
 
 # Namespaces with commas between, such as shop,office. Flyball then serves only these, and gets a Role in each instead of a ClusterRole.
@@ -49,7 +49,7 @@ env: []
 
 # Where metrics and probes are served. A cluster with IPv6 alone needs "[::]".
 bindAddress: 0.0.0.0
-# Who may read /decisions and /shadow, which have the names, sizes and loads of all namespaces:
+# Who may read /decisions and /shadow, which have the names, replica counts and loads of all namespaces:
 #   loopback  whoever may run `kubectl port-forward` to the pod
 #   any       every pod that can connect
 decisionReaders: loopback

@@ -38,7 +38,7 @@ spec:
       help: The pods there are.
       each: {type: Gauge, gauge: {path: [status, currentReplicas]}}
     - name: status_desired_replicas
-      help: The pods the autoscaler wants.
+      help: The autoscaler's desired replica count.
       each: {type: Gauge, gauge: {path: [status, desiredReplicas]}}
     - name: status_condition
       help: The condition of this autoscaler. There are no series for the status false and unknown.

@@ -37,7 +37,7 @@ groups:
             Check in Prometheus whether the targets of the job flyball are up. If they are, none of them is the leader: find the reason
             with `kubectl get leases -A | grep flyball` and in the logs.
 
-      # 10 % late is the first bucket of the histogram above "on time". KEP-6003 has no threshold.
+      # 10% late is the first bucket of the histogram above "on time". KEP-6003 has no threshold.
       - alert: FlyballLate
         expr: flyball:delay_ratio:mean10m > flyball:delay_ratio:baseline + 0.1
         for: 15m
@@ -58,7 +58,7 @@ groups:
         annotations:
           summary: "{{ $labels.backend }} is {{ $labels.trouble }}{{ with $labels.namespace }} for namespace {{ . }}{{ end }}."
           description: >-
-            HPAs that need it are synced late or not at all; others are not affected. For a metrics API, check `kubectl get apiservices`,
+            HPAs that need it are synced late or not at all; other HPAs are not affected. For a metrics API, check `kubectl get apiservices`,
             then its adapter. For `update ...`, check admission webhooks, which delay writes: `kubectl get
             validatingwebhookconfigurations,mutatingwebhookconfigurations`. For `get .../scale`, check the API server of this kind.
 
@@ -100,7 +100,7 @@ groups:
             It waits for a backend that is too slow for its number of HPAs, or for a rate limit. The alert FlyballBackend names
             slow backends, and FlyballRateLimited names the limit.
 
-      # With 10 %, a failing metrics API causes an alert, but a single misconfigured HPA in a large cluster does not.
+      # With 10%, a failing metrics API causes an alert, but a single misconfigured HPA in a large cluster does not.
       - alert: FlyballMetricsFail
         expr: flyball:metric_errors:share10m > 0.1
         for: 10m
@@ -113,7 +113,7 @@ groups:
             --field-selector type=Warning,involvedObject.kind=HorizontalPodAutoscaler` lists them with the reasons;
             `kubectl get apiservices` shows whether the metrics API is available.
 
-      # 1 %, as in common alerts for other clients of the API server.
+      # 1%, as in common alerts for other clients of the API server.
       - alert: FlyballApiErrors
         expr: flyball:api_errors:share10m > 0.01
         for: 15m

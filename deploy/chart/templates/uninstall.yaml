@@ -1,4 +1,4 @@
-{{- /* Without a controller, twins would stand still. So they go back to the built-in kind before anything is removed. The rights that
+{{- /* Without a controller, twins would stand still. So they go back to the built-in kind before anything is removed. The permissions that
 this needs exist only meanwhile. */}}
 {{- if .Values.returnTwins }}
 {{- $name := printf "%s-return" (include "flyball.fullname" .) }}
