@@ -24,7 +24,7 @@ def a_jump_gets_its_pods_and_the_autoscaler_is_not_changed(cluster: Cluster, que
         return cluster.figure("flyball", 'attempts_total{result="scaled"}') > 0
 
     until("a write", grows)
-    workload.await_event("Assisted", "Flyball has written the size")
+    workload.await_event("Assisted", "Flyball has set the replica count")
     hpa = workload.hpa()
     assert hpa["spec"] == created["spec"]
     assert {entry["manager"] for entry in hpa["metadata"]["managedFields"]} == {"creator", "kube-controller-manager"}

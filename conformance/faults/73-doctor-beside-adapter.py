@@ -41,7 +41,7 @@ def check(binary: str, faulty: bool) -> Verdict:
             need(lambda: "Ready=True" in api.told("web"), "a status")
             said = command(binary, api, "doctor").stdout
     need(lambda: "MetricSource without problems" in said, f"a report on the source in {said}", 1)
-    blames = [line.strip(" -") for line in said.partition("Fine")[0].splitlines() if "custom.metrics" in line]
+    blames = [line.strip(" -") for line in said.partition("Healthy")[0].splitlines() if "custom.metrics" in line]
     return not blames, f"problems with custom.metrics.k8s.io: {blames[0] if blames else 'none'}"
 
 

@@ -118,7 +118,7 @@ fn the_first_line_says_what_overload_is_measured_against() {
         (
             "web.yaml --load load.csv",
             "; near the limit for",
-            "above 80 % of its limit of 500m",
+            "above 80% of its limit of 500m",
         ),
         (
             "web.yaml --load load.csv --load-factor 0.5 --set max=6",
@@ -222,7 +222,7 @@ fn the_default_simulation_is_within_one_period_of_a_real_node() {
 fn the_first_line_names_a_quota_that_allows_fewer_pods() {
     let out = Files::new(HPA).out("simulate quota-bound");
     assert!(
-        out.starts_with("Wants 15 pods, but the quota allows 6; "),
+        out.starts_with("Needs 15 pods, but the quota allows 6; "),
         "{out}"
     );
 }

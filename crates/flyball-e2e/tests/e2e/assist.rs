@@ -89,7 +89,7 @@ fn explain_says_what_the_period_needs_and_when_it_has_helped() {
     says(
         "explain -f",
         &[hpa()],
-        "counts only while `flyball controller --assist` runs",
+        "takes effect only while `flyball controller --assist` runs",
     );
     let event = json!({
         "apiVersion": "v1", "kind": "Event", "metadata": {"name": "mail.1", "namespace": "default"},

@@ -41,7 +41,7 @@ fn a_cluster_and_a_bundle_of_it_get_the_same_answer() {
     until(Duration::from_mins(1), || {
         let text = asked(&cluster, "explain");
         let is_settled = text.starts_with("autoscalers: 2, with problems: 1\n\nFailing\n")
-            && text.contains("\n\nFine\n  - default/idle stays at 2: ");
+            && text.contains("\n\nHealthy\n  - default/idle stays at 2: ");
         is_settled.then_some(()).ok_or(text)
     });
     let live = asked(&cluster, "explain hpa/shop --pods");
@@ -108,12 +108,12 @@ fn lists_of_the_whole_cluster_give_the_answers_of_single_requests() {
         let text = asked(&cluster, &format!("{all} --pods"));
         let is_settled = text.starts_with("autoscalers: 50, with problems: 4\n")
             && text
-                .split_once("\nFine\n")
+                .split_once("\nHealthy\n")
                 .is_some_and(|(_, fine)| fine.matches("  - ").count() == 46);
         if is_settled { Ok(text) } else { Err(text) }
     });
     assert!(
-        !single.contains("shrink"),
+        !single.contains("scale down"),
         "they are at minReplicas: {single}"
     );
     let without_times = |text: &str| {

@@ -17,7 +17,10 @@ fn the_sample_grows_within_40_seconds_and_is_back_within_4_minutes() {
         .arg(directory.path().join("data"));
     let up = Process::start(&mut command, &directory.path().join("stderr"));
     let grown = up.line_that(|line| line.starts_with("web 2 -> "));
-    assert_eq!(grown, "web 2 -> 6  cpu 240% of 80%: above target");
+    assert_eq!(
+        grown,
+        "web 2 -> 6  CPU is at 240% (target 80%): above target"
+    );
     assert!(
         start.elapsed() < Duration::from_secs(40),
         "{:?}",

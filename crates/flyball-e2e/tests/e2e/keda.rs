@@ -83,7 +83,10 @@ fn the_target_of_pulsar_is_its_backlog() {
     let text = DEPLOYMENT.to_owned() + &scaled(spec);
     let (report, _) = simulate(&text, "--load 20..60");
     let summary = summary(&report);
-    assert!(summary.starts_with("Grows from 1 to 3 pods"), "{summary}");
+    assert!(
+        summary.starts_with("Scales up from 1 to 3 pods"),
+        "{summary}"
+    );
     let (_, notes) = lint(&text);
     assert!(!notes.contains("not checked"), "{notes}");
 }
@@ -141,7 +144,7 @@ fn a_timetable_is_simulated_for_a_day_and_is_no_load() {
     let (report, notes) = simulate(&scaled(TIMETABLE), "--load x1");
     assert_eq!(
         summary(&report),
-        "Grows from 3 to 30 pods and shrinks to 3; never above the request"
+        "Scales up from 3 to 30 pods and back down to 3; never above the request"
     );
     assert_eq!(sizes(&report)[0], json!([7 * 3600, 6]));
     let start = "0:00 is Thursday 2026-01-01 00:00 in Etc/UTC";
@@ -164,7 +167,7 @@ advanced: {scalingModifiers: {formula: mail + jobs / 2, target: '10'}}
     let (report, _) = simulate(&scaled(spec), "--load mail=0..30 --load jobs=0..400");
     let last = report["autoscalers"][0]["figures"]["final_replicas"].as_i64();
     assert!((21..=23).contains(&last.unwrap()), "{last:?}");
-    assert!(summary(&report).starts_with("Grows from 0 to 2"));
+    assert!(summary(&report).starts_with("Scales up from 0 to 2"));
 }
 
 #[test]
@@ -213,7 +216,7 @@ fn what_cannot_be_simulated_is_named() {
 fn only_a_variable_in_a_target_keeps_a_trigger_from_being_checked() {
     let hub = "triggers: [{type: azure-eventhub, metadata: {consumerGroup: $Default, unprocessedEventThreshold: '9'}}]";
     let (report, _) = simulate(&scaled(hub), "--load 9..27");
-    assert!(summary(&report).starts_with("Grows from 1 to 3 pods"));
+    assert!(summary(&report).starts_with("Scales up from 1 to 3 pods"));
     let (findings, notes) = lint(&scaled(&hub.replace("'9'", "$LAG")));
     assert_eq!(findings, [""; 0]);
     assert!(notes.contains("is the variable $LAG"), "{notes}");

@@ -187,7 +187,7 @@ fn errors_are_reported_with_the_messages_on_the_page() {
         (
             "metric: {name: messages, selector: {matchLabels: {queue: orders}}}",
             "metric: {name: messages}",
-            ", 20 wanted but limited by",
+            ", 20 desired but limited by",
             "would be 20 pods",
         ),
     ] {

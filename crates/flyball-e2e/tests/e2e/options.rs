@@ -35,22 +35,22 @@ struct Row {
 const ROWS: &[Row] = &[
     Row { name: "plain", annotations: &[], from: 2, to: 4, says: "cpu", findings: &[] },
     Row { name: "paused", annotations: &["paused=all", "paused-until=2999-01-01T00:00:00Z"], from: 2, to: 2,
-        says: "scaling is paused until 2999-01-01T00:00:00Z; otherwise the size would be 4", findings: &[] },
+        says: "scaling is paused until 2999-01-01T00:00:00Z; otherwise the replica count would be 4", findings: &[] },
     Row { name: "paused-down", annotations: &["paused=down"], from: 6, to: 6,
-        says: "scaling down is paused; otherwise the size would be 4", findings: &["option-paused"] },
+        says: "scaling down is paused; otherwise the replica count would be 4", findings: &["option-paused"] },
     Row { name: "other-way", annotations: &["paused=down"], from: 2, to: 4, says: "scaling down is paused", findings: &["option-paused"] },
     Row { name: "above-max", annotations: &["paused=all"], from: 12, to: 12,
-        says: "scaling is paused; otherwise the size would be 9", findings: &["option-paused"] },
+        says: "scaling is paused; otherwise the replica count would be 9", findings: &["option-paused"] },
     Row { name: "resumed", annotations: &["paused=all", "paused-until=2020-01-01T00:00:00Z"], from: 2, to: 4,
         says: "the pause ended at 2020", findings: &["option-invalid"] },
-    Row { name: "scheduled", annotations: &[SCHEDULE], from: 2, to: 8, says: "the schedule asks for at least 8 until", findings: &[] },
-    Row { name: "both", annotations: &[SCHEDULE, "paused=up"], from: 5, to: 5, says: "scaling up is paused; the schedule asks",
+    Row { name: "scheduled", annotations: &[SCHEDULE], from: 2, to: 8, says: "the schedule requires at least 8 until", findings: &[] },
+    Row { name: "both", annotations: &[SCHEDULE, "paused=up"], from: 5, to: 5, says: "scaling up is paused; the schedule requires",
         findings: &["option-paused"] },
     Row { name: "off", annotations: &[SCHEDULE], from: 0, to: 0, says: "replica", findings: &[] },
     Row { name: "failing", annotations: &["fallback-replicas=20", "fallback-after=2s"], from: 2, to: 9,
-        says: "a metric has failed for 2s, so the fallback asks for at least 20", findings: &["option-outside-bounds"] },
+        says: "a metric has failed for 2s, so the fallback requires at least 20", findings: &["option-outside-bounds"] },
     Row { name: "failing-large", annotations: &["fallback-replicas=3", "fallback-after=0s"], from: 6, to: 6,
-        says: "the fallback asks for at least 3", findings: &[] },
+        says: "the fallback requires at least 3", findings: &[] },
     Row { name: "shared", annotations: &["safer-rules=count-owned-pods-only"], from: 4, to: 4,
         says: "the replica count is computed with count-owned-pods-only", findings: &[] },
     Row { name: "idle", annotations: &[IDLE_FIRST, "busy-above=1"], from: 5, to: 4, says: "cpu", findings: &[] },
@@ -214,7 +214,7 @@ fn events_and_records_name_the_option(cluster: &Cluster) {
     for (name, event) in [
         (
             "scheduled",
-            "New size: 8; reason: the schedule asks for at least 8",
+            "New size: 8; reason: the schedule requires at least 8",
         ),
         ("failing", "New size: 9; reason: a metric has failed for 2s"),
     ] {
@@ -281,7 +281,7 @@ fn the_options_of_a_scaled_object_count(cluster: &Cluster) {
     assert_eq!(simulated["autoscalers"][0]["figures"]["final_replicas"], 8);
 
     cluster.give_to_keda("plain", &scaled);
-    described(cluster, "plain", 8, "the schedule asks for at least 8");
+    described(cluster, "plain", 8, "the schedule requires at least 8");
     assert!(
         !cluster.object("hpa/plain")["metadata"]
             .to_string()

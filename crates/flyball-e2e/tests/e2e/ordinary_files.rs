@@ -139,7 +139,7 @@ fn an_unusual_scenario_is_simulated_or_its_mistake_is_named() {
             "2147483647 pods are more than the limit",
         ),
         ("replicas: 4", "replicas: 50000", 0, "from 50000 to"),
-        ("Deployment", "StatefulSet", 0, "Grows from 4 to"),
+        ("Deployment", "StatefulSet", 0, "Scales up from 4 to"),
         (
             "  startup",
             "  scrape: {gaps: [[7m, 3m]]}\n  startup",

@@ -79,7 +79,7 @@ fn a_policy_that_holds_the_size_is_not_taken_for_the_window() {
     check(
         &answer(&text),
         "fine",
-        &["stays at 14", "for 3", "polic"],
+        &["stays at 14", "recommends 3", "polic"],
         &step,
     );
     never(&text, &["window", "Window", "UTC"]);
@@ -117,7 +117,7 @@ fn no_request_is_made_up() {
     check(
         &answer(&text),
         "at-maximum",
-        &["memory is at 300 % of 70 %"],
+        &["memory is at 300% (target 70%)"],
         &["96Mi", "412Mi"],
     );
     never(&text, &[" 1Mi", "of 100)"]);
@@ -127,7 +127,7 @@ fn no_request_is_made_up() {
 fn an_average_that_was_rounded_up_gives_the_size_of_the_status() {
     let text = paste("average-was-rounded-up");
     check(&answer(&text), "fine", &["from 3 to 4"], &[]);
-    never(&text, &["to 5", "for 5"]);
+    never(&text, &["to 5", "recommends 5"]);
 }
 
 #[test]
@@ -141,7 +141,7 @@ fn a_size_that_is_not_shown_is_not_zero() {
     assert!(
         found["answer"]["text"]
             .to_string()
-            .contains("150 % of 50 %"),
+            .contains("150% (target 50%)"),
         "{found:#}"
     );
     never(&text, &["at 0", "0 replicas"]);
@@ -150,8 +150,12 @@ fn a_size_that_is_not_shown_is_not_zero() {
 #[test]
 fn a_description_gets_the_same_answer_however_it_was_copied() {
     let text = paste("paste-without-indentation");
-    let first = ["stays at 4", "memory is at 58 % of 70 %", "rounded up to 4"];
-    check(&answer(&text), "fine", &first, &["52 % or less gives 3"]);
+    let first = [
+        "stays at 4",
+        "memory is at 58% (target 70%)",
+        "rounded up to 4",
+    ];
+    check(&answer(&text), "fine", &first, &["52% or less gives 3"]);
     for text in [
         text,
         paste("policy-holds-not-the-window"),
@@ -184,7 +188,7 @@ fn a_description_gets_the_same_answer_however_it_was_copied() {
 fn a_metric_that_can_not_be_read_is_not_replaced_by_the_default() {
     let text = paste("paste-without-indentation").replace("/ 70%", "/ seventy");
     check(&answer(&text), "unknown", &["stays at 4"], &[]);
-    never(&text, &["cpu", "80 %"]);
+    never(&text, &["cpu", "80%"]);
 }
 
 #[test]
@@ -193,7 +197,7 @@ fn a_part_of_a_description_or_of_a_dump_is_enough() {
     check(
         &five,
         "at-maximum",
-        &["at 24", "target of 20", "maxReplicas is 12"],
+        &["at 24", "target 20", "maxReplicas is 12"],
         &["averageValue 20", "2 pods"],
     );
     let status = answer(&paste("status-of-a-dump"));
@@ -226,19 +230,19 @@ fn each_row_of_a_table_gets_its_answer_with_or_without_heading_and_namespace() {
         check(
             &basket,
             "unknown",
-            &["is at 3", "74 % of 70 %", "10 %"],
+            &["is at 3", "74% (target 70%)", "10%"],
             &[],
         );
         check(
             &portal,
             "at-maximum",
-            &["memory is at 112 %", "for 13", "maxReplicas is 9"],
+            &["memory is at 112%", "recommends 13", "maxReplicas is 9"],
             &[],
         );
         check(
             &mailer,
             "unknown",
-            &["is at 2", "4.5 per pod", "target of 5"],
+            &["is at 2", "4.5 per pod", "target 5"],
             &[],
         );
         check(&quotes, "failing", &["cpu has no value"], &["quotes"]);
@@ -248,7 +252,7 @@ fn each_row_of_a_table_gets_its_answer_with_or_without_heading_and_namespace() {
 #[test]
 fn kubectl_top_shows_where_the_percentage_comes_from() {
     let found = answer(&paste("top-beside-an-old-table"));
-    let first = ["30 % of 20 %", "for 5", "maxReplicas is 3"];
+    let first = ["30% (target 20%)", "recommends 5", "maxReplicas is 3"];
     check(
         &found,
         "at-maximum",
@@ -269,7 +273,7 @@ fn a_manifest_names_the_metric_of_an_old_table_unless_it_differs() {
     check(
         &answer(&text),
         "at-maximum",
-        &["is at 6", "memory is at 120 % of 60 %"],
+        &["is at 6", "memory is at 120% (target 60%)"],
         &[],
     );
     never(
@@ -299,8 +303,8 @@ fn events_show_another_writer() {
 #[test]
 fn events_beside_a_watch_show_flapping() {
     let found = answer(&paste("watched-rows-and-events"));
-    let first = ["grows about 7 times", "shrinks about 7 times"];
-    check(&found, "flapping", &first, &["is at 2", "68 % of 70 %"]);
+    let first = ["scales up about 7 times", "down about 7 times"];
+    check(&found, "flapping", &first, &["is at 2", "68% (target 70%)"]);
     let step = ["patch hpa/thumb", r#"stabilizationWindowSeconds\":900"#];
     check(&found, "flapping", &first, &step);
     check(
@@ -324,7 +328,7 @@ fn a_failing_metric_has_a_cause_and_a_step() {
     check(
         &external,
         "failing",
-        &["stays at 8", "grow but not shrink"],
+        &["stays at 8", "scale up but not down"],
         &["/apis/external.metrics.k8s.io/v1beta1/namespaces/shop/parcels_waiting"],
     );
     never(&paste("command-for-another-api"), &["/apis/metrics.k8s.io"]);
@@ -367,7 +371,7 @@ fn a_target_that_keda_has_put_to_sleep_is_not_woken_by_hand() {
         found["next"].to_string().contains("scaledobject"),
         "{found:#}"
     );
-    never(&text, &["somebody", "--replicas"]);
+    never(&text, &["a user or another", "--replicas"]);
     let without_marks = &text[text.find("Reference:").unwrap()..];
     never(without_marks, &["--replicas"]);
     check(&answer(without_marks), "off", &[], &["get scaledobjects"]);
@@ -393,7 +397,7 @@ Conditions:
 
 #[test]
 fn a_maximum_is_not_said_to_hold_back_a_figure_that_asks_for_fewer_pods() {
-    let first = ["but the controller wanted more pods, and maxReplicas is 12"];
+    let first = ["but the controller recommended more replicas, and maxReplicas is 12"];
     let answer = answer(&paste("at-the-maximum-below-the-target"));
     check(&answer, "at-maximum", &first, &first);
 }

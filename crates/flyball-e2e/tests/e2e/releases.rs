@@ -121,7 +121,7 @@ fn an_upgrade_lists_what_it_would_change_and_why() {
         "explain -f FILE --upgrade-to 1.37",
         &bundle(34, "main", "1600m"),
     );
-    let expected = "shop/web has 4 replicas: 1.34 asks for 8, and 1.37 fails and stops scaling.\n  \
+    let expected = "shop/web has 4 replicas: 1.34 recommends 8, and 1.37 fails and stops scaling.\n  \
         since 1.35, a `ContainerResource` metric fails if one pod lacks the container\n";
     assert!(code == Some(0) && text.ends_with(expected), "{text}");
     let (_, text) = ran(

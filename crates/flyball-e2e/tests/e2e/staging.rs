@@ -31,7 +31,10 @@ fn a_scenario_runs_on_a_plane_and_again_after_a_restart() {
     let scenario = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/e2e/manifests/staged.yaml");
     let mut cluster = Cluster::staged(&scenario);
     let grown = cluster.process().line_that(|line| line.contains(" -> "));
-    assert_eq!(grown, "shop 2 -> 3  cpu 120% of 80%: above target");
+    assert_eq!(
+        grown,
+        "shop 2 -> 3  CPU is at 120% (target 80%): above target"
+    );
     let printed = cluster.process().stderr();
     let story = "scenario  A shop that gets a new version while it grows.\n";
     assert!(printed.contains(story), "{printed}");

@@ -298,7 +298,7 @@ impl Process {
     ) {
         let decided = |line: &str| {
             let is_about = |(name, _): &(String, _)| {
-                line.contains(&format!("{name} stays at 1: inside-tolerance"))
+                line.contains(&format!("{name} stays at 1: ")) && line.contains("inside-tolerance")
             };
             expected.iter().position(is_about)
         };

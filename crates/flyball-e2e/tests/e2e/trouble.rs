@@ -69,7 +69,7 @@ fn a_quota_is_named_with_the_limit_that_is_enough() {
     let cluster = Cluster::autoscaled();
     cluster.ok("create quota few --hard=pods=2");
     cluster.ok("create -f shop.yaml");
-    let problem = "shop wants 5 pods and has 2, because the quota few allows no more.";
+    let problem = "shop should have 5 pods but has 2, because the quota few allows no more.";
     let out = all_say(&cluster, problem, "A quota of pods=5 is enough for 5 pods");
     paste(&cluster, &out);
     cluster.until_size("deploy shop", "shop", 5);
@@ -235,7 +235,7 @@ fn a_workload_at_zero_is_switched_off_unless_it_is_of_keda() {
     // KEDA deletes the autoscaler for a pause.
     cluster.ok("annotate scaledobject till autoscaling.keda.sh/paused-replicas=0");
     cluster.ok("delete hpa shop");
-    let paused = "till is paused at a size of 0";
+    let paused = "till is paused at a replica count of 0";
     assert_eq!(says(&cluster, "doctor", &[paused]).0, Some(5));
     paste(&cluster, &says(&cluster, "explain -A", &[paused]).1);
     assert!(
@@ -370,7 +370,7 @@ fn the_step_for_a_quota_raises_every_limit_that_the_missing_pods_would_exceed() 
             "status": {"used": {"requests.cpu": "1800m", "requests.memory": "1Gi", "pods": "4"}}});
     });
     assert!(
-        out.starts_with("web wants 7 pods and has 3, because the quota team allows no more."),
+        out.starts_with("web should have 7 pods but has 3, because the quota team allows no more."),
         "{out}"
     );
     assert!(

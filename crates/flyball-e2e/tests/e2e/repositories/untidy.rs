@@ -269,7 +269,7 @@ fn a_resource_that_nobody_measures_fails_and_the_others_scale_up() {
     let text = WEB.replace("metrics:", gpu);
     let ended = Repository::new(&[("web.yaml", &text)]).flyball("simulate . --load x3");
     assert!(ended.error.contains("nvidia.com/gpu fails"), "{ended:?}");
-    assert!(ended.out.contains("Grows from 2 to"), "{ended:?}");
+    assert!(ended.out.contains("Scales up from 2 to"), "{ended:?}");
 }
 
 #[test]
@@ -383,6 +383,6 @@ fn a_target_that_names_the_namespace_comes_before_one_without() {
     ]);
     let ended = repository.flyball("simulate . --load x3");
     // Only the Deployment in the namespace a has limits.
-    let counts = ["web: Grows", "above its limit"].map(|text| ended.out.matches(text).count());
+    let counts = ["web: Scales up", "above its limit"].map(|text| ended.out.matches(text).count());
     assert_eq!(counts, [2, 1], "{ended:?}");
 }

@@ -226,7 +226,7 @@ fn check_commands(case: &Case, folder: &Path, prometheus: &str) {
 
     let (simulated, notes) = output(&format!("simulate in --hpa {first} --load {LOAD}"), 0);
     assert!(
-        simulated.starts_with("Grows from 2 to 5 pods"),
+        simulated.starts_with("Scales up from 2 to 5 pods"),
         "{}: {simulated}",
         case.name
     );
