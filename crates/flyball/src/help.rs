@@ -38,7 +38,7 @@ const TASKS: [(&str, &[(&str, &str)]); 6] = [
         "Find out why it did or did not scale",
         &[
             ("explain", "Say why, and what would change it"),
-            ("doctor", "Check whether a cluster is fine for autoscalers"),
+            ("doctor", "Check whether a cluster is ready for autoscalers"),
             ("timeline", "Print the recorded decisions of a controller"),
             (
                 "replay",
@@ -129,7 +129,7 @@ pub(crate) fn long() -> String {
     for (task, commands) in TASKS {
         let _ = writeln!(text, "{task}:\n{}", rows(commands.iter()));
     }
-    let flags = "`flyball COMMAND --help` has the flags of a command. -n, -A, --context, -f and -o work as in kubectl.";
+    let flags = "`flyball COMMAND --help` lists a command's flags. -n, -A, --context, -f and -o work as in kubectl.";
     format!("{text}{flags}\n\n{}\n{START}", exit::table())
 }
 
