@@ -23,7 +23,7 @@ export function App() {
       <Head />
       <main aria-busy={busy} data-view={view.value}>
         <div role="alert">
-          {unopened.value !== null && <p class="notice">{unopened.value} The page shows an example.</p>}
+          {unopened.value !== null && <p class="notice">{unopened.value} An example is shown instead.</p>}
         </div>
         <Part />
       </main>

@@ -4,7 +4,7 @@
 import { effect } from '@preact/signals'
 
 import { send } from './engine'
-import { STEPS, sceneOf } from './lesson'
+import { STEPS, sceneOf } from './lesson/steps'
 import { keepToken } from './live'
 import { FIRST, LENGTH_MAX, type Scene, Unreadable, fromAddress, toAddress } from './scene'
 import {
@@ -39,6 +39,8 @@ export async function follow(hash: string): Promise<void> {
     const next = name as View
     return enter(next, (next === view.value && scene.value !== FIRST ? scene.value : kept[next]) ?? firstScene(next))
   }
+  const number = Number(/^step=(\d+)$/.exec(name)?.[1])
+  if (STEPS[number - 1]) return enter('understand', sceneOf(number))
   try {
     const found = known(await fromAddress(hash))
     enter(found.step === null ? 'experiment' : 'understand', found)
@@ -49,7 +51,8 @@ export async function follow(hash: string): Promise<void> {
 }
 
 function known(found: Scene): Scene {
-  const step = found.step !== null && STEPS[found.step - 1] ? found.step : null
+  // In a link of an earlier version, the step may have another scenario. Its run is shown without the lesson.
+  const step = STEPS[(found.step ?? 0) - 1]?.scene.preset === found.preset ? found.step : null
   if (found.preset === null || presets.value.some(({ name }) => name === found.preset)) return { ...found, step }
   throw new Unreadable(`There is no scenario ${found.preset} here. If it is a file, open it under “My service”.`)
 }

@@ -213,6 +213,8 @@ export interface Reading {
   roles: ('scenario' | 'manifests' | 'load')[]
   text: string | null
   is_recorded: boolean
+  /** The time of second 0 in milliseconds since 1970, if the export has dates. */
+  start_ms?: number | null
   understood: string[]
   assumed: string[]
   problems: string[]

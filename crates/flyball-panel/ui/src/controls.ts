@@ -99,19 +99,26 @@ export function refusal({ min, max, step }: Limits, typed: number): string | nul
   return null
 }
 
-const range = (name: string, label: string, why: string, unit: Unit, [min, max, step]: [number, number, number]) =>
-  ({ kind: 'range', name, label, why, unit, min, max, step }) satisfies Range
+export const range = (
+  name: string,
+  label: string,
+  why: string,
+  unit: Unit,
+  [min, max, step]: [number, number, number],
+) => ({ kind: 'range', name, label, why, unit, min, max, step }) satisfies Range
 
 export const SLIDERS = {
-  target: range('target', 'Target', 'averageUtilization, in percent of the request', '%', [30, 130, 1]),
+  target: range('target', 'Target', 'The load to keep, in percent of the request', '%', [30, 130, 1]),
   tolerance: {
     ...range('tolerance', 'Tolerance', 'Smaller deviations from the target are ignored', '%', [0, 0.5, 0.01]),
     times: 100,
   },
   startup: range('startup', 'Start-up of a pod', 'Until it is ready and takes load', 's', [0, 300, 1]),
-  period: range('period', 'Sync period', 'How often the autoscaler looks', 's', [1, 61, 1]),
+  period: range('period', 'Sync period', 'The time between two syncs', 's', [1, 61, 1]),
   window: range('window', 'Scale-down window', 'How long it waits before it removes pods', 's', [0, 900, 15]),
 } satisfies Record<string, Range>
+
+export const REPLICAS = range('replicas', 'Replicas', 'The number of pods that share the traffic', '', [1, 4, 1])
 
 export const TRAFFIC: Choice = {
   kind: 'choice',
@@ -130,13 +137,13 @@ export const TRAFFIC: Choice = {
 export const GROUPS: Group[] = [
   {
     name: 'rules',
-    title: 'Rules of the controller',
+    title: 'Controller rules',
     why: '',
     controls: [
       {
         kind: 'choice',
         name: 'missing',
-        label: 'Pods without a metric',
+        label: 'Pods without metrics',
         why: 'Kubernetes has no setting for this',
         options: [
           ['count', 'counted, as in Kubernetes'],
@@ -158,16 +165,25 @@ export const GROUPS: Group[] = [
   },
   {
     name: 'size',
-    title: 'Size and pods',
+    title: 'Replicas and pods',
     why: '',
     controls: [
       { kind: 'count', name: 'min', label: 'minReplicas', why: '', min: 0, max: 10000, step: 1, unit: '' },
       { kind: 'count', name: 'max', label: 'maxReplicas', why: '', min: 1, max: 10000, step: 1, unit: '' },
-      { kind: 'count', name: 'replicas', label: 'Pods at the start', why: '', min: 0, max: 10000, step: 1, unit: '' },
+      {
+        kind: 'count',
+        name: 'replicas',
+        label: 'Replicas at the start',
+        why: '',
+        min: 0,
+        max: 10000,
+        step: 1,
+        unit: '',
+      },
       {
         kind: 'count',
         name: 'request',
-        label: 'Cpu request',
+        label: 'CPU request',
         why: 'Of each pod',
         min: 0.05,
         max: 64,
@@ -217,8 +233,8 @@ export const GROUPS: Group[] = [
       {
         kind: 'count',
         name: 'initialization',
-        label: 'Cpu initialization',
-        why: 'In this time, cpu samples of new pods may be ignored',
+        label: 'CPU initialization',
+        why: 'In this time, CPU samples of new pods may be ignored',
         min: 0,
         max: 3600,
         step: 15,
@@ -246,19 +262,19 @@ export function isControl(name: string): boolean {
 
 /** The experiments of the article that the panel is based on. They use exact fractions. */
 export const EXPERIMENTS: { name: string; scenario: string; changes: Record<string, string | number> }[] = [
-  { name: 'Ramp, every default', scenario: 'article-ramp', changes: {} },
-  { name: 'Ramp, tolerance 0.30', scenario: 'article-ramp', changes: { tolerance: 0.3 } },
-  { name: 'Ramp, tolerance 0', scenario: 'article-ramp', changes: { tolerance: 0 } },
-  { name: 'Ramp, silent pods left out', scenario: 'article-ramp', changes: { missing: 'ignore' } },
-  { name: 'Ramp, pods report after 5 s', scenario: 'article-ramp', changes: { startup: 5 } },
-  { name: 'Ramp, pods report after 120 s', scenario: 'article-ramp', changes: { startup: 120 } },
-  { name: 'Ramp, pods report after 240 s', scenario: 'article-ramp', changes: { startup: 240 } },
-  { name: 'Spike, every default', scenario: 'article-spike', changes: {} },
-  { name: 'Spike, no window', scenario: 'article-spike', changes: { window: 0 } },
-  { name: 'Spike, window 150 s', scenario: 'article-spike', changes: { window: 150 } },
-  { name: 'Spike, window 600 s', scenario: 'article-spike', changes: { window: 600 } },
+  { name: 'Ramp: what do the defaults do?', scenario: 'article-ramp', changes: {} },
+  { name: 'Ramp: a tolerance of 30%?', scenario: 'article-ramp', changes: { tolerance: 0.3 } },
+  { name: 'Ramp: no tolerance?', scenario: 'article-ramp', changes: { tolerance: 0 } },
+  { name: 'Ramp: ignore pods without metrics?', scenario: 'article-ramp', changes: { missing: 'ignore' } },
+  { name: 'Ramp: pods that start in 5 s?', scenario: 'article-ramp', changes: { startup: 5 } },
+  { name: 'Ramp: pods that start in 120 s?', scenario: 'article-ramp', changes: { startup: 120 } },
+  { name: 'Ramp: pods that start in 240 s?', scenario: 'article-ramp', changes: { startup: 240 } },
+  { name: 'Spike: what do the defaults do?', scenario: 'article-spike', changes: {} },
+  { name: 'Spike: no window?', scenario: 'article-spike', changes: { window: 0 } },
+  { name: 'Spike: a window of 150 s?', scenario: 'article-spike', changes: { window: 150 } },
+  { name: 'Spike: a window of 600 s?', scenario: 'article-spike', changes: { window: 600 } },
   {
-    name: 'Spike, no window, pods report after 240 s',
+    name: 'Spike: no window, and slow pods?',
     scenario: 'article-spike',
     changes: { window: 0, startup: 240 },
   },

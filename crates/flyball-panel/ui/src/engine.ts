@@ -40,7 +40,7 @@ async function overHttp(route: string, question: unknown, { token, signal }: Opt
   const response = await fetch(`/api/${route}`, request).catch(() => {
     throw new Error('flyball does not answer any more')
   })
-  if (response.status === 413) throw new Error('this is too large for the page: use the command line')
+  if (response.status === 413) throw new Error('this is too large for the web UI: use the CLI')
   if (!response.ok) throw new Error((await response.text()) || response.statusText)
   return response.text()
 }

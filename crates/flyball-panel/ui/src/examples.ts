@@ -1,7 +1,7 @@
 // Inputs for those who have none at hand.
 
 export const PASTES: Record<string, string> = {
-  'It does not shrink': `$ kubectl describe hpa checkout -n shop
+  'It does not scale down': `$ kubectl describe hpa checkout -n shop
 Name:                  checkout
 Namespace:             shop
 Reference:             Deployment/checkout

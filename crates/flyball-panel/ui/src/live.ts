@@ -117,7 +117,7 @@ function show(seen: Sight): void {
       move({ at: at >= 0 && before.began_ms === seen.began_ms ? at : null })
     }
     sight.value = seen
-    origin.value = seen.run ? seen.origin_ms : null
+    origin.value = seen.run && { ms: seen.origin_ms }
     const nothing = { text: '', controls: {}, problems: [], other: null, differences: [], outcomes: [], every: 1 }
     shown.value = seen.run && { ...nothing, run: seen.run }
   })

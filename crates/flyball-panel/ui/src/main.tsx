@@ -6,15 +6,21 @@ import { App } from './App'
 import { follow, rememberChanges } from './address'
 import type { Preset } from './api'
 import { about, ask } from './engine'
+import { LESSON_PRESETS } from './lesson/scenarios'
 import { busy, hosting, presets, simulateChanges, trouble } from './state'
 import './style/base.css'
 import './style/picture.css'
+import './style/chart.css'
+import './style/log.css'
 import './style/controls.css'
+import './style/lesson.css'
 import './style/views.css'
 
 async function start(panel: HTMLElement): Promise<void> {
   try {
-    ;[presets.value, hosting.value] = await Promise.all([ask<Preset[]>('presets'), about()])
+    const [known, host] = await Promise.all([ask<Preset[]>('presets'), about()])
+    presets.value = [...known, ...LESSON_PRESETS]
+    hosting.value = host
     await follow(location.hash)
     addEventListener('hashchange', () => void follow(location.hash))
     simulateChanges()

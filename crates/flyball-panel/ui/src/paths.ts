@@ -82,3 +82,43 @@ export function circles(centres: [number, number][], radius: number): string {
   const arc = (way: number) => `a${radius},${radius} 0 1 0 ${2 * way * radius},0`
   return centres.map(([x, y]) => `M${(x - radius).toFixed(1)},${y.toFixed(1)}${arc(1)}${arc(-1)}`).join('')
 }
+
+/** Squares that stand on a corner, as one outline. */
+export function diamonds(centres: [number, number][], radius: number): string {
+  const sides = `l${radius},${-radius} ${radius},${radius} ${-radius},${radius}z`
+  return centres.map(([x, y]) => `M${(x - radius).toFixed(1)},${y.toFixed(1)}${sides}`).join('')
+}
+
+/** The area between two series. */
+export function between({ x, y }: Frame, low: Series, high: Series, step: number): string {
+  const path = area<number | null>(
+    (_, index) => x(index * step),
+    (value) => y(value ?? 0),
+    (_, index) => y(high[index] ?? 0),
+  )
+  return path.defined((value) => value !== null).digits(1)(low) ?? ''
+}
+
+/** If more seconds than this are shown, the chart has a range instead of each value and each sync. */
+export const DETAIL_SECONDS_MAX = 3 * 3600
+/** The width of a group of values, in pixels. */
+const GROUP = 5
+
+/** The lowest, mean and highest of each group of values. In a short run, each value is a group. */
+export function summarize(x: Scale, values: Series, step: number) {
+  const [[from = 0, to = 0], [left = 0, right = 0]] = [x.domain(), x.range()]
+  if (to - from <= DETAIL_SECONDS_MAX) return { low: values, mean: values, high: values, step }
+  const length = Math.ceil((((to - from) / step) * GROUP) / (right - left))
+  const groups = Array.from({ length: Math.round((values.length - 1) / length) + 1 }, (_, index) =>
+    values
+      .slice(Math.max(0, Math.ceil((index - 0.5) * length)), Math.ceil((index + 0.5) * length))
+      .filter((value) => value !== null),
+  )
+  const each = (of: (group: number[]) => number) => groups.map((group) => (group.length > 0 ? of(group) : null))
+  return {
+    low: each((group) => Math.min(...group)),
+    mean: each((group) => group.reduce((sum, value) => sum + value) / group.length),
+    high: each((group) => Math.max(...group)),
+    step: step * length,
+  }
+}

@@ -5,6 +5,8 @@ const PAINT = [
   ...['opacity', 'font-size', 'font-weight'],
 ]
 const GAP = 24
+/** The signs of the legend, by the selectors of its marks. */
+const SIGNS = { '[data-cause=scaled]': '◆', '.dot': '●', '.pinned, .target, .capacity': '╌' }
 
 export function toSvg(): { text: string; width: number; height: number } {
   const drawn = document.querySelector<SVGSVGElement>('.chart svg')
@@ -12,9 +14,13 @@ export function toSvg(): { text: string; width: number; height: number } {
   const { width: inner, height: tall } = drawn.getBoundingClientRect()
   const page = getComputedStyle(document.body)
   const pen = new Pen(inner, page.fontFamily)
-  for (const part of document.querySelector('.sentence')?.childNodes ?? []) {
-    const ground = part instanceof Element ? getComputedStyle(part).backgroundColor : undefined
-    for (const word of part.textContent?.match(/[^ ]+ ?| /g) ?? []) pen.write(word, { size: 19, weight: 600, ground })
+  for (const line of document.querySelectorAll('.sentence, .causes')) {
+    const style = line.matches('.sentence') ? { size: 19, weight: 600 } : { size: 14, weight: 400 }
+    for (const part of line.childNodes) {
+      const ground = part instanceof Element ? getComputedStyle(part).backgroundColor : undefined
+      for (const word of part.textContent?.match(/[^ ]+ ?| /g) ?? []) pen.write(word, { ...style, ground })
+    }
+    pen.block('', -12)
   }
   pen.block(chart(drawn), tall)
   for (const key of document.querySelectorAll('.legend li')) {
@@ -23,7 +29,7 @@ export function toSvg(): { text: string; width: number; height: number } {
     pen.write(` ${key.textContent}    `, {
       size: 12,
       weight: 400,
-      mark: [mark.matches('.dot') ? '●' : mark.matches('.pinned') ? '╌' : '■', colour],
+      mark: [Object.entries(SIGNS).find(([kind]) => mark.matches(kind))?.[1] ?? '■', colour],
     })
   }
   pen.block('', 0)

@@ -1,7 +1,7 @@
 // Words for the causes of the time above target, and for one sync. Every number in them comes from the engine.
 
-import type { Autoscaler, Outcome, Sync } from './api'
-import { capital, counted, hold, percent, short, span } from './words'
+import type { Autoscaler, Outcome, Sync, Usage } from './api'
+import { capital, counted, hold, percent, podHours, roughly, short, span } from './words'
 
 /** A piece of the sentence on top. One with a cause has its colour. */
 export interface Piece {
@@ -10,13 +10,26 @@ export interface Piece {
 }
 
 /** The time above target and its causes, as one sentence. */
-export function sentence({ seconds, parts }: Outcome['causes'], scaler: Autoscaler): Piece[] {
+export function sentence({ seconds, parts }: Outcome['causes'], scaler: Autoscaler, write = span): Piece[] {
   if (seconds === 0) return [{ text: 'Never above target.' }]
   const pieces = parts.flatMap(([cause, time], index): Piece[] => [
-    { text: parts.length > 1 ? span(time) : 'all of it', cause },
+    { text: parts.length > 1 ? write(time) : 'all of it', cause },
     { text: ` ${because(cause, scaler)}${index + 1 < parts.length ? ', ' : '.'}` },
   ])
-  return [{ text: `Above target for ${span(seconds)}: ` }, ...pieces]
+  return [{ text: `Above target for ${write(seconds)}: ` }, ...pieces]
+}
+
+/** Overload and cost, as one sentence. `premise` says which load was assumed, if any. */
+export function summary({ overload_seconds: overload, pod_seconds: cost, basis }: Usage, premise?: string): Piece[] {
+  const start = premise ? `${premise}, it` : 'Your service'
+  const costs = `costs ${podHours(cost)}\u00a0pod-hours.`
+  if (basis === null) return [{ text: `${start} ${costs}` }]
+  if (overload === 0) return [{ text: `${start} is never overloaded, and ${costs}` }]
+  return [
+    { text: `${start} is overloaded for ` },
+    { text: roughly(overload), cause: 'overload' },
+    { text: `, and ${costs}` },
+  ]
 }
 
 function because(cause: string, { syncs }: Autoscaler): string {
@@ -34,19 +47,19 @@ function because(cause: string, { syncs }: Autoscaler): string {
     metrics: 'because the metrics showed less than the real load',
     failure: 'because the autoscaler could not decide',
     maximum: 'at maxReplicas',
-    behavior: 'because its rules held it back',
+    behavior: 'because a window or policy delayed the scale-up',
   }
   return words[cause] ?? cause
 }
 
 /** The colours of the dots, in the order of the legend. Most are those of a cause. */
 export const DOTS = {
-  sync: 'scaled',
+  scaled: 'scaled',
   tolerance: 'within the tolerance',
   starting: 'waits for new pods',
-  behavior: 'held back by a rule',
+  behavior: 'delayed by a window or policy',
   maximum: 'at maxReplicas',
-  calm: 'no pod to spare',
+  calm: 'no change',
   failure: 'could not decide',
 }
 
@@ -60,23 +73,34 @@ const OF_HOLD: Record<string, keyof typeof DOTS> = {
   'bound-max': 'maximum',
 }
 
-export function dot(sync: Sync, { replicas_min: min }: Autoscaler): keyof typeof DOTS {
-  if (sync.from !== sync.to) return 'sync'
-  if (sync.hold === undefined) return 'calm'
-  if (sync.recommendation === null || sync.hold === 'partial-failure') return 'failure'
+/** Why a sync did not scale. The chart and the list of syncs both use this, so that they agree. */
+export function holdOf(sync: Sync, { replicas_min: min }: Autoscaler): string | undefined {
   // At the minimum, a window changes nothing.
-  if (sync.to === min && sync.recommendation < min) return 'calm'
-  return OF_HOLD[sync.hold] ?? 'behavior'
+  const isAtMin = sync.to === min && sync.recommendation !== null && sync.recommendation < min
+  return sync.hold === 'stabilization-window' && isAtMin ? 'bound-min' : sync.hold
+}
+
+export function dot(sync: Sync, scaler: Autoscaler): keyof typeof DOTS {
+  const id = holdOf(sync, scaler)
+  if (sync.from !== sync.to) return 'scaled'
+  if (id === undefined) return 'calm'
+  if (sync.recommendation === null || id === 'partial-failure') return 'failure'
+  return OF_HOLD[id] ?? 'behavior'
+}
+
+/** The result of a sync, without its numbers. */
+export function outcome(sync: Sync, scaler: Autoscaler): string {
+  const id = holdOf(sync, scaler)
+  if (id !== undefined) return hold(id).label
+  return sync.to > sync.from ? 'scales up' : sync.to < sync.from ? 'scales down' : 'no reason recorded'
 }
 
 /** What a sync did, in a few words. */
 export function verdict(sync: Sync, scaler: Autoscaler): string {
-  if (sync.from !== sync.to)
-    return `${sync.to > sync.from ? 'Grows' : 'Shrinks'} from ${sync.from} to ${counted(sync.to, 'pod')}`
-  const kind = dot(sync, scaler)
-  const id = kind === 'calm' && sync.held_by ? 'bound-min' : sync.hold
-  const why = id === undefined ? '' : `: ${kind === 'starting' ? DOTS.starting : hold(id).label}`
-  return `Stays at ${counted(sync.to, 'pod')}${why}`
+  const replicas = counted(sync.to, 'replica')
+  if (sync.from !== sync.to) return `Scales ${sync.to > sync.from ? 'up' : 'down'} from ${sync.from} to ${replicas}`
+  if (sync.hold === undefined) return `Stays at ${replicas}`
+  return `Stays at ${replicas}: ${dot(sync, scaler) === 'starting' ? DOTS.starting : outcome(sync, scaler)}`
 }
 
 /** The measured value for a ratio, in the unit of the metric. */
@@ -85,24 +109,24 @@ function amount({ compared }: Sync, ratio: number): string {
   return short(((compared?.milli?.target ?? 0) * ratio) / 1000)
 }
 
-/** The numbers that a sync decided with. */
-export function numbers(sync: Sync): string {
-  // The line of the engine begins with the size and the reason, which the verdict has.
+/** The numbers that a sync decided with. Without `hasRefill`, it does not say how pods without metrics count. */
+export function numbers(sync: Sync, hasRefill = true): string {
+  // The line of the engine begins with the replica count and the reason, which the verdict has.
   if (sync.ratio === undefined) return capital(sync.text.split(`: ${sync.hold}: `).at(-1) ?? '')
   const ratio = Number(sync.ratio)
   const said = [`${amount(sync, ratio)} measured ÷ ${amount(sync, 1)} target = ${short(sync.ratio)}.`]
-  if (sync.ratio_refilled !== undefined) {
+  if (hasRefill && sync.ratio_refilled !== undefined) {
     said.push(
-      `Only ${sync.reporting} of ${sync.existing} pods have a metric; with the others it is ${short(sync.ratio_refilled)}.`,
+      `Only ${sync.reporting} of ${sync.existing} pods have metrics; with all pods counted, the ratio is ${short(sync.ratio_refilled)}.`,
     )
   }
   const isAsked = sync.recommendation !== null && !['tolerance', 'starting'].includes(OF_HOLD[sync.hold ?? ''] ?? '')
-  if (isAsked) said.push(`That asks for ${counted(sync.recommendation ?? 0, 'pod')}.`)
-  if (sync.held_by) said.push(`Within its window, it has also asked for ${sync.held_by[0]}.`)
+  if (isAsked) said.push(`It recommends ${counted(sync.recommendation ?? 0, 'replica')}.`)
+  if (sync.held_by) said.push(`Earlier in its window, it recommended ${sync.held_by[0]}.`)
   return said.join(' ')
 }
 
-/** What would have given another size; null if that is not known. */
+/** What would have given another replica count; null if that is not known. */
 export function otherwise(
   sync: Sync,
   { replicas_min: min = 0, replicas_max: max = Infinity }: Autoscaler,
@@ -113,23 +137,23 @@ export function otherwise(
   const ratio = Number(sync.ratio_refilled ?? sync.ratio)
   const distance = percent(Math.abs(ratio - 1) * 100)
   if (sync.cut_by === 'max' && recommendation > to)
-    return `With a higher maxReplicas, it could grow towards ${recommendation}.`
+    return `With a higher maxReplicas, it could scale up towards ${recommendation}.`
   if (sync.held_by && wanted !== to)
-    return `Without the stabilization window, it would go towards ${counted(wanted, 'pod')}.`
+    return `Without the stabilization window, it would go towards ${counted(wanted, 'replica')}.`
   if (wanted !== to && sync.cut_by)
-    return `Without its limit on the speed of changes, it would go to ${counted(wanted, 'pod')}.`
+    return `Without its limit on the scaling rate, it would go to ${counted(wanted, 'replica')}.`
   if (wanted !== to) return sync.hold === undefined ? null : hold(sync.hold).why || null
-  if (recommendation < to) return `With a lower minReplicas, it could shrink towards ${recommendation}.`
+  if (recommendation < to) return `With a lower minReplicas, it could scale down towards ${recommendation}.`
   if (band === undefined || Number.isNaN(ratio)) return null
   if (from !== to) return `With a tolerance of more than ${distance}, it would have stayed at ${from}.`
   const edges = `It only acts above ${amount(sync, band[1])} or below ${amount(sync, band[0])}.`
   const asks = sync.asked !== undefined && sync.asked !== to && sync.asked >= min && sync.asked <= max
-  const narrower = asks ? `With a tolerance below ${distance}, it would ask for ${sync.asked}.` : null
+  const narrower = asks ? `With a tolerance below ${distance}, it would recommend ${sync.asked}.` : null
   if (sync.hold === 'inside-tolerance') return narrower ? `${edges} ${narrower}` : edges
   if (sync.hold === 'inside-tolerance-after-refill' && narrower) return narrower
   if (OF_HOLD[sync.hold ?? ''] === 'starting')
     return 'Once all pods have metrics, it decides from what they really use.'
   return sync.hold === 'same-count'
-    ? 'Sizes are rounded up: it only changes when a whole pod is spare or missing.'
+    ? 'The replica count is rounded up, so it only changes when a whole pod is spare or missing.'
     : null
 }

@@ -4,6 +4,8 @@ import { batch, computed, effect, signal } from '@preact/signals'
 
 import { type About, type Answer, type Changes, type Json, Latest, type Preset, type Question } from './api'
 import { ask } from './engine'
+import { playhead } from './lesson/playback'
+import { type Layer, STEPS, hasLayer } from './lesson/steps'
 import { FIRST, type Scene } from './scene'
 
 export const VIEWS = {
@@ -47,6 +49,26 @@ export const other = computed(() => shown.value?.other?.autoscalers[index.value]
 export const otherWorkload = computed(() => shown.value?.other?.workloads[other.value?.workload ?? -1])
 export const difference = computed(() => shown.value?.differences[index.value])
 export const outcome = computed(() => shown.value?.outcomes[index.value])
+
+/** The scenario that `shown` belongs to, before the controls change it. */
+export const shownText = signal('')
+/** The shown autoscaler and its outcome; null until the chosen scenario has been simulated. */
+export const result = computed(() =>
+  autoscaler.value && outcome.value && shownText.value === baseText(scene.value)
+    ? { scaler: autoscaler.value, outcome: outcome.value }
+    : null,
+)
+/** Whether the scenario is the user's own, and not a built-in one. */
+export const isOwn = computed(() => scene.value.preset === null || scene.value.preset === hosting.value.own)
+
+/** The step of the lesson, if that is shown. */
+export const step = computed(() => STEPS[(scene.value.step ?? 0) - 1])
+export const shows = (layer: Layer) => hasLayer(scene.value.step, layer)
+/** The second that the picture marks and explains. */
+export const focus = computed(
+  () =>
+    playhead.value ?? cursor.value ?? scene.value.at ?? (result.value && step.value?.second?.(result.value)) ?? null,
+)
 
 /** The scenario before the controls change it. */
 export function baseText(of: Scene): string {
@@ -101,24 +123,25 @@ export function enter(next: View, with_: Scene): void {
     if (next !== view.value) {
       kept[view.value] = scene.value
       shown.value = answer.value = trouble.value = cursor.value = null
+      shownText.value = ''
     }
     view.value = next
     move(with_)
   })
 }
 
-const simulation = new Latest<[View, Question], [View, Answer]>(
+const simulation = new Latest<[View, Question], [View, Question, Answer]>(
   async ([asker, question]) => {
     busy.value = true
-    return [asker, await ask('simulate', question)]
+    return [asker, question, await ask('simulate', question)]
   },
-  ([asker, found]) =>
+  ([asker, { text }, found]) =>
     batch(() => {
       if (asker !== view.value) return
       answer.value = found
       // A changed scenario may have fewer autoscalers.
       if (found.run && index.value > 0 && !found.run.autoscalers[index.value]) move({ autoscaler: 0 })
-      if (found.run) shown.value = found
+      if (found.run) [shown.value, shownText.value] = [found, text]
       trouble.value = null
     }),
   (error) => (trouble.value = (error as Error).message),

@@ -4,12 +4,12 @@ import { signal } from '@preact/signals'
 
 import type { Autoscaler, Json, Sync, Workload } from './api'
 
-/** The time of second 0 in milliseconds; null in simulations. */
-export const origin = signal<number | null>(null)
+/** The time of second 0 for live decisions and exports with dates; otherwise null. Without a zone, times are the browser's. */
+export const origin = signal<{ ms: number; timeZone?: 'UTC' } | null>(null)
 
-/** `1:45`, or `1:02:05` after an hour; for live decisions, the time of day. */
+/** `1:45`, or `1:02:05` after an hour; if second 0 has a date, the time of day. */
 export function clock(second: number): string {
-  if (origin.value !== null) return wallClock(origin.value + second * 1000)
+  if (origin.value !== null) return wallClock(origin.value.ms + second * 1000, origin.value.timeZone)
   const two = (value: number) => String(value).padStart(2, '0')
   const whole = Math.round(second)
   const hours = Math.floor(whole / 3600)
@@ -36,8 +36,13 @@ export function span(seconds: number): string {
   return (said.length > 0 ? said : [0, 's']).join('\u00a0')
 }
 
+/** A time without the seconds, if it is ten minutes or more. */
+export function roughly(seconds: number): string {
+  return span(seconds < 600 ? seconds : Math.round(seconds / 60) * 60)
+}
+
 export function percent(value: number): string {
-  return `${Number(value.toFixed(1))}\u00a0%`
+  return `${Number(value.toFixed(1))}%`
 }
 
 export function podHours(podSeconds: number): string {
@@ -54,8 +59,8 @@ export function capital(words: string): string {
   return words.replace(/^(?!cpu\b)[a-z](?=[a-z]*( |,|$))/, (letter) => letter.toUpperCase())
 }
 
-export function wallClock(instant: number): string {
-  return new Date(instant).toLocaleTimeString('en-GB')
+export function wallClock(instant: number, timeZone?: string): string {
+  return new Date(instant).toLocaleTimeString('en-GB', { timeZone })
 }
 
 /** At most three decimals. */
@@ -85,24 +90,24 @@ const HOLDS: Record<string, Hold> = {
     why: 'Usage is within the tolerance around the target.',
   },
   'inside-tolerance-after-refill': {
-    label: 'within the tolerance, with new pods',
+    label: 'waits for new pods (within the tolerance)',
     why: 'With the pods that have no metrics yet included, usage is within the tolerance around the target.',
   },
   'direction-flip': {
-    label: 'new pods reverse the direction',
+    label: 'waits for new pods (would scale the other way)',
     why: 'With the pods that have no metrics yet included, it would have to scale in the other direction.',
   },
   'count-guard': {
-    label: 'new pods contradict the ratio',
+    label: 'waits for new pods (they contradict the ratio)',
     why: 'With the pods that have no metrics yet included, the number of pods would change in the wrong direction.',
   },
   'safer-rule': { label: 'kept by a safer rule', why: 'A rule that Kubernetes does not have prevents the change.' },
   'same-count': {
-    label: 'rounds to the same size',
-    why: 'Rounded up, the metrics ask for the present number of pods.',
+    label: 'rounds to the same replica count',
+    why: 'Rounded up, the recommendation is the current replica count.',
   },
   'stabilization-window': {
-    label: 'kept by the window',
+    label: 'delayed by the stabilization window',
     why: 'An earlier recommendation in the stabilization window still applies.',
   },
   'rate-limit': { label: 'limited by scaling policies', why: 'The scaling policies do not allow a change yet.' },
@@ -110,27 +115,21 @@ const HOLDS: Record<string, Hold> = {
     label: 'this direction is switched off',
     why: 'selectPolicy: Disabled switches scaling in this direction off.',
   },
-  'bound-min': { label: 'at minReplicas', why: 'The metrics ask for fewer pods than minReplicas allows.' },
-  'bound-max': { label: 'at maxReplicas', why: 'The metrics ask for more pods than maxReplicas allows.' },
+  'bound-min': { label: 'at minReplicas', why: 'The recommendation is below minReplicas.' },
+  'bound-max': { label: 'at maxReplicas', why: 'The recommendation is above maxReplicas.' },
   'metrics-failed': { label: 'no metrics', why: 'No metric can be read.' },
   'partial-failure': {
     label: 'a metric is missing',
-    why: 'A metric can’t be read. The others ask for fewer pods, which is not safe without it.',
+    why: 'A metric can’t be read. The other metrics recommend fewer replicas, which is not safe without it.',
   },
   selector: { label: 'the selector is wrong', why: 'The selector of the target is missing, invalid or ambiguous.' },
   'scale-unreadable': { label: 'the scale can’t be read', why: 'The scale of the target can’t be read.' },
   'target-taken': { label: 'another autoscaler scales it', why: 'Another autoscaler has the same target.' },
-  paused: { label: 'paused', why: 'Somebody has set the target to zero replicas, which switches the autoscaler off.' },
+  paused: { label: 'paused', why: 'The target was scaled to zero replicas, which switches the autoscaler off.' },
 }
 
 export function hold(id: string): Hold {
   return HOLDS[id] ?? { label: id, why: '' }
-}
-
-/** The result of a sync in a few words. */
-export function outcome(sync: Sync): string {
-  if (sync.hold !== undefined) return hold(sync.hold).label
-  return sync.to > sync.from ? 'grows' : sync.to < sync.from ? 'shrinks' : 'no reason recorded'
 }
 
 /** The measured value: `84%`. */
@@ -154,7 +153,7 @@ export const FIGURES: Figure[] = [
   { name: 'seconds_above_target', label: 'above target', unit: 's', why: 'also within the tolerance', ofUse: true },
   { name: 'peak_percent', label: 'peak usage', unit: '%', why: 'the highest load of a pod', ofUse: true },
   { name: 'pod_seconds', label: 'pod-seconds', unit: '', why: 'the cost' },
-  { name: 'scaling_actions', label: 'changes of size', unit: '', why: 'up and down' },
+  { name: 'scaling_actions', label: 'scaling actions', unit: '', why: 'up and down' },
   { name: 'max_replicas', label: 'most pods', unit: '', why: 'at the same time' },
   { name: 'reaction_seconds', label: 'slowest reaction', unit: 's', why: 'until it scaled up', ofUse: true },
   { name: 'p95_percent', label: 'usage, 95th percentile', unit: '%', why: 'rarely higher', ofUse: true },
@@ -165,7 +164,7 @@ export const FIGURES: Figure[] = [
     why: 'more load than the pods could take',
     ofUse: true,
   },
-  { name: 'flaps', label: 'flaps', unit: '', why: 'changes reversed in 10 minutes' },
+  { name: 'flaps', label: 'flaps', unit: '', why: 'reversed within 10 minutes' },
   { name: 'final_replicas', label: 'pods at the end', unit: '', why: 'after the last sync' },
 ]
 

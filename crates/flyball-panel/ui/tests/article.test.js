@@ -34,7 +34,7 @@ for (const [place, profile] of /** @type {const} */ ([
   test(`each experiment has its figures with the arithmetic ${profile}, from ${place}`, async () => {
     const look = async (/** @type {import('playwright-core').Page} */ page) => {
       await more(page)
-      await page.getByText('Rules of the controller').click()
+      await page.getByText('Controller rules').click()
       for (const [name, { parameters, expected }] of Object.entries(published)) {
         await page.locator('#scenario').selectOption('article-ramp')
         await set(page, 'profile', profile)
@@ -68,14 +68,14 @@ test('the log of the ramp says what the article reads in it', async () => {
     await more(page)
     assert.deepEqual(await line(page, '1:45'), ['4', '78%', '0.975', '4/4', '4', 'within the tolerance'])
     assert.deepEqual(await line(page, '2:00'), ['4', '84%', '1.05', '4/4', '5', 'within the tolerance'])
-    assert.deepEqual(await line(page, '2:15'), ['4 → 5', '90%', '1.125', '4/4', '5', 'grows'])
+    assert.deepEqual(await line(page, '2:15'), ['4 → 5', '90%', '1.125', '4/4', '5', 'scales up'])
     assert.equal(await held(page, 'inside-tolerance'), 19)
     assert.equal(await held(page, 'inside-tolerance-after-refill'), 10)
   })
 })
 
 test('the log of the spike says what the article reads in it', async () => {
-  const silent = 'within the tolerance, with new pods'
+  const silent = 'waits for new pods (within the tolerance)'
   await visit('#scenario=article-spike&profile=fraction', async (page) => {
     await more(page)
     assert.deepEqual(await line(page, '1:30'), ['12', '240%', '3 → 1', '4/12', '12', silent])

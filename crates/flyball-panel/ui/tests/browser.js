@@ -70,7 +70,12 @@ after(async () => {
  * @param {import('playwright-core').BrowserContextOptions & { at?: string, isDown?: () => boolean }} [options]
  */
 export async function visit(hash, look, { at = PLACES.panel, isDown = () => false, ...options } = {}) {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 860 }, ...options })
+  // With reduced motion, the lesson does not play by itself.
+  const context = await browser.newContext({
+    viewport: { width: 1280, height: 860 },
+    reducedMotion: 'reduce',
+    ...options,
+  })
   context.setDefaultTimeout(PATIENCE)
   const page = await context.newPage()
   /** @type {string[]} */
@@ -139,9 +144,9 @@ export async function line(page, time) {
   return (await row.locator('td').allTextContents()).map((text) => text.trim())
 }
 
-/** Opens all figures and the list of syncs. @param {import('playwright-core').Page} page */
+/** Opens all results and the list of syncs. @param {import('playwright-core').Page} page */
 export async function more(page) {
-  await page.getByText('All figures, and every sync').click()
+  await page.getByText('All results, and every sync').click()
   await page.locator('.log').waitFor()
 }
 

@@ -8,7 +8,7 @@ import { after, test } from 'node:test'
 
 import { runnerImport } from 'vite'
 
-import { EVERYWHERE, PLACES, answered, curved, figure, give, more, visit, words } from './browser.js'
+import { EVERYWHERE, PLACES, answered, curved, figure, give, more, set, visit, words } from './browser.js'
 import { end, panel, printed, root } from './program.js'
 
 /** @type {{ module: typeof import('../src/examples') }} */
@@ -36,19 +36,13 @@ const plain = (text) => text.replaceAll('`', '').replaceAll('\u00a0', ' ').toLow
 for (const place of EVERYWHERE) {
   test(`each step of the lesson has a picture that its slider changes, from ${place}`, async () => {
     const look = async (/** @type {Page} */ page) => {
-      const first =
-        'Above target for 4 min 54 s: 3 min 40 s while new pods started, 1 min because changes below 10 % are ignored, 14 s waiting for the next sync.'
-      assert.equal(await words(page, '.sentence'), first)
-      for (let step = 1; step <= 6; step++) {
+      assert.equal(await words(page, '.sentence'), 'One pod is overloaded for 3 min 13 s.')
+      for (let step = 1; step <= 8; step++) {
         await curved(page)
-        assert.match((await page.locator('.curve .cost').first().getAttribute('points')) ?? '', /^0.0,.* 100.0,/)
-        const before = await words(page, '.figures')
-        await page
-          .locator('input[type=range]')
-          .first()
-          .press(step === 5 ? 'Home' : 'End')
+        const before = await page.locator('.chart').innerHTML()
+        await page.locator('input[type=range]').first().press('End')
         await answered(page)
-        assert.notEqual(await words(page, '.figures'), before, `step ${step}`)
+        assert.notEqual(await page.locator('.chart').innerHTML(), before, `step ${step}`)
         await page.locator('.step .primary').click()
       }
       await page.getByRole('heading', { name: 'How well does your service scale?' }).waitFor()
@@ -100,7 +94,7 @@ for (const place of EVERYWHERE) {
         await words(page, '[data-headline=overload]'),
         new RegExp(`${Math.floor(overload / 60)} min .*near the limit`),
       )
-      assert.match(await words(page, '.read'), /between 3 and 20 pods.*lunch.csv.*metrics-server.*ready 60 s after/)
+      assert.match(await words(page, '.read'), /between 3 and 20 .*lunch.csv.*metrics-server.*probes/)
       assert.match(await words(page, '.findings'), /checkout.yaml, line 6 · replicas-in-manifest/)
 
       await page.getByRole('button', { name: 'Find better settings' }).click()
@@ -118,6 +112,29 @@ test('an export that is given to flyball panel counts as recorded, as one that i
   const own = await panel('--load', load, manifests)
   const look = async (/** @type {Page} */ page) => assert.match(await words(page, '.figures'), /near the limit/)
   await visit('', look, { at: own.address.href }).finally(() => end(own.child))
+})
+
+test('a service leads with overload, cost and the assumed load, and with the slider for the largest cause', async () => {
+  await visit('#service', async (page) => {
+    await give(page, { 'app.yaml': SERVICE['checkout.yaml'].replace('maxReplicas: 20', 'maxReplicas: 5') })
+    assert.match(await words(page, '.sentence'), /^If the traffic triples, it is overloaded for .* pod-hours.$/)
+    assert.doesNotMatch(await words(page, '.read'), /--load/)
+    const first = page.locator('input[type=range]').first()
+    assert.equal(await first.getAttribute('id'), 'max')
+    const before = await words(page, '[data-headline=overload]')
+    await set(page, 'max', 10)
+    assert.notEqual(await words(page, '[data-headline=overload]'), before)
+    assert.equal(await first.getAttribute('id'), 'max')
+  })
+})
+
+test('a long run is drawn as a range, and its peak has a label', async () => {
+  await visit('#scenario=diurnal-week', async (page) => {
+    await more(page)
+    assert.equal(await page.locator('path.range').count(), 1)
+    const labels = await page.locator('.chart .replicas').allTextContents()
+    assert.equal(String(Math.max(...labels.map(Number))), await figure(page, 'max_replicas'))
+  })
 })
 
 test('the page answers while it searches, and a search can be stopped', async () => {

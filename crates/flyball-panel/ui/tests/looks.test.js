@@ -20,14 +20,17 @@ for (const [screen, options] of Object.entries(SCREENS)) {
       }
       const press = (/** @type {string | RegExp} */ name) => page.getByRole('button', { name }).click()
       await curved(page)
+      await seen('first-step')
+      await press(/^3:/)
+      await curved(page)
       await seen('understand')
-      await press(/^5:/)
-      await page.locator('#window').fill('60')
+      await press(/^8:/)
+      await page.locator('#startup').fill('5')
       await curved(page)
       await seen('compared')
 
       await page.getByRole('link', { name: /^Why/ }).click()
-      await press('It does not shrink')
+      await press('It does not scale down')
       await page.locator('.answer').first().waitFor()
       await seen('why')
 
@@ -55,6 +58,10 @@ for (const [screen, options] of Object.entries(SCREENS)) {
       await page.getByRole('button', { name: 'Text', exact: true }).click()
       await page.getByRole('textbox', { name: 'Scenario in YAML' }).waitFor()
       await inspect(page)
+      await press('About')
+      await inspect(page)
+      await page.keyboard.press('Escape')
+      await page.getByRole('dialog').waitFor({ state: 'detached' })
       await link(page)
       await seen('share')
     }

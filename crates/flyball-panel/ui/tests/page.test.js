@@ -6,7 +6,7 @@ import { test } from 'node:test'
 import { PATIENCE, PHONE, PLACES, answered, curved, figure, line, more, set, visit, words } from './browser.js'
 
 test('answers are shown as they come', async () => {
-  await visit('', async (page) => {
+  await visit('#experiment', async (page) => {
     await more(page)
     await page.route('**/api/simulate', async (route) => {
       const answer = await (await route.fetch({ timeout: PATIENCE })).json()
@@ -15,7 +15,6 @@ test('answers are shown as they come', async () => {
         seconds_above_target: 7,
         peak_percent: 3.5,
         max_replicas: 5000,
-        holds: { 'new-hold': 99 },
       })
       Object.assign(found.syncs[1], {
         from: 70,
@@ -33,7 +32,7 @@ test('answers are shown as they come', async () => {
     assert.equal(await figure(page, 'peak_percent'), '3.5')
     assert.equal(await figure(page, 'max_replicas'), '5000')
     assert.deepEqual((await line(page, '0:15')).toSpliced(1, 1), ['70', '9.5', '8/2', '1', 'new-hold'])
-    assert.equal(await page.locator('[data-hold=new-hold] b').textContent(), '99')
+    assert.equal(await page.locator('[data-hold=new-hold] b').textContent(), '1')
   })
 })
 
@@ -68,7 +67,7 @@ test('the manifest and the controls keep in step, and errors are shown in place'
 test('a number out of range is refused at its field, and typing is not disturbed', async () => {
   await visit('#scenario=article-ramp', async (page) => {
     await more(page)
-    await page.getByText('Size and pods').click()
+    await page.getByText('Replicas and pods').click()
     const field = page.locator('#min')
     const refusal = page.locator('.control', { has: field }).getByRole('alert')
     const type = async (/** @type {string} */ text) => {
@@ -110,13 +109,27 @@ test('pointing at a dot shows its reason, its numbers, and what would have chang
     }
     assert.match(
       await at(120),
-      /^2:00 Stays at 4 pods: within the tolerance. 84 % measured ÷ 80 % target = 1.05. .* above 88 % .* below 5 %, it would ask for 5.$/,
+      /^2:00 Stays at 4 replicas: within the tolerance. 84% measured ÷ 80% target = 1.05. .* above 88% .* below 5%, it would recommend 5.$/,
     )
-    assert.match(await at(135), /^2:15 Grows from 4 to 5 pods.* more than 12.5 %, it would have stayed at 4.$/)
+    assert.match(await at(135), /^2:15 Scales up from 4 to 5 replicas.* more than 12.5%, it would have stayed at 4.$/)
     await set(page, 'tolerance', 0.13)
-    assert.match(await at(135), /^2:15 Stays at 4 pods/)
+    assert.match(await at(135), /^2:15 Stays at 4 replicas/)
     await set(page, 'tolerance', 0.04)
-    assert.match(await at(120), /^2:00 Grows from 4 to 5 pods/)
+    assert.match(await at(120), /^2:00 Scales up from 4 to 5 replicas/)
+  })
+})
+
+test('a sync has the same reason in the chart and in the list', async () => {
+  await visit('#scenario=article-ramp&at=15', async (page) => {
+    await more(page)
+    assert.match(await words(page, '.moment'), /Stays at 4 replicas: at minReplicas/)
+    assert.equal((await line(page, '0:15')).at(-1), 'at minReplicas')
+  })
+})
+
+test('each built-in scenario is offered as a question', async () => {
+  await visit('#experiment', async (page) => {
+    for (const title of await page.locator('#scenario option').allTextContents()) assert.match(title, /\?$/)
   })
 })
 
@@ -178,25 +191,26 @@ test('everything can be done with the keyboard', async () => {
     await tabTo('#tolerance')
     await page.keyboard.press('End')
     await answered(page)
-    assert.match(await words(page, '.sentence'), /changes below 50 % are ignored/)
+    assert.match(await words(page, '.sentence'), /because of the tolerance/)
+    assert.equal(await page.locator('#tolerance').inputValue(), '0.5')
     await tabTo('.chart')
     for (const [key, time] of [
-      ['ArrowRight', '2:15'],
-      ['End', '10:00'],
-      ['ArrowLeft', '9:45'],
+      ['ArrowRight', '1:45'],
+      ['End', '5:00'],
+      ['ArrowLeft', '4:45'],
     ]) {
       await page.keyboard.press(key ?? '')
       assert.equal(await words(page, '.moment time'), time)
     }
     await page.keyboard.press('+')
     await page.getByRole('button', { name: 'Whole run' }).waitFor()
-    await tabTo('.actions > button', 'Shift+Tab')
+    await tabTo('.actions > button:last-child', 'Shift+Tab')
     await page.keyboard.press('Enter')
     await page.getByRole('dialog').waitFor()
     await page.keyboard.press('Escape')
-    await page.locator('.actions > button:focus').waitFor()
+    await page.locator('.actions > button:last-child:focus').waitFor()
   }
-  await visit('', look, { at: PLACES.disk })
+  await visit('#step=3', look, { at: PLACES.disk })
 })
 
 test('the page is served with a policy that lets nothing in', async () => {

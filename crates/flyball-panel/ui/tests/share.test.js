@@ -90,9 +90,9 @@ test('a damaged link says so, and stays in the address until something is set', 
     const message = page.getByText('This link is damaged')
     await message.waitFor()
     assert.equal(await page.evaluate(() => location.hash), damaged)
-    await set(page, 'target', 70)
+    await set(page, 'replicas', 2)
     await message.waitFor({ state: 'detached' })
-    await page.waitForFunction(() => location.hash.includes('&scenario=article-ramp&target=70'))
+    await page.waitForFunction(() => location.hash.includes('&scenario=lesson-pod&replicas=2'))
     // A link may also be pasted into the address of an open page.
     await page.evaluate(() => (location.hash = '#scenario=article-sp'))
     await page.getByText('There is no scenario article-sp here').waitFor()

@@ -10,14 +10,14 @@ export function AsTable({ run, scaler, load }: { run: Run; scaler: Autoscaler; l
   const name = loadName(load, scaler)
   const heads = [
     'Time',
-    'Demand',
+    'Traffic',
     'Requested by ready pods',
     'Usage',
     'With metrics',
     'Starting',
     'Pending',
     'Recommended',
-    'Surplus',
+    'Spare',
   ]
   return (
     <details class="as-table">

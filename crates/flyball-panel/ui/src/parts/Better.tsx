@@ -12,7 +12,7 @@ export function Better() {
   const result = isSearching.value ? undefined : found.value
   const hasProblems = !!answer.value?.problems.length
   const status = () => {
-    if (isSearching.value) return 'Trying settings on this load. You can go on using the page.'
+    if (isSearching.value) return 'Trying settings on this load. You can go on using the web UI.'
     if (hasProblems) return 'A search needs a scenario without problems.'
     if (refusal.value) return `${capital(refusal.value)}.`
     if (!result) return 'Tries other bounds, targets and scale-down windows on this load, as flyball tune does.'

@@ -1,15 +1,27 @@
-// The frame of the chart: its size, the time axis, and how the pointer and the keys choose a sync or zoom. `Plots.tsx` draws the content.
+// The frame of the chart: its size, the time axis, and how the pointer and the keys choose a sync or zoom. `Plots.tsx` and `Strips.tsx` draw the content.
 
 import { signal, useSignal } from '@preact/signals'
 import { scaleLinear } from 'd3-scale'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 
 import type { Autoscaler, Run, Sync, Workload } from '../api'
-import { type Scale, nearest } from '../paths'
+import { type Scale, entryAt, nearest } from '../paths'
 import { numbers, verdict } from '../reasons'
-import { cursor, isPhone, move, scene } from '../state'
+import { playhead } from '../lesson/playback'
+import { cursor, focus, isOwn, isLive, isPhone, move, scene, shows } from '../state'
 import { clock, origin } from '../words'
-import { Load, Pods } from './Plots'
+import { Load } from './Plots'
+import { Pods, Traffic } from './Strips'
+
+/** One of the three plots, between two heights in pixels. */
+export interface Plot {
+  x: Scale
+  top: number
+  floor: number
+  run: Run
+  scaler: Autoscaler
+  load: Workload
+}
 
 /** A drag shorter than this is a click, in pixels. */
 const DRAG_MIN = 8
@@ -25,8 +37,8 @@ addEventListener('resize', () => (windowHeight.value = innerHeight))
 
 /** The sync under the pointer, or the one that was chosen. */
 export function pointed({ syncs }: Autoscaler): Sync | undefined {
-  const second = cursor.value ?? scene.value.at
-  return second === null ? undefined : nearest(syncs, second)
+  if (focus.value === null || !shows('syncs')) return undefined
+  return (playhead.value === null ? nearest : entryAt)(syncs, focus.value)
 }
 
 export function Chart({ run, scaler, load }: { run: Run; scaler: Autoscaler; load: Workload }) {
@@ -40,10 +52,13 @@ export function Chart({ run, scaler, load }: { run: Run; scaler: Autoscaler; loa
     return () => observer.disconnect()
   }, [])
   const isSmall = isPhone.value
-  const [left, right] = isSmall ? [40, 8] : [46, 84]
-  const high = isSmall ? 165 : Math.max(230, Math.min(460, windowHeight.value - 540))
-  const floor = high + (isSmall ? 58 : 88)
+  const [left, right] = isSmall ? [36, 8] : [46, 84]
+  // The rest of the picture needs this much of the window's height.
+  const rest = isOwn.value && !isLive.value ? 425 : shows('everything') ? 420 : 366
+  const floor = isSmall ? 250 : Math.max(330, Math.min(560, windowHeight.value - rest))
+  const [traffic, pods] = [Math.round(floor * 0.18), Math.round(floor * 0.75)]
   const x = scaleLinear(scene.value.zoom ?? [0, run.seconds], [left, Math.max(left + 1, width.value - right)])
+  const plot = { x, run, scaler, load }
   const chosen = nearest(scaler.syncs, scene.value.at ?? 0)
   return (
     <div
@@ -63,8 +78,10 @@ export function Chart({ run, scaler, load }: { run: Run; scaler: Autoscaler; loa
           <rect x={left} width={Math.max(0, width.value - left - right)} height={floor + 1} />
         </clipPath>
         <TimeAxis x={x} floor={floor} />
-        <Pods x={x} top={high + (isSmall ? 20 : 30)} floor={floor} run={run} scaler={scaler} load={load} />
-        <Load x={x} floor={high} run={run} scaler={scaler} load={load} />
+        <Traffic {...plot} top={0} floor={traffic} />
+        <Pods {...plot} top={pods} floor={floor} />
+        <Load {...plot} top={traffic + 10} floor={pods} />
+        <Future x={x} floor={floor} />
         <Pointer x={x} floor={floor} scaler={scaler} />
       </svg>
     </div>
@@ -73,7 +90,8 @@ export function Chart({ run, scaler, load }: { run: Run; scaler: Autoscaler; loa
 
 function key(event: KeyboardEvent, run: Run, { syncs }: Autoscaler) {
   if (event.ctrlKey || event.metaKey || event.altKey) return
-  const { at, zoom } = scene.value
+  const { zoom } = scene.value
+  const at = scene.value.at ?? focus.value
   const [from, to] = zoom ?? [0, run.seconds]
   const now = at === null ? -1 : syncs.indexOf(nearest(syncs, at) as Sync)
   const steps = { ArrowRight: 1, ArrowUp: 1, ArrowLeft: -1, ArrowDown: -1, Home: -Infinity, End: Infinity }
@@ -104,10 +122,15 @@ function TimeAxis({ x, floor }: { x: Scale; floor: number }) {
   const most = (right - left) / (origin.value === null && !isLong ? 52 : 76)
   const step = TICKS.find((seconds) => (to - from) / seconds <= most) ?? 2 * 86400
   // If second 0 is a time of day, the labels are round times of day.
-  const shift = Math.round((origin.value ?? 0) / 1000) % step
+  const shift = Math.round((origin.value?.ms ?? 0) / 1000) % step
   const first = Math.ceil((from + shift) / step)
   const count = Math.floor((to + shift) / step) - first + 1
   const label = (second: number) => {
+    if (origin.value !== null && step >= 86400) {
+      const { ms, timeZone } = origin.value
+      return new Date(ms + second * 1000).toLocaleDateString('en-GB', { day: 'numeric', month: 'short', timeZone })
+    }
+    if (origin.value !== null && step >= 60) return clock(second).slice(0, 5)
     if (!isLong || step < 3600) return clock(second).replace(/^day \d+, /, '')
     return second % 86400 === 0 && to > 86400
       ? `day ${second / 86400 + 1}`
@@ -115,6 +138,11 @@ function TimeAxis({ x, floor }: { x: Scale; floor: number }) {
   }
   return (
     <g class="axis">
+      {!isPhone.value && (
+        <text x={right + 28} y={floor + 17}>
+          {origin.value?.timeZone}
+        </text>
+      )}
       {Array.from({ length: count }, (_, index) => (first + index) * step - shift).map((second) => (
         <text
           key={second}
@@ -129,6 +157,14 @@ function TimeAxis({ x, floor }: { x: Scale; floor: number }) {
   )
 }
 
+/** Covers what a playing run has not reached yet. */
+function Future({ x, floor }: { x: Scale; floor: number }) {
+  if (playhead.value === null) return null
+  const [left = 0, right = 0] = x.range()
+  const from = Math.max(left, Math.min(right, x(playhead.value)))
+  return <rect class="future" x={from} width={right - from + 6} y={16} height={floor - 16} />
+}
+
 /** The pointer shows the nearest sync, a click keeps it, and a drag with a mouse zooms. */
 function Pointer({ x, floor, scaler }: { x: Scale; floor: number; scaler: Autoscaler }) {
   const start = useRef<number | null>(null)
@@ -138,14 +174,14 @@ function Pointer({ x, floor, scaler }: { x: Scale; floor: number; scaler: Autosc
     return Math.min(last, Math.max(first, x.invert(event.clientX - edge + left)))
   }
   const stop = () => (start.current = dragged.value = null)
-  const sync = pointed(scaler)
+  const marked = playhead.value ?? pointed(scaler)?.at ?? focus.value ?? -1
   const [from, to] = dragged.value ?? [0, 0]
   return (
     <g class="pointer">
       {dragged.value && (
         <rect class="dragged" x={x(Math.min(from, to))} width={Math.abs(x(to) - x(from))} height={floor} />
       )}
-      {sync && sync.at >= first && sync.at <= last && <line x1={x(sync.at)} x2={x(sync.at)} y1={22} y2={floor} />}
+      {marked >= first && marked <= last && <line x1={x(marked)} x2={x(marked)} y1={22} y2={floor} />}
       <rect
         class="surface"
         x={left}

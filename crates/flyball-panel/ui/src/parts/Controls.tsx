@@ -10,12 +10,15 @@ import { text } from '../words'
 import { Icon } from './Icon'
 import { NumberField } from './NumberField'
 
-/** The controls beside the sliders, in groups that are closed at first. */
-export function Controls() {
+/** The other controls, in groups that are closed at first. `without` names one that is a slider now. */
+export function Controls({ without }: { without: string | undefined }) {
   return (
     <div class="controls">
       {GROUPS.map((group) => (
-        <Section key={group.name} group={group} />
+        <Section
+          key={group.name}
+          group={{ ...group, controls: group.controls.filter(({ name }) => name !== without) }}
+        />
       ))}
     </div>
   )

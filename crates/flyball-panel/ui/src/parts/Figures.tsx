@@ -23,10 +23,10 @@ export const HEADLINES: Headline[] = [
   { name: 'cost', label: 'Cost', of: (usage) => usage.pod_seconds, write: podHours, unit: () => 'pod-hours' },
   {
     name: 'changes',
-    label: 'Changes of size',
+    label: 'Scaling actions',
     of: (usage) => usage.changes,
     write: String,
-    unit: ({ flaps }) => (flaps > 0 ? `with ${counted(flaps, 'reversal')}` : ''),
+    unit: ({ flaps }) => (flaps > 0 ? `with ${counted(flaps, 'flap')}` : ''),
   },
 ]
 
@@ -50,7 +50,7 @@ export function Figures() {
             </dd>
             {other && (
               <dd class={`delta ${more > 0 ? 'worse' : more < 0 ? 'better' : ''}`}>
-                {more === 0 ? 'as pinned' : `${more > 0 ? '+' : '−'}${one.write(Math.abs(more))}`}
+                {more === 0 ? 'unchanged' : `${more > 0 ? '+' : '−'}${one.write(Math.abs(more))}`}
               </dd>
             )}
           </div>

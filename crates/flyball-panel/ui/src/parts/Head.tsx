@@ -2,19 +2,21 @@
 
 import { useSignal } from '@preact/signals'
 
-import { IS_STATIC } from '../engine'
 import { VIEWS, view } from '../state'
+import { About, manual } from './About'
 import { Icon } from './Icon'
 import { Share } from './Share'
 
 export function Head() {
-  const isSharing = useSignal(false)
+  const dialog = useSignal<'about' | 'share' | null>(null)
+  const close = () => (dialog.value = null)
+  const address = manual()
   return (
     <header>
       <p class="brand">
-        <Governor /> Flyball
+        <Governor /> Flyball <small>A Kubernetes autoscaler that explains itself</small>
       </p>
-      <nav aria-label="Parts of the page">
+      <nav aria-label="Views">
         {Object.entries(VIEWS).map(([name, label]) => (
           <a key={name} href={`#${name}`} aria-current={view.value === name ? 'page' : undefined}>
             {name === 'why' ? (
@@ -28,13 +30,17 @@ export function Head() {
         ))}
       </nav>
       <div class="actions">
-        {IS_STATIC && <a href="manual/index.html">Manual</a>}
-        <button type="button" onClick={() => (isSharing.value = true)}>
+        {address && <a href={address}>Manual</a>}
+        <button type="button" class="plain" onClick={() => (dialog.value = 'about')}>
+          About
+        </button>
+        <button type="button" onClick={() => (dialog.value = 'share')}>
           <Icon name="share" />
           Share
         </button>
       </div>
-      {isSharing.value && <Share close={() => (isSharing.value = false)} />}
+      {dialog.value === 'about' && <About close={close} />}
+      {dialog.value === 'share' && <Share close={close} />}
     </header>
   )
 }

@@ -7,6 +7,8 @@ const OUTLINES = {
   share: 'M8 10V2M5 4.8 8 2l3 2.8M3 8.5V13.5h10V8.5',
   lock: 'M3.5 7h9v6.5h-9ZM5.5 7V5a2.5 2.5 0 0 1 5 0v2',
   file: 'M4 2h5l3.5 3.5V14H4ZM9 2v3.5h3.5',
+  play: 'M4.5 2.8v10.4L13 8Z',
+  stop: 'M4 4h8v8H4Z',
   next: 'M3 8h10M9 4l4 4-4 4',
 }
 

@@ -3,11 +3,12 @@
 import { signal, useSignal, useSignalEffect } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 
-import { type Alike, type Explained, type Sync } from '../api'
+import { type Alike, type Autoscaler, type Explained, type Sync } from '../api'
 import { ask } from '../engine'
 import { autoscaler, cursor, difference, isLive, move, other, question, scene, shown } from '../state'
 import { explain } from '../live'
-import { clock, cores, duration, hold, measured, outcome, short } from '../words'
+import { clock, cores, duration, hold, measured, short } from '../words'
+import { dot, holdOf, outcome } from '../reasons'
 import { entryAt } from '../paths'
 
 /** Lines that are shown at first. A week has 40,000 syncs. */
@@ -29,7 +30,7 @@ export function Log() {
     filter.value === 'all' ||
     // A sync that was clicked in a chart is always shown.
     sync.at === scene.value.at ||
-    sync.hold === filter.value ||
+    holdOf(sync, found) === filter.value ||
     (filter.value === 'changes' && sync.from !== sync.to) ||
     (filter.value === 'differences' && differs.has(sync.at))
   // Of a running controller, the latest decision is the first.
@@ -39,7 +40,7 @@ export function Log() {
   return (
     <section class="log" aria-labelledby="log-title">
       <h3 id="log-title">Every sync and its reason</h3>
-      <Filters holds={found.figures.holds} syncs={found.syncs.length} changes={found.figures['scaling_actions'] ?? 0} />
+      <Filters scaler={found} />
       {every > 1 && (
         <p class="why">Not all syncs are listed: only those that scaled, and one in {every} of the others.</p>
       )}
@@ -48,7 +49,7 @@ export function Log() {
           <thead>
             <tr>
               <th scope="col">Time</th>
-              <th scope="col">Pods</th>
+              <th scope="col">Replicas</th>
               <th scope="col" class="minor">
                 Usage
               </th>
@@ -57,14 +58,20 @@ export function Log() {
                 <abbr title="Pods with metrics, of all pods">Metrics</abbr>
               </th>
               <th scope="col" class="minor">
-                <abbr title="The number of pods for this ratio, without the tolerance">Wanted</abbr>
+                <abbr title="The replica count for this ratio, without the tolerance">Desired</abbr>
               </th>
               <th scope="col">Result</th>
             </tr>
           </thead>
           <tbody>
             {lines.slice(0, Math.max(most.value, opened + 1)).map((sync) => (
-              <Line key={sync.at} sync={sync} isUnder={sync.at === under} differs={differs.has(sync.at)} />
+              <Line
+                key={sync.at}
+                sync={sync}
+                scaler={found}
+                isUnder={sync.at === under}
+                differs={differs.has(sync.at)}
+              />
             ))}
           </tbody>
         </table>
@@ -78,15 +85,16 @@ export function Log() {
   )
 }
 
-function Filters({ holds, syncs, changes }: { holds: Record<string, number>; syncs: number; changes: number }) {
+function Filters({ scaler }: { scaler: Autoscaler }) {
+  const holds = scaler.syncs.flatMap((sync) => holdOf(sync, scaler) ?? [])
   const differences = difference.value?.syncs.length
   const kinds: [string, string, number, string][] = [
-    ['all', 'all', syncs, ''],
-    ['changes', 'changes', changes, 'Syncs that scaled'],
-    ...Object.entries(holds).map(([id, count]): [string, string, number, string] => [
+    ['all', 'all', scaler.syncs.length, ''],
+    ['changes', 'scaling actions', scaler.figures['scaling_actions'] ?? 0, 'Syncs that scaled'],
+    ...[...new Set(holds)].map((id): [string, string, number, string] => [
       id,
       hold(id).label,
-      count,
+      holds.filter((one) => one === id).length,
       hold(id).why,
     ]),
   ]
@@ -109,14 +117,24 @@ function Filters({ holds, syncs, changes }: { holds: Record<string, number>; syn
   )
 }
 
-function Line({ sync, isUnder, differs }: { sync: Sync; isUnder: boolean; differs: boolean }) {
+function Line({
+  sync,
+  scaler,
+  isUnder,
+  differs,
+}: {
+  sync: Sync
+  scaler: Autoscaler
+  isUnder: boolean
+  differs: boolean
+}) {
   const isOpen = scene.value.at === sync.at
   const row = useRef<HTMLTableRowElement>(null)
   useEffect(() => {
     if (isOpen && row.current) reveal(row.current)
   }, [isOpen])
   const toggle = () => move({ at: isOpen ? null : sync.at })
-  const kind = sync.to > sync.from ? 'grows' : sync.to < sync.from ? 'shrinks' : ''
+  const kind = sync.to === sync.from ? '' : 'scaled'
   const theirs = differs ? other.value?.syncs.find((found) => found.at === sync.at) : undefined
   return (
     <>
@@ -150,10 +168,11 @@ function Line({ sync, isUnder, differs }: { sync: Sync; isUnder: boolean; differ
         </td>
         <td class="minor">{sync.asked ?? '–'}</td>
         <td class="outcome">
-          {outcome(sync)}
+          <i class="dot" data-cause={dot(sync, scaler)} />
+          {outcome(sync, scaler)}
           {theirs && (
             <span class="theirs">
-              pinned: {theirs.to}, {outcome(theirs)}
+              pinned: {theirs.to}, {outcome(theirs, other.value ?? scaler)}
             </span>
           )}
         </td>

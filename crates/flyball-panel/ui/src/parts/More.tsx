@@ -16,7 +16,7 @@ export function More() {
   const basis = outcome.value?.figures?.basis
   return (
     <details class="more card" open={isOpen.value} onToggle={(event) => (isOpen.value = event.currentTarget.open)}>
-      <summary>All figures, and every sync</summary>
+      <summary>All results, and every sync</summary>
       {isOpen.value && (
         <>
           <AllFigures scaler={scaler} />
@@ -39,7 +39,9 @@ function AllFigures({ scaler: { figures, target_percent: target } }: { scaler: A
         const [value, change] = [figures[name], difference.value?.figures[name]]
         return (
           <div key={name} data-figure={name}>
-            <dt>{name === 'seconds_above_target' && line !== target ? `above ${line}%, as pinned` : label}</dt>
+            <dt>
+              {name === 'seconds_above_target' && line !== target ? `above the pinned target of ${line}%` : label}
+            </dt>
             <dd class="value">
               {typeof value === 'number' ? short(value) : '–'} <span class="unit">{unit}</span>{' '}
               {!!change && <span class="delta">{signed(change)}</span>}

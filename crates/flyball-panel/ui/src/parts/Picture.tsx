@@ -5,30 +5,33 @@ import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 
 import type { Autoscaler } from '../api'
-import { SLIDERS } from '../controls'
+import { PodRow } from '../lesson/PodRow'
 import { lost } from '../live'
-import { DOTS, type Piece, dot, numbers, otherwise, sentence, verdict } from '../reasons'
+import { type Piece, numbers, otherwise, sentence, summary, verdict } from '../reasons'
 import {
   answer,
   autoscaler,
   busy,
   isLive,
+  isOwn,
   isPhone,
   move,
-  other,
   outcome,
+  result,
   scene,
   shown,
+  shows,
+  step,
   trouble,
   workload,
 } from '../state'
-import { clock } from '../words'
+import { clock, roughly } from '../words'
 import { Chart, pointed } from './Chart'
 import { Figures } from './Figures'
 import { Icon } from './Icon'
+import { Legend } from './Legend'
 import { More } from './More'
-import { stressed } from './Plots'
-import { written } from './Slider'
+import { shownDot, stressed } from './Plots'
 
 interface Stage {
   /** What comes before everything else on a phone, and before the controls otherwise. */
@@ -37,13 +40,15 @@ interface Stage {
   side: ComponentChildren
   /** In place of the sentence about the causes. */
   headline?: string | undefined
+  /** The load that was assumed, as the start of the headline. */
+  premise?: string | undefined
   /** In place of the button that pins a run. */
   action?: ComponentChildren
   /** What comes below the picture. */
   children?: ComponentChildren
 }
 
-export function Picture({ lead, side, headline, action = <Pin />, children }: Stage) {
+export function Picture({ lead, side, headline, premise, action = <Pin />, children }: Stage) {
   const [run, scaler, load] = [shown.value?.run, autoscaler.value, workload.value]
   const isStale = isLive.value ? lost.value !== null : !!answer.value?.problems.length || trouble.value !== null
   const tone = isStale ? 'stale' : ''
@@ -52,10 +57,18 @@ export function Picture({ lead, side, headline, action = <Pin />, children }: St
       key={`${scene.value.preset} ${scene.value.step} ${scaler.name}`}
       scaler={scaler}
       headline={headline}
+      premise={premise}
       action={action}
     />
   )
-  const chart = run && scaler && load && <Chart run={run} scaler={scaler} load={load} />
+  const isWhole = shows('everything')
+  const chart = run && scaler && load && (
+    <>
+      {!isWhole && <PodRow run={run} scaler={scaler} load={load} />}
+      <Chart run={run} scaler={scaler} load={load} />
+      <Legend scaler={scaler} />
+    </>
+  )
   const controls = (
     <section class="side" aria-label="Controls">
       {!isPhone.value && lead}
@@ -68,16 +81,15 @@ export function Picture({ lead, side, headline, action = <Pin />, children }: St
         {lead}
         <Stale />
         {top}
-        <div class="held">
+        <div class={step.value ? '' : 'held'}>
           <div class={`sticky ${tone}`}>
             {chart}
-            <Figures />
+            {isWhole && <Figures />}
             {scaler && <Moment scaler={scaler} />}
           </div>
           {controls}
         </div>
-        {scaler && <Legend scaler={scaler} />}
-        <More />
+        {shows('syncs') && <More />}
         {children}
       </div>
     )
@@ -92,12 +104,11 @@ export function Picture({ lead, side, headline, action = <Pin />, children }: St
           <section class={`picture card ${tone}`} aria-label="The run">
             {top}
             {chart}
-            <Legend scaler={scaler} />
             <Moment scaler={scaler} />
-            <Figures />
+            {isWhole && <Figures />}
           </section>
         )}
-        <More />
+        {shows('syncs') && <More />}
         {children}
       </div>
     </div>
@@ -121,18 +132,23 @@ function Stale() {
   )
 }
 
-function Sentence({ scaler, headline, action }: { scaler: Autoscaler } & Pick<Stage, 'headline' | 'action'>) {
+function Sentence({ scaler, headline, premise, action }: { scaler: Autoscaler } & Omit<Stage, 'side'>) {
   const causes = scaler.target_percent === null ? undefined : outcome.value?.causes
-  const pieces: Piece[] = causes ? sentence(causes, scaler) : [{ text: headline ?? scaler.summary ?? '' }]
-  const words = useRef<HTMLHeadingElement>(null)
+  const figures = isOwn.value ? outcome.value?.figures : undefined
+  const pieces = (): Piece[] => {
+    if (step.value?.headline) return result.value ? step.value.headline(result.value) : []
+    if (figures) return summary(figures, premise)
+    return causes ? sentence(causes, scaler) : [{ text: headline ?? scaler.summary ?? '' }]
+  }
+  const box = useRef<HTMLDivElement>(null)
   // It never gets lower while sliders move, so that what is below does not jump back and forth.
   useLayoutEffect(() => {
-    if (words.current) words.current.style.minHeight = `${words.current.offsetHeight}px`
+    if (box.current && result.value) box.current.style.minHeight = `${box.current.offsetHeight}px`
   })
   return (
-    <div class="top">
+    <div class="top" ref={box}>
       <div class="bar">
-        <Which scaler={scaler} summary={causes && scaler.summary?.split('; ')[0]} />
+        {!step.value && <Which scaler={scaler} summary={causes && scaler.summary?.split('; ')[0]} />}
         {scene.value.zoom && (
           <button type="button" class="small" onClick={() => move({ zoom: null })}>
             Whole run
@@ -140,22 +156,26 @@ function Sentence({ scaler, headline, action }: { scaler: Autoscaler } & Pick<St
         )}
         {action}
       </div>
-      <h2 class="sentence" ref={words}>
-        {pieces.map(({ text, cause }) =>
-          cause ? (
-            <mark
-              data-cause={cause}
-              onPointerEnter={() => (stressed.value = cause)}
-              onPointerLeave={() => (stressed.value = null)}
-            >
-              {text}
-            </mark>
-          ) : (
-            text
-          ),
-        )}
-      </h2>
+      <h2 class="sentence">{marked(pieces())}</h2>
+      {figures && causes && <p class="causes">{marked(sentence(causes, scaler, roughly))}</p>}
     </div>
+  )
+}
+
+/** Pointing at the time of a cause stresses its area in the chart. */
+function marked(pieces: Piece[]) {
+  return pieces.map(({ text, cause }) =>
+    cause ? (
+      <mark
+        data-cause={cause}
+        onPointerEnter={() => (stressed.value = cause === 'overload' ? null : cause)}
+        onPointerLeave={() => (stressed.value = null)}
+      >
+        {text}
+      </mark>
+    ) : (
+      text
+    ),
   )
 }
 
@@ -194,78 +214,26 @@ function Pin() {
   )
 }
 
-function Legend({ scaler }: { scaler: Autoscaler }) {
-  const kinds = new Set<string>(scaler.syncs.map((sync) => dot(sync, scaler)))
-  const pods = workload.value?.pods ?? []
-  const { changes, other: pinned } = scene.value
-  const differing = Object.values(SLIDERS).flatMap((of) => {
-    const value = pinned?.[of.name]
-    return typeof value === 'number' && value !== changes[of.name]
-      ? `${of.label.toLowerCase()} ${written(of, value)}`
-      : []
-  })
-  const marks: [string, string, unknown][] = [
-    [
-      'starting',
-      isLive.value ? 'pods without metrics' : 'pods starting',
-      !kinds.has('starting') && pods.some((one) => one.starting > 0),
-    ],
-    ['waiting', 'pods pending', pods.some((one) => one.pending > 0)],
-    ['waiting', 'pods not measured', pods.some((one) => one.is_unknown)],
-    [
-      'surplus',
-      'kept by the window',
-      scaler.syncs.some((sync) => sync.held_by && sync.surplus > 0 && sync.to > (scaler.replicas_min ?? 0)),
-    ],
-    ['pinned', ['pinned run', ...differing].join(', '), other.value],
-  ]
-  return (
-    <ul class="legend" aria-label="Legend">
-      {Object.entries(DOTS).map(
-        ([kind, words]) =>
-          kinds.has(kind) && (
-            <li key={kind}>
-              <i class="dot" data-cause={kind} />
-              {words}
-            </li>
-          ),
-      )}
-      {marks.map(
-        ([mark, words, isShown]) =>
-          !!isShown && (
-            <li key={words}>
-              <i class={`mark ${mark}`} />
-              {words}
-            </li>
-          ),
-      )}
-    </ul>
-  )
-}
-
 /** The sync that is pointed at: its reason, its numbers, and what would have changed it. */
 function Moment({ scaler }: { scaler: Autoscaler }) {
   const sync = pointed(scaler) ?? (isLive.value && !isPhone.value ? scaler.syncs.at(-1) : undefined)
-  if (!sync && isPhone.value) return null
+  if ((!sync && isPhone.value) || !shows('syncs')) return null
   if (!sync) {
     return (
       <p class="moment hint">
-        {(shown.value?.every ?? 1) > 1
-          ? `The dots are the syncs that scaled, and one in ${shown.value?.every} of the others.`
-          : 'Each dot is one sync.'}{' '}
-        Point at one, or use the arrow keys in the chart, to see why the autoscaler did or did not scale. Drag to zoom.
+        Point at the chart, or use the arrow keys in it, to see why a sync did or did not scale. Drag to zoom.
       </p>
     )
   }
-  const change = otherwise(sync, scaler)
+  const change = shows('everything') && otherwise(sync, scaler)
   return (
-    <div class="moment" data-cause={dot(sync, scaler)}>
+    <div class="moment" data-cause={shownDot(sync, scaler)}>
       <p>
         <time>{clock(sync.at)}</time> <b>{verdict(sync, scaler)}.</b>
       </p>
-      <p>{numbers(sync)}</p>
+      <p>{numbers(sync, shows('metrics'))}</p>
       {change && <p class="otherwise">{change}</p>}
-      {isPhone.value && (
+      {isPhone.value && !step.value && (
         <button type="button" class="icon" aria-label="Close the reason" onClick={() => move({ at: null })}>
           <Icon name="close" />
         </button>

@@ -1,42 +1,46 @@
-// What the chart shows: the load on each pod with a dot for each sync, and below it the pods.
+// The main plot of the chart: the load on each pod, with a dot for each sync.
 
 import { signal } from '@preact/signals'
 import { scaleLinear } from 'd3-scale'
 
-import type { Autoscaler, Pods as State, Run, Sync, Workload } from '../api'
-import { STEPS } from '../lesson'
-import { type Frame, type Scale, above, circles, curve, level, levels } from '../paths'
+import type { Autoscaler, Sync, Workload } from '../api'
+import { DETAIL_SECONDS_MAX, type Frame, above, between, circles, curve, diamonds, summarize } from '../paths'
 import { DOTS, dot } from '../reasons'
-import { isPhone, other, otherWorkload, outcome, scene, shown } from '../state'
+import { isPhone, other, outcome, scene, shown, shows, step as lessonStep } from '../state'
 import { percent, signed } from '../words'
-import { pointed } from './Chart'
+import { type Plot, pointed } from './Chart'
 
 /** The cause that is pointed at in the sentence. */
 export const stressed = signal<string | null>(null)
 
-interface Plot {
-  x: Scale
-  /** The lower edge, in pixels. */
-  floor: number
-  run: Run
-  scaler: Autoscaler
-  load: Workload
-}
-
-const TOP = 28
 /** The distance that two labels need, in pixels. */
 const LABEL = 15
 
-export function Load({ x, floor, run, scaler, load }: Plot) {
-  const { utilization_percent: series, target_percent: target, band_percent: band } = scaler
+/** The kind of a sync's dot. A step of the lesson only colours the reason that it is about. */
+export function shownDot(sync: Sync, scaler: Autoscaler): keyof typeof DOTS {
+  const kind = dot(sync, scaler)
+  return shows('everything') || kind === 'scaled' || kind === lessonStep.value?.cause ? kind : 'calm'
+}
+
+/** The syncs that have a dot. Of a long time, these are only those that scaled. */
+export function drawnSyncs({ syncs }: Autoscaler): Sync[] {
+  const [from, to] = scene.value.zoom ?? [0, shown.value?.run?.seconds ?? 0]
+  if (!shows('syncs')) return []
+  return to - from > DETAIL_SECONDS_MAX ? syncs.filter((sync) => sync.from !== sync.to) : syncs
+}
+
+export function Load({ x, top, floor, run, scaler, load }: Plot) {
+  const { utilization_percent: series, target_percent: target } = scaler
+  const band = shows('tolerance') ? scaler.band_percent : null
+  const ceiling = top + 26
   const [[from = 0, to = 0], [left = 0, right = 0]] = [x.domain(), x.range()]
   if (target === null) {
     return (
       <g>
-        <text class="unknown" x={(left + right) / 2} y={floor / 2} text-anchor="middle">
+        <text class="unknown" x={(left + right) / 2} y={(top + floor) / 2} text-anchor="middle">
           The load on each pod is not known.
         </text>
-        <Dots frame={{ x, y: scaleLinear([0, 1], [floor, TOP]) }} scaler={scaler} target={0} />
+        <Dots frame={{ x, y: scaleLinear([0, 1], [floor, ceiling]) }} scaler={scaler} target={0} />
       </g>
     )
   }
@@ -49,21 +53,27 @@ export function Load({ x, floor, run, scaler, load }: Plot) {
   )
   const values = [...visible(series, step), ...visible(before, beforeStep), ...measured, target, ...(band ?? [])]
   const known = values.filter((value) => value !== null)
+  const capacity = isOfRequest(scaler) ? capacityOf(scaler, load) : null
+  // The lesson starts at an empty pod, and always has the line of a full one.
+  const [least, most] = shows('everything')
+    ? [Math.min(...known) * 0.88, Math.max(...known)]
+    : [0, Math.max(...known, 130)]
   // Round limits, so that the axis rarely moves while a slider does.
-  const y = scaleLinear([Math.min(...known) * 0.88, Math.max(...known) * 1.04], [floor, TOP]).nice(8)
+  const y = scaleLinear([least, most * 1.04], [floor, ceiling]).nice(8)
   const frame = { x, y }
-  const isOfRequest = !scaler.syncs.some((sync) => sync.compared?.milli) || target !== 100
-  const capacity = isOfRequest ? capacityOf(scaler, load) : null
-  const hasCapacity = capacity !== null && y(capacity.percent) >= TOP && y(capacity.percent) <= floor
+  const summary = summarize(x, series, step)
+  const pinned = summarize(x, before, beforeStep)
+  const hasCapacity = capacity !== null && y(capacity.percent) >= ceiling && y(capacity.percent) <= floor
   const isApart = (one: number, two: number) => Math.abs(y(one) - y(two)) >= LABEL
-  const isNamed = hasCapacity && isApart(capacity.percent, target)
+  const isNamed = hasCapacity && (!shows('syncs') || Math.abs(y(capacity.percent) - y(target)) >= LABEL - 4)
   const edges = (band ?? []).filter((edge) => isApart(edge, target) && !(isNamed && !isApart(edge, capacity.percent)))
   return (
     <g>
-      <text class="title" x={0} y={12}>
+      <text class="title" x={0} y={top + 12}>
         Load on each pod
         <tspan class="note" dx={6}>
-          {scaler.load ?? 'metric'}, in % of {isOfRequest ? 'its request' : 'the target'}
+          {scaler.load === 'cpu' ? 'CPU' : (scaler.load ?? 'metric')}, in percent of{' '}
+          {isOfRequest(scaler) ? 'its request' : 'the target'}
         </tspan>
       </text>
       {y.ticks(4).map((value) => (
@@ -76,33 +86,25 @@ export function Load({ x, floor, run, scaler, load }: Plot) {
       ))}
       {band && <rect class="band" x={left} width={right - left} y={y(band[1])} height={y(band[0]) - y(band[1])} />}
       <g clip-path="url(#inside)">
-        <Causes frame={frame} series={series} step={step} target={target} />
+        {summary.step > step && <path class="range" d={between(frame, summary.low, summary.high, summary.step)} />}
+        {hasCapacity && !shows('starting') && (
+          <path class="over" data-cause="overload" d={above(frame, series, step, capacity.percent, 0)} />
+        )}
+        <Causes frame={frame} outline={summary} step={step} target={target} />
         {hasCapacity && (
           <line class="capacity" x1={left} x2={right} y1={y(capacity.percent)} y2={y(capacity.percent)} />
         )}
-        <line class="target" x1={left} x2={right} y1={y(target)} y2={y(target)} />
-        <path class="pinned" d={curve(frame, before, beforeStep)} />
-        <path
-          class={(to - from) / step > 1.2 * (right - left) && step > 1 ? 'use fine' : 'use'}
-          d={curve(frame, series, step)}
-        />
+        {shows('syncs') && <line class="target" x1={left} x2={right} y1={y(target)} y2={y(target)} />}
+        <path class="pinned" d={curve(frame, pinned.mean, pinned.step)} />
+        <path class="use" d={curve(frame, summary.mean, summary.step)} />
       </g>
-      {isPhone.value ? (
-        <g transform={`translate(${right} 0)`} text-anchor="end">
-          <text class="label target" y={y(band?.[0] ?? target) + 14}>
-            target {percent(target)}
-          </text>
-          {hasCapacity && capacity.percent > target && (
-            <text class="label capacity" y={y(capacity.percent) - 4}>
-              {capacity.name}
+      {!isPhone.value && (
+        <g transform={`translate(${right + 10} 4)`}>
+          {shows('syncs') && (
+            <text class="label target" y={y(target)}>
+              target {percent(target)}
             </text>
           )}
-        </g>
-      ) : (
-        <g transform={`translate(${right + 10} 4)`}>
-          <text class="label target" y={y(target)}>
-            target {percent(target)}
-          </text>
           {edges.map((edge) => (
             <text key={edge} class="label edge" y={y(edge)}>
               {percent(edge)}
@@ -120,8 +122,11 @@ export function Load({ x, floor, run, scaler, load }: Plot) {
   )
 }
 
+const isOfRequest = (scaler: Autoscaler) =>
+  scaler.target_percent !== 100 || !scaler.syncs.some((sync) => sync.compared?.milli)
+
 /** The line above which the load counts as overload, if it is one of the metric in the chart. */
-function capacityOf(scaler: Autoscaler, load: Workload): { percent: number; name: string } | null {
+export function capacityOf(scaler: Autoscaler, load: Workload): { percent: number; name: string } | null {
   const line = outcome.value?.figures?.line
   const request = line?.metric === scaler.load ? load.request_milli?.[line.metric] : undefined
   const name = { request: 'request', limit: 'limit', 'near-limit': 'near limit' }[line?.basis ?? '']
@@ -131,20 +136,21 @@ function capacityOf(scaler: Autoscaler, load: Workload): { percent: number; name
 /** The load above the target, in the colours of its causes. */
 function Causes({
   frame,
-  series,
+  outline: { high, step: each },
   step,
   target,
 }: {
   frame: Frame
-  series: (number | null)[]
+  outline: { high: (number | null)[]; step: number }
   step: number
   target: number
 }) {
   const { x, y } = frame
   const causes = outcome.value?.causes
-  const outline = above(frame, series, step, target, causes ? (y.domain()[1] ?? target) : target)
-  if (!causes) return <path class="over faint" data-cause="failure" d={outline} />
-  const first = stressed.value ?? STEPS[(scene.value.step ?? 0) - 1]?.cause
+  const outline = above(frame, high, each, target, causes && each === step ? (y.domain()[1] ?? target) : target)
+  if (!causes) return <path class="over faint" data-cause="calm" d={outline} />
+  const first = stressed.value
+  const parts = causes.parts.filter(([cause]) => shows('everything') || cause === lessonStep.value?.cause)
   const column = ([from, to]: [number, number, string], index: number) => {
     // A value stands for the time up to it, so a sync is the edge between two causes.
     const [left, right] = [x(from - step), x(causes.spans[index + 1]?.[0] === to ? to - step : to)]
@@ -157,7 +163,7 @@ function Causes({
       <clipPath id="above">
         <path d={outline} />
       </clipPath>
-      {causes.parts.map(([cause]) => (
+      {parts.map(([cause]) => (
         <path
           key={cause}
           class={first && first !== cause ? 'over faint' : 'over'}
@@ -171,13 +177,16 @@ function Causes({
 
 /** Each sync at the height that it has measured. Without a value, it is on the floor. */
 function Dots({ frame: { x, y }, scaler, target }: { frame: Frame; scaler: Autoscaler; target: number }) {
-  const [[from = 0, to = 0], [left = 0, right = 0], [floor = 0]] = [x.domain(), x.range(), y.range()]
-  const syncs = scaler.syncs.filter(({ at }) => at >= from && at <= to)
+  const [[from = 0, to = 0], [left = 0, right = 0], [floor = 0, ceiling = 0]] = [x.domain(), x.range(), y.range()]
+  const syncs = drawnSyncs(scaler).filter(({ at }) => at >= from && at <= to)
   const place = (sync: Sync): [number, number] => [
     x(sync.at),
-    Math.max(TOP, Math.min(floor, y(Number(sync.ratio) * target) || floor)),
+    Math.max(ceiling, Math.min(floor, y(Number(sync.ratio) * target) || floor)),
   ]
-  const radius = Math.max(syncs.length > 400 ? 1.3 : 2, Math.min(4.5, (right - left) / syncs.length / 2.3))
+  const radius = Math.max(
+    syncs.length > 400 ? 1.3 : 2,
+    Math.min(to - from > DETAIL_SECONDS_MAX ? 2 : 4.5, (right - left) / syncs.length / 2.3),
+  )
   const changes = syncs.filter((sync) => sync.from !== sync.to)
   const labelled = changes.filter((sync, index) => index === 0 || x(sync.at) - x(changes[index - 1]?.at ?? 0) > 16)
   return (
@@ -185,9 +194,13 @@ function Dots({ frame: { x, y }, scaler, target }: { frame: Frame; scaler: Autos
       {Object.keys(DOTS)
         .reverse()
         .map((kind) => {
-          const own = syncs.filter((sync) => dot(sync, scaler) === kind)
+          const own = syncs.filter((sync) => shownDot(sync, scaler) === kind).map(place)
           return (
-            <path key={kind} data-cause={kind} d={circles(own.map(place), kind === 'sync' ? radius + 1.2 : radius)} />
+            <path
+              key={kind}
+              data-cause={kind}
+              d={kind === 'scaled' ? diamonds(own, radius * 1.6) : circles(own, radius)}
+            />
           )
         })}
       {radius >= 4 &&
@@ -195,14 +208,14 @@ function Dots({ frame: { x, y }, scaler, target }: { frame: Frame; scaler: Autos
           <text
             key={sync.at}
             class="change"
-            x={place(sync)[0] - 5}
-            y={place(sync)[1] + (sync.to > sync.from ? -11 : 20)}
+            x={place(sync)[0] - 8}
+            y={place(sync)[1] + (sync.to > sync.from ? -13 : 22)}
             text-anchor="middle"
           >
             {signed(sync.to - sync.from)}
           </text>
         ))}
-      <Ring scaler={scaler} syncs={syncs} place={place} />
+      <Ring scaler={scaler} from={from} to={to} place={place} />
     </g>
   )
 }
@@ -210,58 +223,17 @@ function Dots({ frame: { x, y }, scaler, target }: { frame: Frame; scaler: Autos
 /** A part of its own, so that the pointer does not draw the whole chart again. */
 function Ring({
   scaler,
-  syncs,
+  from,
+  to,
   place,
 }: {
   scaler: Autoscaler
-  syncs: Sync[]
+  from: number
+  to: number
   place: (sync: Sync) => [number, number]
 }) {
   const sync = pointed(scaler)
-  if (!sync || !syncs.includes(sync)) return null
+  if (!sync || sync.at < from || sync.at > to) return null
   const [x, y] = place(sync)
-  return <circle class="ring" data-cause={dot(sync, scaler)} cx={x} cy={y} r={9} />
-}
-
-export function Pods({ x, top, floor, run, scaler, load }: Plot & { top: number }) {
-  const before = otherWorkload.value?.pods ?? []
-  const most = [...load.pods, ...before].reduce((most, pods) => Math.max(most, pods.existing), 1)
-  const y = scaleLinear([0, most], [floor, top])
-  const [[from = 0, to = 0], [left = 0, right = 0]] = [x.domain(), x.range()]
-  const frame = { x, y }
-  const layer = (name: string, low: (pods: State) => number, high: (pods: State) => number) => (
-    <path class={name} d={levels(frame, load.pods, run.seconds, [low, high])} />
-  )
-  const ready = (pods: State) => (pods.is_unknown ? 0 : pods.ready)
-  const running = (pods: State) => (pods.is_unknown ? 0 : pods.ready + pods.starting)
-  const needed = (sync: Sync) =>
-    sync.held_by && sync.surplus > 0 ? Math.max(scaler.replicas_min ?? 0, sync.to - sync.surplus) : sync.to
-  const sizes = load.pods.filter((pods, index) => pods.existing !== load.pods[index - 1]?.existing)
-  const start = (pods: State | undefined) => x(Math.min(to, Math.max(from, pods?.at ?? to)))
-  return (
-    <g class="fleet">
-      <pattern id="hatch" width="5" height="5" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
-        <line class="hatch" x1="1" y1="0" x2="1" y2="5" />
-      </pattern>
-      <text class="title" x={0} y={floor - 4}>
-        Pods
-      </text>
-      <g clip-path="url(#inside)">
-        {layer('ready', () => 0, ready)}
-        {layer('starting', ready, running)}
-        {layer('waiting', running, (pods) => pods.existing)}
-        <path class="surplus" d={levels(frame, scaler.syncs, run.seconds, [needed, (sync) => sync.to])} />
-        <path class="pinned" d={level(frame, before, run.seconds, (pods) => pods.existing)} />
-      </g>
-      <line class="ground" x1={left} x2={right} y1={floor} y2={floor} />
-      {sizes.map(
-        (pods, index) =>
-          start(sizes[index + 1]) - start(pods) > 8 + 7 * String(pods.existing).length && (
-            <text key={pods.at} class="size" x={start(pods) + 3} y={y(pods.existing) - 4}>
-              {pods.existing}
-            </text>
-          ),
-      )}
-    </g>
-  )
+  return <circle class="ring" data-cause={shownDot(sync, scaler)} cx={x} cy={y} r={10} />
 }

@@ -8,7 +8,7 @@ export function Private() {
     <p class="private">
       <Icon name="lock" />
       {IS_STATIC
-        ? 'Nothing leaves your machine: this page has no server.'
+        ? 'Nothing leaves your machine: this web UI has no server.'
         : 'Nothing leaves your machine: only your own flyball reads it.'}
     </p>
   )

@@ -2,11 +2,9 @@
 
 import type { ComponentChildren } from 'preact'
 
-/** What is between backticks becomes code, and a number stays with its percent sign. */
+/** What is between backticks becomes code. */
 export function typeset(text: string): ComponentChildren {
-  return text
-    .split('`')
-    .map((part, index) => (index % 2 === 1 ? <code>{part}</code> : part.replaceAll(' %', '\u00a0%')))
+  return text.split('`').map((part, index) => (index % 2 === 1 ? <code>{part}</code> : part))
 }
 
 export function List({ title, items }: { title: string; items: ComponentChildren[] }) {

@@ -1,7 +1,7 @@
-// Shares what is shown: as a link, a picture or a file. It also opens a link that was made by another copy of the page.
+// Shares what is shown: as a link, a picture or a file. It also opens a link that was made by another copy of the web UI.
 
 import { useSignal } from '@preact/signals'
-import { useEffect, useRef } from 'preact/hooks'
+import { useEffect } from 'preact/hooks'
 
 import { destination, fragment } from '../address'
 import type { Answer } from '../api'
@@ -10,38 +10,19 @@ import { download, toPng, toSvg } from '../picture'
 import { autoscaler, hosting, isLive, question, scene } from '../state'
 import { capital } from '../words'
 import { Copy } from './Copy'
-import { Icon } from './Icon'
+import { Dialog } from './Dialog'
 
 export function Share({ close }: { close: () => void }) {
-  const dialog = useRef<HTMLDialogElement>(null)
-  useEffect(() => dialog.current?.showModal(), [])
-  const end = () => dialog.current?.close()
   return (
-    <dialog
-      ref={dialog}
-      class="share"
-      aria-labelledby="share-title"
-      onClose={close}
-      onClick={(event) => event.target === dialog.current && end()}
-    >
-      <div>
-        <div class="heading">
-          <h2 id="share-title">Share</h2>
-          <button type="button" class="icon" aria-label="Close" onClick={end}>
-            <Icon name="close" />
-          </button>
-        </div>
-        {isLive.value ? (
-          <p class="why">
-            Live decisions have no link. “Try other settings” makes a simulation of them, which has one.
-          </p>
-        ) : (
-          <Link />
-        )}
-        {autoscaler.value && <Files />}
-        <Open opened={end} />
-      </div>
-    </dialog>
+    <Dialog title="Share" close={close}>
+      {isLive.value ? (
+        <p class="why">Live decisions have no link. “Try other settings” makes a simulation of them, which has one.</p>
+      ) : (
+        <Link />
+      )}
+      {autoscaler.value && <Files />}
+      <Open opened={close} />
+    </Dialog>
   )
 }
 
@@ -74,12 +55,12 @@ function Link() {
           ? 'The link has the load, names, selectors, requests, probe times and the autoscaler’s settings. It has no images, environment or other parts of your manifests.'
           : autoscaler.value
             ? 'The link has the scenario and all your settings.'
-            : 'The link opens this part of the page. It has nothing of what you pasted.'}
+            : 'The link opens this part of the web UI. It has nothing of what you pasted.'}
       </p>
       {isLocal && (
         <p class="notice mild">
-          This link opens only on this machine. A colleague can paste it into any copy of the page, under “Share”. If
-          your team hosts the page, name its address with{' '}
+          This link opens only on this machine. A colleague can paste it into any copy of the web UI, under “Share”. If
+          your team hosts the web UI, name its address with{' '}
           <code>{IS_STATIC ? 'cargo xtask site URL' : 'flyball panel --page-url URL'}</code>.
         </p>
       )}
@@ -139,7 +120,7 @@ function Open({ opened }: { opened: () => void }) {
   return (
     <form onSubmit={open}>
       <h3>
-        <label for="pasted-link">Open a link from another copy of the page</label>
+        <label for="pasted-link">Open a link from another copy of the web UI</label>
       </h3>
       <div class="field">
         <input
@@ -150,7 +131,7 @@ function Open({ opened }: { opened: () => void }) {
         <button type="submit">Open</button>
       </div>
       <p role="alert" class="refused">
-        {isRefused.value && 'This is not a link of this page: it has no part after #.'}
+        {isRefused.value && 'This is not a Flyball link: it has no part after #.'}
       </p>
     </form>
   )

@@ -40,7 +40,7 @@ const requests = new Latest<Wanted, typeof curves.value>(
 )
 
 export function written({ unit, times = 1 }: Range, value: number): string {
-  return `${short(value * times)}\u00a0${unit}`
+  return `${short(value * times)}${unit === '%' || unit === '' ? '' : '\u00a0'}${unit}`
 }
 
 /** The values for a curve: fewer if a run is long. */
@@ -50,9 +50,16 @@ function samples({ min, max, step }: Range, seconds: number): number[] {
   return Array.from({ length: gaps + 1 }, (_, index) => Number(at(index).toFixed(3)))
 }
 
-export function Sliders({ all }: { all: Range[] }) {
+interface Props {
+  all: Range[]
+  hasCurves?: boolean
+  /** The slider that acts on the largest cause of overload. */
+  remedy?: Range | null
+}
+
+export function Sliders({ all, hasCurves = true, remedy }: Props) {
   const { controls = {}, run } = shown.value ?? {}
-  const usable = all.filter(({ name }) => controls[name] && !controls[name].idle)
+  const usable = all.filter(({ name }) => hasCurves && controls[name] && !controls[name].idle)
   const sliders = Object.fromEntries(usable.map((of) => [of.name, samples(of, run?.seconds ?? 0)]))
   const wanted: Wanted = { run: question(), autoscaler: scene.value.autoscaler, sliders }
   const key = JSON.stringify(wanted)
@@ -71,14 +78,21 @@ export function Sliders({ all }: { all: Range[] }) {
     cost: [Math.min(...costs) * 0.9, Math.max(...costs)],
   }
   return (
-    <div class="sliders" data-current={curves.value.of === key}>
+    <div class="sliders" data-current={!hasCurves || curves.value.of === key}>
       {all.map((of) => (
-        <Slider key={of.name} of={of} scale={usable.includes(of) ? scale : null} />
+        <Slider
+          key={of.name}
+          of={of}
+          scale={usable.includes(of) ? scale : hasCurves ? NO_SCALE : null}
+          isRemedy={of === remedy}
+        />
       ))}
-      <p class="curve-key">
-        Curves: <i class="mark overload" /> overload <i class="mark cost" /> cost
-        {isAskable && curves.value.of !== key && points.length === 0 && <span class="working" />}
-      </p>
+      {hasCurves && (
+        <p class="curve-key">
+          Result for each value: <i class="mark overload" /> overload <i class="mark cost" /> cost
+          {isAskable && curves.value.of !== key && points.length === 0 && <span class="working" />}
+        </p>
+      )}
     </div>
   )
 }
@@ -91,7 +105,8 @@ interface Scale {
 /** Until a run has been answered. */
 const NO_SCALE: Scale = { overload: Infinity, cost: [0, Infinity] }
 
-function Slider({ of, scale }: { of: Range; scale: Scale | null }) {
+/** Without a scale, it has no curve. */
+function Slider({ of, scale, isRemedy }: { of: Range; scale: Scale | null; isRemedy: boolean }) {
   const { idle, problem } = answer.value?.controls[of.name] ?? {}
   // A start-up that comes from probes, or has stages, is no number in the scenario.
   const derived = of.name === 'startup' ? shown.value?.run?.autoscalers[0]?.budget?.startup_seconds : null
@@ -100,7 +115,9 @@ function Slider({ of, scale }: { of: Range; scale: Scale | null }) {
   const text = typeof now === 'number' && !idle ? written(of, now) : '–'
   return (
     <div class="slider">
-      <label for={of.name}>{of.label}</label>
+      <label for={of.name}>
+        {of.label} {isRemedy && <span class="badge">Try this first</span>}
+      </label>
       <Reset of={of} />
       <output for={of.name} aria-live="off">
         {text}
@@ -120,7 +137,7 @@ function Slider({ of, scale }: { of: Range; scale: Scale | null }) {
         aria-describedby={`${of.name}-why`}
         onInput={(event) => change(of.name, event.currentTarget.valueAsNumber)}
       />
-      {!idle && <Curve of={of} now={typeof now === 'number' ? now : null} scale={scale ?? NO_SCALE} />}
+      {!idle && scale && <Curve of={of} now={typeof now === 'number' ? now : null} scale={scale} />}
     </div>
   )
 }

@@ -1,6 +1,6 @@
 // Any scenario with all controls, or as text.
 
-import { signal } from '@preact/signals'
+import { computed, signal } from '@preact/signals'
 
 import { EXPERIMENTS, SLIDERS, TRAFFIC } from '../controls'
 import { Better } from '../parts/Better'
@@ -8,8 +8,10 @@ import { ChoiceControl, Controls } from '../parts/Controls'
 import { Manifest } from '../parts/Manifest'
 import { Picture } from '../parts/Picture'
 import { Sliders } from '../parts/Slider'
-import { answer, isPhone, open, presets, scene, shown } from '../state'
-import { capital } from '../words'
+import { LESSON_PRESETS } from '../lesson/scenarios'
+import { remedy } from '../remedy'
+import { answer, isOwn, isPhone, open, presets, scene, shown, shownText } from '../state'
+import { TITLES } from '../titles'
 
 const isText = signal(false)
 
@@ -44,19 +46,30 @@ export function Experiment() {
   )
 }
 
+/** Chosen once for each scenario, so that the sliders keep their order while one of them moves. */
+const firstSlider = computed(() => {
+  const found = shownText.value !== '' && isOwn.value && shown.peek()
+  return found ? remedy(found) : null
+})
+
 export function AllControls() {
+  const first = firstSlider.value
+  const others = Object.values(SLIDERS).filter((of) => of !== first)
   return (
     <>
       {(shown.value?.run?.workloads.length ?? 0) > 1 && <p class="why">The controls change the first workload.</p>}
-      <Sliders all={Object.values(SLIDERS)} />
+      <Sliders all={first ? [first, ...others] : others} remedy={first} />
       <ChoiceControl of={TRAFFIC} />
-      <Controls />
+      <Controls without={first?.name} />
     </>
   )
 }
 
 function Scenarios() {
   const { preset } = scene.value
+  const hasTitle = (name: string) => Object.values(TITLES).some((titles) => name in titles)
+  const isOfLesson = (name: string) => LESSON_PRESETS.some((one) => one.name === name)
+  const untitled = presets.value.filter(({ name }) => !hasTitle(name) && (name === preset || !isOfLesson(name)))
   return (
     <div class="scenario">
       <label for="scenario">Scenario</label>
@@ -70,14 +83,19 @@ function Scenarios() {
         }}
       >
         {preset === null && <option value="">Your own</option>}
-        <optgroup label="Scenarios">
-          {presets.value.map(({ name }) => (
-            <option key={name} value={name}>
-              {capital(name.replaceAll('-', ' '))}
-            </option>
-          ))}
-        </optgroup>
-        <optgroup label="The article’s experiments">
+        {untitled.map(({ name }) => (
+          <option key={name}>{name}</option>
+        ))}
+        {Object.entries(TITLES).map(([topic, titles]) => (
+          <optgroup key={topic} label={topic}>
+            {Object.entries(titles).map(([name, title]) => (
+              <option key={name} value={name}>
+                {title}
+              </option>
+            ))}
+          </optgroup>
+        ))}
+        <optgroup label="One setting at a time">
           {EXPERIMENTS.map(({ name, scenario }, index) => (
             <option key={name} value={`${scenario}#${index}`}>
               {name}

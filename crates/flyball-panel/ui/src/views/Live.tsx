@@ -33,7 +33,7 @@ function HowTo() {
       <p>
         See all autoscalers of a cluster, those in trouble first, and each decision as it is made.{' '}
         {IS_STATIC
-          ? 'A web page can’t reach your cluster, so this needs the program.'
+          ? 'A web page can’t reach your cluster, so this needs the CLI.'
           : 'This needs the address that flyball prints, with its token.'}
       </p>
       {command(
@@ -43,7 +43,7 @@ function HowTo() {
       {command('flyball up', 'For a test cluster on your machine, without containers.')}
       {IS_STATIC && (
         <p>
-          <a href="manual/install.html">How to install the program</a>
+          <a href="manual/install.html">How to install the CLI</a>
         </p>
       )}
     </div>
@@ -135,7 +135,7 @@ function TryOthers() {
       <button
         type="button"
         class="small primary"
-        title="Simulates it with its real manifests, size and load. The cluster is not changed."
+        title="Simulates it with its real manifests, replica count and load. The cluster is not changed."
         disabled={!hasLoad}
         onClick={ask}
       >

@@ -1,6 +1,7 @@
 // The user's own manifests and load: what was understood and assumed, the run, the findings of lint, and better settings.
 
 import { batch, signal, useSignal } from '@preact/signals'
+import { useEffect } from 'preact/hooks'
 
 import { Latest, type Reading, type Upload } from '../api'
 import { ask } from '../engine'
@@ -11,7 +12,7 @@ import { Icon } from '../parts/Icon'
 import { Picture } from '../parts/Picture'
 import { Private } from '../parts/Private'
 import { NOTHING, answer, busy, kept, move, scene, shown, view } from '../state'
-import { capital, counted } from '../words'
+import { capital, counted, origin } from '../words'
 import { AllControls } from './Experiment'
 import { List, typeset } from '../parts/Prose'
 
@@ -28,12 +29,22 @@ const given = signal<Given>({ files: [] })
 const reading = signal<Reading | null>(null)
 const failure = signal<string | null>(null)
 
+/** A load that is not from a file rises from minute 1 to 6. These seconds have that, and the reaction to it. */
+const RISE: [number, number] = [0, 720]
+
+const hasOnlyManifests = (found: Reading | null) => !!found?.roles.every((role) => role === 'manifests')
+
 const requests = new Latest<Given, Reading | null>(
   async (question) => (question.files.length === 0 ? null : ask('service', question)),
   (found) =>
     batch(() => {
       reading.value = found
-      const next = { ...NOTHING, text: found?.text ?? '', recorded: found?.is_recorded ?? false }
+      const next = {
+        ...NOTHING,
+        text: found?.text ?? '',
+        recorded: found?.is_recorded ?? false,
+        zoom: hasOnlyManifests(found) ? RISE : null,
+      }
       if (view.value !== 'service') return void (kept.service = next)
       if (next.text !== scene.value.text) move(next)
       if (next.text === '') shown.value = answer.value = null
@@ -69,6 +80,12 @@ const addFiles = (files: FileList | null | undefined) => add(Array.from(files ??
 export function Service() {
   const isOver = useSignal(false)
   const hasRun = !!reading.value?.text
+  const isAssumed = hasOnlyManifests(reading.value) && !given.value.load && !('traffic' in scene.value.changes)
+  const ms = reading.value?.start_ms
+  useEffect(() => {
+    origin.value = typeof ms === 'number' ? { ms, timeZone: 'UTC' } : null
+    return () => void (origin.value = null)
+  }, [ms])
   return (
     <div
       class={isOver.value ? 'service over' : 'service'}
@@ -92,6 +109,7 @@ export function Service() {
             </>
           }
           side={<AllControls />}
+          premise={isAssumed ? 'If the traffic triples' : undefined}
         >
           <Read />
           <Better />
@@ -102,7 +120,7 @@ export function Service() {
           <h1>How well does your service scale?</h1>
           <p>
             Give it your Deployment and its autoscaler. It replays your load with the decision code of a real
-            controller, checks the manifests, and looks for better settings.
+            controller, checks the manifests, and searches for better settings.
           </p>
           <div class="drop">
             <Icon name="file" />
@@ -229,7 +247,7 @@ function Files() {
       {reading.value?.text && <Choose label="Add files" />}
       {!roles.includes('scenario') && (
         <details open={problems.some((problem) => problem.includes('--load'))}>
-          <summary>{hasExport ? 'How the export is read' : 'Another load'}</summary>
+          <summary>{hasExport ? 'How the export is read' : 'Try another load'}</summary>
           {field('load', hasExport ? 'Growth' : 'Load', hasExport ? 'x1.5' : 'x3, or 900m..2700m')}
           {hasExport && field('column', 'Column', 'by its name')}
           {hasExport && field('unit', 'Unit', 'from its heading')}
@@ -252,7 +270,7 @@ function Read() {
 
 /** A note of the command line, without what only makes sense there. */
 function forPage(note: string) {
-  const plain = note.replace('; --no-delays leaves them out', '').replace(/^(assuming (that )?|note: )/, '')
+  const plain = note.replace(/; --(no-delays|load) .*/, '').replace(/^(assuming (that )?|note: )/, '')
   return typeset(capital(plain))
 }
 

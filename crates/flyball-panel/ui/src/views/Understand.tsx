@@ -1,30 +1,42 @@
-// The lesson: one step at a time, beside the picture that shows it.
+// The lesson: one step at a time, next to the picture that shows it.
 
 import { useEffect, useRef } from 'preact/hooks'
 
-import { STEPS, sceneOf } from '../lesson'
+import { STEPS, type Step, sceneOf } from '../lesson/steps'
 import { Icon } from '../parts/Icon'
 import { Picture } from '../parts/Picture'
 import { Sliders } from '../parts/Slider'
-import { isPhone, move, scene } from '../state'
+import { cursor, move, result, scene, shows, step } from '../state'
 
-export function Understand() {
-  return <Picture lead={<h1>Why does Kubernetes scale so late?</h1>} side={<Step />} />
+function go(number: number): void {
+  cursor.value = null
+  move(sceneOf(number))
 }
 
-function Step() {
-  const number = scene.value.step ?? 1
-  const step = STEPS[number - 1]
+export function Understand() {
+  const number = scene.value.step
+  if (!step.value || number === null) return null
+  return (
+    <Picture
+      lead={<Text step={step.value} number={number} />}
+      side={<Task step={step.value} number={number} />}
+      action={null}
+    />
+  )
+}
+
+function Text({ step, number }: { step: Step; number: number }) {
   const [heading, isFirst] = [useRef<HTMLHeadingElement>(null), useRef(true)]
   useEffect(() => {
-    if (!isFirst.current) heading.current?.focus()
+    if (!isFirst.current) {
+      heading.current?.focus({ preventScroll: true })
+      scrollTo(0, 0)
+    }
     isFirst.current = false
   }, [number])
-  if (!step) return null
-  const text = step.text.map((words) => <p key={words}>{words}</p>)
-  const go = (to: number) => move(sceneOf(to))
   return (
     <div class="step">
+      <h1>Why does Kubernetes scale so late?</h1>
       <ol class="progress" aria-label="Steps">
         {STEPS.map(({ title }, index) => (
           <li key={title}>
@@ -43,12 +55,22 @@ function Step() {
       <h2 ref={heading} tabIndex={-1}>
         {step.title}
       </h2>
-      {!isPhone.value && text}
-      <div class="task card">
+      {step.text.map((words) => (
+        <p key={words}>{words}</p>
+      ))}
+    </div>
+  )
+}
+
+function Task({ step, number }: { step: Step; number: number }) {
+  const isSolved = !!result.value && !!step.isSolved?.(result.value)
+  return (
+    <div class="step">
+      <div class={isSolved ? 'task card solved' : 'task card'}>
         <p>{step.task}</p>
-        <Sliders all={step.sliders} />
+        <div role="status">{isSolved && <b class="badge">Solved</b>}</div>
+        <Sliders all={step.sliders} hasCurves={shows('everything')} />
       </div>
-      {isPhone.value && text}
       <div class="buttons">
         {number > 1 && (
           <button type="button" onClick={() => go(number - 1)}>

@@ -90,6 +90,9 @@ function Answer({ one: { report, text, state }, isAlone }: { one: Answers['repor
       {typeset(capital(text))} {field && !text.includes(field) && <code>{field}</code>}
     </>
   )
+  const hasDetails = [report.steps, report.notes, report.safer, report.missing, report.assumed].some(
+    (all) => all.length > 0,
+  )
   return (
     <article class="answer card">
       <div class="heading">
@@ -123,33 +126,35 @@ function Answer({ one: { report, text, state }, isAlone }: { one: Answers['repor
         </div>
       ))}
       <List title="What would change it" items={report.changes.map(said)} />
-      <details open={isAlone}>
-        <summary>Details</summary>
-        <List
-          title="How it was decided"
-          items={report.steps.map((step) => (
-            <>
-              <b>{step.about}:</b> {typeset(step.text)}
-            </>
-          ))}
-        />
-        <List title="Worth knowing" items={report.notes.map(said)} />
-        <List
-          title="With a safer rule of Flyball’s controller"
-          items={report.safer.map(({ rule, replicas }) => (
-            <>
-              <code>--safer-rules {rule}</code> gives {replicas}
-            </>
-          ))}
-        />
-        <List title="Not known" items={report.missing.map((text) => typeset(capital(text)))} />
-        <List
-          title="Assumed defaults"
-          items={report.assumed.map((flag) => (
-            <code>{flag}</code>
-          ))}
-        />
-      </details>
+      {hasDetails && (
+        <details open={isAlone}>
+          <summary>Details</summary>
+          <List
+            title="How it was decided"
+            items={report.steps.map((step) => (
+              <>
+                <b>{step.about}:</b> {typeset(step.text)}
+              </>
+            ))}
+          />
+          <List title="Worth knowing" items={report.notes.map(said)} />
+          <List
+            title="With a safer rule of Flyball’s controller"
+            items={report.safer.map(({ rule, replicas }) => (
+              <>
+                <code>--safer-rules {rule}</code> gives {replicas}
+              </>
+            ))}
+          />
+          <List title="Not known" items={report.missing.map((text) => typeset(capital(text)))} />
+          <List
+            title="Assumed defaults"
+            items={report.assumed.map((flag) => (
+              <code>{flag}</code>
+            ))}
+          />
+        </details>
+      )}
     </article>
   )
 }
