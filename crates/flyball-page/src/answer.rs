@@ -83,7 +83,7 @@ struct Outcome {
     other: Option<Figures>,
 }
 
-/// Overload, cost and changes of size.
+/// Overload, cost and scaling actions.
 #[derive(Debug, Serialize)]
 pub(crate) struct Figures {
     #[serde(flatten)]

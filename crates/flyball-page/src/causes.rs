@@ -33,7 +33,7 @@ enum Cause {
     Failure,
     /// `maxReplicas`.
     Maximum,
-    /// A window, a policy or an option kept the autoscaler from growing.
+    /// A window, a policy or an option kept the autoscaler from scaling up.
     Behavior,
 }
 

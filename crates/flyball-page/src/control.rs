@@ -357,7 +357,7 @@ impl Control {
                 "The first metric names no utilization: change its target in the scenario's text.",
             ),
             "traffic" if workload["load"]["cpu"].is_null() => {
-                Some("The load is not cpu: change it in the scenario's text.")
+                Some("The load is not CPU: change it in the scenario's text.")
             }
             "tolerance" if has_tolerance("scaleUp") && has_tolerance("scaleDown") => {
                 Some("behavior sets both tolerances, so the flag has no effect.")

@@ -113,7 +113,7 @@ fn pasted(text: &str) -> Option<Result<String, Vec<Trouble>>> {
 
 fn read(text: &str) -> Result<Document, Vec<Trouble>> {
     let no_files =
-        |_: &str| Err("the panel can't open files: write the points into the scenario".to_owned());
+        |_: &str| Err("the web UI can't open files: write the points into the scenario".to_owned());
     Document::read(text.as_bytes(), &no_files).map_err(|refused| troubles(refused.0))
 }
 
@@ -121,7 +121,7 @@ fn read(text: &str) -> Result<Document, Vec<Trouble>> {
 fn small_world(scenario: &Scenario) -> Result<World, InputError> {
     if scenario.workloads.len() > WORKLOADS_MAX || scenario.load_days() > LOAD_DAYS_MAX {
         return Err(format!(
-            "the page takes up to {WORKLOADS_MAX} workloads, and {LOAD_DAYS_MAX} days of all loads together: use flyball simulate"
+            "the web UI takes up to {WORKLOADS_MAX} workloads, and {LOAD_DAYS_MAX} days of all loads together: use flyball simulate"
         ).into());
     }
     scenario.world().map_err(InputError::new)

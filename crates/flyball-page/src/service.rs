@@ -26,7 +26,7 @@ const SECONDS_MAX: i32 = 604_800;
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct Question {
     files: Vec<File>,
-    /// As `--load`, beside the exports among the files.
+    /// As `--load`, in addition to the exports among the files.
     load: Option<String>,
     column: Option<String>,
     unit: Option<String>,
@@ -42,6 +42,8 @@ pub(crate) struct ServiceResponse {
     text: Option<String>,
     /// Whether its load is the recorded cpu of pods, which can't exceed their limits.
     is_recorded: bool,
+    /// The time of second 0 in milliseconds since 1970, if an export has dates.
+    start_ms: Option<i64>,
     understood: Vec<String>,
     assumed: Vec<String>,
     problems: Vec<String>,
@@ -179,6 +181,7 @@ impl ServiceResponse {
         }
         let is_cpu = |wish: &Wish| wish.note.is_some() && wish.metric.as_deref() == Some("cpu");
         self.is_recorded = reading.factor.is_none() && wishes.iter().any(is_cpu);
+        self.start_ms = wishes.iter().find_map(Wish::start_ms);
         Ok(wishes)
     }
 
@@ -216,13 +219,13 @@ fn title(object: &Value) -> String {
 }
 
 fn describe(workload: &Value, hpa: &Value) -> String {
-    let size = |field: &Value| field.as_i64().unwrap_or(1);
+    let replicas = |field: &Value| field.as_i64().unwrap_or(1);
     format!(
-        "{} is scaled between {} and {} pods, and starts with {}",
+        "{} is scaled between {} and {} replicas, and starts with {}",
         title(workload),
-        size(&hpa["spec"]["minReplicas"]),
-        size(&hpa["spec"]["maxReplicas"]),
-        size(&workload["spec"]["replicas"]),
+        replicas(&hpa["spec"]["minReplicas"]),
+        replicas(&hpa["spec"]["maxReplicas"]),
+        replicas(&workload["spec"]["replicas"]),
     )
 }
 
@@ -230,7 +233,8 @@ fn describe(workload: &Value, hpa: &Value) -> String {
 fn startup(workload: &Value) -> String {
     let name = title(workload);
     let basis = match probes::ready_seconds(&workload["spec"]["template"]["spec"]) {
-        Some(seconds) => format!("become ready {seconds} s after they start, as their probes say"),
+        // The simulator takes one second to start the containers.
+        Some(seconds) => format!("are ready after {} s, based on their probes", seconds + 1),
         None => "have no probes, so they are ready almost at once".to_owned(),
     };
     format!("the pods of {name} {basis}; set the real start-up time if you know it")

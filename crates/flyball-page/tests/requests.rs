@@ -150,5 +150,6 @@ fn of_a_long_export_a_week_is_simulated_and_that_is_said() {
     let made = service(&[("worker.yaml", WORKER), ("load.csv", &export)]);
     assert_eq!(made["roles"], json!(["manifests", "load"]));
     assert!(made["assumed"].to_string().contains("seven days"), "{made}");
+    assert_eq!(made["start_ms"], json!(1_767_225_600_000_i64));
     assert!(made["text"].as_str().unwrap().contains("duration: 168h"));
 }

@@ -40,7 +40,7 @@ pub(super) fn of(
     let (Some((first, _)), Some((last, Load { metric, band, .. }))) = (loads.first(), loads.last())
     else {
         return Err(
-            "no decision has measured cpu or memory yet, so there is no load to simulate".into(),
+            "no decision has measured CPU or memory yet, so there is no load to simulate".into(),
         );
     };
     let second = |record: &DecisionRecord| (record.at_ms - first.at_ms) / 1000;

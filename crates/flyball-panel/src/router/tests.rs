@@ -154,7 +154,7 @@ async fn invalid_requests_are_reported_as_problems() {
         (with_series(100), "the limit is 2000"),
         (json!({"text": ""}), "the file is empty"),
         (json!({"text": "a: [1"}), "unclosed bracket"),
-        (json!({"text": loads}), "the panel can't open files"),
+        (json!({"text": loads}), "the web UI can't open files"),
         (
             json!({"text": RAMP, "changes": {"size": 3}}),
             "there is no control size",
