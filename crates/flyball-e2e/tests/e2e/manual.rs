@@ -64,7 +64,7 @@ fn the_pages_about_the_controller_work_on_a_plane() {
 fn the_controller_takes_over_without_a_pod() {
     let page = blocks("docs/install.md");
     let block = page.last().unwrap();
-    assert!(block[0].0.contains("--take-over"), "{block:?}");
+    assert!(block[0].0.contains("--mode=replace"), "{block:?}");
     on_a_plane().enter_all(block);
 }
 

@@ -53,8 +53,10 @@ fn every_command_that_needs_no_cluster_prints_what_is_shown() {
 }
 
 fn pages() -> Vec<PathBuf> {
-    let folder = fs::read_dir(workspace().join("docs")).unwrap();
-    let mut pages: Vec<PathBuf> = folder.map(|entry| entry.unwrap().path()).collect();
+    let entries = ["docs", "docs/reference"]
+        .into_iter()
+        .flat_map(|folder| fs::read_dir(workspace().join(folder)).unwrap());
+    let mut pages: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
     pages.retain(|page| page.extension().is_some_and(|ending| ending == "md"));
     pages.push(workspace().join("README.md"));
     pages.sort();
