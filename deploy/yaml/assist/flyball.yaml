@@ -16,7 +16,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
 spec:
   maxUnavailable: 1
@@ -35,7 +35,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -46,7 +46,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
 rules:
 # Finds the autoscalers. Twins need it, too: two autoscalers never act on one target.
@@ -108,7 +108,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -125,7 +125,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -142,7 +142,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -162,7 +162,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
 rules:
 # Creates the Lease for the leader election. RBAC cannot restrict this to one name.
@@ -184,7 +184,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -204,7 +204,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
 spec:
   # A replica that waits for its turn has metrics, too.
@@ -227,7 +227,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
 spec:
   replicas: 2
@@ -243,7 +243,7 @@ spec:
         app.kubernetes.io/name: flyball
         app.kubernetes.io/instance: flyball
         app.kubernetes.io/component: controller
-        app.kubernetes.io/version: "0.1.0"
+        app.kubernetes.io/version: "0.2.0"
         app.kubernetes.io/part-of: flyball
     spec:
       serviceAccountName: flyball
@@ -257,7 +257,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: controller
-          image: "flyball:0.1.0"
+          image: "flyball:0.2.0"
           imagePullPolicy: IfNotPresent
           args:
             - controller
@@ -323,7 +323,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
 spec:
   priorityLevelConfiguration:
@@ -353,7 +353,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
 spec:
   failurePolicy: Fail
@@ -420,7 +420,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: flyball
 spec:
   policyName: flyball-wake-flyball
