@@ -79,7 +79,8 @@ pub(super) fn choose(
 
 impl Group {
     fn name(&self) -> String {
-        self.meaning.to_string()
+        let query = self.meaning.query.clone();
+        query.unwrap_or_else(|| self.meaning.to_string())
     }
 
     fn is_of(&self, workload: &str) -> bool {
@@ -104,6 +105,9 @@ fn groups(all: Vec<Series>) -> Vec<Group> {
                 meaning,
                 series: Vec::new(),
             });
+        } else {
+            // One query does not describe several series.
+            groups[place].meaning.query = None;
         }
         groups[place].series.push(series);
     }

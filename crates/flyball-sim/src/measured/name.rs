@@ -46,6 +46,8 @@ pub(super) struct Name {
     pub(super) metric: String,
     /// Keys are in lower case.
     pub(super) labels: Vec<(String, String)>,
+    /// The heading as it was written, if it is a query. People would not recognize it with the labels at its end.
+    pub(super) query: Option<String>,
 }
 
 /// The words of a text in lower case, with a space before and after each. `/` is the word `per`.
@@ -157,11 +159,21 @@ impl Name {
         name
     }
 
+    /// Reads a heading, which can also be a query such as `sum(rate(name{a="b"}[2m]))`.
+    pub(super) fn of_heading(text: &str) -> Self {
+        let start = text.split_once('{').map_or("", |(start, _)| start);
+        let is_query = start.matches('(').count() > start.matches(')').count();
+        Self {
+            query: is_query.then(|| text.to_owned()),
+            ..Self::read(text)
+        }
+    }
+
     /// A name without labels.
     pub(super) fn plain(metric: &str) -> Self {
         Self {
             metric: metric.to_owned(),
-            labels: Vec::new(),
+            ..Self::default()
         }
     }
 
@@ -199,6 +211,7 @@ impl Name {
         Self {
             metric: stem(&self.metric),
             labels: labels.collect(),
+            query: self.query.clone(),
         }
     }
 

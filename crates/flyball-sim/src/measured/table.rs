@@ -154,6 +154,7 @@ impl Table<'_> {
             None if heading.is_empty() && count > 1 => Name::plain(&format!("#{}", column + 1)),
             // Two queries of a panel may have the same heading. So may two series of one pod.
             None if is_twice() => Name::plain(&format!("{heading} #{}", column + 1)),
+            None if labels.is_empty() => Name::of_heading(heading),
             None => Name::read(heading),
         };
         for (key, text) in labels {

@@ -194,6 +194,18 @@ fn columns_that_may_mean_different_things_are_an_error_that_names_them() {
 }
 
 #[test]
+fn a_query_is_named_as_in_the_heading_unless_several_are_added_up() {
+    let understood = |text: &str| Measured::read(text, "cpu").unwrap().understood;
+    let heading = r#""sum(rate(cpu{pod=~""checkout.*""}[2m]))""#;
+    let one = understood(&table(heading, [&["2.4"], &["4.8"], &["7.2"]]));
+    let query = r#"sum(rate(cpu{pod=~"checkout.*"}[2m]))"#;
+    assert!(one.contains(query), "{one}");
+    let headings = "rate(cpu{pod=web-0}[2m]),rate(cpu{pod=web-1}[2m])";
+    let both = understood(&table(headings, [&["1,2"]; 3]));
+    assert!(both.contains("2 series rate(cpu[2m]){pod=web-*}"), "{both}");
+}
+
+#[test]
 fn a_column_that_is_something_else_than_the_load_gets_a_warning() {
     for (heading, metric, warning) in [
         ("requests per second", "cpu", "cores for one request"),
