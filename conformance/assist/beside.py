@@ -1,4 +1,4 @@
-"""What the tests of --assist share: a genuine cluster, its autoscaler, queues behind the aggregator, and Flyball as
+"""What the tests of --assist share: a real cluster, its autoscaler, queues behind the aggregator, and Flyball as
 the chart would run it. The servers are started by `cargo xtask`; this starts only what it also ends."""
 
 import argparse

@@ -1,4 +1,4 @@
-"""How fast a workload of the genuine KEDA reacts to a list in Redis, with --assist and with KEDA alone beside it.
+"""How fast a workload of the real KEDA reacts to a list in Redis, with --assist and with KEDA alone beside it.
 The genuine autoscaler syncs every 15 s. Each assisted workload has five jumps, and there is about one a second."""
 
 import math

@@ -159,7 +159,7 @@ def resize(past: Past, pods: list[Pod], size: int, now: int, dice: random.Random
 
 
 def play(case: Json, seconds: int, oracle: str) -> Past:
-    """Runs the genuine controller on a case."""
+    """Runs the upstream controller on a case."""
     past, load, dice = Past(case), load_of(case), random.Random(case["name"])
     target = {"apiVersion": "apps/v1", "kind": case.get("kind", "Deployment"), "name": case["name"]}
     spec, request = {"scaleTargetRef": target, **case["spec"]}, case.get("request", 1)
@@ -292,7 +292,7 @@ def all_series(past: Past, name: str, scrape: int, seconds: int) -> Iterator[Ser
 
 
 def recorded_labels() -> dict[str, set[str]]:
-    """The labels of each series that the genuine kube-state-metrics has reported."""
+    """The labels of each series that the real kube-state-metrics has reported."""
     found: dict[str, set[str]] = {}
     for line in RECORDED.read_text().splitlines():
         found.setdefault(line.split("{")[0], set()).update(re.findall(r'(\w+)="', line))

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures `flyball backtest` with recorded loads: how well it replays the genuine controller, and how long it takes."""
+"""Measures `flyball backtest` with recorded loads: how well it replays the upstream controller, and how long it takes."""
 
 from __future__ import annotations
 

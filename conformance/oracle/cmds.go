@@ -31,7 +31,7 @@ func (c *corpus) write() {
 	}
 }
 
-// repeats tells whether the written form alone reproduces the timeline. It does not when the genuine controller itself
+// repeats tells whether the written form alone reproduces the timeline. It does not when the upstream controller itself
 // decides by the order of a map: with an ambiguous selector it names two autoscalers in random order, rewrites the status
 // for that, and shows it when the write fails at the same time.
 func repeats(t *testing.T, sc *Scenario, out *Out) bool {

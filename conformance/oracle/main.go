@@ -1,4 +1,4 @@
-// Command oracle runs the genuine HPA controller of Kubernetes in virtual time against scripted clusters and writes
+// Command oracle runs the real HPA controller of Kubernetes in virtual time against scripted clusters and writes
 // down what it did in each sync. README.md tells the format and the commands.
 package main
 

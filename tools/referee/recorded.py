@@ -1,4 +1,4 @@
-"""The syncs in a timeline of the genuine controller: the HPA after each of them, and what really applied.
+"""The syncs in a timeline of the upstream controller: the HPA after each of them, and what really applied.
 
 It reads only the record, and must not use anything that `flyball` computes.
 """

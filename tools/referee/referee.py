@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Does `flyball explain` agree with what the genuine controller did?
+"""Does `flyball explain` agree with what the upstream controller did?
 
 It takes random syncs of recorded timelines, and gives the command the controller's flags and, in each of these forms:
 

@@ -111,7 +111,7 @@ pub(crate) fn with_argo_cd(args: &[&str]) -> Result<ExitCode> {
     foreground(isolated("assist-argocd")?.arg(folder)).map(|()| ExitCode::SUCCESS)
 }
 
-/// Measures reactions with the genuine KEDA. Its adapter can't be kept to loopback, so everything runs in a network namespace
+/// Measures reactions with the real KEDA. Its adapter can't be kept to loopback, so everything runs in a network namespace
 /// without another interface.
 pub(crate) fn with_keda(args: &[&str]) -> Result<ExitCode> {
     let programs = realplane::build()?;

@@ -1,5 +1,5 @@
-//! `cargo xtask bench cluster`: compares `flyball controller` with the genuine kube-controller-manager. Both sync the same
-//! autoscalers on the genuine etcd and API server. Flyball runs as the chart installs it.
+//! `cargo xtask bench cluster`: compares `flyball controller` with the real kube-controller-manager. Both sync the same
+//! autoscalers on the real etcd and API server. Flyball runs as the chart installs it.
 
 mod chart;
 mod cluster;

@@ -23,7 +23,7 @@ fn ended(status: ExitStatus) -> ExitCode {
     }
 }
 
-/// A comparison with the genuine control plane, which is started for it.
+/// A comparison with the real control plane, which is started for it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Referee {
     asks: Asks,
@@ -40,13 +40,13 @@ enum Asks {
     Tests(&'static [&'static str]),
 }
 
-/// The same requests to the genuine kube-apiserver and to the plane.
+/// The same requests to the real kube-apiserver and to the plane.
 pub(crate) const PLANE: Referee = Referee {
     asks: Asks::Conform("plane"),
     controllers: "",
 };
 
-/// The same objects for the genuine kube-controller-manager and for the plane's workload controllers.
+/// The same objects for the real kube-controller-manager and for the plane's workload controllers.
 pub(crate) const CONTROLLERS: Referee = Referee {
     asks: Asks::Conform("controllers"),
     controllers: "deployment-controller,replicaset-controller,statefulset-controller,\
@@ -62,21 +62,21 @@ pub(crate) const KUBECTL: Referee = Referee {
         serviceaccount-controller",
 };
 
-/// The metrics server behind the genuine aggregator, the genuine autoscaler with its metrics, and a shadow.
+/// The metrics server behind the real aggregator, the upstream autoscaler with its metrics, and a shadow.
 pub(crate) const AGGREGATOR: Referee = Referee {
     asks: Asks::Tests(&["aggregator::", "shadowing::", "--test-threads=1"]),
     controllers: "deployment-controller,replicaset-controller,garbage-collector-controller,namespace-controller,\
         serviceaccount-controller,horizontal-pod-autoscaler-controller",
 };
 
-/// The controller instead of the genuine autoscaler: its syncs, elections and permissions.
+/// The controller instead of the upstream autoscaler: its syncs, elections and permissions.
 pub(crate) const NATIVE: Referee = Referee {
     asks: Asks::Tests(&["native::", "elections::", "rights::", "--test-threads=1"]),
     controllers: "deployment-controller,replicaset-controller,garbage-collector-controller,namespace-controller,\
         serviceaccount-controller",
 };
 
-/// The chart and the commands of `docs/install.md`, beside the genuine autoscaler.
+/// The chart and the commands of `docs/install.md`, beside the upstream autoscaler.
 pub(crate) const INSTALL: Referee = Referee {
     asks: Asks::Tests(&["install::", "--test-threads=1"]),
     controllers: "deployment-controller,replicaset-controller,garbage-collector-controller,namespace-controller,\
@@ -118,7 +118,7 @@ impl Referee {
         self.compare(args, status).map(ended)
     }
 
-    /// Starts the genuine servers and runs the comparison with `ask`.
+    /// Starts the real servers and runs the comparison with `ask`.
     pub(crate) fn compare<T>(
         self,
         args: &[&str],

@@ -1,4 +1,4 @@
-//! Finds or installs Go, and builds the genuine programs for the comparisons.
+//! Finds or installs Go, and builds the real programs for the comparisons.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -1,4 +1,4 @@
-//! `cargo xtask oracle`: runs the genuine controller with new random scenarios and compares this
+//! `cargo xtask oracle`: runs the upstream controller with new random scenarios and compares this
 //! controller with it. `conformance/oracle` makes the scenarios, `flyball-conform` compares.
 
 use std::fs;
@@ -15,7 +15,7 @@ use crate::{conform, golang, project};
 const COUNT: u32 = 200;
 /// The seed in `cargo xtask test --long`.
 const KEPT_SEED: u32 = 1;
-/// Number of random scenarios of the simulator that are compared as well. About half of them are possible for the genuine controller, and take some seconds.
+/// Number of random scenarios of the simulator that are compared as well. About half of them are possible for the upstream controller, and take some seconds.
 const SIMULATED: u32 = 300;
 
 pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
@@ -50,7 +50,7 @@ pub(crate) fn check(log: &Log) -> Result<()> {
     Ok(())
 }
 
-/// Gives the genuine controller the inputs of simulated syncs: from the published runs, the project's scenarios and random ones.
+/// Gives the upstream controller the inputs of simulated syncs: from the published runs, the project's scenarios and random ones.
 fn simulated(seed: u32) -> Result<Command> {
     let mut command = conform::vectors(&["genuine"])?;
     command
@@ -59,7 +59,7 @@ fn simulated(seed: u32) -> Result<Command> {
     Ok(command)
 }
 
-/// The comparison of `count` scenarios of `seed`, recorded now by the genuine controller.
+/// The comparison of `count` scenarios of `seed`, recorded now by the upstream controller.
 fn compare(seed: u32, count: u32) -> Result<Command> {
     let program = build()?;
     let folder = project::root().join("target/oracle/timelines");

@@ -1,4 +1,4 @@
-//! `cargo xtask realplane`: builds the genuine etcd, kube-apiserver and kube-controller-manager
+//! `cargo xtask realplane`: builds the real etcd, kube-apiserver and kube-controller-manager
 //! from their Go modules and starts them on loopback. `flyball-conform` sends the requests.
 
 mod folder;
@@ -82,7 +82,7 @@ pub(crate) fn build() -> Result<PathBuf> {
     Ok(bin)
 }
 
-/// Runs `work` while the genuine servers are running; with `controllers` (names, separated by
+/// Runs `work` while the real servers are running; with `controllers` (names, separated by
 /// commas) also kube-controller-manager. `work` gets the state file with the servers' addresses. If
 /// it fails, the servers' logs are kept.
 pub(crate) fn with<T>(controllers: &str, work: impl FnOnce(&Path) -> Result<T>) -> Result<T> {

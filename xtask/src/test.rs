@@ -78,7 +78,7 @@ pub(crate) fn small() -> Result<ExitCode> {
         virtual_time(&mut steps)?;
     }
     let code = steps.finish();
-    println!("`cargo xtask test --full` adds the tests with genuine servers and a browser.");
+    println!("`cargo xtask test --full` adds the tests with real servers and a browser.");
     Ok(code)
 }
 
@@ -251,7 +251,7 @@ fn virtual_time(steps: &mut Steps) -> Result<()> {
     steps.step("virtual-time", |log| log.run(&mut tests(&VIRTUAL_TIME)))
 }
 
-/// The backtest with a past that the genuine controller has made. Its live run is in `cargo xtask conform neighbours`.
+/// The backtest with a past that the upstream controller has made. Its live run is in `cargo xtask conform neighbours`.
 fn backtest(log: &Log) -> Result<()> {
     oracle::build()?;
     tools::kubectl()?;

@@ -1,4 +1,4 @@
-// Command etcd is the genuine etcd, pinned by this module.
+// Command etcd is the real etcd, pinned by this module.
 package main
 
 import (

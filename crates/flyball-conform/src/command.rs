@@ -1,4 +1,4 @@
-//! The commands `plane`, `controllers` and others that compare with genuine servers.
+//! The commands `plane`, `controllers` and others that compare with real servers.
 
 pub(crate) mod controllers;
 mod options;

@@ -1,5 +1,5 @@
-//! Compares the simulator with the genuine controller: everything that each sync of a run has read
-//! is written as a scenario for `conformance/oracle`, and the genuine controller must arrive at the
+//! Compares the simulator with the upstream controller: everything that each sync of a run has read
+//! is written as a scenario for `conformance/oracle`, and the upstream controller must arrive at the
 //! same recommendations and replica counts.
 //!
 //! Some scenarios are left out: options that differ from Kubernetes, and workloads that share pods,
@@ -115,7 +115,7 @@ fn lines_of_genuine(answer: &Value) -> String {
     lines.collect()
 }
 
-/// The autoscalers of a scenario that the genuine controller can also decide about.
+/// The autoscalers of a scenario that the upstream controller can also decide about.
 fn questions(name: &str, scenario: &Scenario) -> Result<Vec<Question>> {
     let controller = &scenario.controller;
     if !matches!(controller.profile, None | Some(Profile::Upstream))

@@ -1,6 +1,6 @@
-//! Compares the plane with the genuine kube-apiserver: both get the same requests and must return
+//! Compares the plane with the real kube-apiserver: both get the same requests and must return
 //! the same responses. `conformance/plane/FORMAT.md` describes the scripts. There are no written
-//! expectations: the genuine server's response is the expectation.
+//! expectations: the real server's response is the expectation.
 
 pub mod applies;
 pub mod dice;

@@ -1,4 +1,4 @@
-//! Replays timelines of the genuine controller: the same scenario in the same virtual time,
+//! Replays timelines of the upstream controller: the same scenario in the same virtual time,
 //! comparing every sync.
 //!
 //! The scripted cluster (`world`, `answer`) is a service in this process; the controller is the

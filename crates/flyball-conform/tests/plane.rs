@@ -1,5 +1,5 @@
 //! The comparison of two servers works: two planes agree, and a difference that was made on purpose
-//! is reported. `cargo xtask conform plane` compares with the genuine kube-apiserver.
+//! is reported. `cargo xtask conform plane` compares with the real kube-apiserver.
 
 use anyhow::Result;
 use bytes::Bytes;

@@ -1,4 +1,4 @@
-//! A genuine cluster with autoscalers, on which one controller after the other runs for a while.
+//! A real cluster with autoscalers, on which one controller after the other runs for a while.
 
 use std::fs;
 use std::path::{Path, PathBuf};

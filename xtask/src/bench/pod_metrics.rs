@@ -1,4 +1,4 @@
-//! `cargo xtask bench pod-metrics`: the time from a jump of a gauge in the pods to the new size of their Deployment, on the genuine
+//! `cargo xtask bench pod-metrics`: the time from a jump of a gauge in the pods to the new size of their Deployment, on the real
 //! etcd and API server, and what that costs. Once with MetricSources, and once with Prometheus, an adapter and the built-in controller.
 
 use std::fs;
@@ -115,7 +115,7 @@ pub(super) fn run(args: &[&str]) -> Result<()> {
     Ok(())
 }
 
-/// The genuine prometheus-adapter. Building it takes minutes the first time.
+/// The real prometheus-adapter. Building it takes minutes the first time.
 fn adapter() -> Result<PathBuf> {
     let program = project::root().join("target/tools/bin/prometheus-adapter");
     if !program.exists() {
@@ -126,7 +126,7 @@ fn adapter() -> Result<PathBuf> {
     Ok(program)
 }
 
-/// A genuine cluster whose pods export a gauge.
+/// A real cluster whose pods export a gauge.
 struct Cluster<'a> {
     processes: &'a mut Processes,
     run: &'a Path,

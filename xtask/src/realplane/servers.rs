@@ -1,4 +1,4 @@
-//! Starts the genuine servers of a run, and writes the files with their addresses and credentials.
+//! Starts the real servers of a run, and writes the files with their addresses and credentials.
 
 use std::fs::{self, File};
 use std::io::Read as _;
@@ -14,7 +14,7 @@ use super::folder;
 use super::processes::Processes;
 use crate::{project, tools};
 
-/// Short periods for the genuine autoscaler, so that tests take only seconds.
+/// Short periods for the upstream autoscaler, so that tests take only seconds.
 const HASTE: [&str; 4] = [
     "--horizontal-pod-autoscaler-sync-period=1s",
     "--horizontal-pod-autoscaler-downscale-stabilization=2s",

@@ -1,4 +1,4 @@
-// Command key makes what the genuine servers need to be trusted.
+// Command key makes what the real servers need to be trusted.
 //
 //	key                       prints a new RSA key in PEM, with which kube-apiserver signs service account tokens
 //	key front-proxy FOLDER    writes ca.crt, client.crt and client.key, with which kube-apiserver calls aggregated API servers

@@ -1,4 +1,4 @@
-//! The command line options of the comparisons with genuine servers.
+//! The command line options of the comparisons with real servers.
 
 use std::path::PathBuf;
 
@@ -8,7 +8,7 @@ use flyball_conform::scripts::Placed;
 /// The options after the name of a comparison.
 #[derive(Default)]
 pub(crate) struct Options {
-    /// The state file of the genuine servers.
+    /// The state file of the real servers.
     pub(crate) real: PathBuf,
     /// Run only scripts in files with this text in their file's path or their name.
     pub(crate) script: Option<String>,

@@ -1,6 +1,6 @@
 //! Random scripts: a series of changes to one workload. A seed and a number always give the same
 //! script. They find cases that nobody thought of. Changes come one at a time, with a comparison
-//! after each, because the genuine controllers' reaction to several changes at once depends on
+//! after each, because the upstream controllers' reaction to several changes at once depends on
 //! which they see first.
 
 use std::path::PathBuf;

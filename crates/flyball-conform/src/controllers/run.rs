@@ -41,7 +41,7 @@ const ACTS_MAX: usize = 200;
 /// Both sides.
 #[derive(Debug)]
 pub struct Pair {
-    /// The genuine server.
+    /// The real server.
     pub genuine: Server,
     /// Its objects.
     pub genuine_mirror: Mirror,

@@ -57,7 +57,7 @@ pub struct Step {
     /// Waits until both sides have settled, and compares them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub settle: Option<Kubelet>,
-    /// The object that the genuine side must have before it counts as settled.
+    /// The object that the real side must have before it counts as settled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<Until>,
     /// How many seconds the two sides may take to agree.

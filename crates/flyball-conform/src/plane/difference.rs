@@ -26,7 +26,7 @@ pub struct Difference {
     /// request.
     #[serde(default)]
     pub requests: Vec<String>,
-    /// The genuine server's response must contain this text.
+    /// The real server's response must contain this text.
     #[serde(default)]
     pub having: String,
     /// What to remove.

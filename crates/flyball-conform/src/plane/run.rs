@@ -30,7 +30,7 @@ const WAIT: Duration = Duration::from_millis(100);
 pub struct Pair {
     /// The intended differences.
     pub differences: Differences,
-    /// The genuine server.
+    /// The real server.
     pub genuine: Server,
     /// Our server.
     pub plane: Server,
@@ -55,7 +55,7 @@ pub(crate) struct Side {
 pub struct Asked {
     /// Method and path.
     pub request: String,
-    /// The genuine server's status.
+    /// The real server's status.
     pub status: u64,
     /// Whether the responses agree.
     pub verdict: Verdict,
@@ -314,7 +314,7 @@ impl Side {
     }
 }
 
-/// Whether a server closed the connection instead of answering, as the genuine one does when a handler panics.
+/// Whether a server closed the connection instead of answering, as the upstream one does when a handler panics.
 fn was_cut(error: &anyhow::Error) -> bool {
     error
         .downcast_ref::<hyper::Error>()

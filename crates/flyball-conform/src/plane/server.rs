@@ -80,7 +80,7 @@ pub struct Events {
 }
 
 impl Server {
-    /// The genuine server of a state file.
+    /// The real server of a state file.
     ///
     /// # Errors
     /// A file that cannot be read or is not one.

@@ -1,4 +1,4 @@
-//! Compares the twin (`deploy/crds`) with the built-in kind. The genuine kube-apiserver gets the
+//! Compares the twin (`deploy/crds`) with the built-in kind. The real kube-apiserver gets the
 //! manifests of the validation vectors as both kinds. It must accept the same ones, fill in the
 //! same defaults, and refuse the others because of the same fields. The plane must treat the twin
 //! in the same way.

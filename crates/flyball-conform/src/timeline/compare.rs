@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::report::difference;
 
-/// The first difference between the genuine controller's records and ours, if there is one.
+/// The first difference between the upstream controller's records and ours, if there is one.
 pub(crate) fn first_difference(expected: &[Value], actual: &[Value]) -> Option<String> {
     let expected: Vec<Value> = expected.iter().map(comparable).collect();
     let length = expected.len().max(actual.len());

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 
-/// Second 0 of every timeline, in Unix seconds: 2000-01-01T00:00:02Z, two seconds after the genuine
+/// Second 0 of every timeline, in Unix seconds: 2000-01-01T00:00:02Z, two seconds after the real
 /// controller was started.
 pub(crate) const ZERO_UNIX_S: i64 = 946_684_802;
 

@@ -130,7 +130,7 @@ pub(super) fn config(scenario: &Scenario) -> Config {
         cpu_initialization_period: duration(flags.cpu_init, default.cpu_initialization_period),
         initial_readiness_delay: duration(flags.ready_delay, default.initial_readiness_delay),
         gates: named.fold(default.gates, |gates, (gate, on)| gates.with(gate, on)),
-        // The genuine controller ran without rate limits.
+        // The upstream controller ran without rate limits.
         rate: Rate {
             per_second: 1e6,
             burst: 1_000_000,

@@ -26,7 +26,7 @@ pub(crate) struct Pod {
 
 /// The name of the pod with this number.
 ///
-/// Errors name the first pod with a problem. For the genuine controller that is the first in the
+/// Errors name the first pod with a problem. For the upstream controller that is the first in the
 /// order of the file, for ours the first by name. So names are padded to make both orders the same,
 /// and [`as_in_timelines`] removes the padding from messages.
 fn name(number: usize) -> String {

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::Value;
 
-/// A line of a timeline file: the scenario, and the results of the genuine controller.
+/// A line of a timeline file: the scenario, and the results of the upstream controller.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Line {
@@ -14,7 +14,7 @@ pub(crate) struct Line {
     pub(crate) out: Out,
 }
 
-/// The results of the genuine controller.
+/// The results of the upstream controller.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Out {
@@ -41,7 +41,7 @@ pub(crate) struct Definition {
     _invalid: Vec<String>,
 }
 
-/// The input of the genuine controller.
+/// The input of the upstream controller.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Scenario {

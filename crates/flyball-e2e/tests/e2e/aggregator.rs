@@ -1,5 +1,5 @@
-//! `flyball metrics-server` behind the aggregator of the genuine kube-apiserver, with only the
-//! permissions of `deploy/metrics-server/rbac.yaml`. The genuine autoscaler uses its metrics, and
+//! `flyball metrics-server` behind the aggregator of the real kube-apiserver, with only the
+//! permissions of `deploy/metrics-server/rbac.yaml`. The upstream autoscaler uses its metrics, and
 //! so does the controller for twins. `cargo xtask conform aggregator` starts the servers and runs
 //! this test; without them it cannot run.
 

@@ -1,4 +1,4 @@
-//! What `explain`, `doctor`, `lint` and `simulate` say about `--assist`. The controller itself needs the genuine autoscaler:
+//! What `explain`, `doctor`, `lint` and `simulate` say about `--assist`. The controller itself needs the upstream autoscaler:
 //! `conformance/assist` tests it.
 
 use std::fs;

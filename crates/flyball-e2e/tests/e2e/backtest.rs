@@ -1,4 +1,4 @@
-//! `flyball backtest` with a genuine Prometheus, whose history the genuine controller has made (`conformance/backtest`).
+//! `flyball backtest` with a real Prometheus, whose history the upstream controller has made (`conformance/backtest`).
 
 mod access;
 mod live;

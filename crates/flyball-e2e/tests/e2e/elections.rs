@@ -1,4 +1,4 @@
-//! Several replicas of the controller on the genuine API server, whose audit log records which of
+//! Several replicas of the controller on the real API server, whose audit log records which of
 //! them wrote, and when. `cargo xtask conform native` starts the servers and runs this; without
 //! them it cannot run.
 

@@ -1,4 +1,4 @@
-//! A proxy on loopback between a controller and the genuine API server. It causes faults that the
+//! A proxy on loopback between a controller and the real API server. It causes faults that the
 //! server does not have by itself. It has its own certificates and token, records every request,
 //! and serves the external metrics API.
 

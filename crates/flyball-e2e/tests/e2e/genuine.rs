@@ -1,4 +1,4 @@
-//! Runs the transcripts on the genuine kube-apiserver and kube-controller-manager instead of the
+//! Runs the transcripts on the real kube-apiserver and kube-controller-manager instead of the
 //! plane. `FLYBALL_GENUINE` is the state file of `cargo xtask realplane up`; `cargo xtask conform
 //! kubectl` sets it. Each transcript has its own namespace there, and a replacement for scheduler
 //! and kubelet that runs its pods.
@@ -17,7 +17,7 @@ use crate::process;
 /// How long the controllers may take to fill a new namespace.
 const SOON: Duration = Duration::from_mins(1);
 
-/// The state file of the genuine servers, if the transcripts are to run there.
+/// The state file of the real servers, if the transcripts are to run there.
 pub(crate) fn state_file() -> Option<PathBuf> {
     std::env::var_os("FLYBALL_GENUINE").map(PathBuf::from)
 }
@@ -29,7 +29,7 @@ pub(crate) fn read(file: &Path) -> Value {
     serde_json::from_str(&text).unwrap()
 }
 
-/// A namespace on the genuine servers.
+/// A namespace on the real servers.
 pub(crate) struct Genuine {
     /// As long as `default`, so that columns have the same width.
     pub(crate) namespace: String,

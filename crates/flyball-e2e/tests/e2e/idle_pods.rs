@@ -1,4 +1,4 @@
-//! Which pods the genuine ReplicaSet controller removes with `scale-down-order: least-loaded`, and the history across a crash,
+//! Which pods the real ReplicaSet controller removes with `scale-down-order: least-loaded`, and the history across a crash,
 //! with only the permissions and the admission policy of the chart. `cargo xtask conform idle-pods` starts the servers and runs
 //! these tests; without them they cannot run. `FLYBALL_SCALE_DOWNS` sets the number of random scale-downs.
 

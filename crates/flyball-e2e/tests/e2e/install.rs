@@ -1,4 +1,4 @@
-//! The Helm chart on the genuine API server, and the commands of `docs/install.md` from the first to the last. `cargo xtask conform install`
+//! The Helm chart on the real API server, and the commands of `docs/install.md` from the first to the last. `cargo xtask conform install`
 //! starts the servers and runs this; without them it cannot run.
 
 mod adoption;

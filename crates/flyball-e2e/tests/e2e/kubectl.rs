@@ -51,7 +51,7 @@ impl Cluster {
         }
     }
 
-    /// The genuine servers if `FLYBALL_GENUINE` is set, else a plane without an autoscaler.
+    /// The real servers if `FLYBALL_GENUINE` is set, else a plane without an autoscaler.
     pub(crate) fn referee_or_plane() -> Self {
         let Some(state) = genuine::state_file() else {
             return Self::plane();
@@ -64,7 +64,7 @@ impl Cluster {
         Self { genuine, ..cluster }
     }
 
-    /// The genuine servers, whose pods are never scheduled.
+    /// The real servers, whose pods are never scheduled.
     pub(crate) fn referee_without_pods(state: &Path) -> Self {
         let mut cluster = Self::empty();
         let config = cluster.data().join("kubeconfig");
@@ -72,7 +72,7 @@ impl Cluster {
         cluster
     }
 
-    /// The namespace on the genuine servers, if it runs there.
+    /// The namespace on the real servers, if it runs there.
     pub(crate) fn genuine_namespace(&self) -> Option<&str> {
         self.genuine.as_ref().map(|one| one.namespace.as_str())
     }

@@ -1,5 +1,5 @@
 //! The commands of the README and the documentation, taken from the pages. `cargo xtask conform manual`
-//! starts the genuine servers and runs these tests one after the other, because the pages use fixed ports.
+//! starts the real servers and runs these tests one after the other, because the pages use fixed ports.
 
 mod reader;
 

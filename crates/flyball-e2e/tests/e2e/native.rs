@@ -1,4 +1,4 @@
-//! The controller instead of the autoscaler of the genuine servers, which is switched off. `cargo
+//! The controller instead of the autoscaler of the real servers, which is switched off. `cargo
 //! xtask conform native` starts the servers and runs this; without them it cannot run.
 
 use crate::aggregator::{available, serve};

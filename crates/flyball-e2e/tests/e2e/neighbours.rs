@@ -1,4 +1,4 @@
-//! Other programs and twins, with the files that `deploy` has for them: the genuine
+//! Other programs and twins, with the files that `deploy` has for them: the real
 //! kube-state-metrics, and a health check as Argo CD runs it.
 
 use std::collections::BTreeSet;

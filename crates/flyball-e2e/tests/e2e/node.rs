@@ -35,7 +35,7 @@ pub(crate) struct Node {
 pub(crate) struct Server {
     /// kubectl's program.
     pub(crate) kubectl: std::path::PathBuf,
-    /// The state file of the genuine servers.
+    /// The state file of the real servers.
     pub(crate) state: Value,
 }
 

@@ -1,4 +1,4 @@
-//! The controller while the genuine etcd and API server fail, restart or are slow.
+//! The controller while the real etcd and API server fail, restart or are slow.
 //! `cargo xtask conform outages` starts the servers and runs this; without them it cannot run.
 
 use std::collections::BTreeSet;

@@ -112,7 +112,7 @@ fn is_suffix(text: &str) -> bool {
 }
 
 /// The hash of a template in a name: up to ten letters and digits of the same alphabet. The plane's
-/// hashes differ from those of the genuine controllers, which depend on Go's memory layout.
+/// hashes differ from those of the upstream controllers, which depend on Go's memory layout.
 fn is_hash(text: &str) -> bool {
     (6..=10).contains(&text.len()) && text.bytes().all(|b| b"bcdf456789".contains(&b))
 }

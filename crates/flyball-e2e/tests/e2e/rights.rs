@@ -1,4 +1,4 @@
-//! Compares the controller's requests to the genuine API server with the permissions in
+//! Compares the controller's requests to the real API server with the permissions in
 //! `deploy/rbac`. `cargo xtask conform native` starts the servers and runs this; without them it
 //! cannot run.
 

@@ -1,4 +1,4 @@
-//! MetricSources through `flyball controller`, on the genuine API server. Servers on loopback addresses stand in for the pods. No
+//! MetricSources through `flyball controller`, on the real API server. Servers on loopback addresses stand in for the pods. No
 //! workload controller runs, so a workload that is scaled keeps its pods.
 
 mod endpoints;

@@ -1,6 +1,6 @@
-//! A shadow and the genuine autoscaler, and the shadow's report about their decisions. `cargo xtask
+//! A shadow and the upstream autoscaler, and the shadow's report about their decisions. `cargo xtask
 //! conform aggregator` starts the servers and runs this; without them, `flyball controller`
-//! replaces the genuine autoscaler.
+//! replaces the upstream autoscaler.
 
 mod pods;
 
@@ -26,7 +26,7 @@ const NAMESPACE: &str = "shadowed";
 /// Causes that the shadow must not report: both controllers have the same settings and rules.
 const WRONG_CAUSES: [&str; 3] = ["unexplained", "tolerance", "downscale-stabilization"];
 
-/// The flags of the genuine autoscaler in these runs.
+/// The flags of the upstream autoscaler in these runs.
 const FLAGS: [&str; 5] = [
     "--horizontal-pod-autoscaler-sync-period=1s",
     "--horizontal-pod-autoscaler-downscale-stabilization=2s",
@@ -104,7 +104,7 @@ fn a_shadow_agrees_with_the_genuine_autoscaler_and_finds_a_wrong_tolerance() {
     cluster.ok(&format!("delete namespace {NAMESPACE} --wait=false"));
 }
 
-/// Starts `flyball controller` with these flags and those of the genuine one.
+/// Starts `flyball controller` with these flags and those of the upstream one.
 fn controller(cluster: &Cluster, name: &str, flags: &[&str]) -> Process {
     let mut command = flyball();
     command

@@ -3,13 +3,13 @@
 //! `UPDATE_EXPECT=1` records new outputs; read the difference in review.
 //!
 //! The same file is compared with the plane and, if `FLYBALL_GENUINE` is set (`genuine.rs`), with
-//! the genuine servers.
+//! the real servers.
 //!
 //! | line | meaning |
 //! |---|---|
 //! | `$ kubectl WORDS` | a command; it may start with variables such as `KUBE_EDITOR=…` |
 //! | `… \| sort`, `\| last`, `\| quiet` | its lines are sorted, or only the last or none is kept, if order or number depend on timing |
-//! | `… \| until refused`, `\| until done` | it is repeated until it fails or succeeds, because the genuine server applies a policy a moment later |
+//! | `… \| until refused`, `\| until done` | it is repeated until it fails or succeeds, because the real server applies a policy a moment later |
 //! | `#` | a comment |
 //! | `#! plane: REASON` | the next command runs only on the plane |
 //! | `#! plane from here: REASON` | so do all commands after this line |

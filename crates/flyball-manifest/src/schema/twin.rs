@@ -1,7 +1,7 @@
 //! The definition of the twin, `deploy/crds`: the types of autoscaling/v2 with `syncPeriodSeconds`,
 //! and the defaults and rules of `twin.yaml`. `cargo xtask gen` writes it, and a test fails if it
 //! is out of date. `flyball-conform` compares the effect of its rules with the built-in kind on the
-//! genuine kube-apiserver.
+//! real kube-apiserver.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! Warns of annotations for the simulated pods that can't be read, and so have no effect. It refuses nothing, because a genuine API
+//! Warns of annotations for the simulated pods that can't be read, and so have no effect. It refuses nothing, because a real API
 //! server accepts them, too.
 
 use flyball_api::InputError;

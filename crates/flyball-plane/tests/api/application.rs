@@ -1,5 +1,5 @@
 //! An ordinary application is returned as a Kubernetes server stores it. `application.json` has the
-//! responses of the genuine kube-apiserver; `cargo xtask conform plane --script applications`
+//! responses of the real kube-apiserver; `cargo xtask conform plane --script applications`
 //! compares with it again.
 
 use serde::Deserialize;

@@ -1,4 +1,4 @@
-//! The client against scripted servers. The tests of `flyball backtest` use it with a genuine Prometheus.
+//! The client against scripted servers. The tests of `flyball backtest` use it with a real Prometheus.
 
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};

@@ -114,7 +114,7 @@ fn an_interrupted_run_does_not_read_finished_autoscalers_again() {
     assert_eq!(left.count(), 0);
 }
 
-/// The server in front plays the API server, because the genuine one passes no request on to this machine.
+/// The server in front plays the API server, because the upstream one passes no request on to this machine.
 #[test]
 fn prometheus_is_found_and_reached_through_the_api_server() {
     let prometheus = Prometheus::with_history(&[]);

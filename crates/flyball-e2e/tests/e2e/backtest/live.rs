@@ -1,4 +1,4 @@
-//! A short live run in which a genuine Prometheus scrapes the genuine kube-state-metrics. It fixes the names and labels that the
+//! A short live run in which a real Prometheus scrapes the real kube-state-metrics. It fixes the names and labels that the
 //! generated history may use. `cargo xtask conform neighbours` runs it.
 
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! A genuine Prometheus with the past of `conformance/backtest/cases.json`, and a server in front of it that a test controls.
+//! A real Prometheus with the past of `conformance/backtest/cases.json`, and a server in front of it that a test controls.
 
 use std::fs;
 use std::io::{BufRead as _, BufReader, Write as _};
@@ -18,7 +18,7 @@ use crate::process::{Process, flyball, run, workspace};
 
 pub(super) const SOON: Duration = Duration::from_mins(1);
 
-/// The folder with `data`, `manifests` and `samples.txt`. The genuine controller plays the cases once for all tests.
+/// The folder with `data`, `manifests` and `samples.txt`. The upstream controller plays the cases once for all tests.
 pub(super) fn history() -> &'static Path {
     static FOLDER: OnceLock<PathBuf> = OnceLock::new();
     FOLDER.get_or_init(|| {

@@ -1,4 +1,4 @@
-//! Fixes of files that kustomizations and charts use, with the genuine tools.
+//! Fixes of files that kustomizations and charts use, with the real tools.
 
 use std::fs;
 

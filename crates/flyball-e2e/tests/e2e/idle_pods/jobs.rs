@@ -1,4 +1,4 @@
-//! A custom metrics API behind the genuine aggregator, with one metric, `jobs`, whose value the tests set for each pod.
+//! A custom metrics API behind the real aggregator, with one metric, `jobs`, whose value the tests set for each pod.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;

@@ -163,7 +163,7 @@ fn uneven(jobs: &mut Jobs, random: &mut u64) {
     }
 }
 
-/// A connection to the genuine API server, as its administrator.
+/// A connection to the real API server, as its administrator.
 struct Connection {
     sender: SendRequest<Full<Bytes>>,
     token: String,

@@ -1,5 +1,5 @@
-//! The commands of `docs/pod-metrics.md`, with the chart's permissions: first Flyball scales on a MetricSource, and then the genuine
-//! autoscaler does, through the genuine aggregator, alone and with `--assist`.
+//! The commands of `docs/pod-metrics.md`, with the chart's permissions: first Flyball scales on a MetricSource, and then the real
+//! autoscaler does, through the real aggregator, alone and with `--assist`.
 
 use std::fs;
 use std::io::{BufRead as _, BufReader, Write as _};

@@ -1,4 +1,4 @@
-//! A genuine Prometheus scrapes the same endpoint as Flyball, which Prometheus' own client library for Rust writes. It also answers
+//! A real Prometheus scrapes the same endpoint as Flyball, which Prometheus' own client library for Rust writes. It also answers
 //! Flyball's queries.
 
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};

@@ -1,4 +1,4 @@
-//! Runs the pods of many targets on the genuine servers. One request through `kubectl proxy` is
+//! Runs the pods of many targets on the real servers. One request through `kubectl proxy` is
 //! enough for each pod, without a process of its own. A pod without a node disappears as soon as it
 //! is deleted.
 

@@ -324,7 +324,7 @@ proptest! {
     }
 }
 
-/// Documents as the genuine library decoded them, see `fixtures/apimachinery`.
+/// Documents as the upstream library decoded them, see `fixtures/apimachinery`.
 const DOCUMENTS: &str = include_str!("../../../../../fixtures/apimachinery/documents.jsonl");
 
 #[test]

@@ -1,4 +1,4 @@
-//! Compares patches with the results of the genuine libraries, see `fixtures/apimachinery`.
+//! Compares patches with the results of the upstream libraries, see `fixtures/apimachinery`.
 
 use serde_json::Value;
 
