@@ -18,6 +18,7 @@ mod golang;
 mod input_cost;
 mod install_source;
 mod instructions;
+mod macos;
 mod node;
 mod oracle;
 mod panel;
@@ -40,7 +41,7 @@ const USAGE: &str = "\
 usage: cargo xtask COMMAND
 
   test                  run the checks and tests that need only Rust
-  test --full           also those with genuine servers, a browser or privileges; it says what it will install
+  test --full           also those with real servers, a browser or privileges; it says what it will install
   test --long           counts of instructions, large clusters and more replays, which the other runs leave out
   test STEP...          run only these steps, such as clippy unit
   gen                   regenerate docs/reference, deploy/crds and deploy/rbac; tests fail if they are outdated
@@ -48,45 +49,46 @@ usage: cargo xtask COMMAND
   conform [DIR]         compare function results with Kubernetes (default: fixtures/vectors)
   conform validate [DIR] compare `flyball validate` with API servers (default: fixtures/cases)
   conform lint [DIR]    check the findings of `flyball lint` (default: fixtures/cases)
-  conform oracle FILE   compare the controller with recorded runs of the genuine one
-  conform plane         compare the embedded API server with the genuine kube-apiserver
-  conform controllers   compare the workload controllers with the genuine kube-controller-manager
-  conform kubectl       run the kubectl transcripts on the genuine servers
-  conform aggregator    test the metrics server with the genuine API server and autoscaler
-  conform assist        test --assist beside the genuine autoscaler of Kubernetes 1.37 and 1.31
-  conform releases [VERSION...]  test the chart's four modes on the genuine servers of 1.31 to 1.34 and 1.37
+  conform oracle FILE   compare the controller with recorded runs of the upstream one
+  conform plane         compare the embedded API server with the real kube-apiserver
+  conform controllers   compare the workload controllers with the real kube-controller-manager
+  conform kubectl       run the kubectl transcripts on the real servers
+  conform aggregator    test the metrics server with the real API server and autoscaler
+  conform assist        test --assist alongside the upstream autoscaler of Kubernetes 1.37 and 1.31
+  conform releases [VERSION...]  test the chart's four modes on the real servers of 1.31 to 1.34 and 1.37
   conform timelines-of VERSION FILE  compare a profile with recorded runs of that release's controller
   conform assist-argocd test --assist with a real Argo CD
   conform protection    test busy-above, the pause and a wake at zero with the real controllers
-  conform assist-keda   measure --assist with the genuine KEDA, whose first build takes long
+  conform assist-keda   measure --assist with the real KEDA, whose first build takes long
   conform assist-http   the same with its HTTP add-on
   conform upgrade [MODE...]  upgrade the chart from the last release and roll it back, under load
   conform soak [--minutes N]  run all features for 90 minutes, and look for leaks and wrong replica counts
   conform saturation    test the Lease and the back-off on an API server without free seats
   conform faults [DIR]  test the controller with failing API servers (default: conformance/faults)
-  conform idle-pods     test which pods the genuine ReplicaSet controller removes, and the stored history
-  conform install       run the commands of docs/install.md on the genuine control plane
-  conform install-source  install the program with cargo install --git and from the packaged crates
+  conform idle-pods     test which pods the real ReplicaSet controller removes, and the stored history
+  conform install       run the commands of docs/install.md on the real control plane
+  conform install-source  install the CLI with cargo install --git and from the packaged crates
   conform manual        run the commands of the README and the other pages
   conform neighbours    test the files for kube-state-metrics and Argo CD with these programs
-  conform native        test the controller on the genuine API server
-  conform scraping      test MetricSources with the genuine API server and Prometheus
-  conform outages       test the controller while the genuine etcd and API server fail
-  oracle [SEED [COUNT]] record new runs of the genuine controller and compare them
-  realplane COMMAND     build, up or down: start the genuine control plane on this machine
+  conform native        test the controller on the real API server
+  conform scraping      test MetricSources with the real API server and Prometheus
+  conform outages       test the controller while the real etcd and API server fail
+  oracle [SEED [COUNT]] record new runs of the upstream controller and compare them
+  realplane COMMAND     build, up or down: start the real control plane on this machine
   node [COMMAND]        as root: try image and chart on a real kubelet, in an emulated machine
-  bench cluster --flyball FILE  compare the controller's CPU time, requests and memory with those of the genuine one
+  bench cluster --flyball FILE  compare the controller's CPU time, requests and memory with those of the upstream one
   bench large --flyball FILE  measure both with 5,000 autoscalers, and find the largest number that is on time
-  bench pod-metrics     measure how fast workloads grow on metrics straight from their pods, and through Prometheus
+  bench pod-metrics     measure how fast workloads scale up on metrics straight from their pods, and through Prometheus
   bench page            write the result into docs/benchmarks.md
   chart                 regenerate deploy/yaml and the chart's copies; tests fail if they are outdated
   dist [ADDRESS]        build the files of a release in dist; ADDRESS is the URL of its archives
-  dist image ARCH       build only the program for an image, for amd64 or arm64
-  site [ADDRESS]        write the page that needs no server, and the manual, into target/site; ADDRESS is where it will be hosted
-  panel                 build the panel's page, check that the committed build is up to date, test it in Chromium
+  dist image ARCH       build only the binary for an image, for amd64 or arm64
+  macos                 check that the CLI compiles for Apple silicon
+  site [ADDRESS]        write the web UI that needs no server, and the manual, into target/site; ADDRESS is where it will be hosted
+  panel                 build the web UI, check that the committed build is up to date, test it in Chromium
   browser               compare the simulator in WebAssembly with the native one; needs Node
   python                check Python files: linter, format and types
-  dependencies          check the licences and sources of what the program includes, and that no crate is newly there twice
+  dependencies          check the licences and sources of what the binary includes, and that no crate is newly there twice
   advisories DIR        look up the crates in a copy of the RustSec database
   recorder              check that an unused recorder costs no instructions
   sync-cost             check that the feature of separate sync periods costs almost no instructions
@@ -131,6 +133,7 @@ fn main() -> ExitCode {
         ["node", rest @ ..] => node::run(rest),
         ["chart"] => chart::run(),
         ["dist", rest @ ..] => dist::run(rest),
+        ["macos"] => macos::run(),
         ["site", rest @ ..] => site::run(rest),
         ["panel"] => panel::run(),
         ["browser"] => browser::run(),

@@ -1,0 +1,29 @@
+//! `cargo xtask macos`: checks on Linux that the CLI compiles for Apple silicon. Zig compiles the dependencies' C code.
+//!
+//! It links nothing, and so `dist` has no archive for macOS: the system's certificates are read through Apple's Security
+//! framework, and linking that needs Apple's SDK.
+
+use std::process::{Command, ExitCode};
+
+use anyhow::{Context as _, Result, ensure};
+
+use crate::{project, tools};
+
+const TARGET: &str = "aarch64-apple-darwin";
+
+pub(crate) fn run() -> Result<ExitCode> {
+    tools::rust_target(TARGET)?;
+    let zigbuild = tools::wheel("cargo-zigbuild", "0.24.1", "cargo-zigbuild")?.canonicalize()?;
+    let mut check = Command::new(&zigbuild);
+    check
+        .current_dir(project::root())
+        // Zig is a Python package in the same environment.
+        .env(
+            "CARGO_ZIGBUILD_PYTHON_PATH",
+            zigbuild.with_file_name("python"),
+        )
+        .args(["check", "--locked", "-p", "flyball", "--target", TARGET]);
+    let status = check.status().context("cannot start cargo-zigbuild")?;
+    ensure!(status.success(), "the CLI does not compile for {TARGET}");
+    Ok(ExitCode::SUCCESS)
+}
