@@ -11,7 +11,7 @@ use crate::number::count;
 /// The number of flaps from which the sentence mentions them.
 const FLAPS: i64 = 3;
 
-/// The sentence, such as `Grows from 2 to 8 pods; overloaded for 7 minutes`.
+/// The sentence, such as `Scales up from 2 to 8 pods; overloaded for 7 minutes`.
 pub(super) fn sentence(
     world: &World,
     index: usize,
