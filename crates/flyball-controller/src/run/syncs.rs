@@ -75,7 +75,7 @@ impl Syncs {
             )
         });
         let ended = seat.hold(due, sync).await;
-        let (next, throttled) = ended.unwrap_or((Next::Nothing, Throttled::default()));
+        let (next, throttled) = ended.unwrap_or_else(|| (Next::Nothing, Throttled::default()));
         if throttled.total_ms() > 0 {
             self.handler.queue.throttled(&run.key, throttled.total_ms());
         }
