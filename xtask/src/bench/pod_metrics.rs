@@ -183,8 +183,11 @@ impl<'a> Cluster<'a> {
         let mut command =
             Controller::Flyball.with_period(FAST_SECONDS, flyball, self.run, self.ports[1]);
         command.args(["--pod-metrics", "--pod-metrics-host-network"]);
-        // As in the chart.
-        command.arg("--concurrent-horizontal-pod-autoscaler-syncs=20");
+        // As in the chart. Without the spread, many scrapes begin together and end after their syncs have stopped waiting.
+        command.args([
+            "--concurrent-horizontal-pod-autoscaler-syncs=20",
+            "--spread=100",
+        ]);
         Ok(vec![self.start(Controller::Flyball, command)?])
     }
 
