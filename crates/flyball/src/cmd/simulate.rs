@@ -117,12 +117,7 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
     } else {
         scenario.split()?
     };
-    let log = match args.log {
-        Some(Printed::All | Printed::Changes) => Log::All,
-        None if args.details && !is_long => Log::All,
-        Some(Printed::Holds) => Log::Holds,
-        Some(Printed::None) | None => Log::None,
-    };
+    let log = log(args, is_long);
     let yardstick = args.scenario.yardstick(&source);
     let rate = |scenario: &Scenario| -> crate::Result<Rated> {
         let mut rated =
@@ -174,6 +169,16 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
         output::text("\n--log all prints each sync\n")?;
     }
     Ok(())
+}
+
+/// Which syncs are printed.
+const fn log(args: &Args, is_long: bool) -> Log {
+    match args.log {
+        Some(Printed::All | Printed::Changes) => Log::All,
+        None if args.details && !is_long => Log::All,
+        Some(Printed::Holds) => Log::Holds,
+        Some(Printed::None) | None => Log::None,
+    }
 }
 
 fn compare(args: &Args, one: &Rated, other: &Rated) -> crate::Result<()> {
@@ -245,9 +250,9 @@ fn overload_and_cost(scenario: &serde_json::Value) -> Vec<grid::Figure> {
     } else {
         "unserved_core_seconds"
     };
-    let names = ["peak_percent", overload, "pod_seconds"];
+    let shown = ["peak_percent", overload, "pod_seconds"];
     let named = |name| grid::FIGURES.into_iter().find(|(known, _)| *known == name);
-    names.into_iter().filter_map(named).collect()
+    shown.into_iter().filter_map(named).collect()
 }
 
 /// Prints the problems of an invalid scenario. The type of the returned error determines the exit
