@@ -86,6 +86,15 @@ fn a_late_response_changes_a_rate_only_as_far_as_it_proves() {
 }
 
 #[test]
+fn a_scrape_right_after_a_late_response_does_not_show_a_pause() {
+    let mut pod = Pod::with_rate();
+    pod.watch(0..30, steady);
+    // The counter is read at the end of the late response, so the next scrape finds the same value.
+    assert_eq!(text(&pod.late((30, 39), &steady(39))), "50.0 Late");
+    assert_eq!(pod.watch(39..60, steady), ["50.0 Late", "50.0"]);
+}
+
+#[test]
 fn a_pod_that_is_always_late_has_a_rate_over_a_longer_time() {
     let mut pod = Pod::with_rate();
     let results = (0..10).map(|round| pod.late((9 * round, 9 * round + 8), &steady(9 * round + 8)));

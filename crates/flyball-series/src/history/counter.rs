@@ -135,7 +135,9 @@ impl Counter {
         };
         let has_changed = change.increase > 0.0 || change.has_new_series;
         if let Some(last) = last {
-            if !has_changed && own_ms.is_none() && last.ms_until(point) < INTERVAL_MIN_MS {
+            // A late response may have been read at its very end, so only the time since then is sure to be a pause.
+            let pause_ms = point.earliest_ms - last.latest_ms;
+            if !has_changed && own_ms.is_none() && pause_ms < INTERVAL_MIN_MS {
                 return;
             }
             self.steps.add((last, point), has_changed, recipe.window_ms);
