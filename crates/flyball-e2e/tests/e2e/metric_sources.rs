@@ -202,7 +202,7 @@ fn the_kustomization_of_the_manual_turns_sources_on() {
     std::os::unix::fs::symlink(workspace().join("deploy"), cluster.path("deploy")).unwrap();
     let phrases = [
         "- --kinds=twin",
-        "- --pod-metrics",
+        "- --spread=100 - --pod-metrics",
         "- metricsources/status",
     ];
     let objects = cluster.ok(&format!("kustomize {}", cluster.path("").display()));
