@@ -1,4 +1,4 @@
-"""--assist beside the upstream autoscaler of Kubernetes 1.37, under the chart's RBAC and admission policy.
+"""--assist alongside the upstream autoscaler of Kubernetes 1.37, under the chart's RBAC and admission policy.
 
 That autoscaler syncs only once an hour here, so every step of a workload is the result of a wake, and no case depends
 on how fast the machine is."""

@@ -1,4 +1,4 @@
-# Intended differences from the genuine kube-apiserver. `cargo xtask conform plane` prints them, refuses more than 20
+# Intended differences from the real kube-apiserver. `cargo xtask conform plane` prints them, refuses more than 20
 # entries, and fails if one is no longer needed.
 - id: pod-update-diff
   reason: When upstream refuses an update of a pod, it appends a diff of its Go structs; the text before it, which says what may change, is compared.

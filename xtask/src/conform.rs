@@ -76,7 +76,7 @@ pub(crate) const NATIVE: Referee = Referee {
         serviceaccount-controller",
 };
 
-/// The chart and the commands of `docs/install.md`, beside the upstream autoscaler.
+/// The chart and the commands of `docs/install.md`, alongside the upstream autoscaler.
 pub(crate) const INSTALL: Referee = Referee {
     asks: Asks::Tests(&["install::", "--test-threads=1"]),
     controllers: "deployment-controller,replicaset-controller,garbage-collector-controller,namespace-controller,\

@@ -3,7 +3,7 @@
 //!
 //! The controller replays the same recorded timelines twice, with the feature gate off
 //! and on, and must make the same decisions. About half of all instructions belong to syncs. So for
-//! a limit of 1 % per sync, the limit for the whole program is 0.5 %. Both counts are from the same
+//! a limit of 1% per sync, the limit for the whole program is 0.5%. Both counts are from the same
 //! program.
 
 use std::fs;

@@ -15,7 +15,7 @@ pub(crate) const RECORDED_MIN: f64 = 80.0;
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[expect(clippy::struct_field_names, reason = "the JSON names the unit")]
 pub(crate) struct Fit {
-    /// The part of the replayed time in which the sizes differ by at most one pod or 10 %.
+    /// The part of the replayed time in which the sizes differ by at most one pod or 10%.
     pub agreeing_percent: f64,
     /// How many more pod-hours the replay has; negative if it has fewer.
     pub pod_hours_percent: f64,
@@ -73,7 +73,7 @@ impl Comparison<'_> {
     }
 }
 
-/// Whether a size is within one pod or 10 % of the recorded one.
+/// Whether a size is within one pod or 10% of the recorded one.
 pub(crate) fn is_near(size: f64, recorded: f64) -> bool {
     (size - recorded).abs() <= (recorded / 10.0).max(1.0)
 }

@@ -50,7 +50,7 @@ impl FromStr for Way {
     }
 }
 
-/// Why a short sync period beside the built-in controller brings an autoscaler nothing, or little. It prints as one sentence
+/// Why a short sync period alongside the built-in controller brings an autoscaler nothing, or little. It prints as one sentence
 /// without its full stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]

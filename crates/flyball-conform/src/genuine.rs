@@ -56,7 +56,7 @@ pub fn run(program: &Path, worlds: &[(String, Scenario)], out: &mut dyn Write) -
             let name = &question.name;
             writeln!(
                 out,
-                "{name}: differs (- the genuine controller, + the simulator)\n{difference}"
+                "{name}: differs (- the upstream controller, + the simulator)\n{difference}"
             )?;
         }
     }

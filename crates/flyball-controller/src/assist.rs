@@ -1,4 +1,4 @@
-//! A short sync period beside the built-in controller (`--assist`): reads the metrics of annotated HPAs at their period, and acts
+//! A short sync period alongside the built-in controller (`--assist`): reads the metrics of annotated HPAs at their period, and acts
 //! only when a scale-up is due.
 //!
 //! The built-in controller stays in charge. Nothing here writes a status or lowers a size. This file starts one [`follower`] for each

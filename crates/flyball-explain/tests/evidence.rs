@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 /// 2027-01-15T08:00:00Z.
 const NOW: Instant = Instant(1_800_000_000_000);
 
-/// An autoscaler with a cpu target of 50 %, after a sync from one size to another.
+/// An autoscaler with a cpu target of 50%, after a sync from one size to another.
 fn autoscaler((from, to): (i32, i32), percent: i32, able: &str, limited: &str) -> Value {
     let condition = |kind, reason| json!({"type": kind, "status": "True", "reason": reason});
     json!({"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler", "metadata": {"name": "web", "namespace": "shop"},

@@ -176,7 +176,7 @@ impl Config {
         }
     }
 
-    /// How Flyball works beside the built-in controller, if it does.
+    /// How Flyball works alongside the built-in controller, if it does.
     pub(crate) fn assist(&self) -> Option<Way> {
         let of_mode = (self.mode == Some(Mode::Assist)).then(Way::default);
         self.assist.or(of_mode)

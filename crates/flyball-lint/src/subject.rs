@@ -29,7 +29,7 @@ use crate::repository::{self, Item, Key, Repository};
 pub(crate) struct Subject<'r> {
     pub repository: &'r Repository,
     pub controller: Controller,
-    /// How Flyball works beside the built-in controller, if the configuration says that it does.
+    /// How Flyball works alongside the built-in controller, if the configuration says that it does.
     pub assist: Option<Way>,
     /// The present time in Unix milliseconds, if it is known.
     pub now_ms: Option<i64>,

@@ -105,7 +105,7 @@ fn read<T: DeserializeOwned>(version: &str, object: &Value) -> serde_json::Resul
 }
 
 /// Whether an object of version 1 has metrics that a server can't read. It then uses a cpu
-/// utilization of 80 % instead.
+/// utilization of 80% instead.
 pub(super) fn has_unread_metrics(source: &Value) -> bool {
     let Ok(mut first) = read::<v1::HorizontalPodAutoscaler>("v1", source) else {
         return false;

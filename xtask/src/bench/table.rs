@@ -21,7 +21,7 @@ const COLUMNS: [(&str, &str, usize); 6] = [
     ("requestsPerSync", "requests per sync", 3),
     ("memoryMib", "memory, MiB", 0),
     ("periodSecondsP50", "period, median, s", 2),
-    ("periodSecondsP99", "period, 99 %, s", 2),
+    ("periodSecondsP99", "period, 99%, s", 2),
 ];
 
 /// The medians of all windows, with the ratio of the two controllers below them.

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// The time in which as many pods are replaced as there are: 1 % in each minute.
+// The time in which as many pods are replaced as there are: 1% in each minute.
 const turnover = 100 * time.Minute
 
 type pod struct {

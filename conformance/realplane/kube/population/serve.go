@@ -23,7 +23,7 @@ import (
 const (
 	// The usage of a container in thousandths of its request, which is the target of the autoscalers.
 	steadyUsage = 500
-	// A moving load differs by up to so many thousandths, which is within the tolerance of 10 %.
+	// A moving load differs by up to so many thousandths, which is within the tolerance of 10%.
 	movesBy = 60
 	// How often the usage is measured, as with the Helm chart of metrics-server.
 	resolution = 15 * time.Second

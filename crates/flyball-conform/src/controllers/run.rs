@@ -178,7 +178,7 @@ impl Play<'_> {
             Verdict::equal(&expected["status"], &actual["status"])
         } else {
             let (status, message) = (&expected["status"], &expected["body"]["message"]);
-            Verdict::Failed(format!("the genuine server answers {status}: {message}\n"))
+            Verdict::Failed(format!("the real server answers {status}: {message}\n"))
         })
     }
 
@@ -221,12 +221,12 @@ impl Play<'_> {
                 let verdict = Verdict::equal(&states.0.tree, &states.1.tree);
                 let why = match (verdict, &step.until) {
                     (Verdict::Passed, Some(until)) if !is_met => format!(
-                        "the genuine side never reaches the state that the script waits for; it has {:#}\n",
+                        "the real side never reaches the state that the script waits for; it has {:#}\n",
                         states.0.tree[&until.object]
                     ),
                     (Verdict::Passed, _) => {
                         let side = if moves(&genuine) {
-                            "the genuine side"
+                            "the real side"
                         } else {
                             "the plane"
                         };

@@ -129,7 +129,7 @@ pub async fn script(pair: &Pair, namespace: &str, script: &Script) -> Result<Vec
             .take_out(&request, &mut expected, &mut actual);
         let verdict = match step.want {
             Some(wanted) if u64::from(wanted) != status => Verdict::Failed(format!(
-                "the genuine server does not answer {wanted} but {expected:#}\n"
+                "the real server does not answer {wanted} but {expected:#}\n"
             )),
             _ => Verdict::equal(&expected, &actual),
         };

@@ -77,7 +77,7 @@ pub async fn compare(
                 "the built-in kind and the twin",
                 case.verdict(&native, &twin),
             ),
-            ("the genuine server and the plane", same),
+            ("the real server and the plane", same),
         ] {
             tally.count(&verdict);
             if let Verdict::Failed(difference) = verdict {

@@ -16,7 +16,7 @@ pub(crate) fn first_difference(expected: &[Value], actual: &[Value]) -> Option<S
         .or_else(|| actual.get(index))
         .map_or(&Value::Null, |record| &record["t"]);
     let title = format!(
-        "sync {index} of {}, {when} ms after the start (- the genuine controller, + this one)\n",
+        "sync {index} of {}, {when} ms after the start (- the upstream controller, + this one)\n",
         expected.len()
     );
     Some(title + &difference(&lines(expected.get(index)), &lines(actual.get(index))))

@@ -20,7 +20,7 @@ const SCALED_OBJECTS: &str = "/apis/keda.sh/v1alpha1/scaledobjects";
 const SCALE: &str = "/apis/apps/v1/namespaces/shop/deployments/web/scale";
 const QUEUE: &str = "GET /apis/external.metrics.k8s.io/v1beta1/namespaces/shop/queue";
 
-/// An HPA of KEDA with a target of 10 for each pod, whose last sync had this result.
+/// A KEDA HPA with a target of 10 for each pod, whose last sync had this result.
 fn hpa(active: &str) -> Value {
     let owner = json!({"apiVersion": "keda.sh/v1alpha1", "kind": "ScaledObject", "name": "web"});
     let target = json!({"type": "AverageValue", "averageValue": "10"});

@@ -58,7 +58,7 @@ pub fn key_of(hpa: &HorizontalPodAutoscaler) -> ObjectKey {
 #[derive(Clone, Debug, Default)]
 pub struct HpaCache {
     state: Arc<Mutex<State>>,
-    /// They have the options of the HPAs of KEDA.
+    /// They have the options of the KEDA HPAs.
     pub(crate) scaled_objects: ScaledObjects,
 }
 

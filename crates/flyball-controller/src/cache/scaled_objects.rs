@@ -1,6 +1,6 @@
 //! The ScaledObjects of KEDA, for the options in their annotations.
 //!
-//! They are watched only after an HPA of KEDA was seen, so a cluster without KEDA gets no request. While they can't be read, the
+//! They are watched only after a KEDA HPA was seen, so a cluster without KEDA gets no request. While they can't be read, the
 //! last known ones apply. If none were ever read, syncs wait for a while, because KEDA's HPA may lack a pause that its ScaledObject has.
 
 use std::collections::BTreeMap;
@@ -19,7 +19,7 @@ use crate::client::path;
 
 /// How long a first list usually takes at most. All syncs wait this long, so that they begin with the right period.
 const USUAL_WAIT: Duration = Duration::from_secs(1);
-/// How long the HPAs of KEDA wait for it. With one more sync, that is less than a minute.
+/// How long the KEDA HPAs wait for it. With one more sync, that is less than a minute.
 const LONGEST_WAIT: Duration = Duration::from_secs(55);
 
 /// For each list that has never arrived, by its namespace (empty for all): whether a request for it has failed.
@@ -38,7 +38,7 @@ impl Watched for Owner {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ScaledObjects {
     owners: Arc<Mutex<Owners>>,
-    /// Cancelled when the first HPA of KEDA is seen.
+    /// Cancelled when the first KEDA HPA is seen.
     needed: CancellationToken,
     unlisted: watch::Sender<Unlisted>,
     /// When the first sync began to wait.
@@ -46,7 +46,7 @@ pub(crate) struct ScaledObjects {
 }
 
 impl ScaledObjects {
-    /// `hpa` with the options that count for it: for an HPA of KEDA, those of its ScaledObject.
+    /// `hpa` with the options that count for it: for a KEDA HPA, those of its ScaledObject.
     ///
     /// Don't send the result to the API server: even a write of the status would store its annotations.
     pub(crate) fn with_options(
@@ -68,7 +68,7 @@ impl ScaledObjects {
         owners.get(&hpa.metadata.namespace)?.get(name).cloned()
     }
 
-    /// Starts the watches if `change` has an HPA of KEDA.
+    /// Starts the watches if `change` has a KEDA HPA.
     pub(crate) fn notice(&self, change: &Change<HorizontalPodAutoscaler>) {
         let hpas = match change {
             Change::Replaced(hpas) => hpas.as_slice(),

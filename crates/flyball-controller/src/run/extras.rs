@@ -4,7 +4,7 @@
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Extras {
-    /// `--assist`: work beside the built-in controller in this way, and sync no HPA.
+    /// `--assist`: work alongside the built-in controller in this way, and sync no HPA.
     pub assist: Option<flyball_bridge::assist::Way>,
     /// `--idle-pods-first`: mark the least loaded pods before a scale-down, for the HPAs that ask for it.
     pub idle_pods_first: bool,

@@ -81,7 +81,7 @@ fn scale(replicas: u32) -> Value {
 }
 
 impl World {
-    /// A cluster with two pods that use 100 % of their request, and a controller with one worker
+    /// A cluster with two pods that use 100% of their request, and a controller with one worker
     /// that has finished its first sync.
     async fn start(config: Config) -> Self {
         Self::with_hpas(config, vec![hpa(1, 10)], Vec::new()).await

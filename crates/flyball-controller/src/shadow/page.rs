@@ -96,7 +96,7 @@ impl Page {
     }
 }
 
-/// Rounded down, so that 100 % means all of them.
+/// Rounded down, so that 100% means all of them.
 fn percent(part: u64, whole: u64) -> String {
     if whole == 0 {
         return "-".to_owned();

@@ -50,7 +50,7 @@ pub(crate) struct World {
 
 impl World {
     /// `replicas` pods with a request of 1000m cpu, all counted, each using `usage`; the target is
-    /// 80 %.
+    /// 80%.
     pub(crate) fn cpu(replicas: i32, usage: i64) -> Self {
         let mut world = Self::new(replicas, vec![cpu_metric(80)]);
         world.pods = (0..replicas).map(|i| pod(&format!("web-{i:03}"))).collect();

@@ -26,9 +26,8 @@ const SERVICES: [&str; 4] = [
 
 #[test]
 fn the_genuine_autoscaler_scales_on_metrics_of_the_metrics_server_through_the_aggregator() {
-    let state = genuine::state_file().unwrap_or_else(|| {
-        panic!("needs the genuine servers: run `cargo xtask conform aggregator`")
-    });
+    let state = genuine::state_file()
+        .unwrap_or_else(|| panic!("needs the real servers: run `cargo xtask conform aggregator`"));
     assert!(state.exists(), "{}", state.display());
     let cluster = Cluster::referee_or_plane();
     let namespace = cluster.genuine_namespace().unwrap_or_default().to_owned();

@@ -45,7 +45,7 @@ struct Change {
 impl Stage {
     fn enter() -> Self {
         let file = genuine::state_file();
-        let file = file.expect("needs the genuine servers: run `cargo xtask conform native`");
+        let file = file.expect("needs the real servers: run `cargo xtask conform native`");
         let this = Self {
             cluster: Cluster::referee_or_plane(),
             state: serde_json::from_str(&std::fs::read_to_string(file).unwrap()).unwrap(),

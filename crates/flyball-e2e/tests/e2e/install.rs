@@ -27,7 +27,7 @@ fn tools() -> PathBuf {
 
 fn cluster() -> Cluster {
     let state = genuine::state_file()
-        .unwrap_or_else(|| panic!("needs the genuine servers: run `cargo xtask conform install`"));
+        .unwrap_or_else(|| panic!("needs the real servers: run `cargo xtask conform install`"));
     Cluster::referee_without_pods(&state)
 }
 

@@ -31,7 +31,7 @@ fn on_the_genuine_servers() -> Reader {
     let is_genuine = cluster.genuine_namespace().is_some();
     assert!(
         is_genuine,
-        "needs the genuine servers: run `cargo xtask conform manual`"
+        "needs the real servers: run `cargo xtask conform manual`"
     );
     Reader::new(cluster)
 }

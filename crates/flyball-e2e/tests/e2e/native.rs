@@ -10,7 +10,7 @@ use crate::sync_period::{ON, Place};
 fn annotations_set_the_sync_period_on_a_server_without_the_field() {
     assert!(
         genuine::state_file().is_some(),
-        "needs the genuine servers: run `cargo xtask conform native`"
+        "needs the real servers: run `cargo xtask conform native`"
     );
     let cluster = Cluster::referee_or_plane();
     let _metrics = serve(&cluster);

@@ -45,7 +45,7 @@ impl Scene {
     /// The controller has scaled once when this returns.
     fn start() -> Self {
         let state = genuine::state_file()
-            .expect("needs the genuine servers: run `cargo xtask conform outages`");
+            .expect("needs the real servers: run `cargo xtask conform outages`");
         let cluster = Cluster::referee_without_pods(&state);
         let namespace = cluster.genuine_namespace().unwrap().to_owned();
         let credentials = Credentials::new("first");

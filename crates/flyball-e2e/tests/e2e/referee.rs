@@ -1,4 +1,4 @@
-//! `flyball explain` beside the upstream controller. `tools/referee` compares the answers with its recorded syncs.
+//! `flyball explain` alongside the upstream controller. `tools/referee` compares the answers with its recorded syncs.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;

@@ -77,7 +77,7 @@ const SMALLER: &str = r#"{"spec":{"minReplicas":1,"maxReplicas":2}}"#;
 fn prepared() -> (Cluster, Process) {
     assert!(
         genuine::state_file().is_some(),
-        "needs the genuine servers: run `cargo xtask conform native`"
+        "needs the real servers: run `cargo xtask conform native`"
     );
     let cluster = Cluster::referee_or_plane();
     let metrics = serve(&cluster);

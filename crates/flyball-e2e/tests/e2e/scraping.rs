@@ -31,7 +31,7 @@ impl Scene {
     fn new() -> Self {
         static DEFINED: Once = Once::new();
         let state = genuine::state_file()
-            .expect("needs the genuine servers: run `cargo xtask conform scraping`");
+            .expect("needs the real servers: run `cargo xtask conform scraping`");
         let cluster = Cluster::referee_without_pods(&state);
         DEFINED.call_once(|| {
             std::fs::write(cluster.path("definition"), DEFINITION).unwrap();

@@ -132,7 +132,7 @@ fn target(metric: &MetricView<'_>) -> Option<i64> {
     Some(metric.first?.target.max(1))
 }
 
-/// A step that people would take: 1 %, 1 Mi, one task.
+/// A step that people would take: 1%, 1 Mi, one task.
 fn step(metric: &MetricView<'_>, present: i64) -> i64 {
     if metric.is_utilization() {
         return 1;

@@ -35,7 +35,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
                     policy.period_seconds,
                     subject.max()
                 ),
-                // 100 % in a short period is the default and says that there is no limit.
+                // 100% in a short period is the default and says that there is no limit.
                 "Percent" if policy.value >= 100 && policy.period_seconds > 60 => format!(
                     "{}% per {} s limit nothing: all pods can go in the first sync",
                     policy.value, policy.period_seconds

@@ -1,4 +1,4 @@
-//! A utilization target is below 20 %.
+//! A utilization target is below 20%.
 
 use super::{Check, Rule, Severity, Subject, Violation};
 

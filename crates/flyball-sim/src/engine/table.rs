@@ -92,7 +92,7 @@ impl Variation {
 }
 
 impl Table {
-    /// The load on another day. Each minute also differs by up to 5 % of its own values.
+    /// The load on another day. Each minute also differs by up to 5% of its own values.
     pub(crate) fn like(&self, variation: Variation) -> Self {
         let value = |index: usize| {
             let earlier = index.saturating_sub(variation.delay.into());

@@ -165,7 +165,7 @@ impl World {
 }
 
 impl World {
-    /// A copy with loads that differ by up to 5 % of their largest value in each minute.
+    /// A copy with loads that differ by up to 5% of their largest value in each minute.
     #[must_use]
     pub fn varied(&self, seed: u64) -> Self {
         let mut copy = self.clone();

@@ -136,9 +136,9 @@ pub struct FiguresReport {
     pub seconds_above_target: i64,
     /// The highest load per ready pod, in percent of its request.
     pub peak_percent: f64,
-    /// The load per ready pod that was not exceeded in 50 % of the seconds.
+    /// The load per ready pod that was not exceeded in 50% of the seconds.
     pub median_percent: Option<f64>,
-    /// The load per ready pod that was not exceeded in 95 % of the seconds.
+    /// The load per ready pod that was not exceeded in 95% of the seconds.
     pub p95_percent: Option<f64>,
     /// The number of pods, summed over all seconds.
     pub pod_seconds: i64,

@@ -108,7 +108,7 @@ impl Advice {
     }
 }
 
-/// Removes changes if all of them together improve cost and overload by less than 1 % of today's
+/// Removes changes if all of them together improve cost and overload by less than 1% of today's
 /// values. Fewer changes are easier to understand.
 fn trimmed(problem: &Problem, setting: Setting, today: Score) -> Setting {
     let whole = problem.score(&setting);

@@ -71,7 +71,7 @@ fn recommended_settings_also_hold_on_a_slightly_different_evening() {
     assert!(run.figures.flaps <= 3, "{:?}", advice.taken.set);
 }
 
-/// The pods request a fifth of what they may use, so a good target is far above 100 %.
+/// The pods request a fifth of what they may use, so a good target is far above 100%.
 #[test]
 fn a_target_above_the_request_is_tried_up_to_the_limit() {
     let load = json!({"cpu": {"steps": [[0, 2], [300, 6], [1200, 2]]}});

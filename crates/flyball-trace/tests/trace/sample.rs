@@ -38,7 +38,7 @@ fn queue() -> Metric {
     metric(source, TargetKind::AverageValue)
 }
 
-/// Utilization of 80 %, or an average of 1500m.
+/// Utilization of 80%, or an average of 1500m.
 fn metric(source: Source, kind: TargetKind) -> Metric {
     let utilization = kind == TargetKind::Utilization;
     let target = Target {
@@ -67,7 +67,7 @@ pub(crate) fn policy(metrics: Vec<Metric>) -> Policy {
     }
 }
 
-/// A Deployment with 4 replicas and a cpu target of 80 %. Each number in `usage` is the usage of
+/// A Deployment with 4 replicas and a cpu target of 80%. Each number in `usage` is the usage of
 /// one pod in thousandths of a cpu.
 pub(crate) fn measured(replicas: i32, usage: &[i64]) -> Sync {
     let facts: Vec<PodFacts> = (0..usage.len()).map(|i| pod(&format!("web-{i}"))).collect();

@@ -30,7 +30,7 @@ pub(crate) struct Additions {
     pub(crate) marker: Option<Marker>,
     /// `--keep-history`
     pub(crate) keeper: Option<Keeper>,
-    /// For the options of the HPAs of KEDA.
+    /// For the options of the KEDA HPAs.
     pub(crate) scaled_objects: ScaledObjects,
     /// For the warnings about annotations.
     pub(crate) reminders: Reminders,

@@ -20,7 +20,7 @@ impl Release {
     pub(super) fn install(values: &str) -> Self {
         static TWINS: Once = Once::new();
         let state = genuine::state_file().unwrap_or_else(|| {
-            panic!("needs the genuine servers: run `cargo xtask conform idle-pods`")
+            panic!("needs the real servers: run `cargo xtask conform idle-pods`")
         });
         let cluster = Cluster::referee_without_pods(&state);
         jobs::serve(&cluster);

@@ -1,4 +1,4 @@
-//! `flyball adopt` beside the upstream autoscaler, with RBAC: however it ends, an autoscaler is left that works.
+//! `flyball adopt` alongside the upstream autoscaler, with RBAC: however it ends, an autoscaler is left that works.
 
 use std::cell::Cell;
 use std::path::{Path, PathBuf};

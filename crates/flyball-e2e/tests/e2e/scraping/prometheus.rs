@@ -95,7 +95,7 @@ fn number(value: &Value) -> Option<f64> {
         .or_else(|| text.parse().ok())
 }
 
-/// Two scrapers see a counter at different times, so only their rates may differ, by 2 %.
+/// Two scrapers see a counter at different times, so only their rates may differ, by 2%.
 #[test]
 fn an_autoscaler_gets_the_values_that_prometheus_gets_from_the_same_pod() {
     let (scene, pods) = (Scene::new(), exporter());

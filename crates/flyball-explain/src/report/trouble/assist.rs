@@ -1,4 +1,4 @@
-//! What a short sync period does beside the built-in controller. Only events show that `--assist` runs.
+//! What a short sync period does alongside the built-in controller. Only events show that `--assist` runs.
 
 use flyball_bridge::assist::{ASSISTED, FAILED, LIMITED};
 

@@ -80,7 +80,7 @@ pub enum Basis {
     Given,
     /// The limits of the containers.
     Limit,
-    /// 80 % of the limits, for recorded usage.
+    /// 80% of the limits, for recorded usage.
     NearLimit,
     /// The requests. A pod may well be able to use more.
     Request,

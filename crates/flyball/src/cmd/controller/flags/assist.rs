@@ -1,4 +1,4 @@
-//! The flag that makes `flyball controller` work beside the built-in controller, and not in its place.
+//! The flag that makes `flyball controller` work alongside the built-in controller, and not in its place.
 
 use flyball_controller::run::Way;
 
