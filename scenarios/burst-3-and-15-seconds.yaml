@@ -27,7 +27,6 @@ workloads:
     kind: HorizontalPodAutoscaler
     metadata:
       name: slow
-      annotations: {autoscaling.flyball.dev/sync-period-seconds: "15"}
     spec:
       scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: slow}
       minReplicas: 3

@@ -5,7 +5,7 @@
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers]
   verbs: [list, watch]
-# Reads the options of KEDA's autoscalers from their ScaledObjects. Without KEDA it is not used.
+# Reads the options of KEDA HPAs from their ScaledObjects. Without KEDA it is not used.
 - apiGroups: [keda.sh]
   resources: [scaledobjects]
   verbs: [list, watch]
@@ -40,7 +40,7 @@
 - apiGroups: [autoscaling.flyball.dev]
   resources: [horizontalpodautoscalers/status]
   verbs: [update]
-# Reads the options of KEDA's autoscalers from their ScaledObjects. Without KEDA it is not used.
+# Reads the options of KEDA HPAs from their ScaledObjects. Without KEDA it is not used.
 - apiGroups: [keda.sh]
   resources: [scaledobjects]
   verbs: [list, watch]
@@ -79,7 +79,7 @@
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers/status]
   verbs: [update]
-# Reads the options of KEDA's autoscalers from their ScaledObjects. Without KEDA it is not used.
+# Reads the options of KEDA HPAs from their ScaledObjects. Without KEDA it is not used.
 - apiGroups: [keda.sh]
   resources: [scaledobjects]
   verbs: [list, watch]

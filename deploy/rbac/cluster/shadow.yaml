@@ -18,7 +18,7 @@ rules:
 - apiGroups: [autoscaling.flyball.dev]
   resources: [horizontalpodautoscalers]
   verbs: [list, watch]
-# Reads the options of KEDA's autoscalers from their ScaledObjects. Without KEDA it is not used.
+# Reads the options of KEDA HPAs from their ScaledObjects. Without KEDA it is not used.
 - apiGroups: [keda.sh]
   resources: [scaledobjects]
   verbs: [list, watch]

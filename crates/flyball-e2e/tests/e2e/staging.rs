@@ -55,6 +55,18 @@ fn a_scenario_runs_on_a_plane_and_again_after_a_restart() {
 }
 
 #[test]
+fn with_changes_the_first_line_is_a_scaling_action_with_its_time() {
+    let mut cluster = Cluster::empty();
+    cluster.start(&["up", "--changes"]);
+    let line = cluster.process().line();
+    let (time, action) = line.split_once("  ").unwrap();
+    assert!(action.starts_with("web 2 -> "), "{line}");
+    let (minutes, seconds) = time.split_once(':').unwrap();
+    let [minutes, seconds] = [minutes, seconds].map(|part| part.parse::<u32>().unwrap());
+    assert!((1..600).contains(&(60 * minutes + seconds)), "{line}");
+}
+
+#[test]
 fn the_error_names_the_place_of_a_mistake_in_a_scenario_and_nothing_starts() {
     let folder = tempfile::tempdir().unwrap();
     let text = std::fs::read_to_string(

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, io};
 
-use flyball_clock::Clock;
+use flyball_clock::{Clock, UnixMs};
 use flyball_cluster::{Cluster, ClusterError, collect, lease, staging};
 use flyball_controller::admin::Readers;
 use flyball_controller::api_client::Rate;
@@ -18,7 +18,8 @@ use flyball_controller::transport::Transport;
 use flyball_core::release::Release;
 use flyball_panel::Live;
 use flyball_plane::Plane;
-use flyball_sim::Scenario;
+use flyball_sim::{Scenario, Second};
+use flyball_trace::record::Action;
 use flyball_trace::{DecisionRecord, text};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
@@ -51,6 +52,10 @@ pub(crate) struct Args {
     /// Run this scenario instead of the sample: its workloads, its loads, its autoscalers and its controller's flags
     #[arg(long, value_name = "FILE")]
     scenario: Option<PathBuf>,
+
+    /// Print only scale-ups and scale-downs, each with the time since the start
+    #[arg(long)]
+    changes: bool,
 
     /// Verbosity of the log on stderr, as in kube-controller-manager
     #[arg(short, long, default_value_t = 0, value_name = "N")]
@@ -97,6 +102,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     // Before others can connect, because a controller may be waiting for this plane.
     let _lease = lease::hold(cluster.clone(), leader::LEASE).await;
     let mut serving = tokio::spawn(plane.serve(listener));
+    let changes_since = args.changes.then(|| clock.now_ms());
     let story = populate(&cluster, &clock, scenario.as_ref()).await?;
     let live_panel = LivePanel::listen(&folder, args.panel_port, (cluster, clock.now_ms())).await?;
     let metrics = socket::listen_again(&folder.join("metrics-port"), args.metrics_port).await?;
@@ -134,7 +140,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         ended = &mut serving => ended.map_err(crate::CommandError::from).and_then(|e| Ok(e?)),
         ended = &mut showing => ended.map_err(crate::CommandError::from).and_then(|e| Ok(e?)),
         ended = &mut scaling => ended.map_err(crate::CommandError::from).and_then(|e| e.map(drop)),
-        closed = print(decisions) => Err(closed.into()),
+        closed = print(decisions, changes_since) => Err(closed.into()),
     };
     end.cancel();
     if !scaling.is_finished() {
@@ -185,10 +191,26 @@ async fn populate(
     Ok(story)
 }
 
-/// Prints each decision. Returns only if the output was closed.
-async fn print(mut decisions: mpsc::Receiver<DecisionRecord>) -> io::Error {
+/// Prints each decision, or only the scaling actions with their time since `changes_since`. Returns only if the output was closed.
+async fn print(
+    mut decisions: mpsc::Receiver<DecisionRecord>,
+    changes_since: Option<UnixMs>,
+) -> io::Error {
     while let Some(record) = decisions.recv().await {
-        if let Err(closed) = output::data(output::harmless(&text::line(&record).to_string())) {
+        let line = match changes_since {
+            None => text::line(&record).to_string(),
+            Some(_) if record.action == Action::None => continue,
+            Some(start_ms) => {
+                let second =
+                    Second::try_from((record.at_ms - start_ms) / 1000).unwrap_or(Second::MAX);
+                format!(
+                    "{}  {}",
+                    flyball_sim::text::clock(second),
+                    text::line(&record)
+                )
+            }
+        };
+        if let Err(closed) = output::data(output::harmless(&line)) {
             return closed;
         }
     }
