@@ -162,10 +162,7 @@ fn a_third_of_a_hundred_is_no_quantity_with_a_fraction() {
     let metrics = json!([external("letters", &json!({}), "30")]);
     let run = run("5m", workload("office", [3, 1, 3], &load, &metrics));
     let line = &run.syncs[0].text;
-    assert!(
-        line.contains("33.333 of 30") || line.contains("33334m of 30"),
-        "{line}"
-    );
+    assert!(line.contains("33.333 (target 30)"), "{line}");
 }
 
 #[test]

@@ -175,7 +175,13 @@ fn a_simulation_ignores_a_tolerance_that_the_release_drops() {
         hpa(&json!({"behavior": {"scaleUp": {"tolerance": "0.02"}}})),
         deployment(),
     ];
-    let simulated = |flags: &str| ran(&format!("simulate FILE --load 3440m {flags}"), &objects).1;
+    let simulated = |flags: &str| {
+        ran(
+            &format!("simulate FILE --load 3440m --log changes {flags}"),
+            &objects,
+        )
+        .1
+    };
     let (old, new) = (
         simulated("--kube-version 1.34.3"),
         simulated("--profile 1.35"),

@@ -308,7 +308,7 @@ async fn a_decision_has_its_steps_and_a_run_its_table() {
     let shown = ask("/api/decision", &question).await;
     assert_eq!(
         shown["line"],
-        json!("web 4 -> 5  cpu 90% of 80%: above target")
+        json!("web 4 -> 5  CPU is at 90% (target 80%): above target")
     );
     assert_eq!(
         shown["steps"].as_array().unwrap().last().unwrap(),
