@@ -182,7 +182,8 @@ fn a_long_run_prints_its_summary_with_the_times_of_the_export() {
         messages.contains("assuming the delays of metrics-server"),
         "{messages}"
     );
-    let (_, out, messages) = files.ran("simulate web.yaml --load load.csv --log all --no-delays");
+    let (_, out, messages) =
+        files.ran("simulate web.yaml --load load.csv --details --log all --no-delays");
     assert!(out.contains("\n2026-03-02 12:00:15 ") && out.contains("scrape 0 s"));
     assert!(!messages.contains("delays"), "{messages}");
 }
@@ -316,7 +317,7 @@ fn a_cron_trigger_follows_the_times_of_the_export() {
     let cron = "  - {type: cron, metadata: {timezone: Etc/UTC, start: 30 6 * * *, end: 0 9 * * *, desiredReplicas: '4'}}\n";
     let files = Files::new(&format!("{SCALED_OBJECT}{cron}"));
     files.export(3600, 60, |_| 0.1);
-    let out = files.out("simulate web.yaml --load load.csv");
+    let out = files.out("simulate web.yaml --load load.csv --log changes");
     let growth = out.lines().find(|line| line.contains("2 -> 4"));
     assert!(growth.unwrap().starts_with("2026-03-02 06:30:"), "{out}");
 }

@@ -10,7 +10,7 @@ const COMMANDS: [(&str, &str); 8] = [
     ("explain", "shop/web"),
     ("explain web -o json", "shop/web"),
     ("bundle web", "namespace: shop"),
-    ("doctor", "1 target"),
+    ("doctor", "the replicas of deployment/web"),
     ("capacity", "1 / 15 s"),
     ("lint --live", "request-missing"),
     ("adopt --all --dry-run", "hpa/web in shop"),

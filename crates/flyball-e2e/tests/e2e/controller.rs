@@ -118,11 +118,11 @@ fn its_decisions_can_be_computed_again_and_with_other_settings() {
         let is_there = events.contains("Explained") && events.contains("shop stays at 5: ");
         is_there.then(|| events.clone()).ok_or(events)
     });
-    assert!(events.contains(" -> 5  cpu "), "{events}");
+    assert!(events.contains(" -> 5  CPU "), "{events}");
     let address = format!("http://{}", admin_address(&controller).unwrap());
     let (code, recent, error) = run(flyball().args(["timeline", &address]));
     assert_eq!(code, Some(0), "{error}");
-    assert!(recent.contains(" -> 5  cpu "), "{recent}");
+    assert!(recent.contains(" -> 5  CPU "), "{recent}");
 
     // The last line of the file may be half written while the controller runs.
     controller.signal("TERM");

@@ -193,7 +193,7 @@ fn errors_are_reported_with_the_messages_on_the_page() {
     ] {
         assert!(scenario.contains(right), "{right}");
         fs::write(&file, scenario.replace(right, wrong)).unwrap();
-        let (code, out, err) = run(flyball().arg("simulate").arg(&file));
+        let (code, out, err) = run(flyball().args(["simulate", "--details"]).arg(&file));
         assert_eq!(code, Some(0), "{err}");
         assert!(out.contains(said), "{said:?} is not in:\n{out}");
         assert!(page.contains(shown), "{shown:?} is not on the page");

@@ -74,7 +74,10 @@ fn command(folder: &TempDir, line: &str) -> (Option<i32>, String, String) {
 
 /// The exit code, and everything that is printed.
 fn simulated(scenario: &str, load: &str) -> (Option<i32>, String) {
-    let (code, out, messages) = command(&saved(scenario, load), "simulate web.yaml --log none");
+    let (code, out, messages) = command(
+        &saved(scenario, load),
+        "simulate web.yaml --details --log none",
+    );
     (code, messages + &out)
 }
 
