@@ -44,6 +44,7 @@ const PROBE_AFTER: Duration = Duration::from_secs(15);
 const PROBE_EVERY: Duration = Duration::from_secs(5);
 const PROBES: u32 = 4;
 /// How long TCP waits until sent data is acknowledged.
+#[cfg(target_os = "linux")]
 const UNCONFIRMED_LIMIT: Duration = Duration::from_secs(35);
 /// How long an unused connection is kept, as in Go.
 const IDLE_LIMIT: Duration = Duration::from_secs(90);
