@@ -211,6 +211,7 @@ fn reasons() -> String {
     format!(
         "# Reasons\n\n## Why it did not scale\n\n\
         The log, `flyball up`, the simulator and decision records name the first of these reasons that a sync meets.\n\n{holds}\n\
+        If an [option](../options.md) keeps the replica count, the reason is `option-paused`, `option-schedule`, `option-fallback` or `option-busy-pods`.\n\n\
         ## Conditions and events\n\n`kubectl describe hpa` shows these reasons.\n\n{conditions}\n{OWN_REASONS}"
     )
 }
