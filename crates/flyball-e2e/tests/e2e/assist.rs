@@ -198,3 +198,13 @@ fn a_simulation_has_the_syncs_of_the_built_in_controller_and_two_for_a_wake() {
     let seconds: Vec<_> = fast.map(|row| row[second]).take(7).collect();
     assert_eq!(seconds, ["0", "15", "30", "36", "39", "45", "60"]);
 }
+
+#[test]
+fn the_time_without_assist_mode_ignores_a_period_in_the_spec() {
+    let mut command = flyball();
+    command.args(["simulate", "burst-3-and-15-seconds", "--assist"]);
+    command.args(["--set", "workloads[0].hpa.spec.syncPeriodSeconds=3"]);
+    let (_, out, errors) = run(&mut command);
+    let gain = "slow: time to react is 2 s with assist mode, and 11 s without";
+    assert!(out.contains(gain), "{out}{errors}");
+}
