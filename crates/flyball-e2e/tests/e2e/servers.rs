@@ -1,4 +1,4 @@
-//! The real servers as processes that a test can end and start again. Their ids are in the file `pids` beside the state file.
+//! The real servers as processes that a test can end and start again. Their ids are in the file `pids` next to the state file.
 
 use std::fs::{self, File};
 use std::os::unix::process::CommandExt as _;
