@@ -72,6 +72,7 @@ pub(crate) struct Args {
 
     /// Which autoscalers it handles: `native` (autoscaling/v2), `twin` (autoscaling.flyball.dev/v2) or both
     #[arg(long, value_name = "KIND,...", default_value = "native", value_delimiter = ',', value_parser = kind)]
+    #[arg(default_value_if("mode", "twin", "twin"))]
     kinds: Vec<Kind>,
 
     /// Handle only the autoscalers of these namespaces, and read nothing outside them: a Role in each is enough
@@ -251,7 +252,10 @@ impl Args {
     fn apply_mode(&mut self) -> Result<(), UsageError> {
         match self.mode {
             ModeName::Assist => _ = self.assist.assist.get_or_insert(Way::Wake),
-            ModeName::Twin if self.kinds == [Kind::Native] => self.kinds = vec![Kind::Twin],
+            ModeName::Twin if !self.kinds.contains(&Kind::Twin) => {
+                let why = "--mode=twin scales twins, but --kinds=native leaves them out; remove one of the two flags";
+                return Err(UsageError(why.to_owned()));
+            }
             ModeName::Replace => self.take_over = true,
             ModeName::Twin | ModeName::Shadow | ModeName::Act => {}
         }
@@ -379,7 +383,11 @@ mod tests {
             assert_eq!(applied(mode).unwrap(), applied(flags).unwrap());
             assert_ne!(applied(mode), applied("--mode=act"));
         }
-        for line in ["--mode=shadow --assist", "--mode=assist --take-over"] {
+        for line in [
+            "--mode=shadow --assist",
+            "--mode=assist --take-over",
+            "--mode=twin --kinds=native",
+        ] {
             assert!(applied(line).is_err(), "{line}");
         }
     }
