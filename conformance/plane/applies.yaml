@@ -1,5 +1,5 @@
 # Kinds for random sequences of server-side applies. A configuration is the object with some of the parts or, unless `whole` is
-# set, only a part. All objects are valid, because the plane does not check everything, for example the volumes of pods.
+# set, only a part. All objects are valid, because the embedded API server does not check everything, for example the volumes of pods.
 - path: /api/v1/namespaces/{ns}/configmaps
   object: {apiVersion: v1, kind: ConfigMap}
   parts:

@@ -1,6 +1,6 @@
 # Why some combinations of verb, kind and outcome have no request.
 - outcomes: ["410"]
-  reason: A resourceVersion expires by its age or by the number of later changes. A script can cause neither; the plane's own tests do.
+  reason: A resourceVersion expires by its age or by the number of later changes. A script can cause neither; the embedded API server's own tests do.
 - outcomes: ["405"]
   reason: Whether a method is allowed depends on the path and not on the verb; a method that is not allowed is counted as the most similar verb.
 - outcomes: ["409"]
@@ -51,4 +51,4 @@
   - validatingadmissionpolicies.admissionregistration.k8s.io
   - validatingadmissionpolicybindings.admissionregistration.k8s.io
   - apiservices.apiregistration.k8s.io
-  reason: No autoscaler reads them, so the plane checks only the published schema; scripts compare the stored objects.
+  reason: No autoscaler reads them, so the embedded API server checks only the published schema; scripts compare the stored objects.

@@ -5,7 +5,7 @@
   requests: [/pods/]
   after: (allow it to be set to 1 if it was previously negative)
 - id: upstream-panics
-  reason: Upstream panics on a strategic patch whose merge key is a map or a list, and closes the connection; the plane returns an error.
+  reason: Upstream panics on a strategic patch whose merge key is a map or a list, and closes the connection; the embedded API server returns an error.
   requests: [PATCH]
   having: '"status":0'
   answer: true

@@ -40,13 +40,13 @@ enum Asks {
     Tests(&'static [&'static str]),
 }
 
-/// The same requests to the real kube-apiserver and to the plane.
+/// The same requests to the real kube-apiserver and to the embedded API server.
 pub(crate) const PLANE: Referee = Referee {
     asks: Asks::Conform("plane"),
     controllers: "",
 };
 
-/// The same objects for the real kube-controller-manager and for the plane's workload controllers.
+/// The same objects for the real kube-controller-manager and for the embedded API server's workload controllers.
 pub(crate) const CONTROLLERS: Referee = Referee {
     asks: Asks::Conform("controllers"),
     controllers: "deployment-controller,replicaset-controller,statefulset-controller,\
@@ -54,7 +54,7 @@ pub(crate) const CONTROLLERS: Referee = Referee {
         serviceaccount-controller",
 };
 
-/// The transcripts of stock kubectl, which other tests compare with the plane.
+/// The transcripts of stock kubectl, which other tests compare with the embedded API server.
 pub(crate) const KUBECTL: Referee = Referee {
     asks: Asks::Tests(&["transcript::"]),
     controllers: "deployment-controller,replicaset-controller,statefulset-controller,\

@@ -21,7 +21,7 @@ struct Random {
     scripts: &'static str,
     /// Those for the workload controllers.
     fates: &'static str,
-    /// Scenarios for both engines of the simulator. The plane needs almost a second of one processor for each.
+    /// Scenarios for both engines of the simulator. The embedded API server needs almost a second of one processor for each.
     worlds: &'static str,
 }
 

@@ -1,4 +1,4 @@
-//! Compares the plane's workload controllers with the real kube-controller-manager: both sides
+//! Compares the embedded API server's workload controllers with the real kube-controller-manager: both sides
 //! get the same requests and must end with the same objects.
 //!
 //! # What is compared
@@ -12,7 +12,7 @@
 //! # Who replaces the kubelet
 //!
 //! Neither side has a kubelet. On the real side run etcd, kube-apiserver and
-//! kube-controller-manager; on ours the plane with all its controllers except the one that runs
+//! kube-controller-manager; on ours the embedded API server with all its controllers except the one that runs
 //! pods (`Controllers::WithoutPodLife`). So pods stay Pending, and deleted pods stay, until the
 //! runner sends the requests of a kubelet ([`kubelet`]), the same on both sides. It does so only
 //! when both sides have settled in the same state, so that it chooses the same pods. If a script

@@ -1,4 +1,4 @@
-//! Compares the plane with the real kube-apiserver: both get the same requests and must return
+//! Compares the embedded API server with the real kube-apiserver: both get the same requests and must return
 //! the same responses. `conformance/plane/FORMAT.md` describes the scripts. There are no written
 //! expectations: the real server's response is the expectation.
 

@@ -19,7 +19,7 @@ use serde_json::json;
 use crate::processors;
 use crate::report::{Tally, Verdict};
 
-/// The longest time that is compared: an hour is twelve times the longest default window, and takes the plane only seconds.
+/// The longest time that is compared: an hour is twelve times the longest default window, and takes the embedded API server only seconds.
 const DURATION_MAX: Seconds = Seconds(3600);
 
 /// A scenario to compare.
@@ -132,7 +132,7 @@ fn compare(scenario: &Scenario) -> Result<Verdict> {
     Ok(Verdict::Passed)
 }
 
-/// Times in whole seconds: on the plane a sync runs some milliseconds after the full second, and the API stores only seconds.
+/// Times in whole seconds: on the embedded API server a sync runs some milliseconds after the full second, and the API stores only seconds.
 fn timeless(mut record: DecisionRecord) -> DecisionRecord {
     let cut = |at_ms: &mut i64| *at_ms = at_ms.div_euclid(1000) * 1000;
     cut(&mut record.at_ms);

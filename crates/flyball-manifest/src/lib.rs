@@ -1,5 +1,5 @@
 //! Reads manifests for every command, and validates and converts their HorizontalPodAutoscalers with the decoder,
-//! defaults and rules of the plane. It reports the problems that an API server would report, but all at once, each with
+//! defaults and rules of the embedded API server. It reports the problems that an API server would report, but all at once, each with
 //! its place and what to do.
 //!
 //! `stream` splits a file into documents, `node` parses one, and `objects` lists what they contain. No other crate may

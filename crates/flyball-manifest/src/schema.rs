@@ -1,4 +1,4 @@
-//! The types that the plane serves: fields, formats, merge keys, defaults. They are read once from
+//! The types that the embedded API server serves: fields, formats, merge keys, defaults. They are read once from
 //! the generated `definitions.json` and `go_types.json` and the hand-written `metrics.json` and
 //! `proposed.json`. The schemas of custom resources are in their definitions.
 

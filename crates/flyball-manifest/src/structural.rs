@@ -1,5 +1,5 @@
 //! Applies the schema of a CustomResourceDefinition to an object: removes unknown fields, sets
-//! defaults, and validates. Source: apiextensions apiserver/schema. CEL rules are in the plane.
+//! defaults, and validates. Source: apiextensions apiserver/schema. CEL rules are in the embedded API server.
 
 use flyball_api::InputError;
 use flyball_api::object;

@@ -66,7 +66,7 @@ impl Change<'_> {
         self.object.or(self.old).unwrap_or(&Value::Null)
     }
 
-    /// The API version of the request; for the plane's own changes, the stored one.
+    /// The API version of the request; for the embedded API server's own changes, the stored one.
     fn version(&self) -> &str {
         match self.asked.version {
             "" => self

@@ -1,7 +1,7 @@
 //! Server-side apply, and the record of who has set which fields (`metadata.managedFields`). Source: apimachinery
 //! `util/managedfields`, structured-merge-diff `merge/update.go`.
 //!
-//! Every write by a client is recorded, from the creation of an object. What the plane's own controllers create is recorded
+//! Every write by a client is recorded, from the creation of an object. What the embedded API server's own controllers create is recorded
 //! from the first apply on; what it had until then belongs to `before-first-apply`, as for objects that upstream does not
 //! record from the start.
 

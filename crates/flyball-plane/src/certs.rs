@@ -1,4 +1,4 @@
-//! The plane's certificates: a certificate authority and a server certificate for loopback. They
+//! The embedded API server's certificates: a certificate authority and a server certificate for loopback. They
 //! are created once and stored beside the objects, so that an old kubeconfig still works.
 
 use std::fs;

@@ -24,7 +24,7 @@ pub(crate) const FINALIZER: &str = "customresourcecleanup.apiextensions.k8s.io";
 /// How many objects are deleted before other definitions are processed.
 const DELETIONS_MAX: usize = 500;
 
-/// Processes definitions until the plane stops.
+/// Processes definitions until the embedded API server stops.
 pub(crate) async fn run(api: Arc<Api>) {
     let stopping = api.stopping.clone();
     let resource = ResourceName::from(DEFINITIONS);

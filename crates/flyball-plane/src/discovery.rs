@@ -236,7 +236,7 @@ impl Discovery {
     }
 }
 
-/// `/version`: the Kubernetes release that the plane follows.
+/// `/version`: the Kubernetes release that the embedded API server follows.
 pub(crate) fn version() -> Value {
     json!({
         "major": "1",

@@ -1,4 +1,4 @@
-//! The plane's random numbers for uids and name suffixes, from one seed. Secrets do not use it.
+//! The embedded API server's random numbers for uids and name suffixes, from one seed. Secrets do not use it.
 
 use std::sync::Mutex;
 

@@ -1,4 +1,4 @@
-//! The kinds that the plane serves, one file for each.
+//! The kinds that the embedded API server serves, one file for each.
 
 mod api_service;
 mod config_map;

@@ -1,6 +1,6 @@
 //! The three metrics APIs for another cluster. Its pods, nodes and workloads are mirrored in
 //! memory, the load model computes their usage, and the cluster's aggregator calls this server. The
-//! responses are the same as the plane's (`metrics_api`). The caller keeps [`Mirror`] up to date.
+//! responses are the same as the embedded API server's (`metrics_api`). The caller keeps [`Mirror`] up to date.
 //!
 //! # Who has access
 //!

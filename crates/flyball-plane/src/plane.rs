@@ -319,7 +319,7 @@ impl Plane {
     }
 
     /// Stops watches, listeners and controllers, and waits for them. Acknowledged changes are on
-    /// the disk already. The folder can be used again when the plane and its services are dropped.
+    /// the disk already. The folder can be used again when the embedded API server and its services are dropped.
     pub async fn shutdown(&self) {
         self.api.stopping.cancel();
         self.tasks.close();

@@ -343,7 +343,7 @@ impl Refusal {
         .retry_after(1)
     }
 
-    /// 500: an error of the plane itself.
+    /// 500: an error of the embedded API server itself.
     pub(crate) fn internal(why: impl std::fmt::Display) -> Self {
         let mut refusal = Self::plain(
             StatusCode::INTERNAL_SERVER_ERROR,

@@ -42,9 +42,9 @@ pub(crate) enum Mode {
 pub(crate) enum By {
     /// Whoever has the token.
     Client,
-    /// The controllers inside the plane.
+    /// The controllers inside the embedded API server.
     Controller,
-    /// The plane itself, for objects that it needs; policies are not checked.
+    /// The embedded API server itself, for objects that it needs; policies are not checked.
     Server,
 }
 
@@ -68,7 +68,7 @@ pub(crate) struct Asked<'a> {
 }
 
 impl Asked<'_> {
-    /// A change by the plane itself.
+    /// A change by the embedded API server itself.
     pub(crate) const fn by(by: By) -> Self {
         Self {
             mode: Mode::Commit,
@@ -213,7 +213,7 @@ fn revision_of(object: &Value) -> Result<Option<Revision>, Refusal> {
     }
 }
 
-/// The `managedFields` of `new`, which replaces `old`; null if nothing is recorded. Objects that the plane itself creates
+/// The `managedFields` of `new`, which replaces `old`; null if nothing is recorded. Objects that the embedded API server itself creates
 /// are recorded once they have been applied: there are many of them, and hardly anybody applies them.
 fn managed_fields(write: Write<'_>, asked: Asked<'_>, old: Option<&Value>, new: &Value) -> Value {
     match old {

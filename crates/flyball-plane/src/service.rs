@@ -1,4 +1,4 @@
-//! The plane as one `tower::Service`, without a socket. Whoever has it may do everything; only the
+//! The embedded API server as one `tower::Service`, without a socket. Whoever has it may do everything; only the
 //! listener checks the token (`auth`).
 
 use std::convert::Infallible;
@@ -29,7 +29,7 @@ const AUDIT_ID: HeaderName = HeaderName::from_static("audit-id");
 /// The subresources that have their own metrics.
 const SUBRESOURCES: [&str; 3] = ["status", "scale", "finalize"];
 
-/// The service. Cheap to clone; clones share the plane.
+/// The service. Cheap to clone; clones share the embedded API server.
 #[derive(Clone, Debug)]
 pub struct Service {
     api: Arc<Api>,

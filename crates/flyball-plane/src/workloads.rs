@@ -1,5 +1,5 @@
 //! Runs the workload controllers: passes changes to them, runs the steps that are due, and applies
-//! their writes, until the plane stops. It waits only for changes and for the clock, so it also
+//! their writes, until the embedded API server stops. It waits only for changes and for the clock, so it also
 //! runs in virtual time. `workload` has the steps.
 
 use std::collections::BTreeMap;
@@ -58,7 +58,7 @@ enum Stopped {
     Refused(Box<(Write, Refusal)>),
 }
 
-/// Runs the controllers until the plane stops.
+/// Runs the controllers until the embedded API server stops.
 pub(crate) async fn run(api: Arc<Api>, pods: Pods) {
     let stopping = api.stopping.clone();
     let mut changed = api.registry.store.subscribe_all();

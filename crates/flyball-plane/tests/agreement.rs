@@ -1,6 +1,6 @@
 //! `flyball validate`, a server with the manifest as autoscaling/v2, and one with the manifest as
 //! the twin (`deploy/crds`) must accept the same manifests. Error messages are not compared here.
-//! `flyball-conform` compares the plane with the real server.
+//! `flyball-conform` compares the embedded API server with the real server.
 #![expect(
     clippy::unwrap_used,
     reason = "a test that cannot go on fails by panicking"

@@ -1,4 +1,4 @@
-//! The plane over TLS on loopback, as kubectl and controllers reach it.
+//! The embedded API server over TLS on loopback, as kubectl and controllers reach it.
 
 use std::net::SocketAddr;
 use std::path::Path;

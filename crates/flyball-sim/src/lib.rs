@@ -7,7 +7,7 @@
 //!                     policies           └ fleet ─► readings ─► core::decide ─► fleet
 //! ```
 //!
-//! The life of pods and their load follow the rules of `flyball_world`, which the plane uses as
+//! The life of pods and their load follow the rules of `flyball_world`, which the embedded API server uses as
 //! well. A scenario therefore behaves the same here and in `flyball up`. This crate has no rules of
 //! the decision and reads no clock.
 //!

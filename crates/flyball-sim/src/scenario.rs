@@ -1,7 +1,8 @@
 //! A scenario: the manifests of workloads and their autoscalers, a load, and how pods and metrics
 //! behave. The simulator, `flyball tune`, the panel and `flyball up --scenario` all use it.
 //!
-//! The simulator and the plane use the same rules (`flyball_world`). The plane gets the settings as annotations of the Deployment.
+//! The simulator and the embedded API server use the same rules (`flyball_world`). The server gets the settings as annotations
+//! of the Deployment.
 //!
 //! Nothing here runs a simulation or opens a file: the caller passes a function that reads measured loads.
 

@@ -1,4 +1,4 @@
-//! Handovers with the plane and a controller, in virtual time.
+//! Handovers with the embedded API server and a controller, in virtual time.
 
 use std::sync::Arc;
 

@@ -11,7 +11,7 @@ use anyhow::{Context as _, Result, ensure};
 use serde::Deserialize;
 use serde_json::Value;
 
-/// With more, the plane would be a different product.
+/// With more, the embedded API server would be a different product.
 const ENTRIES_MAX: usize = 20;
 
 /// One intended difference.

@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 
 use crate::plane::dice::Dice;
 
-/// Fields that are not changed. Containers have many rules; the plane has only those that users
+/// Fields that are not changed. Containers have many rules; the embedded API server has only those that users
 /// meet, and each of them has a script.
 const WHOLE: [&str; 1] = ["containers"];
 

@@ -93,7 +93,7 @@ impl Seen {
         Some((uid, seen))
     }
 
-    /// Whether a newer resourceVersion may exist only because of something the plane does not keep:
+    /// Whether a newer resourceVersion may exist only because of something the embedded API server does not keep:
     /// `managedFields`, or defaults that upstream fills in when it reads an object and stores with
     /// the next write.
     fn is_all_of(&self, next: &Self) -> bool {
@@ -202,7 +202,7 @@ impl Normaliser {
     }
 
     /// Gives a resourceVersion the same number as the one before it if nothing else has changed
-    /// that the plane keeps.
+    /// that the embedded API server keeps.
     fn recognise(&mut self, fields: &Map<String, Value>) {
         let Some((uid, seen)) = Seen::of(fields) else {
             return;

@@ -100,7 +100,7 @@ impl Server {
     /// A plane in this process, in memory, on a port of loopback, with these controllers.
     ///
     /// # Errors
-    /// Those of the plane.
+    /// Those of the embedded API server.
     pub async fn plane(seed: u64, controllers: Controllers) -> Result<(Plane, Self)> {
         let config = Config {
             controllers,

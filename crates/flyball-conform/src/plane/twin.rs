@@ -1,6 +1,6 @@
 //! Compares the twin (`deploy/crds`) with the built-in kind. The real kube-apiserver gets the
 //! manifests of the validation vectors as both kinds. It must accept the same ones, fill in the
-//! same defaults, and refuse the others because of the same fields. The plane must treat the twin
+//! same defaults, and refuse the others because of the same fields. The embedded API server must treat the twin
 //! in the same way.
 
 use std::collections::BTreeSet;

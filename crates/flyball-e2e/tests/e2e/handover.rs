@@ -212,7 +212,7 @@ fn a_release_of_helm_3_keeps_the_size_once_the_server_applies_a_chart_without_on
 #[test]
 fn helm_installs_upgrades_and_removes_the_projects_own_chart() {
     let cluster = Cluster::plane();
-    // The hook that returns twins is a Job, and the plane runs none.
+    // The hook that returns twins is a Job, and the embedded API server runs none.
     let options = "deploy/chart --set image.repository=example/flyball,networkPolicy.enabled=true,returnTwins=false";
     let notes = helm_ok(
         &cluster,

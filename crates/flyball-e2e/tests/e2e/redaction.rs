@@ -111,7 +111,7 @@ fn is_suffix(text: &str) -> bool {
             .all(|b| b"bcdfghjklmnpqrstvwxz2456789".contains(&b))
 }
 
-/// The hash of a template in a name: up to ten letters and digits of the same alphabet. The plane's
+/// The hash of a template in a name: up to ten letters and digits of the same alphabet. The embedded API server's
 /// hashes differ from those of the upstream controllers, which depend on Go's memory layout.
 fn is_hash(text: &str) -> bool {
     (6..=10).contains(&text.len()) && text.bytes().all(|b| b"bcdf456789".contains(&b))

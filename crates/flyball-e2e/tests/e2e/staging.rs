@@ -1,4 +1,4 @@
-//! `flyball up --scenario`: the plane gets the objects of a scenario, its events happen there, and
+//! `flyball up --scenario`: the embedded API server gets the objects of a scenario, its events happen there, and
 //! happen again after a restart.
 
 use std::path::Path;

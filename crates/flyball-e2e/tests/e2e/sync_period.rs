@@ -80,7 +80,7 @@ impl Cluster {
         cluster
     }
 
-    /// Stops the plane and starts it with the same data and another flag.
+    /// Stops the embedded API server and starts it with the same data and another flag.
     fn serve_again_with(&mut self, flag: &str) {
         self.take_process().kill_9();
         self.start(&["plane", flag]);
@@ -133,7 +133,7 @@ impl Cluster {
         self.object(&format!("hpa {autoscaler}"))["spec"]["syncPeriodSeconds"].clone()
     }
 
-    /// A controller for the plane that prints every delay and decision on stdout, so that a test can wait for a line.
+    /// A controller for the embedded API server that prints every delay and decision on stdout, so that a test can wait for a line.
     pub(crate) fn controller_with(&self, period: &str, gate: &str) -> Process {
         self.controller_of("native", period, gate)
     }
@@ -201,7 +201,7 @@ fn the_global_period_is_used_while_the_gate_of_the_controller_is_off() {
     assert_eq!(cluster.period_of("web"), 3);
 }
 
-/// Switches the feature gates off and on again, once starting with the plane and once with the
+/// Switches the feature gates off and on again, once starting with the embedded API server and once with the
 /// controller, so that all combinations occur.
 #[test]
 fn a_stored_period_is_used_ignored_and_used_again_whichever_process_restarts_first() {

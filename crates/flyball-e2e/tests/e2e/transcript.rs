@@ -2,7 +2,7 @@
 //! `$` is followed by the expected output: stdout, then stderr, then the exit code if it is not 0.
 //! `UPDATE_EXPECT=1` records new outputs; read the difference in review.
 //!
-//! The same file is compared with the plane and, if `FLYBALL_GENUINE` is set (`genuine.rs`), with
+//! The same file is compared with the embedded API server and, if `FLYBALL_GENUINE` is set (`genuine.rs`), with
 //! the real servers.
 //!
 //! | line | meaning |
@@ -160,7 +160,7 @@ fn is_log(line: &str) -> bool {
 }
 
 /// A JSON object with sorted fields, because their order has no meaning, and without
-/// `managedFields`, which the plane does not keep. Other text is returned unchanged.
+/// `managedFields`, which the embedded API server does not keep. Other text is returned unchanged.
 fn sorted(text: &str) -> String {
     let Ok(mut value) = serde_json::from_str::<Value>(text) else {
         return text.to_owned();

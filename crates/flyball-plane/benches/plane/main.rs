@@ -1,4 +1,4 @@
-//! Measures the plane: `cargo bench -p flyball-plane`. `xtask/BENCHMARKS.md` has the results.
+//! Measures the embedded API server: `cargo bench -p flyball-plane`. `xtask/BENCHMARKS.md` has the results.
 //! Arguments choose parts; the last line of each part is its result. There are no limits, so a busy
 //! machine does not make it fail.
 

@@ -56,7 +56,7 @@ impl Strategy for Namespace {
 
     fn prepare_update(&self, object: &mut Value, old: &Value) {
         // The finalizers of the spec can only be changed through `finalize`. An exception is a
-        // namespace that is being deleted, because the plane's own controllers remove them with a
+        // namespace that is being deleted, because the embedded API server's own controllers remove them with a
         // normal update.
         if !object::is_being_deleted(old) {
             object::take_field(object, old, "spec");

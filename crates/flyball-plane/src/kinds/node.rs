@@ -1,4 +1,4 @@
-//! core/v1 Node. The plane has one, on which it simulates all pods. Source:
+//! core/v1 Node. The embedded API server has one, on which it simulates all pods. Source:
 //! registry/core/node/strategy.go.
 
 use flyball_api::time::{self, UnixMs};

@@ -142,7 +142,7 @@ fn token_volume(name: &str) -> Value {
     })
 }
 
-/// Sets the priority of the class, or zero if the class is not built in. The plane does not use it.
+/// Sets the priority of the class, or zero if the class is not built in. The embedded API server does not use it.
 fn priority(spec: &mut Map<String, Value>) {
     let class = spec.get("priorityClassName").and_then(Value::as_str);
     let known = CLASSES.iter().find(|(name, _)| Some(*name) == class);

@@ -30,7 +30,7 @@ pub(super) fn problems(pod: &Value, old: &Value) -> Vec<FieldError> {
 fn fixed(spec: &Value) -> Value {
     let mut spec = spec.clone();
     let fields = object::fields(&mut spec);
-    // Upstream sets the node with a binding. The plane's own pod controller uses an update.
+    // Upstream sets the node with a binding. The embedded API server's own pod controller uses an update.
     for field in ["activeDeadlineSeconds", "tolerations", "nodeName"] {
         fields.remove(field);
     }

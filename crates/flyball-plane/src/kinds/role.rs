@@ -1,5 +1,5 @@
 //! The four kinds of rbac.authorization.k8s.io/v1. They are only stored, because most charts have
-//! some; everybody with the plane's token may do everything. Source: registry/rbac,
+//! some; everybody with the embedded API server's token may do everything. Source: registry/rbac,
 //! apis/rbac/v1/defaults.go.
 
 use flyball_api::name;

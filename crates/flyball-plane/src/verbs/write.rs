@@ -125,7 +125,7 @@ impl Call {
         Ok(updated_answer(updated, warnings))
     }
 
-    /// The spec of a namespace changes only through `finalize`, except for the plane's own controllers.
+    /// The spec of a namespace changes only through `finalize`, except for the embedded API server's own controllers.
     pub(super) fn kept(&self, mut object: Value, current: Option<&Value>) -> Value {
         if let Some(current) = current.filter(|_| *self.kind.stored == *"namespaces") {
             object::take_field(&mut object, current, "spec");

@@ -1,4 +1,4 @@
-//! The plane through its service, in process and in virtual time.
+//! The embedded API server through its service, in process and in virtual time.
 
 mod application;
 mod applies;

@@ -1,4 +1,4 @@
-//! Admission policies and the plane's own fields and controllers, which a real server without
+//! Admission policies and the embedded API server's own fields and controllers, which a real server without
 //! controllers does not have. `conformance/plane/scripts/admissionregistration` compares the
 //! responses to clients.
 

@@ -244,7 +244,7 @@ pub(crate) fn autoscaler(bytes: &[u8]) {
             let period = object.pointer("/spec/syncPeriodSeconds");
             period.and_then(Value::as_f64)
         };
-        // The plane accepts what Go accepts, which is more than this parser does.
+        // The embedded API server accepts what Go accepts, which is more than this parser does.
         if let Ok(sent) = serde_json::from_slice::<Value>(body) {
             assert_eq!(period(&before), period(&sent));
         }

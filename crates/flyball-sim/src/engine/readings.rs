@@ -1,5 +1,5 @@
 //! The samples that the metrics APIs would return, for pods and for other metrics, as of the last
-//! scrape. The arithmetic equals that of the plane's load model, including the rounding.
+//! scrape. The arithmetic equals that of the embedded API server's load model, including the rounding.
 
 use std::sync::Arc;
 

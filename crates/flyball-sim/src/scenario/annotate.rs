@@ -1,4 +1,4 @@
-//! Writes the settings of a scenario as the annotations from which the plane reads them.
+//! Writes the settings of a scenario as the annotations from which the embedded API server reads them.
 
 use flyball_api::time::{self, UnixMs};
 use flyball_world::load::LOAD;
@@ -9,7 +9,7 @@ use serde_json::{Map, Value, json};
 use super::{Scrape, Stage, Workload};
 
 impl Workload {
-    /// The Deployment as the plane needs it, with annotations for its load and the behaviour of its
+    /// The Deployment as the embedded API server needs it, with annotations for its load and the behaviour of its
     /// pods. The load begins at `epoch`, a time such as 2026-01-01T00:00:00Z.
     pub fn annotated(&self, epoch: &str, seed: u64) -> Value {
         let mut settings = self.life(time::parse(epoch).unwrap_or(0), seed);

@@ -202,7 +202,7 @@ impl Document {
         }
     }
 
-    /// Problems in the loads, as the plane reports them.
+    /// Problems in the loads, as the embedded API server reports them.
     fn load_problems(&self, scenario: &Scenario) -> Vec<Problem> {
         let loads = scenario
             .workloads

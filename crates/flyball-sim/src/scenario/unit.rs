@@ -150,7 +150,7 @@ impl Wait {
         Ok(Self::read(text)?)
     }
 
-    /// The form in the plane's annotations, in seconds: `20..180`.
+    /// The form in the embedded API server's annotations, in seconds: `20..180`.
     pub fn annotation(&self) -> String {
         let quantiles: Vec<String> = self
             .0

@@ -1,4 +1,4 @@
-//! `flyball load`: changes the load on a workload of a running plane. The plane reads the load from
+//! `flyball load`: changes the load on a workload of the embedded API server, which reads the load from
 //! an annotation of the workload.
 
 use std::env;

@@ -74,7 +74,7 @@ pub(crate) struct ServerArgs {
 }
 
 impl ServerArgs {
-    /// The configuration of the plane, which stores its objects in `folder` or, without one, in memory.
+    /// The configuration of the embedded API server, which stores its objects in `folder` or, without one, in memory.
     pub(crate) fn config(&self, folder: Option<PathBuf>, clock: &Clock) -> Config {
         // Uids must differ between runs. Nothing else depends on the seed.
         let seed = clock.now_ms().unsigned_abs();

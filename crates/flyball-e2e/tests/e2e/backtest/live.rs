@@ -36,7 +36,7 @@ fn kube_state_metrics_has_the_series_that_a_backtest_reads() {
     cluster.ok("apply -f backtest.yaml");
     let _controller = cluster.controller_of("native", "1s", ON);
     cluster.ok("wait --for=jsonpath={.status.readyReplicas}=4 --timeout=60s deploy/web");
-    // The plane reports no init containers, but kube-state-metrics only lists those with a status.
+    // The embedded API server reports no init containers, but kube-state-metrics only lists those with a status.
     let proxy =
         json!({"name": "proxy", "image": "", "imageID": "", "ready": true, "restartCount": 0});
     let status = json!({"status": {"initContainerStatuses": [proxy]}});
