@@ -304,13 +304,13 @@ impl Normaliser {
         let text = without_addresses(text);
         let text = self.columned(&text);
         let text = self.quoted(&text);
+        // First the uids, because a part of one can look like a generated name.
+        let text = self.identities(&text);
         let text = self.generated(&text);
         if text.len() == TOKEN_VOLUME.len() + 5 && text.starts_with(TOKEN_VOLUME) {
             return format!("{TOKEN_VOLUME}<name>");
         }
-        let text = self.named(&text);
-        let text = without_record(&text);
-        self.identities(&text)
+        without_record(&self.named(&text))
     }
 
     /// Replaces the node port in each part of a table's `80:31844/TCP,81:31845/TCP`.
@@ -535,6 +535,16 @@ mod tests {
         assert_eq!(
             normaliser.text(&message),
             r#"of <name:1>: {"metadata":{"namespace":"<ns>","resourceVersion":"<rv:1>"}}: no"#
+        );
+    }
+
+    #[test]
+    fn a_part_of_a_uid_is_not_taken_for_a_generated_name() {
+        let mut normaliser = Normaliser::new("ns-1", 1_795_960_000);
+        normaliser.expect_generated("a-");
+        assert_eq!(
+            normaliser.text("a-bc245 has d23e5ef8-6910-4a14-860a-bc2457d45fe5"),
+            "<name:1> has <uid:1>"
         );
     }
 
