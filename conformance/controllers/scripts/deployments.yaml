@@ -282,7 +282,8 @@ scripts:
   - settle: plays
   - do: POST /apis/apps/v1/namespaces/{ns}/deployments
     # Of two ReplicaSets with its template it keeps the older, and within one second the first by name. Both must be that of web.
-    # Without a deadline it has no Progressing condition. Upstream updates that only if it writes a status before the rollout ends.
+    # The largest deadline means none, and so there is no Progressing condition. Its message would differ from run to run,
+    # because upstream changes it only if it happens to write a status before the rollout ends.
     body: {use: web, metadata: {name: younger}, spec: {replicas: 1, progressDeadlineSeconds: 2147483647}}
   - settle: plays
   - do: DELETE /apis/apps/v1/namespaces/{ns}/deployments/web

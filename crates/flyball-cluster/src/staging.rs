@@ -1,5 +1,5 @@
-//! Runs a scenario on a plane: creates its objects, starts its loads, and does its rollouts at
-//! their times. It does not start the embedded API server or a controller.
+//! Runs a scenario on the embedded API server: creates its objects, starts its loads, and does its
+//! rollouts at their times. It does not start the server or a controller.
 
 use std::time::Duration;
 

@@ -93,9 +93,8 @@ impl Seen {
         Some((uid, seen))
     }
 
-    /// Whether a newer resourceVersion may exist only because of something the embedded API server does not keep:
-    /// `managedFields`, or defaults that upstream fills in when it reads an object and stores with
-    /// the next write.
+    /// Whether a newer resourceVersion may exist only because of `managedFields`, or of defaults that
+    /// upstream fills in when it reads an object and stores with the next write.
     fn is_all_of(&self, next: &Self) -> bool {
         self.content == next.content && (self.managers != next.managers || next.is_filled_in())
     }
@@ -201,8 +200,8 @@ impl Normaliser {
         }
     }
 
-    /// Gives a resourceVersion the same number as the one before it if nothing else has changed
-    /// that the embedded API server keeps.
+    /// Gives a resourceVersion the same number as the one before it if only `managedFields` or
+    /// upstream's defaults have changed.
     fn recognise(&mut self, fields: &Map<String, Value>) {
         let Some((uid, seen)) = Seen::of(fields) else {
             return;

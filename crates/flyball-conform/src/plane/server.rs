@@ -97,10 +97,10 @@ impl Server {
         Ok(Self::new(address, state.token))
     }
 
-    /// A plane in this process, in memory, on a port of loopback, with these controllers.
+    /// An embedded API server in this process, in memory, on a port of loopback, with these controllers.
     ///
     /// # Errors
-    /// Those of the embedded API server.
+    /// The server cannot start.
     pub async fn plane(seed: u64, controllers: Controllers) -> Result<(Plane, Self)> {
         let config = Config {
             controllers,

@@ -84,7 +84,7 @@ impl Cluster {
         cluster
     }
 
-    /// Starts the embedded API server, again if it has ended.
+    /// Starts the embedded API server, or restarts it after it has ended.
     pub(crate) fn serve_again(&mut self) {
         self.start(&["plane"]);
         self.process().line();

@@ -11,7 +11,7 @@
 //! | `… \| sort`, `\| last`, `\| quiet` | its lines are sorted, or only the last or none is kept, if order or number depend on timing |
 //! | `… \| until refused`, `\| until done` | it is repeated until it fails or succeeds, because the real server applies a policy a moment later |
 //! | `#` | a comment |
-//! | `#! plane: REASON` | the next command runs only on the plane |
+//! | `#! plane: REASON` | the next command runs only on the embedded API server |
 //! | `#! plane from here: REASON` | so do all commands after this line |
 
 use std::fmt::Write as _;
@@ -160,7 +160,7 @@ fn is_log(line: &str) -> bool {
 }
 
 /// A JSON object with sorted fields, because their order has no meaning, and without
-/// `managedFields`, which the embedded API server does not keep. Other text is returned unchanged.
+/// `managedFields`, which the embedded API server does not record for every object. Other text is returned unchanged.
 fn sorted(text: &str) -> String {
     let Ok(mut value) = serde_json::from_str::<Value>(text) else {
         return text.to_owned();
