@@ -9,7 +9,7 @@ import urllib.error
 import urllib.parse
 from dataclasses import dataclass, field
 
-from beside import FAST, Cluster, Object, Queues, Quiet, Server, Workload, until
+from beside import FAST, MANAGED, Cluster, Object, Queues, Quiet, Server, Workload, until
 
 PODS = "/api/v1/namespaces/default/pods"
 NATIVE = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers"
@@ -23,6 +23,8 @@ UP_SECONDS = 35
 """A scale-up may take a Lease duration, a scrape and three syncs."""
 DOWN_SECONDS = WINDOW + 60
 """After a change of leader, a stored window can end later by the time without a leader and 30 s."""
+MANAGED_DOWN_SECONDS = 2 * WINDOW + 45
+"""A managed scale-down waits for a sync of the built-in controller, and a new leader begins the window again."""
 
 
 @dataclass
@@ -34,6 +36,9 @@ class Member:
     """Since when the load needs how many replicas."""
     fixed: int | None = None
     """The replica count, if an option or a policy keeps it whatever the load is."""
+    is_managed: bool = False
+    """Whether assist mode makes its scale-downs, which the built-in controller may not."""
+    scale_downs: int = 0
     replicas: int = 2
     ready: list[str] = field(default_factory=list)
 
@@ -54,7 +59,8 @@ class Member:
         in_reach = min(need for _, end, need in spans if end > now - UP_SECONDS)
         # The window keeps what a load needed, from the last sync that saw it.
         kept = [need for start, end, need in spans if end - start > UP_SECONDS and end > now - WINDOW / 3]
-        return max([in_reach, *kept]), max(need for _, end, need in spans if end > now - DOWN_SECONDS)
+        down_seconds = MANAGED_DOWN_SECONDS if self.is_managed else DOWN_SECONDS
+        return max([in_reach, *kept]), max(need for _, end, need in spans if end > now - down_seconds)
 
 
 class Fleet:
@@ -83,7 +89,7 @@ class Fleet:
         threading.Thread(target=self.follow, daemon=True).start()
 
     def add(self, name: str, metric: str, collection: str, annotations: Object | None = None, **spec: object) -> Member:
-        """A workload of two pods with an autoscaler. `metric` is queue, cpu or source."""
+        """A workload of two pods with an autoscaler. `metric` is queue, cpu, source or service."""
         workload = Workload(self.cluster, name)
         member = self.members[name] = Member(name, [(time.time(), 2)])
         self.queues[name] = member.total()
@@ -94,14 +100,28 @@ class Fleet:
             manifest["spec"]["metrics"] = [{"type": "Resource", "resource": {"name": "cpu", "target": target}}]
         if metric == "source":
             manifest["spec"]["metrics"] = [{"type": "Pods", "pods": {"metric": {"name": "busy"}, "target": target}}]
-            pods = {"selector": {"matchLabels": {"app": name}}, "port": self.port, "path": f"/{name}"}
-            source = {"apiVersion": "metrics.flyball.dev/v1", "kind": "MetricSource", "metadata": {"name": name}}
-            source_spec = {"pods": pods, "metrics": [{"name": "busy", "gauge": "in_flight"}]}
-            self.cluster.api("POST", SOURCES, source | {"spec": source_spec})
+            self.add_source(name)
+        if metric == "service":
+            service = {"apiVersion": "v1", "kind": "Service", "name": name}
+            total = {"describedObject": service, "metric": {"name": "busy"}, "target": target}
+            manifest["spec"]["metrics"] = [{"type": "Object", "object": total}]
+            self.add_source(name, object={"resource": "services", "name": name})
+
         manifest["apiVersion"] = "/".join(collection.split("/")[2:4])
         manifest["metadata"]["annotations"] = FAST | (annotations or {})
         self.cluster.api("POST", collection, manifest)
         return member
+
+    def add_managed(self, name: str, metric: str, annotations: Object) -> None:
+        behavior = {"scaleDown": {"stabilizationWindowSeconds": WINDOW, "selectPolicy": "Disabled"}}
+        self.add(name, metric, NATIVE, MANAGED | annotations, behavior=behavior).is_managed = True
+
+    def add_source(self, name: str, **fields: object) -> None:
+        """A MetricSource that scrapes the metric `busy` from the pods of a workload."""
+        pods = {"selector": {"matchLabels": {"app": name}}, "port": self.port, "path": f"/{name}"}
+        source = {"apiVersion": "metrics.flyball.dev/v1", "kind": "MetricSource", "metadata": {"name": name}}
+        spec = {"pods": pods, "metrics": [{"name": "busy", "gauge": "in_flight", **fields}]}
+        self.cluster.api("POST", SOURCES, source | {"spec": spec})
 
     def remove(self, name: str, collection: str) -> None:
         """Deletes a workload with its autoscaler and pods. There is no garbage collector."""
@@ -167,6 +187,7 @@ class Fleet:
             if not (member := self.members.get(deployment["metadata"]["name"])):
                 continue
             self.scalings += member.replicas != deployment["spec"]["replicas"]
+            member.scale_downs += member.replicas > deployment["spec"]["replicas"]
             member.replicas = deployment["spec"]["replicas"]
             lowest, highest = member.bounds(now)
             if self.is_moving and not lowest <= member.replicas <= highest:

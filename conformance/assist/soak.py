@@ -1,6 +1,7 @@
-"""Three releases of the chart run for a long time: twins with all features, assist mode and a shadow. The load moves,
-and pods and autoscalers come and go. Each keeps its leader for two thirds of the time; then the leaders change three
-times. It fails if memory, tasks, connections or writes keep growing, or if a replica count is wrong."""
+"""Three releases of the chart run for a long time: twins with all features, assist mode with managed scale-down, and
+a shadow. The load moves, and pods and autoscalers come and go. Each keeps its leader for two thirds of the time; then
+the leaders change three times. It fails if memory, tasks, connections or writes keep growing, or if a replica count
+is wrong."""
 
 import itertools
 import re
@@ -18,14 +19,15 @@ PERIOD = "--horizontal-pod-autoscaler-sync-period=10s"
 RELEASES = {
     "twin": "podMetrics.enabled=true,podMetrics.hostNetwork=true,history.enabled=true,idlePodsFirst.enabled=true,"
     f"extraArgs={{{PERIOD},--explain-events,--record=records}}",
-    "assist": f"crds.install=false,extraArgs={{{PERIOD}}}",
+    "assist": f"crds.install=false,assist.manageScaleDown=true,extraArgs={{{PERIOD}}}",
     "shadow": f"crds.install=false,extraArgs={{{PERIOD}}}",
 }
 OPTIONS = {
     f"{PREFIX}fallback-replicas": "6",
     f"{PREFIX}schedule": "2 from 0 * * * * to 30 * * * * in Europe/Berlin",
-    f"{PREFIX}safer-rules": "count-owned-pods-only,no-growth-below-target",
 }
+SAFER_RULES = {f"{PREFIX}safer-rules": "count-owned-pods-only,no-growth-below-target"}
+IDLE_PODS_FIRST = {f"{PREFIX}scale-down-order": "least-loaded"}
 SAMPLES = 90
 """With the default length, one a minute."""
 NOISE = {"memory, MiB": 2, "tasks": 20, "connections": 10, "writes a minute": 20}
@@ -38,11 +40,28 @@ Series = dict[tuple[str, str], list[float]]
 
 
 def populate(fleet: Fleet) -> None:
-    for number in range(8):
-        fleet.add(f"queue-{number}", "queue", TWINS, OPTIONS)
-        fleet.add(f"cpu-{number}", "cpu", TWINS, {f"{PREFIX}scale-down-order": "least-loaded"})
+    for number in range(6):
+        fleet.add(f"queue-{number}", "queue", TWINS, OPTIONS | SAFER_RULES)
+        fleet.add(f"cpu-{number}", "cpu", TWINS, IDLE_PODS_FIRST)
+
+    for number in range(4):
         fleet.add(f"source-{number}", "source", TWINS)
+        fleet.add(f"service-{number}", "service", TWINS)
         fleet.add(f"assisted-{number}", "queue", NATIVE)
+        fleet.add_managed(f"managed-queue-{number}", "queue", OPTIONS)
+        fleet.add_managed(f"managed-cpu-{number}", "cpu", IDLE_PODS_FIRST)
+
+
+def check_managed(fleet: Fleet) -> None:
+    """Fails unless Flyball has decided for each managed HPA, and has scaled some of them down."""
+    managed = [member for member in fleet.members.values() if member.is_managed]
+    events = fleet.cluster.api("GET", "/api/v1/namespaces/default/events?fieldSelector=reason=ScaleDownManaged")
+    decided = {event["involvedObject"]["name"] for event in events["items"]}
+    assert decided >= {member.name for member in managed}, f"Flyball manages only {decided}"
+
+    scale_downs = sum(member.scale_downs for member in managed)
+    print(f"{scale_downs} managed scale-downs")
+    assert scale_downs, "no managed HPA has scaled down"
 
 
 def measure(replica: Replica) -> dict[str, float]:
@@ -90,7 +109,10 @@ def soak(cluster: Cluster, minutes: float) -> None:
             for mode in ("twin", "assist"):
                 change_leader(releases[mode], is_crash=sample != LEADERS_CHANGE[1])
         collection = (TWINS, NATIVE)[sample % 2]
-        fleet.add(f"brief-{sample}", "queue", collection)
+        if sample % 4 == 3:
+            fleet.add_managed(f"brief-{sample}", "cpu", IDLE_PODS_FIRST)
+        else:
+            fleet.add(f"brief-{sample}", "queue", collection)
         end = began + 60 * minutes * (sample + 1) / SAMPLES
         while (left := end - time.time()) > 0:
             fleet.replace_a_pod()
@@ -111,6 +133,7 @@ def soak(cluster: Cluster, minutes: float) -> None:
                     flush=True,
                 )
     fleet.settle()
+    check_managed(fleet)
     report(series, fleet.scalings)
     refusals = [line for release in releases.values() for line in release.refusals()]
     assert not refusals, refusals[:3]
