@@ -34,7 +34,7 @@ pub const PLURAL: &str = "metricsources";
 pub const DEFINITION: &str = include_str!("source/definition.yaml");
 
 /// The default window is this many periods.
-const WINDOW_PERIODS: u32 = 5;
+pub(crate) const WINDOW_PERIODS: u32 = 5;
 const PERIOD_SECONDS_MAX: u32 = 3600;
 
 /// Metrics of one namespace, from its pods or from queries.
@@ -149,7 +149,7 @@ pub struct Metric {
     /// Whether an unused series, or a histogram without observations, means zero. The response must show that the metric exists.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub absent_as_zero: bool,
-    /// Whether NaN in the result of a query means zero. `absent_as_zero` includes this.
+    /// Whether NaN in the result of a query means zero. With `absent_as_zero`, it does after ten minutes.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub nan_as_zero: bool,
     /// The objects that it describes. It then serves only metrics of the type `Object`.

@@ -5,6 +5,7 @@
 
 use super::History;
 use super::rate::Point;
+use crate::source::WINDOW_PERIODS;
 
 /// With this many random events, a rate has a standard deviation of 10%, which is the usual tolerance of an autoscaler.
 pub const ENOUGH_EVENTS: f64 = 100.0;
@@ -12,8 +13,11 @@ pub const ENOUGH_EVENTS: f64 = 100.0;
 pub const LONGEST_WINDOW_MS: i64 = 120_000;
 /// The difference between two windows that are tried.
 const STEP_MS: i64 = 3000;
-/// A rise of more standard deviations than this is a jump of the load.
+/// A rise of more standard deviations than this is a jump of the load. Many windows are tested in each period, so chance would often
+/// pass a lower limit. `tests/jumps.rs` measures both effects.
 const JUMP_DEVIATIONS: f64 = 4.0;
+/// A load is even if this many usual windows in a row have nearly the same number of events.
+const EVEN_WINDOWS: i64 = 12;
 
 /// When the events of one counter in one pod have happened.
 #[derive(Clone, Copy, Debug)]
@@ -69,18 +73,52 @@ pub fn longer_window_ms(usual_ms: i64, known_ms: i64, count: impl Fn(i64) -> f64
         return None;
     }
 
-    let all = count(long_ms);
-    let rises = (STEP_MS..long_ms)
+    // All that is known shows the earlier rate best, but it hides a jump that follows a fall.
+    let jumps = [
+        since_jump_ms(longest_ms, &count),
+        since_jump_ms(long_ms, &count),
+        since_even_load_ms(usual_ms, longest_ms, &count),
+    ];
+    let window_ms = jumps.into_iter().flatten().fold(long_ms, i64::min);
+    (window_ms > usual_ms).then_some(window_ms)
+}
+
+/// The time since the clearest rise in a window that random arrivals can't explain.
+fn since_jump_ms(window_ms: i64, count: impl Fn(i64) -> f64) -> Option<i64> {
+    let all = count(window_ms);
+    let rises = (STEP_MS..window_ms)
         .step_by(STEP_MS as usize)
         .map(|recent_ms| {
-            let expected = all * recent_ms as f64 / long_ms as f64;
+            let expected = all * recent_ms as f64 / window_ms as f64;
             (recent_ms, rise(count(recent_ms), expected, all))
         });
-    let jumps = rises.filter(|(_, rise)| *rise > JUMP_DEVIATIONS);
-    let clearest = jumps.max_by(|one, other| one.1.total_cmp(&other.1));
 
-    let window_ms = clearest.map_or(long_ms, |(recent_ms, _)| recent_ms);
-    (window_ms > usual_ms).then_some(window_ms)
+    let jumps = rises.filter(|(_, rise)| *rise > JUMP_DEVIATIONS);
+    let (recent_ms, _) = jumps.max_by(|one, other| one.1.total_cmp(&other.1))?;
+    Some(recent_ms)
+}
+
+/// The time since a load has risen that was too even to be random, like that of a timer or a load test. A small rise is no chance then.
+fn since_even_load_ms(usual_ms: i64, known_ms: i64, count: impl Fn(i64) -> f64) -> Option<i64> {
+    let period_ms = usual_ms / i64::from(WINDOW_PERIODS);
+    let oldest = (known_ms - usual_ms).checked_div(period_ms)?;
+    let mut lowest = f64::INFINITY;
+    let mut highest = 0.0;
+
+    for periods_ago in (0..=oldest).rev() {
+        let age_ms = periods_ago * period_ms;
+        let events = count(age_ms + usual_ms) - count(age_ms);
+        let has_risen = events > highest;
+        lowest = events.min(lowest);
+        highest = events.max(highest);
+
+        // Random counts soon differ by more than their standard deviation. Whole numbers can hide a difference of one.
+        if highest - lowest + 1.0 > lowest.sqrt() {
+            let was_even = oldest - periods_ago >= EVEN_WINDOWS;
+            return (was_even && has_risen).then_some(age_ms + period_ms);
+        }
+    }
+    None
 }
 
 /// By how many standard deviations the `recent` ones of `all` events exceed the number that a steady load would have. This is the
@@ -110,7 +148,8 @@ mod tests {
             (10.0, 10.0, 0.0, None),
             (2.0, 2.0, 0.0, Some(51)),
             (0.5, 0.5, 0.0, Some(120)),
-            (0.5, 0.8, 15.0, Some(120)),
+            (0.5, 0.6, 15.0, Some(120)),
+            (0.5, 0.8, 15.0, None),
             (0.0, 1.0, 3.0, None),
             (0.5, 4.0, 3.0, None),
             (0.5, 2.0, 30.0, Some(30)),
