@@ -43,6 +43,8 @@ struct Pod {
     was_ready: bool,
     /// If it appeared when other pods were already being scraped: until when it was absent or not ready yet.
     unused_until_ms: Option<UnixMs>,
+    /// The last round in which it was not ready.
+    unready_ms: Option<UnixMs>,
     rest: Rest,
     /// Why its last scrape has failed.
     trouble: Option<Trouble>,
@@ -136,6 +138,7 @@ impl PodsFindings {
                 was_ready: false,
                 labels: target.labels.clone(),
                 unused_until_ms: is_added.then_some(now_ms),
+                unready_ms: None,
                 rest: Rest::default(),
                 trouble: Some(Trouble::Starting),
                 history: History::default(),
@@ -143,6 +146,9 @@ impl PodsFindings {
             });
             if !pod.was_ready {
                 pod.unused_until_ms = pod.unused_until_ms.and(Some(now_ms));
+            }
+            if !target.is_ready {
+                pod.unready_ms = Some(now_ms);
             }
             pod.labels = target.labels.clone();
             pod.is_ready = target.is_ready;
@@ -374,6 +380,40 @@ mod tests {
         scene.round(&[(READY, "a 1"); 2]);
         scene.round(&[(READY, "a 2"), (WAS_READY, "")]);
         assert_eq!(scene.pods.total(scene.reading()).unwrap().milli, 2000);
+    }
+
+    /// The load is always one event a second.
+    #[test]
+    fn a_lengthened_window_does_not_count_the_load_of_a_restarted_pod_twice() {
+        let mut scene = Scene::new(&json!({"name": "a", "rate": "a"}));
+        for count in 0..40 {
+            scene.round(&[(READY, &format!("a {}", 3 * count)), (WAS_READY, "")]);
+        }
+        for count in 0..10 {
+            scene.round(&[
+                (READY, &format!("a {}", 120 + count)),
+                (READY, &format!("a {}", 2 * count)),
+            ]);
+        }
+        assert_eq!(scene.pods.total(scene.reading()).unwrap().milli, 1000);
+    }
+
+    /// The load is always one event a second.
+    #[test]
+    fn a_new_pod_whose_series_appears_late_has_no_events_from_before_its_start() {
+        let mut scene = Scene::new(&json!({"name": "a", "rate": "a"}));
+        for count in 0..40 {
+            scene.round(&[(READY, &format!("a {}", 3 * count))]);
+        }
+        for count in 0..12 {
+            let late = if count < 4 {
+                String::new()
+            } else {
+                format!("a {}", 2 * count)
+            };
+            scene.round(&[(READY, &format!("a {}", 120 + count)), (READY, &late)]);
+        }
+        assert_eq!(scene.pods.total(scene.reading()).unwrap().milli, 1000);
     }
 
     #[test]

@@ -44,33 +44,52 @@ impl Window<'_> {
     fn events<'p>(&self, pod: &'p Pod) -> Option<PodEvents<'p>> {
         let events = Events::of(&pod.history, self.reading.index)?;
         let margin_ms = self.reading.window_ms / 2;
-        let first_ms = self.round_ms - events.span_ms();
-        let is_whole_life = pod
+        let used_ms = pod
             .unused_until_ms
-            .is_some_and(|until_ms| first_ms <= until_ms + margin_ms);
+            .map_or(i64::MAX, |until_ms| self.round_ms - until_ms);
+        let is_whole_life = used_ms <= events.span_ms() + margin_ms;
+
         (is_whole_life || events.span_ms() >= margin_ms).then_some(PodEvents {
             events,
+            used_ms,
             is_whole_life,
         })
+    }
+
+    /// The longest window that a pod allows. If its events begin after it was not ready, as after a restart, other pods may have had its
+    /// load in that time. To estimate its earlier events would count them twice.
+    fn limit_ms(&self, pod: &Pod) -> Option<i64> {
+        let unready_ms = pod.unready_ms?;
+        let had_load = pod
+            .unused_until_ms
+            .is_none_or(|until_ms| until_ms < unready_ms);
+        let is_recent = self.round_ms - unready_ms < LONGEST_WINDOW_MS;
+        let is_whole_life = self.events(pod).is_some_and(|own| own.is_whole_life);
+
+        let events = Events::of(&pod.history, self.reading.index)?;
+        (had_load && is_recent && !is_whole_life).then_some(events.span_ms())
     }
 }
 
 #[derive(Clone, Copy)]
 struct PodEvents<'p> {
     events: Events<'p>,
+    /// The longest time for which the pod can have had load.
+    used_ms: i64,
     /// Whether the pod has had no load before them.
     is_whole_life: bool,
 }
 
 impl PodEvents<'_> {
-    /// The events in a window. A part of it that is not known counts like the rest.
+    /// The events in a window. A part of the pod's life that is not known counts like the rest.
     fn count(self, window_ms: i64) -> f64 {
-        let known_ms = if self.is_whole_life {
-            window_ms
-        } else {
-            window_ms.min(self.events.span_ms())
-        };
-        self.events.count(window_ms) * window_ms as f64 / known_ms as f64
+        let known = self.events.count(window_ms);
+        let used_ms = window_ms.min(self.used_ms);
+
+        if self.is_whole_life || used_ms <= self.events.span_ms() {
+            return known;
+        }
+        known * used_ms as f64 / self.events.span_ms() as f64
     }
 }
 
@@ -90,6 +109,9 @@ impl PodsFindings {
         let is_selected = |pod: &&Pod| selector.matches(&pod.labels);
         let running = self.pods.values().filter(is_selected);
         let running = running.filter(|pod| pod.measurement(reading).is_ok());
+        let limits = running.clone().filter_map(|pod| window.limit_ms(pod));
+        let limit_ms = limits.min().unwrap_or(LONGEST_WINDOW_MS);
+
         let running: Vec<_> = running.filter_map(|pod| window.events(pod)).collect();
         if running.is_empty() {
             return window;
@@ -104,9 +126,10 @@ impl PodsFindings {
         let of_running = |window_ms| running.iter().map(|pod| pod.count(window_ms)).sum::<f64>();
         let of_departed = |window_ms| departed.iter().map(|pod| pod.count(window_ms)).sum::<f64>();
 
-        window.longer_ms = longer_window_ms(reading.window_ms, known_ms, |window_ms| {
-            of_running(window_ms) + of_departed(window_ms)
-        });
+        window.longer_ms =
+            longer_window_ms(reading.window_ms, known_ms.min(limit_ms), |window_ms| {
+                of_running(window_ms) + of_departed(window_ms)
+            });
         window.inherited = window.longer_ms.map_or(0.0, of_departed) / running.len() as f64;
         window
     }
