@@ -5,7 +5,7 @@
 
 mod counter;
 pub(crate) mod events;
-mod pauses;
+pub(crate) mod pauses;
 mod rate;
 mod steps;
 

@@ -2,6 +2,7 @@
 
 use crate::scrape::SERIES_MAX;
 use crate::selector::SeriesSelector;
+use crate::source::validation::{is_usable, metric_errors};
 use crate::source::{Metric, MetricSource};
 
 /// The metrics of a MetricSource, in their order.
@@ -31,15 +32,7 @@ pub(crate) enum Function {
 impl Plan {
     /// `None` if the source has queries, or if [`MetricSource::validate`] finds a problem.
     pub fn of(source: &MetricSource) -> Option<Self> {
-        if !source.validate().is_empty() {
-            return None;
-        }
-        let metrics = source.spec.metrics.iter();
-        let recipes: Option<_> = metrics.map(|metric| recipe(source, metric)).collect();
-        Some(Self {
-            recipes: recipes?,
-            series_max: SERIES_MAX,
-        })
+        plan_of_valid_metrics(source).filter(|_| metric_errors(source).is_empty())
     }
 
     /// The same plan with another limit than [`SERIES_MAX`].
@@ -59,6 +52,43 @@ impl Plan {
             same.or_else(|| earlier.recipes.iter().position(is_like))
         };
         self.recipes.iter().map(origin).collect()
+    }
+}
+
+/// Like [`Plan::of`], but an invalid metric among valid ones keeps its index, and never has a value.
+pub fn plan_of_valid_metrics(source: &MetricSource) -> Option<Plan> {
+    if !is_usable(source) {
+        return None;
+    }
+
+    let errors = metric_errors(source);
+    let recipes = source
+        .spec
+        .metrics
+        .iter()
+        .enumerate()
+        .map(|(index, metric)| {
+            if errors.contains_key(&index) {
+                Some(Recipe::nothing())
+            } else {
+                recipe(source, metric)
+            }
+        });
+    Some(Plan {
+        recipes: recipes.collect::<Option<_>>()?,
+        series_max: SERIES_MAX,
+    })
+}
+
+impl Recipe {
+    fn nothing() -> Self {
+        Self {
+            selector: SeriesSelector::nothing(),
+            function: Function::Gauge,
+            window_ms: 0,
+            is_window_fixed: false,
+            absent_as_zero: false,
+        }
     }
 }
 

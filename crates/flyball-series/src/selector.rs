@@ -31,6 +31,19 @@ enum Piece {
 }
 
 impl SeriesSelector {
+    /// Matches no series.
+    pub(crate) fn nothing() -> Self {
+        let impossible = Matcher {
+            label: String::new(),
+            is_negated: false,
+            alternatives: Vec::new(),
+        };
+        Self {
+            name: String::new(),
+            matchers: vec![impossible],
+        }
+    }
+
     /// Parses a selector such as `requests_total{code="200"}`. The error describes the valid form.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
         let form =

@@ -35,6 +35,8 @@ pub(super) struct Counter {
     was_reset: bool,
     last_rate: Option<f64>,
     pauses: Pauses,
+    /// Whether a series has ever been above zero. A pod that has restarted is not idle just because no request has ended since.
+    was_used: bool,
     /// That of the last window with observations.
     last_quantile: Option<Measurement>,
 }
@@ -79,11 +81,12 @@ impl Counter {
     ) -> Result<Measurement, NoValue> {
         // In a long gap, a pod can restart and then pass its earlier count. That would look like a low rate.
         if trip.sent_ms - self.seen_ms > recipe.window_ms.max(WIDEST_MS) {
-            *self = Self::default();
+            self.begin_again();
         }
 
         self.add(recipe, samples, trip);
         self.seen_ms = trip.received_ms;
+        self.was_used |= self.has_counted();
 
         let turn_ms = self.timestamps.map_or(0, |own| own.turn_ms);
         let interval_ms = match self.points[..] {
@@ -127,6 +130,13 @@ impl Counter {
         Ok(measured)
     }
 
+    fn begin_again(&mut self) {
+        *self = Self {
+            was_used: self.was_used,
+            ..Self::default()
+        };
+    }
+
     /// One interval does not show whether a counter moves in steps, so it must be a whole window long.
     fn covers(&self, window_ms: i64, span_ms: i64) -> bool {
         let intervals = self.points.len() - 1;
@@ -144,7 +154,7 @@ impl Counter {
         if own_ms.is_some() != self.timestamps.is_some()
             || self.points.last().is_some_and(goes_back)
         {
-            *self = Self::default();
+            self.begin_again();
         }
 
         let last = self.points.last().copied();
@@ -159,7 +169,7 @@ impl Counter {
         let change = self.change(samples, is_histogram);
         if change.is_restart && !is_histogram {
             // This response is left out, too: a sidecar can cut one off in the middle of a number.
-            *self = Self::default();
+            self.begin_again();
             self.was_reset = true;
             return;
         }
@@ -328,7 +338,7 @@ impl Counter {
     fn between_observations(&self, recipe: &Recipe, last: Point) -> Result<Measurement, NoValue> {
         let pause_ms = self.pauses.current_ms(last.latest_ms);
         let pause_ms = pause_ms
-            .filter(|_| self.has_counted())
+            .filter(|_| self.was_used)
             .ok_or(NoValue::NoObservations)?;
         if recipe.is_window_fixed {
             return Err(NoValue::BetweenObservations);

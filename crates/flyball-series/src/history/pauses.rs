@@ -6,7 +6,7 @@ use super::events::LONGEST_WINDOW_MS;
 /// A pod is idle after this many times its last pause between two observations.
 const PAUSES_UNTIL_IDLE: i64 = 3;
 /// **Bound:** the time for which the next observation is waited for.
-const WAIT_MAX_MS: i64 = 600_000;
+pub const LONGEST_PAUSE_MS: i64 = 600_000;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Pauses {
@@ -28,7 +28,7 @@ impl Pauses {
     /// The length of the current pause; `None` if it is so long that the pod is idle.
     pub(super) fn current_ms(self, now_ms: i64) -> Option<i64> {
         let wait_ms =
-            (PAUSES_UNTIL_IDLE * self.last_pause_ms).clamp(LONGEST_WINDOW_MS, WAIT_MAX_MS);
+            (PAUSES_UNTIL_IDLE * self.last_pause_ms).clamp(LONGEST_WINDOW_MS, LONGEST_PAUSE_MS);
         Some(now_ms - self.since_ms?).filter(|pause_ms| *pause_ms < wait_ms)
     }
 }

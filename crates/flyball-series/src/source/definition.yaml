@@ -170,7 +170,7 @@ spec:
                         application has the metric. A pod or server that does not respond never counts as zero.
                       type: boolean
                     nanAsZero:
-                      description: Whether NaN in the result of a query means zero, as in prometheus-adapter. absentAsZero includes this.
+                      description: Whether NaN in the result of a query means zero, as in prometheus-adapter. With absentAsZero, it does after ten minutes.
                       type: boolean
                     object:
                       description: The objects of this namespace that the metric describes. It then serves only metrics of the type Object.

@@ -1,5 +1,7 @@
 //! The rules for a MetricSource. Its CustomResourceDefinition has the same ones, except for the syntax of selectors.
 
+use std::collections::BTreeMap;
+
 use flyball_api::field::{BadValue, FieldError, FieldPath};
 use flyball_api::name::dns_label;
 use flyball_api::selector::{LabelSelector, Selector};
@@ -17,8 +19,14 @@ const PATH_MAX: usize = 1024;
 const QUERY_MAX: usize = 8192;
 
 impl MetricSource {
-    /// All problems of the specification. The syntax of queries is not checked, because an invalid one only affects its own metric.
+    /// All problems of the specification. The syntax of queries is not checked.
     pub fn validate(&self) -> Vec<FieldError> {
+        let mut errors = self.of_shared_fields();
+        errors.extend(metric_errors(self).into_values().flatten());
+        errors
+    }
+
+    fn of_shared_fields(&self) -> Vec<FieldError> {
         let spec = &self.spec;
         let path = FieldPath::new("spec");
         let mut errors = Vec::new();
@@ -55,17 +63,23 @@ impl MetricSource {
             errors.push(FieldError::too_many(&path, metrics.len(), METRICS_MAX));
         }
 
-        for (index, metric) in metrics.iter().enumerate().take(METRICS_MAX) {
-            let path = path.index(index);
-            errors.extend(of_name(metric, &metrics[..index], &path.child("name")));
-            errors.extend(self.of_series(metric, &path));
-            errors.extend(of_quantile(metric, &path.child("quantile")));
-            errors.extend(self.of_window(metric, &path.child("windowSeconds")));
-            errors.extend(of_object(metric, &path.child("object")));
-            errors.extend(of_use(metric, &path));
-        }
-
         errors
+    }
+
+    fn of_metric(&self, index: usize) -> Vec<FieldError> {
+        let metrics = &self.spec.metrics;
+        let metric = &metrics[index];
+        let path = FieldPath::new("spec").child("metrics").index(index);
+
+        let errors = [
+            of_name(metric, &metrics[..index], &path.child("name")),
+            self.of_series(metric, &path),
+            of_quantile(metric, &path.child("quantile")),
+            self.of_window(metric, &path.child("windowSeconds")),
+            of_object(metric, &path.child("object")),
+            of_use(metric, &path),
+        ];
+        errors.into_iter().flatten().collect()
     }
 
     fn of_confinement(&self, path: &FieldPath) -> Option<FieldError> {
@@ -124,6 +138,18 @@ impl MetricSource {
         let why = format!("must be from 2 to {WINDOW_PERIODS_MAX} periods: {least} to {most}");
         (!(least..=most).contains(&seconds)).then(|| FieldError::invalid(path, seconds, why))
     }
+}
+
+/// The problems that affect only one metric, by its index.
+pub fn metric_errors(source: &MetricSource) -> BTreeMap<usize, Vec<FieldError>> {
+    let indices = 0..source.spec.metrics.len().min(METRICS_MAX);
+    let all = indices.map(|index| (index, source.of_metric(index)));
+    all.filter(|(_, errors)| !errors.is_empty()).collect()
+}
+
+/// Whether at least one metric is valid, and also the fields that all metrics need.
+pub fn is_usable(source: &MetricSource) -> bool {
+    source.of_shared_fields().is_empty() && metric_errors(source).len() < source.spec.metrics.len()
 }
 
 /// The queries that can't work. Unless a source says that it is confined, it may use extensions of PromQL, so then only a query that

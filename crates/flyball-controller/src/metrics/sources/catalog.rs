@@ -7,8 +7,9 @@ use std::sync::{Arc, Mutex};
 use flyball_api::field::aggregate;
 use flyball_api::selector::Selector;
 use flyball_clock::UnixMs;
-use flyball_series::Plan;
-use flyball_series::internal::{Request, precedence};
+use flyball_series::internal::{
+    Request, is_usable, metric_errors, plan_of_valid_metrics, precedence,
+};
 use flyball_series::source::{Metric, MetricSource, PLURAL, Status};
 use tokio_util::sync::CancellationToken;
 
@@ -28,6 +29,8 @@ pub(super) struct Entry {
     /// Without its status.
     pub(super) source: MetricSource,
     pub(super) selector: Selector,
+    /// The metrics that are invalid in a source with valid ones, by their index.
+    pub(super) invalid: BTreeMap<usize, Trouble>,
     pub(super) pacer: Pacer,
     pub(super) findings: Mutex<Findings>,
     /// Whether its queries are sent as they are.
@@ -60,7 +63,13 @@ impl Entry {
             .unconfined
             .contains(&source.metadata.namespace);
 
+        let errors = metric_errors(&source)
+            .into_iter()
+            .filter(|_| is_usable(&source));
+        let invalid = errors.map(|(index, errors)| (index, Trouble::Invalid(aggregate(&errors))));
+
         let entry = Arc::new(Self {
+            invalid: invalid.collect(),
             started_ms,
             selector: source.selector(),
             pacer: Pacer::new(period_ms, started_ms),
@@ -83,17 +92,19 @@ impl Entry {
     }
 
     async fn run(&self, shared: &Shared) {
-        let errors = self.source.validate();
-        let trouble =
-            if let (Some(pods), Some(plan)) = (&self.source.spec.pods, Plan::of(&self.source)) {
-                let plan = plan.with_series_max(shared.settings.series_max);
-                shared.listed(&self.source.metadata.namespace).await;
-                return Box::pin(rounds::run(shared, self, pods, &plan)).await;
-            } else if errors.is_empty() {
-                Box::pin(queries::run(shared, self)).await
-            } else {
-                Trouble::Invalid(aggregate(&errors))
-            };
+        if let Some(pods) = &self.source.spec.pods
+            && let Some(plan) = plan_of_valid_metrics(&self.source)
+        {
+            let plan = plan.with_series_max(shared.settings.series_max);
+            shared.listed(&self.source.metadata.namespace).await;
+            return Box::pin(rounds::run(shared, self, pods, &plan)).await;
+        }
+
+        let trouble = if is_usable(&self.source) {
+            Box::pin(queries::run(shared, self)).await
+        } else {
+            Trouble::Invalid(aggregate(&self.source.validate()))
+        };
         *lock(&self.findings) = Findings::Nothing(trouble);
         // Readers wait for rounds, so there are empty ones.
         loop {
@@ -111,7 +122,7 @@ impl Entry {
 
         let old = self.source.spec.pods.as_ref()?;
         let new = next.spec.pods.as_ref()?;
-        let origins = Plan::of(next)?.origins(&Plan::of(&self.source)?);
+        let origins = plan_of_valid_metrics(next)?.origins(&plan_of_valid_metrics(&self.source)?);
         let mut findings = Findings::Nothing(Trouble::Starting);
         std::mem::swap(&mut findings, &mut lock(&self.findings));
         let Findings::Pods(pods) = &mut findings else {
@@ -159,6 +170,10 @@ impl Offer {
         now_ms: UnixMs,
         read: impl FnOnce(&Findings, Reading<'_>) -> Result<T, String>,
     ) -> Result<T, Unavailable> {
+        if let Some(trouble) = self.entry.invalid.get(&self.index) {
+            return Err(self.unavailable(trouble));
+        }
+
         let reading = self.entry.reading(self.index, now_ms);
         read(&lock(&self.entry.findings), reading).map_err(|why| self.unavailable(&why))
     }

@@ -1,5 +1,7 @@
 //! The loop of a source that queries Prometheus. Each query has at most one request in progress, and waits for no other query.
 
+mod idle;
+
 use flyball_clock::UnixMs;
 use flyball_series::NoValue;
 use flyball_series::internal::{ConfinedQuery, confine};
@@ -13,6 +15,7 @@ use super::findings::query::{QueryFindings, Row};
 use super::trouble::Trouble;
 use super::{Shared, lock};
 use crate::metrics::prometheus::Prometheus;
+use idle::IdleSeries;
 
 /// For this time after a selector has matched, that is not checked again.
 const MATCH_LASTS_MS: i64 = 300_000;
@@ -23,6 +26,9 @@ struct Query {
     confined: ConfinedQuery,
     namespace_label: String,
     absent_as_zero: bool,
+    nan_as_zero: bool,
+    /// `None` unless the last query has worked.
+    idle: Option<IdleSeries>,
     /// When to check again that a selector matches.
     check_ms: UnixMs,
 }
@@ -54,7 +60,7 @@ pub(super) async fn run(shared: &Shared, entry: &Entry) -> Trouble {
     };
 
     let mut waiting = Vec::new();
-    for index in 0..metrics {
+    for index in (0..metrics).filter(|index| !entry.invalid.contains_key(index)) {
         match Query::new(shared, entry, index) {
             Ok(query) => waiting.push(query),
             Err(why) => record(index, Err(Trouble::Invalid(why)), entry.started_ms),
@@ -143,13 +149,31 @@ impl Query {
             confined,
             namespace_label: label.clone(),
             absent_as_zero: spec.metrics[index].absent_as_zero,
+            nan_as_zero: spec.metrics[index].nan_as_zero,
+            idle: None,
             check_ms: UnixMs::MIN,
         })
     }
 
+    async fn run(&mut self, shared: &Shared, server: &Prometheus) -> Result<Vec<Row>, Trouble> {
+        let idle = self.idle.take();
+        let mut rows = self.measure(shared, server).await?;
+
+        if self.absent_as_zero && !self.nan_as_zero {
+            let idle = match idle {
+                Some(known) => known,
+                None => IdleSeries::look_back(server, &self.confined.text, &rows).await,
+            };
+            self.idle
+                .insert(idle)
+                .set_to_zero(&mut rows, shared.clock.now_ms());
+        }
+        Ok(rows)
+    }
+
     /// The series may be in another namespace, as those of a broker or an ingress controller are. Then a result that needs no series,
     /// such as that of `or vector(0)`, was not measured.
-    async fn run(&mut self, shared: &Shared, server: &Prometheus) -> Result<Vec<Row>, Trouble> {
+    async fn measure(&mut self, shared: &Shared, server: &Prometheus) -> Result<Vec<Row>, Trouble> {
         let rows = ask(server, &self.confined.text).await?;
         if rows.len() > shared.settings.series_max {
             return Err(NoValue::TooManySeries(shared.settings.series_max).into());

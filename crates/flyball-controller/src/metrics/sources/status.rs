@@ -144,7 +144,12 @@ pub(super) fn status(entry: &Entry, now_ms: UnixMs) -> Status {
         let name = metric.name.as_str();
         let mut report =
             |trouble: &Trouble, pod: Option<&str>| problems.add(trouble, Some(name), pod);
-        let has_value = findings.check(entry.reading(index, now_ms), &mut report);
+        let has_value = if let Some(trouble) = entry.invalid.get(&index) {
+            report(trouble, None);
+            false
+        } else {
+            findings.check(entry.reading(index, now_ms), &mut report)
+        };
         lacking.extend((!has_value).then_some(name));
     }
 

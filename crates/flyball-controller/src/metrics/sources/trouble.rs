@@ -91,7 +91,7 @@ pub(super) enum Trouble {
     Overlap(String),
     #[error(
         "the window has fewer than {ENOUGH_EVENTS} events in all pods, so chance can add replicas; remove windowSeconds, which lets \
-         Flyball lengthen the window, or set it to {}", LONGEST_WINDOW_MS / 1000
+         Flyball lengthen the window up to {} s", LONGEST_WINDOW_MS / 1000
     )]
     FewEvents,
     #[error(

@@ -369,6 +369,74 @@ fn faulty_exporters_never_cost_needed_replicas_and_never_add_any_in_silence() {
     assert!(failures.is_empty(), "{}", failures.join("\n\n"));
 }
 
+/// Five stories with random faults, unless PROPTEST_CASES asks for more. Each begins and ends with the replicas that it needs.
+fn faulty_stories(signal: Signal) -> impl Iterator<Item = Story> {
+    let mut runner = TestRunner::deterministic();
+    (0..runner.config().cases / 50).map(move |number| {
+        let needed = 4 + number % 4;
+        Story {
+            seed: number.into(),
+            signal,
+            needed,
+            replicas: [needed; 2],
+            ..stories().new_tree(&mut runner).unwrap().current()
+        }
+    })
+}
+
+#[test]
+fn faulty_exporters_with_random_arrivals_cost_no_more_replicas_than_chance_does() {
+    for story in faulty_stories(Signal::RandomArrivals(None)) {
+        let run = block_on(Run::tell(&story));
+        let is_right = |&(second, _, after): &(usize, u32, u32)| {
+            after + 1 >= story.needed && (after <= 2 * story.needed || run.names_problem(second))
+        };
+        assert!(
+            run.actions.iter().all(is_right),
+            "{:?} in {story:?}",
+            run.actions
+        );
+        assert_eq!(run.source["status"]["problems"], json!([]), "{story:?}");
+    }
+}
+
+#[test]
+fn faulty_exporters_never_make_long_requests_look_idle() {
+    for mut story in faulty_stories(Signal::LongRequests(None)) {
+        story.is_total = false;
+        story.absent_as_zero = true;
+        let run = block_on(Run::tell(&story));
+        assert_eq!(run.actions, [], "{story:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn pods_that_have_restarted_are_not_idle_before_their_first_request_ends() {
+    let story = Story {
+        signal: Signal::LongRequests(None),
+        absent_as_zero: true,
+        events: vec![(Event::Fault(Fault::Restart, u32::MAX), 150)],
+        ..plain(4)
+    };
+    assert_eq!(Run::tell(&story).await.actions, []);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_invalid_selector_affects_no_other_metric() {
+    let story = plain(4);
+    let mut run = Run::begin(&story).await;
+    run.pass(30).await;
+
+    run.source = story.source(2);
+    run.source["spec"]["metrics"][0]["gauge"] = json!("in_flight{");
+    run.sources_server.send(SOURCES, "MODIFIED", &run.source);
+    run.workload.set_load(2.0 * story.load());
+    run.pass(6).await;
+
+    assert!(run.replicas() > 4);
+    assert_eq!(run.source["status"]["conditions"][0]["reason"], "Invalid");
+}
+
 fn plain(needed: u32) -> Story {
     Story {
         needed,
@@ -478,8 +546,9 @@ fn a_jump_from_a_low_rate_is_followed_as_fast_as_with_the_usual_window() {
                 panic!("no scale-up in {story:?}")
             })
         });
+        // Chance can put the usual window one sync ahead, and the times are cut to seconds.
         assert!(
-            lengthened <= usual + 3,
+            lengthened <= usual + 4,
             "{lengthened} s, not {usual} s: {story:?}"
         );
     }

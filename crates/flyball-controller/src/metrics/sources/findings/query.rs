@@ -167,7 +167,7 @@ fn sum(reading: Reading<'_>, rows: &[&Row]) -> Result<f64, Trouble> {
 const fn without_nan(reading: Reading<'_>, number: f64) -> Result<f64, Trouble> {
     if !number.is_nan() {
         Ok(number)
-    } else if reading.metric.nan_as_zero || reading.metric.absent_as_zero {
+    } else if reading.metric.nan_as_zero {
         Ok(0.0)
     } else {
         Err(Trouble::ResultIsNan)

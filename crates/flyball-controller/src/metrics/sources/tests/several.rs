@@ -128,6 +128,37 @@ async fn nan_is_zero_if_the_source_says_so() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn absent_as_zero_waits_ten_minutes_for_a_request_to_end_also_after_a_restart() {
+    let latency = |number| vector(&[(json!({"pod": "web-0"}), number)]);
+
+    // If the first result is NaN, the second answer is about the past.
+    for answers in [["90", "NaN"], ["NaN", "90"]] {
+        let scene = Scene::start(&[query_with("a", "main", json!({"absentAsZero": true}))]);
+        let answers = answers.map(|number| Answer::Reply(200, latency(number).to_string()));
+        scene.prometheus.serve(QUERY, latency("NaN"));
+        scene.prometheus.first(QUERY, answers);
+
+        scene.wait(590).await;
+        assert_eq!(scene.pods("").await, "web-1=0");
+        assert_eq!(scene.reasons(), ["NotANumber"]);
+
+        scene.wait(20).await;
+        assert_eq!(scene.pods("").await, "web-0=0 web-1=0");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_invalid_for_selector_affects_no_other_query() {
+    let mut source = query("");
+    source["spec"]["metrics"] = json!([{"name": "new", "query": "new", "forSelector": "a in"}, {"name": "load", "query": "load"}]);
+    let scene = Scene::start(&[source]);
+    scene.result(&[(json!({}), "5")]);
+
+    assert_eq!(scene.total().await, "=5000");
+    assert_eq!(scene.reasons(), ["Invalid"]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_object_gets_the_series_with_its_name_and_only_in_the_namespace_of_the_source() {
     let object = json!({"object": {"resource": "services", "label": "service"}});
     let scene = Scene::start(&[query_with("a", "main", object)]);

@@ -38,9 +38,9 @@ const LONG_REQUEST_MS: i64 = 45_000;
 #[derive(Debug)]
 struct Pod {
     dice: Dice,
-    /// The requests for which the dice were thrown, and the jobs among them.
+    /// The requests for which the dice were thrown, and the number of each request that was a job.
     requests: f64,
-    jobs: u32,
+    jobs: Vec<f64>,
     /// Shifts the ends of its long requests.
     phase_ms: i64,
     scrapes: usize,
@@ -59,12 +59,13 @@ impl Pod {
         })
     }
 
-    fn count_jobs(&mut self, requests: f64) -> u32 {
+    fn count_jobs(&mut self, requests: f64) -> usize {
         while self.requests < requests {
             self.requests += REQUESTS_PER_JOB / 25.0;
-            self.jobs += u32::from(self.dice.chance(25));
+            self.jobs
+                .extend(self.dice.chance(25).then_some(self.requests));
         }
-        self.jobs
+        self.jobs.partition_point(|number| *number <= requests)
     }
 
     fn page(&mut self, now_ms: UnixMs) -> Option<String> {
@@ -85,8 +86,8 @@ impl Pod {
         let jobs = self.count_jobs(count);
         let ended = (at_ms + self.phase_ms) / LONG_REQUEST_MS;
         Some(format!(
-            "requests_total {count:.0} {stamp}\nin_flight {rate} {stamp}\njobs_total {jobs}\n\
-             took_bucket{{le=\"100\"}} {ended}\ntook_bucket{{le=\"+Inf\"}} {ended}\n"
+            "requests_total {count:.0} {stamp}\nin_flight {rate} {stamp}\njobs_total {jobs} {stamp}\n\
+             took_bucket{{le=\"100\"}} {ended} {stamp}\ntook_bucket{{le=\"+Inf\"}} {ended} {stamp}\n"
         ))
     }
 }
@@ -123,7 +124,7 @@ impl Workload {
             phase_ms: dice.below(LONG_REQUEST_MS as usize) as i64,
             dice,
             requests: 0.0,
-            jobs: 0,
+            jobs: Vec::new(),
             scrapes: 0,
             fault: None,
             started_ms: self.clock.now_ms(),
@@ -142,6 +143,9 @@ impl Workload {
         self.pods().entry(number).and_modify(|pod| {
             if pod.fault == Some(Fault::Restart) {
                 pod.started_ms = self.clock.now_ms();
+                pod.phase_ms = -pod.started_ms;
+                pod.requests = 0.0;
+                pod.jobs.clear();
             }
             pod.fault = fault;
         });
