@@ -174,9 +174,11 @@ def main(cluster: Cluster) -> None:
         refusal = node.shell(f"{UPGRADE} --set {change}", succeeds=False)
         assert "default/jobs" in refusal and ("default/chat" in refusal) != ("external" in change)
 
-    node.shell("helm uninstall flyball --namespace flyball", succeeds=False)
-    assert all(f"default/{one.name}" in node.log("flyball-check") for one in WORKLOADS)
-    node.shell("helm rollback flyball 2 --namespace flyball")
+    for command, job in (("rollback flyball 1", "flyball-check-back"), ("uninstall flyball", "flyball-check")):
+        node.shell(f"helm {command} --namespace flyball", succeeds=False)
+        assert all(f"default/{one.name}" in node.log(job) for one in WORKLOADS)
+        node.shell("helm rollback flyball 2 --namespace flyball")
+
     node.shell(UPGRADE)
     node.shell("kubectl delete metricsources --all > /dev/null; helm uninstall flyball --namespace flyball")
     print("ok")

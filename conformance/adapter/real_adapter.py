@@ -14,6 +14,8 @@ from chart_node import Node
 from shapes import CONFIG, samples
 
 NAME = "prometheus-adapter"
+AHEAD_SECONDS = 10
+"""Counters are exported this early, because Prometheus lowers a rate while its next sample is overdue."""
 
 
 def free_port() -> int:
@@ -58,8 +60,14 @@ class Referee:
         for pod in self.node.pods:
             pods[pod["metadata"]["labels"].get("app")].append(pod["metadata"]["name"])
 
-        now = int(time.time())
-        return "".join(f"{series} {value} {now}000\n" for series, value in samples(pods, self.load, now - self.started))
+        now = round(time.time(), 3)
+        load = self.load
+        current = dict(samples(pods, load, now - self.started))
+        lines = []
+        for series, value in samples(pods, load, now + AHEAD_SECONDS - self.started):
+            is_counter = value != current[series]
+            lines.append(f"{series} {value} {1000 * (now + AHEAD_SECONDS * is_counter):.0f}\n")
+        return "".join(lines)
 
     def start_prometheus(self) -> str:
         page = self.page

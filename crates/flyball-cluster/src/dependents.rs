@@ -1,7 +1,7 @@
 //! Finds the autoscalers that would stop working without a Helm release of Flyball, for the chart's hooks. Each is named as
 //! `NAMESPACE/NAME`. `home` is the namespace of the release.
 
-use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, MetricSpec};
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::internal::MANAGE_SCALE_DOWN;
 use flyball_api::keda;
 use flyball_series::internal::Request;
@@ -15,51 +15,94 @@ use crate::list::{Resource, SCALED_OBJECTS, autoscalers_with};
 use crate::{Cluster, ClusterError};
 
 const SOURCES: Resource = Resource::new(API_VERSION, PLURAL, KIND);
+const SERVES: &str = "--serve-custom-metrics";
 
-/// The Service of an adapter whose APIServices point at the release's `service`. They would outlive the release.
+/// What a release still does with metrics after a rollback. After an uninstall, that is nothing.
+#[derive(Clone, Copy, Debug)]
+pub struct KeptMetrics<'a> {
+    /// The names of the APIServices that it registers.
+    pub apis: &'a [String],
+    /// The namespaces whose MetricSources it reads. An empty name stands for all.
+    pub namespaces: &'a [String],
+    /// Whether it scales twins, which need no API for a MetricSource.
+    pub scales_twins: bool,
+}
+
+impl KeptMetrics<'_> {
+    /// An APIService that was switched to the release works as long as that serves anything.
+    fn serves(self, api: &ApiService) -> bool {
+        self.apis
+            .iter()
+            .any(|name| name == api.name() || api.previous_service().is_some())
+    }
+}
+
+/// The Service of an adapter whose APIServices point at the release's `service`, and would be left without a server.
 pub async fn switched_adapter(
     cluster: &Cluster,
     home: &str,
+    release: &str,
     service: &str,
+    kept: KeptMetrics<'_>,
 ) -> Result<Option<String>, ClusterError> {
-    let apis = ApiServices::read(cluster).await?;
+    let controllers = Arguments::of_release(cluster, home, release).await?;
+    let apis = match ApiServices::read(cluster).await {
+        // The hook of a release that serves nothing may lack this permission.
+        Err(_) if !controllers.iter().any(|one| one.has(SERVES)) => return Ok(None),
+        apis => apis?,
+    };
+
     let own = format!("{home}/{service}");
     Ok(apis
         .iter()
-        .filter(|api| api.service() == own)
+        .filter(|api| api.service() == own && !kept.serves(api))
         .find_map(ApiService::previous_service))
 }
 
-/// Those with a metric of a MetricSource whose API no other Service than the release's `service` has.
+/// Those that would lose a metric of a MetricSource, because no other Service than the release's `service` has its API. For upgrades,
+/// `deploy/chart/templates/serving-check.yaml` has the same rule for HPAs.
 pub async fn on_served_metrics(
     cluster: &Cluster,
     home: &str,
     release: &str,
     service: &str,
+    kept: KeptMetrics<'_>,
 ) -> Result<Vec<String>, ClusterError> {
-    let objects = watched(cluster, home, release, "--pod-metrics", SOURCES).await?;
+    let objects = watched(cluster, home, release, SERVES, SOURCES).await?;
     let (sources, autoscalers): (Vec<_>, Vec<_>) =
         objects.iter().partition(|one| one["kind"] == KIND);
     let sources: Vec<_> = sources
         .into_iter()
         .flat_map(MetricSource::deserialize)
         .collect();
+    if sources.is_empty() {
+        return Ok(Vec::new());
+    }
 
     let apis = ApiServices::read(cluster).await?;
     let own = format!("{home}/{service}");
-    let stays = |request: Request<'_>| {
-        apis.iter()
-            .any(|api| api.group() == group_of(&request.subject) && api.service() != own)
+    let is_lost = |object: &Value, request: Request<'_>| {
+        let servers = || {
+            apis.iter()
+                .filter(|api| api.group() == group_of(&request.subject))
+        };
+        let is_twin = object["apiVersion"] != "autoscaling/v2";
+
+        let has_it_now = is_twin || servers().any(|api| api.service() == own);
+        let has_other_server = servers().any(|api| api.service() != own);
+        let stays = is_twin && kept.scales_twins || servers().any(|api| kept.serves(api));
+        has_it_now && !has_other_server && !(stays && is_in(object, kept.namespaces))
     };
 
-    let depends = |hpa: &&Value| {
-        let hpa = HorizontalPodAutoscaler::deserialize(*hpa).unwrap_or_default();
+    let depends = |object: &&Value| {
+        let hpa = HorizontalPodAutoscaler::deserialize(*object).unwrap_or_default();
         let namespace = &hpa.metadata.namespace;
-        let is_lost = |spec: &MetricSpec| {
-            serving(&sources, namespace, spec, None).is_some()
-                && !Request::of(spec, namespace).is_some_and(stays)
-        };
-        hpa.spec.metrics.iter().any(is_lost)
+        hpa.spec
+            .metrics
+            .iter()
+            .filter(|spec| serving(&sources, namespace, spec, None).is_some())
+            .filter_map(|spec| Request::of(spec, namespace))
+            .any(|request| is_lost(object, request))
     };
     Ok(autoscalers.into_iter().filter(depends).map(title).collect())
 }
@@ -80,11 +123,7 @@ pub async fn on_scale_down(
         SCALED_OBJECTS,
     )
     .await?;
-    objects.retain(|one| {
-        !kept
-            .iter()
-            .any(|namespace| one["metadata"]["namespace"] == **namespace)
-    });
+    objects.retain(|one| !is_in(one, kept));
 
     let depends = |object: &&Value| {
         let spec = match object["apiVersion"].as_str() {
@@ -147,6 +186,13 @@ async fn watched(
         }
         _ => Ok(objects),
     }
+}
+
+/// An empty name stands for all namespaces.
+fn is_in(object: &Value, namespaces: &[String]) -> bool {
+    namespaces
+        .iter()
+        .any(|name| name.is_empty() || object["metadata"]["namespace"] == **name)
 }
 
 fn title(object: &Value) -> String {

@@ -15,7 +15,8 @@ An uninstall and a rollback render no template, so crates/flyball-cluster/src/de
   resources: [scaledobjects]
   verbs: [list]
 {{- end }}
-{{- if include "flyball.servingPort" . }}
+{{- /* A rollback to this revision may come from one that serves metrics. */}}
+{{- if or (include "flyball.servingPort" .) (not .Values.watchNamespace) }}
 - apiGroups: [autoscaling.flyball.dev]
   resources: [horizontalpodautoscalers]
   verbs: [list]
@@ -43,19 +44,29 @@ An uninstall and a rollback render no template, so crates/flyball-cluster/src/de
 {{- $find := dict "suffix" "" "namespaces" $namespaces "rules" "flyball.rights.findDependents" }}
 {{- $read := dict "suffix" "-read" "namespaces" (list .Release.Namespace) "rules" "flyball.rights.readRelease" }}
 {{- $job := dict "root" . "weight" -10 "retries" 0 "roles" (list $find $read) }}
-{{- $args := list "check-release" .Release.Name (print "--namespace=" .Release.Namespace) }}
+{{- $args := list "check-release" .Release.Name (print "--namespace=" .Release.Namespace) (print "--service=" (include "flyball.servingName" .)) }}
 
 {{- if or $serves $kept }}
-{{- $args := ternary $args (append $args (print "--service=" (include "flyball.servingName" .))) (empty $serves) }}
 {{- include "flyball.hookJob" (merge (dict "suffix" "check" "event" "pre-delete" "containers" (dict "check" $args)) $job) }}
 {{- end }}
 
-{{- if not (has "" $kept) }}
 {{- range $kept }}
 {{- $args = append $args (print "--except=" .) }}
 {{- end }}
-{{- include "flyball.hookJob" (merge (dict "suffix" "check-back" "event" "pre-rollback" "containers" (dict "check" $args)) $job) }}
+{{- if $serves }}
+{{- range include "flyball.apiServices" . | fromJsonArray }}
+{{- $args = append $args (print "--keeps-api=" .) }}
 {{- end }}
+{{- end }}
+{{- if include "flyball.readsSources" . }}
+{{- range include "flyball.namespacesOf" $deployment | fromJsonArray }}
+{{- $args = append $args (print "--keeps-sources=" .) }}
+{{- end }}
+{{- end }}
+{{- if include "flyball.twinNamespacesOf" $deployment | fromJsonArray }}
+{{- $args = append $args "--keeps-twins" }}
+{{- end }}
+{{- include "flyball.hookJob" (merge (dict "suffix" "check-back" "event" "pre-rollback" "containers" (dict "check" $args)) $job) }}
 {{- end }}
 
 {{- if and .Release.IsUpgrade (not (has "" $kept)) }}

@@ -23,7 +23,7 @@ pub(crate) const fn group_of(subject: &Subject<'_>) -> &'static str {
 pub(crate) struct ApiService(pub(super) Value);
 
 impl ApiService {
-    pub(super) fn name(&self) -> &str {
+    pub(crate) fn name(&self) -> &str {
         self.0["metadata"]["name"].as_str().unwrap_or_default()
     }
 

@@ -2,7 +2,7 @@
 
 use flyball_api::internal::CommandLine;
 use flyball_cluster::ClusterError;
-use flyball_cluster::internal::{on_scale_down, on_served_metrics, switched_adapter};
+use flyball_cluster::internal::{KeptMetrics, on_scale_down, on_served_metrics, switched_adapter};
 use thiserror::Error;
 
 use crate::connection::KubeconfigArgs;
@@ -17,13 +17,25 @@ pub(crate) struct Args {
     #[arg(short, long)]
     namespace: String,
 
-    /// The Service with which it serves metrics, if that is removed
+    /// The Service with which it serves metrics
     #[arg(long)]
     service: Option<String>,
 
-    /// A namespace in which it goes on managing scale-down
+    /// A namespace in which it goes on managing scale-down; empty for all
     #[arg(long, value_name = "NAMESPACE")]
     except: Vec<String>,
+
+    /// An APIService that it still registers afterwards
+    #[arg(long, value_name = "NAME")]
+    keeps_api: Vec<String>,
+
+    /// A namespace in which it goes on reading MetricSources; empty for all
+    #[arg(long, value_name = "NAMESPACE")]
+    keeps_sources: Vec<String>,
+
+    /// It goes on scaling twins
+    #[arg(long)]
+    keeps_twins: bool,
 
     #[command(flatten)]
     cluster: KubeconfigArgs,
@@ -47,7 +59,12 @@ enum Needed {
         "autoscalers may leave their scale-down to Flyball, but they can't be listed ({0}). Look for the annotation \
          autoscaling.flyball.dev/manage-scale-down yourself, and then give Helm --no-hooks"
     )]
-    Unknown(ClusterError),
+    UnknownScaleDown(ClusterError),
+    #[error(
+        "autoscalers may need the metrics that Flyball serves, but that can't be checked ({0}). Roll back to the running revision. \
+         Then set the values that you want with `helm upgrade`, which checks with your permissions"
+    )]
+    UnknownMetrics(ClusterError),
 }
 
 crate::exit::exit_code!(Object: Needed);
@@ -57,18 +74,28 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
 
     let names = on_scale_down(&cluster, &args.namespace, &args.release, &args.except)
         .await
-        .map_err(Needed::Unknown)?;
+        .map_err(Needed::UnknownScaleDown)?;
     if !names.is_empty() {
         return Err(Needed::ScaleDown(names).into());
     }
 
     if let Some(service) = &args.service {
-        if let Some(adapter) = switched_adapter(&cluster, &args.namespace, service).await? {
+        let kept = KeptMetrics {
+            apis: &args.keeps_api,
+            namespaces: &args.keeps_sources,
+            scales_twins: args.keeps_twins,
+        };
+
+        let adapter =
+            switched_adapter(&cluster, &args.namespace, &args.release, service, kept).await;
+        if let Some(adapter) = adapter.map_err(Needed::UnknownMetrics)? {
             let command = CommandLine::new("flyball switch --back").arg(&adapter);
             return Err(Needed::Switched(command.to_string()).into());
         }
 
-        let names = on_served_metrics(&cluster, &args.namespace, &args.release, service).await?;
+        let names = on_served_metrics(&cluster, &args.namespace, &args.release, service, kept)
+            .await
+            .map_err(Needed::UnknownMetrics)?;
         if !names.is_empty() {
             return Err(Needed::Metrics(names).into());
         }
