@@ -67,11 +67,7 @@ fn write_change(f: &mut fmt::Formatter<'_>, record: &DecisionRecord) -> fmt::Res
 
     if let Some(found) = Deciding::of(record) {
         let metric = Name::at(record, found.metric);
-        write!(
-            f,
-            "{metric} is at {}: ",
-            Compare(&found.first.compared, metric)
-        )?;
+        write!(f, "{metric} is at {}: ", Compare(found.first, metric))?;
     }
     f.write_str(match record.action {
         Action::ScaleUp => "above target",
@@ -110,11 +106,7 @@ fn write_stay(
         return f.write_str(hold);
     };
     let metric = Name::at(record, found.metric);
-    write!(
-        f,
-        "{metric} is at {}",
-        Compare(&found.first.compared, metric)
-    )?;
+    write!(f, "{metric} is at {}", Compare(found.first, metric))?;
     let refilled = record.steps.iter().find_map(|step| match step {
         Step::Refilled {
             metric,
@@ -141,7 +133,7 @@ fn write_stay(
         let high = Brief(found.band.highest);
         let ratio = Brief(found.last.ratio);
         write!(f, ", and the ratio {ratio} is within {low}..{high}")?;
-    } else {
+    } else if found.last.ratio.0.is_finite() {
         write!(f, ", a ratio of {}", Brief(found.last.ratio))?;
     }
     write!(f, " ({hold})")

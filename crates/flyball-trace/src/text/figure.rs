@@ -4,7 +4,7 @@ use std::fmt;
 
 use crate::real::Real;
 use crate::record::{Aim, DecisionRecord, Metric};
-use crate::step::{Compared, Limit, PodCounts};
+use crate::step::{Compared, Limit, Measure, PodCounts};
 
 /// The short name of a metric: `cpu`, `cpu of container app`, `hits on Ingress/front`.
 #[derive(Clone, Copy)]
@@ -13,6 +13,11 @@ pub(super) struct Name<'a>(Option<&'a Metric>);
 impl<'a> Name<'a> {
     pub(super) fn at(record: &'a DecisionRecord, index: usize) -> Self {
         Self(record.metrics.get(index))
+    }
+
+    fn has_average_target(self) -> bool {
+        self.0
+            .is_some_and(|metric| matches!(metric.aim, Some(Aim::AverageValueMilli(_))))
     }
 
     fn is_bytes(self) -> bool {
@@ -44,13 +49,24 @@ impl fmt::Display for Name<'_> {
 }
 
 /// `96% (target 80%)`, `1500m (target 1)`, `300Mi (target 200Mi)`.
-pub(super) struct Compare<'a>(pub(super) &'a Compared, pub(super) Name<'a>);
+pub(super) struct Compare<'a>(pub(super) &'a Measure, pub(super) Name<'a>);
 
 impl fmt::Display for Compare<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.0 {
+        match &self.0.compared {
             Compared::Percent { value, target } => {
                 write!(f, "{}% (target {target}%)", Brief(*value))
+            }
+            // A total can't be divided by zero replicas.
+            Compared::Milli { target, .. }
+                if self.0.entries == 0 && self.1.has_average_target() =>
+            {
+                write!(
+                    f,
+                    "{} (target {} per pod)",
+                    Milli(self.0.usage_milli),
+                    Milli(*target)
+                )
             }
             Compared::Milli { value, target } => {
                 let target = Real(*target as f64);

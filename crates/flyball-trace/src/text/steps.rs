@@ -119,18 +119,19 @@ fn write_measure(f: &mut fmt::Formatter<'_>, measure: &Measure, name: Name<'_>) 
         usage_milli,
         request_milli,
         entries,
-        compared,
         ratio,
+        ..
     } = measure;
     write!(f, "usage {}", Milli(*usage_milli))?;
     if *request_milli != 0 {
         write!(f, " of {} requested", Milli(*request_milli))?;
     }
-    write!(
-        f,
-        ", averaged over {entries}: {}, ratio {ratio}",
-        Compare(compared, name)
-    )
+
+    write!(f, ", averaged over {entries}: {}", Compare(measure, name))?;
+    if ratio.0.is_finite() {
+        write!(f, ", ratio {ratio}")?;
+    }
+    Ok(())
 }
 
 fn band_text(band: &Band) -> impl fmt::Display + '_ {

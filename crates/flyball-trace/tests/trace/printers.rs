@@ -5,6 +5,8 @@ use std::path::PathBuf;
 
 use flyball_core::WriteResult;
 use flyball_core::failure::ScaleProblem;
+use flyball_trace::record::Aim;
+use flyball_trace::step::{Compared, Step};
 use flyball_trace::{DecisionRecord, convert, text};
 
 use crate::sample::{Answer, Sync, every_step, measured, two_metrics};
@@ -95,4 +97,27 @@ fn a_decision_is_printed_as_one_line_and_its_steps_are_indented() {
 fn convert_metrics() -> Vec<flyball_trace::record::Metric> {
     let sync = with(measured(4, &[]), |s| s.policy = two_metrics());
     sync.metrics
+}
+
+#[test]
+fn a_total_is_not_divided_by_zero_replicas() {
+    let mut record = measured(4, &[840; 4]).record();
+    record.hold = Some("unchanged".to_owned());
+    record.metrics[0].aim = Some(Aim::AverageValueMilli(5000));
+    for step in &mut record.steps {
+        if let Step::Ratio { measure, .. } = step {
+            measure.entries = 0;
+            measure.usage_milli = 0;
+            measure.ratio.0 = f64::NAN;
+            measure.compared = Compared::Milli {
+                value: measure.ratio,
+                target: 5000,
+            };
+        }
+    }
+
+    let printed = format!("{}{}", text::line(&record), text::steps(&record));
+
+    assert!(printed.contains("is at 0 (target 5 per pod)"), "{printed}");
+    assert!(!printed.contains("NaN"), "{printed}");
 }
