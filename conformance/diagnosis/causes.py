@@ -1,10 +1,12 @@
 """The causes that the referee plants. Each function returns when the real controllers show the trouble."""
 
+import json
+import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Literal
 
-from beside import EXTERNAL
+from beside import EXTERNAL, MANAGED
 from scene import Service, failure, repeat, running
 
 
@@ -103,6 +105,45 @@ def idle_memory(it: Service) -> Truth:
 
 
 @cause
+def idle_memory_near_its_target(it: Service) -> Truth:
+    it.need = 0.1
+    it.memory = 4 * it.target - 10
+    it.deploy().autoscale(metrics=[it.resource("memory")]).settle()
+    return Truth("warning", "Only memory", it.has(1))
+
+
+@cause
+def busy_with_a_memory_metric(it: Service) -> Truth:
+    it.memory = 4 * it.target - 10
+    it.deploy().autoscale(metrics=[it.resource("memory")]).settle()
+    return Truth("healthy", "memory is at")
+
+
+@cause
+def flapping(it: Service) -> Truth:
+    it.deploy().autoscale()
+    repeat(lambda: setattr(it, "need", it.initial * (2 if it.replicas() <= it.initial else 1)))
+    it.await_repeated_rescale()
+    it.await_repeated_rescale(different=2)
+    return Truth("fault", "up and down", lambda: it.shows("ScaleDownStabilized"))
+
+
+@cause
+def replicas_in_the_manifest(it: Service) -> Truth:
+    manifest = {
+        "apiVersion": "apps/v1",
+        "kind": "Deployment",
+        "metadata": {"name": it.name},
+        "spec": {"replicas": it.initial},
+    }
+    it.deploy().scene.cluster.tool(
+        "kubectl", "apply", "--server-side", "-n", it.namespace, "-f-", text=json.dumps(manifest)
+    )
+    it.autoscale().settle()
+    return Truth("fault", "manifest has spec.replicas")
+
+
+@cause
 def memory_target_without_unit(it: Service) -> Truth:
     it.deploy().autoscale(maxReplicas=it.initial, metrics=[it.resource("memory", "500")]).settle("TooManyReplicas")
     return Truth("fault", "bytes", it.has(1))
@@ -124,6 +165,14 @@ def kind_misspelled(it: Service) -> Truth:
 def name_misspelled(it: Service) -> Truth:
     it.deploy().autoscale(scaleTargetRef=it.reference(name=it.name + "s")).settle("FailedGetScale")
     return Truth("fault", "spec.scaleTargetRef.name", it.works)
+
+
+@cause
+def similar_name_has_an_autoscaler(it: Service) -> Truth:
+    it.need *= 2
+    it.deploy().autoscale(it.word(), maxReplicas=it.initial).settle("TooManyReplicas")
+    it.autoscale(scaleTargetRef=it.reference(name=it.name + "s")).settle("FailedGetScale")
+    return Truth("fault", "delete this autoscaler")
 
 
 @cause
@@ -265,7 +314,7 @@ def old_value(it: Service) -> Truth:
     it.value = it.threshold * it.initial
     it.value_age = 2700
     it.deploy().autoscale(metrics=[it.custom()]).settle()
-    return Truth("warning", "as if it were new")
+    return Truth("fault", "as if it were new")
 
 
 @cause
@@ -289,6 +338,28 @@ def scale_down_disabled(it: Service) -> Truth:
         "ScaleDownLimit"
     )
     return Truth("warning", "Disabled", it.has(1))
+
+
+def leave_scale_down_to_flyball(it: Service) -> None:
+    it.need = 0.5
+    it.deploy().autoscale(behavior={"scaleDown": {"selectPolicy": "Disabled", "stabilizationWindowSeconds": 1800}})
+    it.api("PATCH", "autoscaling/v2", f"horizontalpodautoscalers/{it.name}", {"metadata": {"annotations": MANAGED}})
+    it.settle("ValidMetricFound")
+
+
+@cause
+def managed_scale_down(it: Service) -> Truth:
+    leave_scale_down_to_flyball(it)
+    it.scene.cluster.flyball(it.namespace, f"--namespaces={it.namespace}", "--leader-elect=false")
+    it.wait("a decision of Flyball", lambda: "Flyball keeps" in str(it.api("GET", "v1", "events")))
+    return Truth("healthy", "Flyball keeps")
+
+
+@cause
+def managed_scale_down_without_flyball(it: Service) -> Truth:
+    """It only counts as a problem after six minutes."""
+    leave_scale_down_to_flyball(it)
+    return Truth("warning", "no recent event|no Flyball controller")
 
 
 @cause
@@ -347,6 +418,52 @@ def keda_divides_an_average(it: Service) -> Truth:
     return Truth("warning", "divides", lambda: it.replicas() > it.initial)
 
 
+def schedule(it: Service, replicas: int) -> None:
+    """Scales with a cron trigger that is active now."""
+    hour = time.gmtime().tm_hour
+    window = {"timezone": "UTC", "start": f"0 {(hour - 1) % 24} * * *", "end": f"0 {(hour + 2) % 24} * * *"}
+    trigger = {"type": "cron", "metadata": window | {"desiredReplicas": str(replicas)}}
+    it.deploy().scale_with_keda(minReplicaCount=1, maxReplicaCount=20, triggers=[trigger]).settle()
+
+
+@cause
+def keda_schedule_reached(it: Service) -> Truth:
+    schedule(it, it.initial)
+    return Truth("healthy", "stays at")
+
+
+@cause
+def keda_schedule_within_tolerance(it: Service) -> Truth:
+    it.initial += 9
+    wanted = it.initial + it.random.choice([-1, 1])
+    schedule(it, wanted)
+    return Truth("warning", "cron trigger", it.has(wanted))
+
+
+@cause
+def keda_value_target_runs_away(it: Service) -> Truth:
+    it.value = it.threshold * 2
+    it.deploy().scale_with_keda(maxReplicaCount=6, triggers=[it.trigger() | {"metricType": "Value"}]).settle(replicas=6)
+    return Truth("fault", "type Value", it.has(2))
+
+
+@cause
+def keda_idle_memory(it: Service) -> Truth:
+    it.need = 0.1
+    it.memory = 4 * it.target - 10
+    triggers = [it.resource_trigger("memory"), it.resource_trigger("cpu")]
+    it.deploy().scale_with_keda(minReplicaCount=1, triggers=triggers).settle()
+    return Truth("warning", "Only memory", it.has(1))
+
+
+@cause
+def keda_sidecar_hides_the_load(it: Service) -> Truth:
+    it.need *= 2
+    it.deploy(it.container(), it.container("proxy"))
+    it.scale_with_keda(minReplicaCount=1, triggers=[it.resource_trigger("cpu")]).settle()
+    return Truth("warning", "other containers", it.has(it.need))
+
+
 @cause
 def keda_paused(it: Service) -> Truth:
     it.value = it.threshold * 3
@@ -379,7 +496,7 @@ def keda_falls_back(it: Service) -> Truth:
 @cause
 def keda_refuses_the_trigger(it: Service) -> Truth:
     it.deploy().scale_with_keda(triggers=[it.trigger(threshold="200m")]).settle("ScaledObjectCheckFailed")
-    return Truth("fault", "threshold")
+    return Truth("fault", "threshold", in_bundle="is not ready")
 
 
 @cause

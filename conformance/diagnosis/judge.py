@@ -19,6 +19,7 @@ from scene import Scene, Service
 LAST = "another-adapter-displaces-keda"
 CHANGE = re.compile(r"kubectl (-n \S+ )?(patch|set|scale|annotate) ")
 NAMED_MIN = 0.9
+NO_PROBLEM = ["Healthy", "Not known", "With warnings", "Scale-up is delayed"]
 
 
 def unwrapped(text: str) -> str:
@@ -62,7 +63,9 @@ class Case:
 
         if self.truth.change:
             self.truth.change()
-            for _ in range(10):
+            # After some minutes, a pod that is still starting would rightly be a problem.
+            end = time.monotonic() + 45
+            while time.monotonic() < end:
                 time.sleep(3)
                 self.judge_summaries(self.flyball("explain")[1], is_changing=True)
         else:
@@ -82,6 +85,8 @@ class Case:
             self.errors.append(f"doctor exits with {code}: " + unwrapped(doctor.split("\n\n")[0]))
         if not is_changing and ("without problems" in unwrapped(doctor)) != (level == "healthy"):
             self.errors.append("doctor is wrong about whether it is without problems")
+        if not is_changing and (code == 5) != (heading not in NO_PROBLEM):
+            self.errors.append(f"doctor exits with {code}, but the overview lists it under {heading!r}")
         if "another writer" in unwrapped(doctor) and "Nothing else changes" in unwrapped(doctor):
             self.errors.append("doctor contradicts itself")
 
@@ -99,7 +104,8 @@ class Case:
         try:
             assert done.returncode == 0, done.stderr
             assert cured, "no change of the cluster's objects can end this trouble"
-            if promised := re.search(r"gives (\d+) replica", unwrapped(step)):
+            promised = re.search(r"gives (\d+) replica", unwrapped(step))
+            if promised and "waits for that window" not in unwrapped(step):
                 self.service.wait("the promised replicas", self.service.has(int(promised[1])))
             self.service.wait("the end of the trouble", cured)
             self.service.wait("doctor finds no problem", lambda: self.flyball("doctor")[0] == 0)
@@ -107,12 +113,10 @@ class Case:
             self.errors.append(f"the step doesn't help: {error}")
 
     def record(self, folder: Path) -> None:
-        """A ScaledObject without an HPA has no bundle."""
-        code, bundle = self.flyball(f"bundle {self.subject} -o json")
-        if code == 0:
-            items = [json.dumps(item, separators=(",", ":")) for item in json.loads(bundle)["items"]]
-            text = f"# {self.truth.level}: {self.truth.in_bundle or self.truth.words}\n" + "\n---\n".join(items) + "\n"
-            (folder / f"{self.name}.yaml").write_text(text)
+        bundle = self.flyball(f"bundle {self.subject} -o json")[1]
+        items = [json.dumps(item, separators=(",", ":")) for item in json.loads(bundle)["items"]]
+        text = f"# {self.truth.level}: {self.truth.in_bundle or self.truth.words}\n" + "\n---\n".join(items) + "\n"
+        (folder / f"{self.name}.yaml").write_text(text)
 
     def __str__(self) -> str:
         verdict = "FAILED" if self.errors else "ok" if self.is_named() else "thin"

@@ -49,6 +49,7 @@ class Scene:
         cluster.api("POST", "/api/v1/namespaces/default/services", service)
         self.route_external_metrics({"name": "keda-metrics-apiserver"})
 
+        cluster.install("assist.manageScaleDown=true")
         cluster.start_built_in("15s")
         repeat(self.start_pods)
 
@@ -69,9 +70,11 @@ class Scene:
     def start_pods(self) -> None:
         self.pods = self.cluster.api("GET", "/api/v1/pods?resourceVersion=0")["items"]
         for pod in self.pods:
-            if "conditions" not in pod["status"]:
-                service = self.services[pod["metadata"]["namespace"]]
-                service.api("PATCH", "v1", f"pods/{pod['metadata']['name']}/status", {"status": service.start(pod)})
+            service = self.services.get(pod["metadata"]["namespace"])
+            if service and "conditions" not in pod["status"]:
+                # Most pods claim to be an hour old, so they need a sample as soon as they run.
+                pod["status"] = service.start(pod)
+                service.api("PATCH", "v1", f"pods/{pod['metadata']['name']}/status", {"status": pod["status"]})
 
     def resource_metrics(self, path: str, _user: str) -> Object:
         service = self.services.get(path.split("/")[5]) if "/namespaces/" in path else None
@@ -251,6 +254,9 @@ class Service:
         metadata = {"serverAddress": address, "query": "sum(jobs)", "threshold": str(self.threshold)}
         return {"type": "prometheus", "metadata": metadata | changes}
 
+    def resource_trigger(self, name: str) -> Object:
+        return {"type": name, "metricType": "Utilization", "metadata": {"value": str(self.target)}}
+
     def scale_with_keda(self, annotations: Object | None = None, **changes: object) -> "Service":
         spec = {
             "scaleTargetRef": {"name": self.name},
@@ -289,8 +295,10 @@ class Service:
     def settle(self, reason: str = "ReadyForNewScale", replicas: float | None = None) -> None:
         self.wait(reason, lambda: (replicas is None or self.replicas() == replicas) and self.shows(reason))
 
-    def await_repeated_rescale(self) -> None:
+    def await_repeated_rescale(self, different: int = 1) -> None:
+        """Waits until this many different scaling actions have each happened three times."""
         events = "events?fieldSelector=reason=SuccessfulRescale"
         self.wait(
-            "three equal rescales", lambda: any(one["count"] >= 3 for one in self.api("GET", "v1", events)["items"])
+            "three equal rescales",
+            lambda: sum(one["count"] >= 3 for one in self.api("GET", "v1", events)["items"]) >= different,
         )

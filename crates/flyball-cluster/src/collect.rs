@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_controller::path::{collection, segment, with_query};
 use flyball_explain::Bundle;
+use flyball_explain::internal::meant_kind;
 use futures::future::join;
 use futures::stream::{self, StreamExt as _};
 use serde::Deserialize as _;
@@ -165,7 +166,7 @@ impl<'a> Collector<'a> {
             async move {
                 let found = match listed {
                     Some(found) => found,
-                    None => target(cluster, namespace, &reference)
+                    None => target_or_meant(cluster, namespace, &reference)
                         .await
                         .unwrap_or_default(),
                 };
@@ -361,9 +362,30 @@ fn listed_target(object: Value) -> (String, Target) {
     (reference.to_string(), target)
 }
 
+/// The target of a reference. If there is none, the workload that is probably meant, so that the correction can be tried.
+async fn target_or_meant(cluster: &Cluster, namespace: &str, reference: &str) -> Option<Target> {
+    let mut reference: Value = serde_json::from_str(reference).ok()?;
+    let found = target(cluster, namespace, &reference).await;
+
+    match found.as_ref().map(|found| &found.objects[..]) {
+        None => {
+            reference["kind"] = meant_kind(reference["kind"].as_str()?)?.into();
+            reference["apiVersion"] = "apps/v1".into();
+        }
+        Some([similar])
+            if similar["kind"] != "Status" && similar["metadata"]["name"] != reference["name"] =>
+        {
+            reference["name"] = similar["metadata"]["name"].clone();
+        }
+        Some(_) => return found,
+    }
+
+    let meant = target(cluster, namespace, &reference).await;
+    meant.filter(|meant| meant.selector.is_some()).or(found)
+}
+
 /// The target of a reference, or why it was not read; `None` if its kind is not known.
-async fn target(cluster: &Cluster, namespace: &str, reference: &str) -> Option<Target> {
-    let reference: Value = serde_json::from_str(reference).ok()?;
+async fn target(cluster: &Cluster, namespace: &str, reference: &Value) -> Option<Target> {
     let text = |key: &str| reference[key].as_str().unwrap_or_default();
     let (group, _) = text("apiVersion").split_once('/').unwrap_or_default();
     let kind = cluster.mapping(group, text("kind")).await.ok()??;
@@ -374,7 +396,7 @@ async fn target(cluster: &Cluster, namespace: &str, reference: &str) -> Option<T
         Ok(object) => object,
         Err(error) => {
             return Some(Target {
-                objects: trouble::unread(cluster, &all, &reference, &error).await,
+                objects: trouble::unread(cluster, &all, reference, &error).await,
                 ..Target::default()
             });
         }

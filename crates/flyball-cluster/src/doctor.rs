@@ -15,7 +15,9 @@ use flyball_explain::doctor::sources::Sources;
 use flyball_explain::doctor::{
     Finding, Report, Trouble, assist, autoscalers, late, scalers, server,
 };
-use flyball_explain::internal::{doctor_findings, doctor_options, row_of_report};
+use flyball_explain::internal::{
+    doctor_findings, doctor_options, doctor_release, report_without_hpa, row_of_report,
+};
 use flyball_explain::overview::Row;
 use futures::future::join_all;
 use futures::stream::{self, StreamExt as _};
@@ -98,12 +100,11 @@ pub async fn examine_with(
     let found = scope.autoscalers(metrics_max).await;
     let read = now();
 
-    // The release only matters to those who run Flyball's controller.
     let has_flyball = found
         .as_ref()
         .is_ok_and(|found| found.autoscalers.iter().any(uses_flyball));
     let is_of_interest = has_flyball || as_controller.is_some() || profile.is_some();
-    findings.extend(minor.filter(|_| is_of_interest).and_then(server::release));
+    findings.extend(minor.and_then(|minor| doctor_release(minor, is_of_interest)));
 
     for (api, reply) in Api::ALL.into_iter().zip(&replies) {
         let at = if api == Api::Resource { probed } else { read };
@@ -233,11 +234,10 @@ impl Scope<'_> {
             .map_err(|error| scalers::unreadable(&error.to_string()))?;
 
         let alone = collect::without_autoscaler(self.cluster, of).await;
-        Ok(rows
-            .into_iter()
-            .chain(alone.iter().map(Row::of_scaled_object))
-            .flatten()
-            .collect())
+        let alone = alone
+            .iter()
+            .map(|scaled| row_of_report(&report_without_hpa(scaled)));
+        Ok(rows.into_iter().flatten().chain(alone).collect())
     }
 
     /// What a controller has reported about late syncs. A missing permission for events is a finding of its own.

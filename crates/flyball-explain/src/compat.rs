@@ -11,6 +11,7 @@ use crate::Explanation;
 use crate::doctor::autoscalers::row_in;
 use crate::input::files::{add_hpas, refusals, removed_version, why_incomplete};
 use crate::input::paste;
+use crate::internal::{report_without_hpa, row_of_report};
 use crate::print::overview::Row;
 use crate::print::text::{Style, page};
 
@@ -87,6 +88,13 @@ pub fn text(explanation: &Explanation, style: Style) -> String {
     page(explanation, &[], style)
 }
 
+impl Row {
+    /// The row of a ScaledObject without an autoscaler; `None` if it is neither paused nor broken.
+    pub fn of_scaled_object(object: &Value) -> Option<Self> {
+        Some(row_of_report(&report_without_hpa(object))).filter(Self::is_problem)
+    }
+}
+
 #[cfg(test)]
 #[expect(deprecated, reason = "these are the tests of the deprecated functions")]
 mod tests {
@@ -130,6 +138,16 @@ web    Deployment/web   cpu: 90%/60%   2         5         5          3d
             "metadata": {"name": "web"},
             "spec": {"scaleTargetRef": {"name": "web"}, "minReplicaCount": 2, "triggers": [cpu]},
         })
+    }
+
+    #[test]
+    fn a_scaled_object_has_a_row_only_with_a_problem() {
+        let mut object = json!({"metadata": {"name": "jobs", "namespace": "shop"}});
+        assert_eq!(Row::of_scaled_object(&object), None);
+
+        object["metadata"]["annotations"] = json!({"autoscaling.keda.sh/paused": "true"});
+        let row = Row::of_scaled_object(&object).unwrap();
+        assert!(row.line().starts_with("shop/jobs is paused"));
     }
 
     #[test]

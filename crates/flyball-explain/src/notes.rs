@@ -18,7 +18,7 @@ use std::collections::BTreeSet;
 
 pub(crate) use pods::{percent, whose};
 pub(crate) use requests::unit;
-pub(crate) use values::{adapter, old};
+pub(crate) use values::{AGE_MAX, adapter, old};
 
 use crate::statement::Statement;
 use crate::view::View;

@@ -4,12 +4,12 @@
 //! about the next sync.
 
 pub mod explanation;
-mod findings;
 pub(crate) mod group;
 mod open;
 mod options;
 pub mod pods;
 mod recorded;
+pub(crate) mod scaled_object;
 pub(crate) mod trouble;
 pub mod upgrade;
 
@@ -32,14 +32,12 @@ use crate::input::situation::{Controller, Memory, Situation, is_of_flyball};
 use crate::input::{edit, sources};
 use crate::notes::keda;
 use crate::report::explanation::Explanation;
-use crate::sentences::steps::Step;
 use crate::sentences::{answer, observed, window};
 use crate::startup::DeadTime;
 use crate::state::State;
-use crate::statement::Statement;
 use crate::view::View;
 
-pub use findings::LintFinding;
+pub use trouble::lint::LintFinding;
 
 /// What is known beside the objects, and what to show.
 #[derive(Clone, Debug)]
@@ -104,6 +102,7 @@ impl Options {
         sources::trust_status(bundle, &mut situation);
         options::take_from_owner(bundle, &mut situation.hpa);
         edit::notice(&mut situation);
+        edit::forget_ended_flapping(&mut situation);
 
         let record = self.record.as_ref();
         let known = record.and_then(|record| recorded::learn(&mut situation, record));
@@ -258,19 +257,24 @@ impl Report {
         let chosen = options::Chosen::of(&situation.hpa);
         let situation = &*chosen.with_rules(situation);
         let status = Status::new(&situation.hpa, &situation.controller.settings);
-        let last = status.is_evidence().then(|| LastSync::new(&status));
-        let (mut report, mut shown) = match last {
-            Some(last) if !has_values(situation, &status) => {
-                Self::observed(situation, &status, last)
-            }
-            last => Self::live(situation, &status, last),
+        let (mut report, shown) = if chosen.can_override(&situation.hpa) {
+            chosen.explain(situation, &status)
+        } else {
+            Self::without_options(situation, &status)
         };
+
         report.knows_namespace = !status.gaps.has(Gap::Namespace);
         report.is_manifest = status.is_manifest();
-        chosen.amend(&mut report, situation, &status, &mut shown);
         let view = shown.as_ref().map(Shown::view);
         open::list(&mut report, situation, &status, view.as_ref());
         (report, shown)
+    }
+
+    fn without_options(situation: &Situation, status: &Status<'_>) -> (Self, Option<Shown>) {
+        match status.is_evidence().then(|| LastSync::new(status)) {
+            Some(last) if !has_values(situation, status) => Self::observed(situation, status, last),
+            last => Self::live(situation, status, last),
+        }
     }
 
     const fn around(explanation: Explanation) -> Self {
@@ -420,39 +424,6 @@ impl Report {
             explanation.to = last.to;
         }
         self.last_sync = Some(last);
-    }
-
-    /// Makes a problem outside the formula the first line. The answer of the formula becomes the first step.
-    pub(crate) fn lead_with(&mut self, state: State, said: Statement) {
-        let explanation = &mut self.explanation;
-        let step = Step {
-            about: "sync".to_owned(),
-            said: std::mem::replace(&mut explanation.answer, said),
-        };
-        explanation.steps.insert(0, step);
-        explanation.state = explanation.state.min(state);
-    }
-
-    /// Adds a note that summaries show, too.
-    fn warn(&mut self, said: Statement) {
-        self.warnings.push(said.text.clone());
-        self.explanation.notes.push(said);
-    }
-
-    /// Replaces the answer where no sync takes place, so that nothing is predicted.
-    pub(crate) fn stop(&mut self, state: State, said: Statement) {
-        let explanation = &mut self.explanation;
-        explanation.answer = said;
-        explanation.state = state;
-        explanation.to = None;
-        explanation.hold = None;
-        self.next_sync = None;
-        explanation.steps.clear();
-        explanation.changes.clear();
-        explanation.safer.clear();
-        explanation.missing.clear();
-        self.assumed.clear();
-        self.next.clear();
     }
 }
 

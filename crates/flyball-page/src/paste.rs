@@ -1,7 +1,7 @@
 //! Answers what kubectl printed, as `flyball explain -f` does. All sentences are those of
 //! `flyball-explain`.
 
-use flyball_explain::internal::{Group, answers, row_of_scaled_object};
+use flyball_explain::internal::{Group, report_of_scaled_object};
 use flyball_explain::text::Style;
 use flyball_explain::{Bundle, BundleError, Controller, Options, Report, files};
 use flyball_manifest::resolve::read::FileOrigin;
@@ -57,19 +57,15 @@ pub(crate) fn explain(Question { file }: &Question) -> PasteResponse {
         }
     };
 
-    let (stopped, notes) = files::resolve(&mut objects, row_of_scaled_object);
+    let (stopped, notes) = files::resolve(&mut objects, report_of_scaled_object);
     answer.notes.extend(notes);
-    let has_rows = !stopped.is_empty();
-    if has_rows {
-        answer.notes.push(answers(&stopped));
-    }
 
     let bundle = Bundle::of_files(objects);
     let mut names = bundle.autoscalers();
     if let Some(subject) = bundle.subject() {
         names.retain(|name| name.rsplit('/').next() == Some(subject));
     }
-    if names.is_empty() && !has_rows {
+    if names.is_empty() && stopped.is_empty() {
         answer.problems.push(BundleError::NoAutoscaler.to_string());
     }
     if names.len() > AUTOSCALERS_MAX {
@@ -89,6 +85,7 @@ pub(crate) fn explain(Question { file }: &Question) -> PasteResponse {
     }
 
     flyball_lint::add_findings(&bundle, &mut reports);
+    reports.extend(stopped);
     answer
         .reports
         .extend(reports.into_iter().map(|report| Explained {

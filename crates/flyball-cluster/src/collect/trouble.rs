@@ -161,9 +161,13 @@ pub(super) async fn unread(
         ];
     }
     let bundle = Bundle::new(cluster.read(all).await.ok());
-    let names = bundle.objects().map(|one| text(&one["metadata"]["name"]));
-    let similar = names.filter(|other| is_similar(other, name));
-    let heads = similar.map(|name| json!({"apiVersion": reference["apiVersion"], "kind": kind, "metadata": {"name": name}}));
+    let all = bundle.objects().map(|one| &one["metadata"]);
+    let similar = all.filter(|other| is_similar(text(&other["name"]), name));
+    let heads = similar.map(|other| {
+        // Without a uid, it would be taken for a patch in a file.
+        let metadata = json!({"name": other["name"], "uid": other["uid"]});
+        json!({"apiVersion": reference["apiVersion"], "kind": kind, "metadata": metadata})
+    });
     heads.take(SIMILAR_MAX).collect()
 }
 

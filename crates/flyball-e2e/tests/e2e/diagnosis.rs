@@ -284,3 +284,80 @@ fn a_primary_of_flagger_without_the_annotation_is_a_problem() {
     assert_leads(&text, "Flagger has copied selectPolicy Disabled");
     assert_eq!(report(&text)["state"], "off");
 }
+
+#[test]
+fn a_scaled_object_alone_has_a_json_report_and_is_found_by_its_name() {
+    assert_eq!(report(TABLE)["state"], "off");
+    assert!(output("explain so/tickets -f", TABLE).starts_with("tickets is paused"));
+}
+
+#[test]
+fn a_corrected_target_is_tried_if_its_metrics_are_known() {
+    for name in ["name-misspelled", "kind-misspelled", "api-group-removed"] {
+        assert_leads(&changed(name, |_| ()), "At this load, that gives");
+
+        let text = changed(name, |all| {
+            all.retain(|one| one["kind"] != "PodMetricsList");
+        });
+        assert_leads(&text, "How many replicas that gives is not known.");
+    }
+}
+
+#[test]
+fn a_step_that_keda_would_refuse_has_no_command() {
+    let text = changed("keda-wakes-up", |all| {
+        let scaled = all
+            .iter_mut()
+            .find(|one| one["kind"] == "ScaledObject")
+            .unwrap();
+        scaled["spec"]["maxReplicaCount"] = 0.into();
+    });
+
+    assert_leads(&text, "No valid value");
+    assert!(report(&text)["next"][0]["command"].is_null());
+}
+
+#[test]
+fn flapping_ends_with_a_longer_window_although_its_events_stay() {
+    assert_leads(&changed("flapping", |_| ()), "At this load, that gives");
+
+    let text = changed("flapping", |all| {
+        let now = all[0]["metadata"]["creationTimestamp"].clone();
+        all[1]["metadata"]["managedFields"][0]["time"] = now;
+        all[1]["spec"]["behavior"]["scaleDown"]["stabilizationWindowSeconds"] = 2100.into();
+    });
+    assert_eq!(report(&text)["state"], "fine");
+}
+
+#[test]
+fn a_missed_schedule_gets_no_tolerance_that_the_cluster_would_drop() {
+    let text = changed("keda-schedule-within-tolerance", |all| {
+        all[0]["kubernetes"]["minor"] = 31.into();
+    });
+    assert_leads(&text, "scale by hand. At this load, that gives");
+}
+
+#[test]
+fn missing_pods_are_a_problem_only_long_after_the_scale_up() {
+    for is_recent in [true, false] {
+        let text = changed("steady", |all| {
+            let now = all[0]["metadata"]["creationTimestamp"].clone();
+            let status = &mut all[1]["status"];
+            status["lastScaleTime"] = if is_recent {
+                now
+            } else {
+                "2020-01-01T00:00:00Z".into()
+            };
+            status["currentReplicas"] = 8.into();
+            status["desiredReplicas"] = 8.into();
+
+            let scale = all.iter_mut().find(|one| one["kind"] == "Scale").unwrap();
+            scale["spec"]["replicas"] = 8.into();
+        });
+
+        assert_eq!(
+            first_paragraph(&text).contains("should have 8 pods"),
+            !is_recent
+        );
+    }
+}

@@ -6,10 +6,8 @@ use flyball_core::time::{Instant, Span};
 use serde_json::Value;
 
 use super::{Finding, Trouble};
+use crate::notes::AGE_MAX;
 use crate::words::{count, span};
-
-/// metrics-server has new figures every 15 to 60 s.
-const AGE_MAX: Span = Span::seconds(120);
 
 /// An API that autoscalers read metrics from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
 
-use super::{Finding, SCOPE, autoscalers};
+use super::{Finding, SCOPE, autoscalers, server};
 use crate::overview::Row;
 use crate::print::summary::scope;
 use crate::report::group::Group;
@@ -23,6 +23,15 @@ pub fn doctor_options(cluster: Option<Release>, profile: Option<Release>, now: I
     options
 }
 
+/// The finding about Kubernetes `1.minor`. Its details only matter to those who run Flyball's controller.
+pub fn doctor_release(minor: u8, has_controller: bool) -> Option<Finding> {
+    let mut finding = server::release(minor)?;
+    if !has_controller {
+        finding.text = format!("The cluster has Kubernetes 1.{minor}.");
+    }
+    Some(finding)
+}
+
 /// The findings of the rows, then those about other `scalers`, and then what was checked.
 pub fn doctor_findings(
     rows: Vec<Row>,
@@ -39,4 +48,19 @@ pub fn doctor_findings(
 
     let scope = Finding::fine(SCOPE, scope(&rows, namespace));
     [autoscalers::findings(rows), scalers, vec![scope]].concat()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_release_is_always_a_finding_but_names_profiles_only_for_the_controller() {
+        for has_controller in [false, true] {
+            let finding = doctor_release(34, has_controller).unwrap();
+
+            assert_eq!(finding.id, "release");
+            assert_eq!(finding.text.contains("--profile"), has_controller);
+        }
+    }
 }

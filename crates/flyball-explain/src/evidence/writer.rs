@@ -9,6 +9,11 @@ pub(crate) const APPLIED: &str = "kubectl.kubernetes.io/last-applied-configurati
 /// The status of an autoscaler is written this much after the replicas, at most.
 const STATUS_LATER_MS: i64 = 5000;
 
+/// The step against a manifest that has `spec.replicas`.
+pub(crate) const STOP_APPLYING: &str = "Remove spec.replicas from the manifest as docs/migrate.md shows; otherwise pods can be gone for a moment.";
+/// The step against any other writer.
+pub(crate) const STOP_WRITING: &str = "Let only the autoscaler write it: set minReplicas in place of `kubectl scale`, and leave replicas out of templates.";
+
 /// An autoscaler and its target, as they were read.
 pub(crate) struct Writers<'a> {
     pub(crate) hpa: &'a Value,

@@ -205,7 +205,17 @@ impl Bundle {
         controller: Controller,
         memory: Memory,
     ) -> Result<Situation, BundleError> {
-        let hpa = self.autoscaler(wanted)?;
+        self.situation_of(self.autoscaler(wanted)?, now, controller, memory)
+    }
+
+    /// The same for an autoscaler that may differ from the one in the bundle.
+    pub(crate) fn situation_of(
+        &self,
+        hpa: HorizontalPodAutoscaler,
+        now: Instant,
+        controller: Controller,
+        memory: Memory,
+    ) -> Result<Situation, BundleError> {
         let namespace = hpa.metadata.namespace.clone();
         let scale = self.scale(&hpa);
 
@@ -245,6 +255,11 @@ impl Bundle {
             }
         };
         autoscaler(found)
+    }
+
+    /// Whether the objects were read from a cluster together.
+    pub(crate) const fn is_collected(&self) -> bool {
+        !self.is_part
     }
 
     /// Whether the events were read from a cluster, so that one that is absent doesn't exist.

@@ -2,22 +2,26 @@
 //! `managedFields` show that.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::time::Time;
 use flyball_core::time::{Instant, Span};
 
+use crate::input::rescales::Rescales;
 use crate::input::situation::Situation;
 
 /// A controller has synced a change after this many periods. It then writes no status if the result is the same.
 const PERIODS: i64 = 2;
 
+/// When the status, or else the rest of the autoscaler, was last written.
+fn last_write(hpa: &HorizontalPodAutoscaler, is_status: bool) -> Option<Time> {
+    let entries = hpa.metadata.managed_fields.iter();
+    let entries = entries.filter(|entry| (entry.subresource == "status") == is_status);
+    entries.filter_map(|entry| entry.time).max()
+}
+
 /// When an autoscaler without a generation was changed, if no status was written later. The times have whole seconds.
 fn after_status(hpa: &HorizontalPodAutoscaler) -> Option<Instant> {
-    let newest = |is_status: bool| {
-        let entries = hpa.metadata.managed_fields.iter();
-        let entries = entries.filter(|entry| (entry.subresource == "status") == is_status);
-        entries.filter_map(|entry| entry.time).max()
-    };
-    let changed = newest(false)?;
-    let written = newest(true)?;
+    let changed = last_write(hpa, false)?;
+    let written = last_write(hpa, true)?;
     (hpa.metadata.generation == 0 && changed >= written).then(|| Instant(changed.millis()))
 }
 
@@ -40,5 +44,17 @@ pub(crate) fn notice(situation: &mut Situation) {
     if situation.now <= changed.plus(unseen) || is_outside_bounds(&situation.hpa) {
         situation.hpa.metadata.generation = 2;
         situation.hpa.status.observed_generation = Some(1);
+    }
+}
+
+/// Events stay for an hour. If they show peaks that are closer than an edited window allows, they are from before the edit.
+pub(crate) fn forget_ended_flapping(situation: &mut Situation) {
+    let hpa = &situation.hpa;
+    let is_edited = last_write(hpa, false) > hpa.metadata.creation_timestamp;
+    let policy = flyball_bridge::lower::policy(hpa, &situation.controller.settings);
+    let window = policy.behavior.and_then(|behavior| behavior.down.window);
+
+    if is_edited && window > Some(situation.around.rescales.between_peaks()) {
+        situation.around.rescales = Rescales::default();
     }
 }

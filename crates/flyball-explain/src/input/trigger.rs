@@ -14,7 +14,9 @@ pub fn trigger_without_secrets(trigger: &Value) -> Value {
         "excludePersistentLag" => true,
         "start" | "end" | "timezone" => kind == "cron",
         _ => {
-            (name.starts_with("activation") || name == "value" || targets.contains(&name))
+            (name.starts_with("activation")
+                || ["value", "desiredReplicas"].contains(&name)
+                || targets.contains(&name))
                 && value.parse::<f64>().is_ok()
         }
     };

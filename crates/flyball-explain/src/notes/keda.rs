@@ -21,6 +21,12 @@ pub(crate) fn trigger_index(metric: &MetricSpec) -> Option<usize> {
     name.strip_prefix('s')?.split_once('-')?.0.parse().ok()
 }
 
+/// Whether KEDA has named the metric after a cron trigger: `s0-cron-UTC-07xxx-019xxx`.
+pub(crate) fn is_cron(metric: &MetricSpec) -> bool {
+    trigger_index(metric).is_some()
+        && identifier(metric).is_some_and(|one| one.name.split('-').nth(1) == Some("cron"))
+}
+
 /// KEDA sorts the metrics, so their positions are not those of the triggers.
 fn trigger(hpa: &HorizontalPodAutoscaler, path: &str) -> String {
     let index = metric_at(hpa, path).and_then(trigger_index);

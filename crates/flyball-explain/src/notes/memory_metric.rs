@@ -14,7 +14,7 @@ pub(crate) fn is_floor_above_target(view: &View<'_>) -> bool {
     };
     let at_max = view.limited.is_some_and(|limited| limited.by == Limit::Max);
     let is_above = winner.ratio().is_some_and(|ratio| ratio > 1.0);
-    at_max && is_above && others_are_idle(view, winner)
+    at_max && is_above && view.metrics.len() > 1 && others_are_idle(view, winner)
 }
 
 /// Whether every other metric asks for fewer pods than there are.
@@ -22,14 +22,12 @@ fn others_are_idle(view: &View<'_>, winner: &MetricView<'_>) -> bool {
     let mut others = view
         .metrics
         .iter()
-        .filter(|metric| metric.index != winner.index)
-        .peekable();
-    others.peek().is_some()
-        && others.all(|other| {
-            other
-                .replicas
-                .is_some_and(|replicas| replicas < view.from())
-        })
+        .filter(|metric| metric.index != winner.index);
+    others.all(|other| {
+        other
+            .replicas
+            .is_some_and(|replicas| replicas < view.from())
+    })
 }
 
 /// What a pod uses in thousandths of a byte, if memory keeps the maximum.
@@ -56,7 +54,7 @@ pub(crate) fn keeping_pods<'v, 'a>(view: &'v View<'a>) -> Option<&'v MetricView<
 
 /// What to know about a memory metric that decides alone.
 pub(crate) fn notes(view: &View<'_>) -> Option<Statement> {
-    let winner = keeping_pods(view)?;
+    let winner = keeping_pods(view).filter(|_| view.metrics.len() > 1)?;
     let measure = winner.last()?;
     let others = view
         .metrics

@@ -12,10 +12,10 @@ pub(crate) fn is_own(view: &View<'_>, pod: &Pod) -> bool {
     PodDetail::new(pod, &requests(pod)).is_owned_by(&view.inputs.policy.target)
 }
 
-/// The owner that people know: `Deployment/importer`, `Job/sync`, `nobody`.
+/// The owner that people know: `Deployment/importer`, `Job/sync`, `no controller`.
 pub(crate) fn name(situation: &Situation, pod: &Pod) -> String {
     let Some(owner) = pod.metadata.controller() else {
-        return "nobody".to_owned();
+        return "no controller".to_owned();
     };
     if owner.kind == "ReplicaSet" {
         if let Some(known) = situation.around.replica_sets.get(&owner.name) {

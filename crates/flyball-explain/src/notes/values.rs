@@ -12,8 +12,8 @@ use crate::statement::Statement;
 use crate::view::{MetricView, View};
 use crate::words::{amount, number, span};
 
-/// A figure this old says nothing of the present.
-const OLD: Span = Span::seconds(180);
+/// A value that is older is out of date. metrics-server has new ones every 15 to 60 s.
+pub(crate) const AGE_MAX: Span = Span::seconds(120);
 /// Below this target a percent more or less is a step of a twentieth.
 const SMALL_TARGET: i32 = 20;
 
@@ -52,7 +52,7 @@ pub(crate) fn adapter(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statem
 
 pub(crate) fn old(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
     let age = view.age(metric.oldest()?);
-    if age <= OLD || !view.knows_time() {
+    if age <= AGE_MAX || !view.knows_time() {
         return None;
     }
     let text = format!(

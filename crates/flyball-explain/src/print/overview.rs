@@ -3,12 +3,10 @@
 use std::fmt::Write as _;
 
 use flyball_api::words::indented;
-use serde_json::Value;
 
 use crate::change::Next;
 use crate::report::explanation::Explanation;
 use crate::report::group::Group;
-use crate::report::trouble::{Finding, keda};
 use crate::style::{Style, paragraph};
 
 /// One autoscaler of an overview. Rows are sorted by what is wrong, and then by name.
@@ -33,25 +31,6 @@ impl Row {
             warnings: Vec::new(),
             unread: Vec::new(),
         }
-    }
-
-    /// The row of a ScaledObject without an autoscaler; `None` if it is neither paused nor broken.
-    pub fn of_scaled_object(object: &Value) -> Option<Self> {
-        Self::of_finding(object, keda::without_autoscaler(object)?)
-    }
-
-    pub(super) fn of_finding(object: &Value, finding: Finding) -> Option<Self> {
-        let said = finding.said?;
-        let [namespace, name] = ["namespace", "name"]
-            .map(|field| object["metadata"][field].as_str().unwrap_or_default());
-        Some(Self {
-            group: Group::new(finding.state, &said.ids),
-            autoscaler: format!("{namespace}/{name}"),
-            answer: said.text,
-            next: Vec::from_iter(finding.next),
-            warnings: Vec::new(),
-            unread: Vec::new(),
-        })
     }
 
     /// With the next steps, which are printed if there is a problem.

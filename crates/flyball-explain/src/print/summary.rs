@@ -3,12 +3,10 @@
 use std::collections::BTreeSet;
 
 use flyball_api::words::indented;
-use serde_json::Value;
 
 use super::overview::{Row, page};
 use crate::report::Report;
 use crate::report::group::Group;
-use crate::report::trouble::keda;
 use crate::style::Style;
 
 /// The row of an autoscaler with its next steps and its warnings.
@@ -22,11 +20,6 @@ pub fn row_of_report(report: &Report) -> Row {
     }
 }
 
-/// The row of a ScaledObject whose HPA is not in the input; `None` for a manifest of which KEDA would make one.
-pub fn row_of_scaled_object(object: &Value) -> Option<Row> {
-    Row::of_finding(object, keda::alone(object)?)
-}
-
 /// The answer and the warnings in one line.
 pub fn answer_with_warnings(report: &Report) -> String {
     let warnings = report
@@ -36,24 +29,6 @@ pub fn answer_with_warnings(report: &Report) -> String {
     let mut line = report.explanation.answer.text.clone();
     line.extend(warnings);
     line
-}
-
-/// The answer and the steps of each row, ending with a newline.
-pub fn answers(rows: &[Row]) -> String {
-    let answers = rows.iter().map(|row| {
-        let has_namespace = rows.len() > 1 && !row.autoscaler.starts_with('/');
-        let mut out = indented(
-            "",
-            &if has_namespace {
-                row.line()
-            } else {
-                row.answer.clone()
-            },
-        );
-        out.extend(row.next.iter().map(|next| next.print("    ")));
-        out
-    });
-    answers.collect::<Vec<_>>().join("\n")
 }
 
 /// The overview of one namespace or of all, ending with a newline.

@@ -94,6 +94,38 @@ impl Explanation {
         Self::with(view.situation, Some(view), answer, steps(view))
     }
 
+    /// Only an answer. `autoscaler` is `namespace/name`.
+    pub(super) const fn of_answer(autoscaler: String, answer: Statement) -> Self {
+        Self {
+            schema: SCHEMA,
+            autoscaler,
+            at: String::new(),
+            from: None,
+            to: None,
+            hold: None,
+            state: State::Fine,
+            answer,
+            steps: Vec::new(),
+            changes: Vec::new(),
+            notes: Vec::new(),
+            safer: Vec::new(),
+            missing: Vec::new(),
+            pods: Vec::new(),
+            dead_time: None,
+        }
+    }
+
+    /// Only an answer and its steps.
+    pub(super) fn of_steps(situation: &Situation, answer: Statement, steps: Vec<Step>) -> Self {
+        let metadata = &situation.hpa.metadata;
+        let at = Some(situation.now.0).filter(|at| *at > 0);
+        Self {
+            at: at.map_or_else(String::new, |at| Time::from_millis(at).to_string()),
+            steps,
+            ..Self::of_answer(format!("{}/{}", metadata.namespace, metadata.name), answer)
+        }
+    }
+
     /// An answer and its steps, with what follows from a decision if one fits them.
     pub(crate) fn with(
         situation: &Situation,
@@ -102,24 +134,7 @@ impl Explanation {
         steps: Vec<Step>,
     ) -> Self {
         let metadata = &situation.hpa.metadata;
-        let at = Some(situation.now.0).filter(|at| *at > 0);
-        let mut found = Self {
-            schema: SCHEMA,
-            autoscaler: format!("{}/{}", metadata.namespace, metadata.name),
-            at: at.map_or_else(String::new, |at| Time::from_millis(at).to_string()),
-            from: None,
-            to: None,
-            hold: None,
-            state: State::Fine,
-            answer,
-            steps,
-            changes: Vec::new(),
-            notes: Vec::new(),
-            safer: Vec::new(),
-            missing: Vec::new(),
-            pods: Vec::new(),
-            dead_time: None,
-        };
+        let mut found = Self::of_steps(situation, answer, steps);
 
         // Doubts about a value come first: they matter more than what follows from the value.
         for doubt in doubts::doubts(situation, view).into_iter().rev() {

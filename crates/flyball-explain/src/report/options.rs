@@ -1,5 +1,6 @@
-//! The options of an autoscaler in a report. The rest of a report is about the decision before the options, so it stays only as
-//! far as they change nothing. No option counts unless the status shows that Flyball's controller scales the autoscaler.
+//! Explains the syncs of an autoscaler whose options can change the replica count.
+//!
+//! No option counts unless the status shows that Flyball's controller scales the autoscaler.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -12,15 +13,14 @@ use flyball_api::options::names::RULES;
 use flyball_bridge::options::{add_rules, in_force};
 use flyball_core::behavior::bounds::Limit;
 use flyball_core::options::{METRICS_FAILING, OVERRIDDEN, Override, SAFER_RULES};
-use flyball_core::time::Span;
 
-use super::{Report, Shown};
+use super::explanation::Explanation;
+use super::{Report, Shown, has_values};
 use crate::change::Kind;
 use crate::evidence::last_sync::{Cause, LastSync};
 use crate::evidence::next_sync::{NextSync, predict};
 use crate::evidence::status::{End, Status};
 use crate::input::bundle::Bundle;
-use crate::input::inputs::Inputs;
 use crate::input::situation::{Situation, status_manager};
 use crate::notes::keda;
 use crate::sentences::steps::{Step, steps};
@@ -52,6 +52,41 @@ struct Altered {
     sizes: BTreeSet<i32>,
     /// The option that changes one of them, and what it asks for.
     cause: Option<(Override, String)>,
+}
+
+/// What to say about the last sync.
+pub(super) struct Past {
+    state: State,
+    said: Statement,
+    steps: Vec<Step>,
+    hold: Option<&'static str>,
+    sync: Option<LastSync>,
+}
+
+/// The next sync before the options are applied.
+struct Coming {
+    decision: Shown,
+    sync: NextSync,
+}
+
+impl Coming {
+    /// `None` without pods and metrics.
+    fn predict(
+        situation: &Situation,
+        status: &Status<'_>,
+        last: Option<&LastSync>,
+    ) -> Option<Self> {
+        let (inputs, verdict, sync) =
+            has_values(situation, status).then(|| predict(situation, status, last))?;
+        Some(Self {
+            sync: sync?,
+            decision: Shown::new(situation.clone(), inputs, verdict),
+        })
+    }
+
+    const fn range(&self) -> [i32; 2] {
+        [self.sync.at_least, self.sync.at_most]
+    }
 }
 
 /// Gives an autoscaler of KEDA the options of its ScaledObject, if that was read.
@@ -120,74 +155,80 @@ impl Chosen {
         order.is_some_and(|order| order.busy.is_some())
     }
 
-    /// Corrects a report that was made without the options. Sets `shown` to the decision behind the corrected report.
-    pub(super) fn amend(
+    /// Returns the report about the syncs, and the decision behind it.
+    pub(super) fn explain(
         &self,
-        report: &mut Report,
         situation: &Situation,
         status: &Status<'_>,
-        shown: &mut Option<Shown>,
-    ) {
-        if !self.can_override(status.hpa) {
-            return;
-        }
-
-        let mut evidence = report.last_sync.clone();
-        let is_overridden = rewrite_last(report, status);
-        if is_overridden {
-            *shown = None;
-            // The sizes say nothing about the recommendations. Only a size that was raised freely rules out higher ones.
-            let is_raised = without_options(status)
-                .zip(status.desired)
-                .is_some_and(|(a, b)| a < b);
-            let is_free = status.limit() != Some(Limit::UpRate);
-            let open = |last| LastSync { to: None, ..last };
-            evidence = evidence.map(open).filter(|_| !(is_raised && is_free));
-        }
-
-        if !super::has_values(situation, status) {
-            // A status doesn't say what time it is, so it is open which options apply.
-            report.explanation.changes.clear();
-            return;
-        }
-        let (inputs, verdict, Some(next)) = predict(situation, status, evidence.as_ref()) else {
-            return;
+    ) -> (Report, Option<Shown>) {
+        let Some(past) = Past::overridden(status) else {
+            return self.after_ordinary_sync(situation, status);
         };
 
-        let next = report.next_sync.clone().unwrap_or(next);
-        let alter = |sizes: &[i32]| self.altered(&inputs, situation.sync_period(), sizes);
-        let altered = alter(&[next.at_least, next.at_most]);
-        if altered.cause.is_none() && !is_overridden {
-            let explanation = &mut report.explanation;
-            let is_free = |size: i32| alter(&[size]).cause.is_none();
+        // The replica counts say nothing about the recommendations. Only one that was raised freely rules out higher ones.
+        let is_raised = without_options(status)
+            .zip(status.desired)
+            .is_some_and(|(plain, desired)| plain < desired);
+        let is_free = status.limit() != Some(Limit::UpRate);
+        let evidence = (status.is_evidence() && !(is_raised && is_free)).then(|| LastSync {
+            to: None,
+            ..LastSync::new(status)
+        });
+
+        match Coming::predict(situation, status, evidence.as_ref()) {
+            Some(coming) => self.both(past, coming),
+            None => (past.report(situation), None),
+        }
+    }
+
+    /// No option has changed the last sync. If none changes the next one either, the usual report is true, except for
+    /// the advice that an option would overrule.
+    fn after_ordinary_sync(
+        &self,
+        situation: &Situation,
+        status: &Status<'_>,
+    ) -> (Report, Option<Shown>) {
+        let (mut usual, shown) = Report::without_options(situation, status);
+        let explanation = &mut usual.explanation;
+
+        let Some(mut coming) = Coming::predict(situation, status, usual.last_sync.as_ref()) else {
+            // A status doesn't say what time it is, so it is open which options apply.
+            explanation
+                .changes
+                .retain(|_| has_values(situation, status));
+            return (usual, shown);
+        };
+        coming.sync = usual.next_sync.clone().unwrap_or(coming.sync);
+
+        let is_free = |size: i32| self.altered(&coming.decision, &[size]).cause.is_none();
+        if coming.range().into_iter().all(is_free) {
             explanation
                 .changes
                 .retain(|one| one.kind != Kind::Time && is_free(one.replicas));
             explanation.safer.retain(|one| is_free(one.replicas));
-            return;
+            return (usual, shown);
         }
 
-        let coming = Shown {
-            sizes: Some((next.at_least, next.at_most)),
-            ..Shown::new(situation.clone(), inputs, verdict)
+        let name = &status.hpa.metadata.name;
+        let said = usual.last_sync.as_ref().map_or_else(
+            || Statement::of(&[], format!("{name} is at {}.", coming.sync.from)),
+            |last| observed::answer(status, last),
+        );
+        let past = Past {
+            state: explanation.state,
+            said,
+            steps: Vec::new(),
+            hold: None,
+            sync: usual.last_sync,
         };
-        if !is_overridden {
-            let name = &status.hpa.metadata.name;
-            let said = report.last_sync.as_ref().map_or_else(
-                || Statement::of(&[], format!("{name} is at {}.", next.from)),
-                |last| observed::answer(status, last),
-            );
-            report.stop(report.explanation.state, said);
-            report.explanation.notes.clear();
-        }
-
-        report.explanation.steps = steps(&coming.view());
-        self.add_next(report, &next, altered);
-        *shown = Some(coming);
+        self.both(past, coming)
     }
 
     /// The next sync is within one `period`, in which a window can open or a pause can end.
-    fn altered(&self, inputs: &Inputs, period: Span, decided: &[i32]) -> Altered {
+    fn altered(&self, decision: &Shown, decided: &[i32]) -> Altered {
+        let inputs = &decision.inputs;
+        let period = decision.situation.sync_period();
+
         let mut sizes = BTreeSet::new();
         let mut cause = None;
         let mut later = inputs.clone();
@@ -218,60 +259,82 @@ impl Chosen {
         Altered { sizes, cause }
     }
 
-    /// Adds the next sync to an answer about the last one. `plain` is that sync without options.
-    fn add_next(&self, report: &mut Report, plain: &NextSync, Altered { sizes, cause }: Altered) {
+    /// The report about the last sync and the next one.
+    fn both(&self, past: Past, coming: Coming) -> (Report, Option<Shown>) {
+        let Altered { sizes, cause } = self.altered(&coming.decision, &coming.range());
+        let plain = coming.sync;
+        let decision = Shown {
+            sizes: Some((plain.at_least, plain.at_most)),
+            ..coming.decision
+        };
+
         let from = plain.from;
-        let at_least = sizes.first().unwrap_or(&from);
-        let at_most = sizes.last().unwrap_or(&from);
-        let to = (at_least == at_most).then_some(*at_least);
-        report.next_sync = Some(NextSync {
+        let at_least = *sizes.first().unwrap_or(&from);
+        let at_most = *sizes.last().unwrap_or(&from);
+        let to = (at_least == at_most).then_some(at_least);
+        let next = NextSync {
             from,
             to,
-            at_least: *at_least,
-            at_most: *at_most,
-        });
-
-        let explanation = &mut report.explanation;
-        let does = match to {
-            Some(to) if to == from => format!("keeps {to}"),
-            Some(to) => format!("goes from {from} to {to}"),
-            None => format!("gives {at_least} to {at_most}"),
+            at_least,
+            at_most,
         };
-        let mut text = format!(" With the newest values, the next sync {does}");
-        if let Some((by, message)) = &cause {
-            let asked = message.split(OTHERWISE).next().unwrap_or_default();
-            let why = if plain.to.is_some() && to.is_some() {
-                message
-            } else {
-                asked
-            };
-            let said = Statement::new(by.id(), why);
-            let about = "options".to_owned();
-            explanation.steps.push(Step { about, said });
-            if self.scaled_by == ScaledBy::Unknown {
-                text = format!("{text}: if Flyball's controller scales it, {why}");
-            } else if !explanation.answer.ids.contains(&by.id()) {
-                text = format!("{text}: {why}");
-            } else if to == Some(from) {
-                text.clear();
-            }
-            if !explanation.answer.ids.contains(&by.id()) {
-                explanation.answer.ids.push(by.id());
-            }
-        }
 
-        if !text.is_empty() {
-            explanation.answer.text = format!("{}{text}.", explanation.answer.text);
-        }
+        let option = cause.as_ref().map(|(by, message)| {
+            let is_exact = plain.to.is_some() && to.is_some();
+            let asked = message.split(OTHERWISE).next().filter(|_| !is_exact);
+            Statement::new(by.id(), asked.unwrap_or(message))
+        });
+        let answer = self.answer(past.said, &next, option.as_ref());
+        let mut steps = steps(&decision.view());
+        steps.extend(option.map(|said| Step {
+            about: "options".to_owned(),
+            said,
+        }));
 
-        if let Some(last) = report.last_sync.as_ref().filter(|last| last.to.is_some()) {
-            explanation.from = last.from;
-            explanation.to = last.to;
-        } else {
-            explanation.from = Some(from);
-            explanation.to = to;
-            explanation.hold = cause.filter(|_| to == Some(from)).map(|(by, _)| by.id());
+        let last = past.sync.as_ref().filter(|last| last.to.is_some());
+        let next_hold = cause.filter(|_| to == Some(from)).map(|(by, _)| by.id());
+        let explanation = Explanation {
+            from: last.map_or(Some(from), |last| last.from),
+            to: last.map_or(to, |last| last.to),
+            hold: last.map_or(next_hold, |_| past.hold),
+            state: past.state,
+            ..Explanation::of_steps(&decision.situation, answer, steps)
+        };
+
+        let report = Report {
+            last_sync: past.sync,
+            next_sync: Some(next),
+            ..Report::around(explanation)
+        };
+        (report, Some(decision))
+    }
+
+    /// The sentence about the last sync, and one about the next unless that only repeats it.
+    fn answer(
+        &self,
+        mut last: Statement,
+        next: &NextSync,
+        option: Option<&Statement>,
+    ) -> Statement {
+        let new_option = option.filter(|option| !option.ids.iter().all(|id| last.ids.contains(id)));
+        let why = match option {
+            Some(option) if self.scaled_by == ScaledBy::Unknown => {
+                format!(": if Flyball's controller scales it, {}", option.text)
+            }
+            Some(option) if new_option.is_some() => format!(": {}", option.text),
+            Some(_) if next.to == Some(next.from) => return last,
+            _ => String::new(),
+        };
+        let does = match next.to {
+            Some(to) if to == next.from => format!("keeps {to}"),
+            Some(to) => format!("goes from {} to {to}", next.from),
+            None => format!("gives {} to {}", next.at_least, next.at_most),
+        };
+
+        if let Some(option) = new_option {
+            last.ids.extend(&option.ids);
         }
+        last.reworded(|text| format!("{text} With the newest values, the next sync {does}{why}."))
     }
 }
 
@@ -284,84 +347,98 @@ fn without_options(status: &Status<'_>) -> Option<i32> {
     size.parse().ok()
 }
 
-/// Replaces what a report says about the last sync if an option has changed its size, and returns whether one has.
-pub(super) fn rewrite_last(report: &mut Report, status: &Status<'_>) -> bool {
-    let reported = status
-        .condition(OVERRIDDEN)
-        .filter(|one| one.status == "True");
-    let Some((by, reported)) =
-        reported.and_then(|one| Some((Override::of_reason(&one.reason)?, one)))
-    else {
-        return false;
-    };
+impl Past {
+    /// The last sync, if an option has changed its replica count.
+    pub(super) fn overridden(status: &Status<'_>) -> Option<Self> {
+        let reported = status
+            .condition(OVERRIDDEN)
+            .filter(|one| one.status == "True")?;
+        let by = Override::of_reason(&reported.reason)?;
 
-    let name = &status.hpa.metadata.name;
-    let end = status.end();
-    let from = status.current;
-    let is_scaled = status.reason("AbleToScale") == "SucceededRescale";
-    let to = if is_scaled { status.desired } else { from };
-    let (begin, is_known) = match from.zip(to) {
-        _ if end == End::Unwritten => ("could not be scaled".to_owned(), true),
-        Some((from, to)) if is_scaled && from != to => (format!("went from {from} to {to}"), true),
-        Some((from, _)) if end != End::Unknown => (format!("stays at {from}"), true),
-        _ => ("is scaled by an option".to_owned(), false),
-    };
-    let mut said = Statement::new(by.id(), format!("{name} {begin}: {}.", reported.message));
+        let name = &status.hpa.metadata.name;
+        let end = status.end();
+        let from = status.current;
+        let is_scaled = status.reason("AbleToScale") == "SucceededRescale";
+        let to = if is_scaled { status.desired } else { from };
+        let (begin, is_known) = match from.zip(to) {
+            _ if end == End::Unwritten => ("could not be scaled".to_owned(), true),
+            Some((from, to)) if is_scaled && from != to => {
+                (format!("went from {from} to {to}"), true)
+            }
+            Some((from, _)) if end != End::Unknown => (format!("stays at {from}"), true),
+            _ => ("is scaled by an option".to_owned(), false),
+        };
+        let mut said = Statement::new(by.id(), format!("{name} {begin}: {}.", reported.message));
 
-    // A size outside the bounds reads no metrics, so their failure would be that of an earlier sync.
-    let has_read = status.is_clamped() != Some(true);
-    let inactive = status
-        .condition("ScalingActive")
-        .filter(|one| has_read && one.status == "False" && !is_scaling_disabled(&one.reason));
-    let failed = status
-        .failure()
-        .filter(|_| end == End::Unwritten)
-        .or(inactive);
-    let has_failed = failed.is_some() || has_read && !status.failed().is_empty();
+        // A size outside the bounds reads no metrics, so their failure would be that of an earlier sync.
+        let has_read = status.is_clamped() != Some(true);
+        let inactive = status
+            .condition("ScalingActive")
+            .filter(|one| has_read && one.status == "False" && !is_scaling_disabled(&one.reason));
+        let failed = status
+            .failure()
+            .filter(|_| end == End::Unwritten)
+            .or(inactive);
+        let has_failed = failed.is_some() || has_read && !status.failed().is_empty();
 
-    let mut steps: Vec<_> = status
-        .figures()
-        .map(|figure| Step {
-            about: figure.name.clone(),
-            said: Statement::of(&[], observed::compare(figure)),
+        let mut steps: Vec<_> = status
+            .figures()
+            .map(|figure| Step {
+                about: figure.name.clone(),
+                said: Statement::of(&[], observed::compare(figure)),
+            })
+            .collect();
+        if let Some(failed) = failed {
+            let why = failure::reported(status.hpa, failed);
+            said.text = format!("{} Also, {}.", said.text, why.text.trim_end_matches('.'));
+            said.ids.extend(&why.ids);
+            steps.push(Step {
+                about: "sync".to_owned(),
+                said: why,
+            });
+        }
+
+        let state = match by {
+            _ if has_failed => State::Failing,
+            Override::Pause => State::Off,
+            _ => State::Fine,
+        };
+
+        let causes = [
+            Some(Cause::Option),
+            has_failed.then_some(Cause::Failure),
+            is_scaled.then_some(Cause::Scaled),
+        ];
+        let to = to.filter(|_| is_known);
+        let sync = LastSync {
+            from,
+            to,
+            causes: causes.into_iter().flatten().collect(),
+            possible: BTreeSet::new(),
+            fitting_tolerance: None,
+        };
+
+        Some(Self {
+            state,
+            said,
+            steps,
+            hold: (is_known && from == to && end != End::Unwritten).then_some(by.id()),
+            sync: Some(sync),
         })
-        .collect();
-    if let Some(failed) = failed {
-        let why = failure::reported(status.hpa, failed);
-        said.text = format!("{} Also, {}.", said.text, why.text.trim_end_matches('.'));
-        said.ids.extend(&why.ids);
-        steps.push(Step {
-            about: "sync".to_owned(),
-            said: why,
-        });
     }
 
-    let state = match by {
-        _ if has_failed => State::Failing,
-        Override::Pause => State::Off,
-        _ => State::Fine,
-    };
-    report.stop(state, said);
-
-    let causes = [
-        Some(Cause::Option),
-        has_failed.then_some(Cause::Failure),
-        is_scaled.then_some(Cause::Scaled),
-    ];
-    let to = to.filter(|_| is_known);
-    report.last_sync = Some(LastSync {
-        from,
-        to,
-        causes: causes.into_iter().flatten().collect(),
-        possible: BTreeSet::new(),
-        fitting_tolerance: None,
-    });
-
-    let explanation = &mut report.explanation;
-    explanation.from = from;
-    explanation.to = to;
-    explanation.steps = steps;
-    explanation.hold = (is_known && from == to && end != End::Unwritten).then_some(by.id());
-    explanation.notes.clear();
-    true
+    /// The report if nothing is known about the next sync.
+    pub(super) fn report(self, situation: &Situation) -> Report {
+        let explanation = Explanation {
+            from: self.sync.as_ref().and_then(|last| last.from),
+            to: self.sync.as_ref().and_then(|last| last.to),
+            hold: self.hold,
+            state: self.state,
+            ..Explanation::of_steps(situation, self.said, self.steps)
+        };
+        Report {
+            last_sync: self.sync,
+            ..Report::around(explanation)
+        }
+    }
 }

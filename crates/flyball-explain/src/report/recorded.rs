@@ -7,6 +7,7 @@ use flyball_core::time::Instant;
 use flyball_trace::DecisionRecord;
 
 use super::Report;
+use super::options::Past;
 use crate::change::Kind;
 use crate::evidence::last_sync::{Cause, LastSync};
 use crate::evidence::status::Status;
@@ -96,6 +97,10 @@ impl Report {
         };
 
         let status = Status::new(&situation.hpa, &situation.controller.settings);
+        if let Some(past) = Past::overridden(&status) {
+            return Ok(past.report(&situation));
+        }
+
         let mut last = LastSync::new(&status);
         let view = View::new(&situation, &inputs, &verdict);
         if view.stabilized.is_some_and(|one| one.held.is_some()) {
@@ -121,7 +126,6 @@ impl Report {
         });
 
         report.last_sync = Some(last);
-        super::options::rewrite_last(&mut report, &status);
         Ok(report)
     }
 }

@@ -7,7 +7,9 @@ mod assist;
 mod controller;
 mod events;
 pub(crate) mod keda;
+pub(super) mod lint;
 mod load;
+mod memory;
 mod metrics;
 mod misleading;
 mod options;
@@ -19,7 +21,7 @@ mod server;
 mod settings;
 mod sources;
 mod subject;
-mod target;
+pub(crate) mod target;
 mod trial;
 mod write;
 mod writers;
@@ -31,7 +33,7 @@ use crate::report::{Case, Report};
 use crate::state::State;
 use crate::statement::Statement;
 use crate::view::View;
-use Place::{After, Alone, First, FirstUnless, Note, Warning};
+use Place::{After, Alone, First, FirstUnless, Note};
 use subject::Subject;
 
 /// What a rule has found.
@@ -76,6 +78,7 @@ const RULES: &[(Place, Rule)] = &[
     (First, |it| all(target::wrong_kind(it))),
     (First, |it| all(refused::problem(it))),
     (First, |it| all(pods::problem(it))),
+    (First, |it| all(pods::not_created(it))),
     (First, |it| all(keda::failing(it))),
     (First, metrics::problems),
     (First, |it| all(pasted::lacking_request(it))),
@@ -94,12 +97,12 @@ const RULES: &[(Place, Rule)] = &[
     (FirstUnless(State::Failing), |it| {
         all(misleading::foreign_pods(it))
     }),
+    (After, |it| all(memory::keeps_pods(it))),
     (Note, |it| all(settings::next(it).map(Finding::step))),
     (FirstUnless(State::AtMaximum), |it| {
         all(scale_down::flagger_primary(it))
     }),
     (After, |it| all(scale_down::decision(it))),
-    (After, |it| all(settings::memory(it))),
     (After, |it| all(load::disabled(it))),
     (FirstUnless(State::Overridden), |it| {
         all(events::flapping(it))
@@ -112,10 +115,12 @@ const RULES: &[(Place, Rule)] = &[
     (After, |it| all(misleading::idle_sidecar(it))),
     (After, |it| all(keda::divided_average(it))),
     (After, |it| all(load::wide_tolerance(it))),
+    (After, |it| all(load::missed_schedule(it))),
+    // It works for now.
+    (After, |it| all(writers::possible(it))),
     // It works as it is configured.
     (After, |it| all(load::delayed(it))),
     (FirstUnless(State::Off), |it| all(keda::above_zero(it))),
-    (Warning, |it| all(writers::possible(it))),
     (Note, |it| all(pasted::earlier_keda_error(it))),
     (Note, |it| all(metrics::needs_adapter(it))),
     (Note, options::notes),
@@ -126,10 +131,10 @@ const RULES: &[(Place, Rule)] = &[
 ];
 
 /// The ids of a cause, and of the findings that are left out because they only follow from it.
-const REPLACES: [(&str, &[&str]); 11] = [
+const REPLACES: [(&str, &[&str]); 12] = [
     ("no-controller", &["no-samples-yet"]),
-    ("quota", &["no-samples-yet"]),
-    ("pods-refused", &["no-samples-yet"]),
+    ("quota", &["pods-not-created", "no-samples-yet"]),
+    ("pods-refused", &["pods-not-created", "no-samples-yet"]),
     ("pods-pending", &["no-samples-yet"]),
     ("pods-unready", &["no-samples-yet"]),
     (
@@ -138,7 +143,8 @@ const REPLACES: [(&str, &[&str]); 11] = [
     ),
     ("keda-paused", &["direction-disabled"]),
     ("flagger-primary-not-managed", &["direction-disabled"]),
-    ("keda-idle-above-zero", &["other-writer"]),
+    ("keda-idle-above-zero", &["other-writer", "replicas"]),
+    (memory::ID, &["raise-max-replicas"]),
     ("other-writer", &["replicas", "scale-up-delayed"]),
     ("average-divided-by-pods", &["divided-by-pods"]),
 ];
@@ -201,9 +207,7 @@ fn ranked(subject: &Subject<'_>) -> Vec<(Place, Finding)> {
     for (place, rule) in RULES {
         for finding in rule(subject) {
             if *place == Alone {
-                let error = pasted::keda_error(subject).filter(|it| it.id() != finding.id());
-                let error = error.map(|error| (First, error));
-                return error.into_iter().chain([(Alone, finding)]).collect();
+                return without_sync(subject, finding);
             }
 
             let id = finding.id().unwrap_or_default();
@@ -215,5 +219,21 @@ fn ranked(subject: &Subject<'_>) -> Vec<(Place, Finding)> {
         }
     }
 
+    findings
+}
+
+/// The reason why no sync decides, with the findings that matter even then.
+fn without_sync(subject: &Subject<'_>, mut reason: Finding) -> Vec<(Place, Finding)> {
+    let error = pasted::keda_error(subject).filter(|error| error.id() != reason.id());
+    let writer = writers::possible(subject);
+
+    // Summaries show only the first step, which must be that of the problem.
+    if writer.is_some() && reason.state >= State::Unknown {
+        reason.next = None;
+    }
+
+    let mut findings = Vec::from_iter(error.map(|error| (First, error)));
+    findings.push((Alone, reason));
+    findings.extend(writer.map(|writer| (After, writer)));
     findings
 }

@@ -6,6 +6,7 @@ use flyball_cluster::collect;
 use flyball_explain::share::{COLLECTED, redact, set_minor_version, share};
 use serde_json::json;
 
+use crate::cmd::explain::stopped;
 use crate::connection::ClusterArgs;
 use crate::flags::{self, NameArgs};
 use crate::output;
@@ -42,9 +43,13 @@ enum Form {
 pub(crate) async fn run(args: Args) -> crate::Result<()> {
     let cluster = args.cluster.config.connect()?;
     let namespace = args.cluster.namespace(&cluster);
-    let own = args.autoscaler.one(&cluster, namespace).await?;
-    let name = flags::metadata(&own, "name");
-    let objects = collect::around(&cluster, &own).await.into_iter();
+    let objects = match args.autoscaler.one(&cluster, namespace).await {
+        Ok(own) => collect::around(&cluster, &own).await,
+        Err(error) => {
+            stopped::instead_of(error, &cluster, Some(namespace), &args.autoscaler.names()?).await?
+        }
+    };
+    let name = objects.first().map(|own| flags::metadata(own, "name"));
 
     let time = Time::from_millis(Clock::system().now_ms()).to_string();
     let mut collected = json!({
@@ -56,7 +61,10 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         set_minor_version(&mut collected, minor);
     }
 
-    let mut objects: Vec<_> = [collected].into_iter().chain(objects.map(share)).collect();
+    let mut objects: Vec<_> = [collected]
+        .into_iter()
+        .chain(objects.into_iter().map(share))
+        .collect();
     if args.redact {
         redact(&mut objects);
     }

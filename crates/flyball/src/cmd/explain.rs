@@ -4,7 +4,7 @@ mod files;
 mod history;
 mod live;
 mod recorded;
-mod stopped;
+pub(super) mod stopped;
 mod upgrade;
 
 use std::path::PathBuf;

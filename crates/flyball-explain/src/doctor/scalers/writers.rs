@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::{Finding, Target, title};
-use crate::evidence::writer::Writers;
+use crate::evidence::writer::{STOP_APPLYING, STOP_WRITING, Writers};
 
 /// The problem, if a user or another tool writes the replicas of `target`. `object` is that workload.
 pub(super) fn finding(hpa: &Value, target: &Target, object: &Value) -> Option<Finding> {
@@ -16,16 +16,12 @@ pub(super) fn finding(hpa: &Value, target: &Target, object: &Value) -> Option<Fi
 
     if let Some(who) = writers.applying() {
         let text = format!("{who} writes spec.replicas of {target}, which {hpa_title} decides.");
-        let next = "Remove spec.replicas from the manifest as docs/migrate.md shows; otherwise pods can be gone for a moment.";
-        return Some(Finding::problem("replicas", text, next));
+        return Some(Finding::problem("replicas", text, STOP_APPLYING));
     }
 
     let manager = writers.later()?;
     let text = format!("{manager} has changed spec.replicas of {target} since {hpa_title} did.");
-    let next = format!(
-        "Let only {hpa_title} write it: set minReplicas in place of `kubectl scale`, and leave replicas out of templates."
-    );
-    Some(Finding::problem("replicas", text, next))
+    Some(Finding::problem("replicas", text, STOP_WRITING))
 }
 
 #[cfg(test)]

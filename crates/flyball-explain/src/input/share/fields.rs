@@ -28,6 +28,8 @@ enum Keep {
     Selector,
     /// Conditions, with a message only for this type. Other messages can name images and addresses.
     Conditions(&'static str),
+    /// Conditions, without a message that quotes the error of a trigger, which can have its connection string.
+    KedaConditions,
 }
 
 const REFERENCE: Keep = Fields(&[("apiVersion kind name namespace uid controller", Plain)]);
@@ -126,7 +128,7 @@ const SCALED_OBJECT: Keep = Fields(&[
         "status",
         Fields(&[
             ("hpaName lastActiveTime", Plain),
-            ("conditions", CONDITION),
+            ("conditions", Keep::KedaConditions),
             (
                 "triggersActivity",
                 Keep::Each(&Fields(&[("isActive", Plain)])),
@@ -377,6 +379,12 @@ impl Keep {
                 let mut all = PAUSES.split_whitespace().chain([SYNC_PERIOD]);
                 (all.any(|one| one == name) || names::OPTIONS.contains(&name)).then_some(Plain)
             }),
+            (Self::KedaConditions, Value::Object(_))
+                if value["reason"] == "ScaledObjectCheckFailed" =>
+            {
+                Fields(&[("type status reason", Plain)]).of(value)
+            }
+            (Self::KedaConditions, _) => CONDITION.of(value),
             (Conditions(explained), Value::Object(_)) => {
                 let mut kept = CONDITION.of(value)?;
                 if value["type"] != explained {

@@ -277,3 +277,16 @@ fn the_same_word_gets_the_same_name_everywhere() {
         "250m"
     );
 }
+
+#[test]
+fn the_reason_why_keda_refuses_a_trigger_stays_without_its_message() {
+    let ready = json!({"type": "Ready", "reason": "ScaledObjectCheckFailed", "message": "amqp://a:secret@b"});
+
+    let shared =
+        share(json!({"kind": "ScaledObject", "status": {"conditions": [ready]}})).to_string();
+
+    assert!(
+        shared.contains("CheckFailed") && !shared.contains("secret"),
+        "{shared}"
+    );
+}

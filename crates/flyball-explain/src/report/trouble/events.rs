@@ -6,6 +6,7 @@ use flyball_core::time::Span;
 
 use super::Finding;
 use super::subject::Subject;
+use super::trial::giving;
 use crate::change::Next;
 use crate::evidence::last_sync::Cause;
 use crate::evidence::status::Status;
@@ -110,9 +111,14 @@ fn longer_window(subject: &Subject<'_>) -> Next {
         );
     }
 
+    let replicas = subject.replicas_with(FIELD, &seconds.into());
     subject.set(FIELD, seconds.into(), |field| {
         let text = format!("{field} {seconds} is longer than the average time between two peaks.");
-        Next::new("flapping", text)
+        let mut next = giving(Next::new("flapping", text), replicas);
+        if replicas.is_some_and(|replicas| replicas < subject.present.from()) {
+            next.text += " The scale-down waits for that window.";
+        }
+        next
     })
 }
 

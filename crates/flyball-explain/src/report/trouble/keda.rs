@@ -2,6 +2,7 @@
 //!
 //! Source: kedacore/keda `apis/keda/v1alpha1` and `pkg/scaling/executor`.
 
+mod change;
 mod zero;
 
 use flyball_core::metric::Aim;
@@ -9,7 +10,7 @@ use flyball_manifest::keda::{Concern, ScaledObject};
 use serde_json::{Value, json};
 
 use super::Finding;
-use super::subject::{Subject, condition, items, kubectl, merge, patch, quoted, text};
+use super::subject::{Subject, condition, items, kubectl, quoted, text};
 use super::trial::giving;
 use crate::change::Next;
 use crate::input::gaps::Gap;
@@ -19,6 +20,8 @@ use crate::notes::keda::{owner, trigger_index};
 use crate::state::State;
 use crate::statement::Statement;
 use crate::words::{count, number};
+
+pub(super) use change::{remove_trigger, set_metrics};
 
 const PAUSED: &str = "autoscaling.keda.sh/paused";
 const PAUSED_REPLICAS: &str = "autoscaling.keda.sh/paused-replicas";
@@ -116,14 +119,12 @@ pub(super) fn idle_above_zero(subject: &Subject<'_>) -> Option<Finding> {
         "{} has another writer: KEDA sets the replica count to idleReplicaCount {idle}, and the HPA raises it to {min} again.",
         subject.name
     );
-    let advice = format!(
-        "Only 0 works in that field. Without it, an idle workload keeps {}:",
-        count(min, "replica")
-    );
-    let next = scaled.set(
+    let advice = "Remove idleReplicaCount, because only 0 works there.";
+    let next = giving(
         Next::new("keda-idle-above-zero", advice),
-        &json!({"idleReplicaCount": null}),
+        subject.replicas_from(min),
     );
+    let next = scaled.set(next, "idleReplicaCount", &Value::Null);
     Some(Finding::new(State::Overridden, text, next))
 }
 
@@ -165,7 +166,7 @@ pub(super) fn divided_average(subject: &Subject<'_>) -> Option<Finding> {
         );
         let said = Statement::new(ID, text).field(scaled.field(&format!("triggers[{index}].metricType")));
         let next = giving(Next::new(ID, "If it is an average over the pods, set metricType: Value."), Some(replicas));
-        Some(Finding::doubt(said, Some(scaled.set_in_trigger(next, index, "metricType", "Value"))))
+        Some(Finding::doubt(said, Some(scaled.set_in_trigger(next, index, &[("metricType", "Value")]))))
     })
 }
 
@@ -190,6 +191,19 @@ pub(crate) fn without_autoscaler(object: &Value) -> Option<Finding> {
     scaled
         .paused()
         .or_else(|| scaled.broken("has no autoscaler"))
+}
+
+/// A ScaledObject in a cluster that has no HPA, and no reason for that. It may be only seconds old.
+pub(crate) fn unprocessed(object: &Value) -> Finding {
+    let scaled = Scaled::alone(object);
+    let text = format!(
+        "{} has no autoscaler, and KEDA has reported no error.",
+        scaled.name
+    );
+    let advice = "If that lasts, check that KEDA's operator runs and watches this namespace. This shows what it did:";
+
+    let next = scaled.describe(Next::new("keda-no-autoscaler", advice));
+    Finding::doubt(Statement::new(next.id, text), Some(next))
 }
 
 /// What a ScaledObject shows if the input lacks its HPA. `None` for a manifest of which KEDA would make one.
@@ -329,11 +343,19 @@ impl<'a> Scaled<'a> {
 
     fn fallback(&self) -> Option<Finding> {
         let Self { subject, name, .. } = self;
-        (condition(self.object, "Fallback")["status"] == "True").then(|| {
-            let why = self.error().map(quoted).unwrap_or_default();
-let text = format!("{subject} does not follow the load: a trigger of ScaledObject {name} fails{why}, and KEDA reports the value for spec.fallback.");
-Finding::new(State::Failing, text, self.see_events("keda-fallback"))
-})
+        if condition(self.object, "Fallback")["status"] != "True" {
+            return None;
+        }
+
+        let why = self.error().map(quoted).unwrap_or_default();
+        let text = format!(
+            "{subject} does not follow the load: a trigger of ScaledObject {name} fails{why}, and KEDA reports the value for spec.fallback."
+        );
+        Some(Finding::new(
+            State::Failing,
+            text,
+            self.see_events("keda-fallback"),
+        ))
     }
 
     /// All reasons for which KEDA would refuse the manifest.
@@ -385,15 +407,5 @@ Finding::new(State::Failing, text, self.see_events("keda-fallback"))
 
     fn field(&self, path: &str) -> String {
         format!("ScaledObject/{} spec.{path}", self.name)
-    }
-
-    fn set(&self, next: Next, spec: &Value) -> Next {
-        merge(next, self.namespace, &self.title(), &json!({"spec": spec}))
-    }
-
-    fn set_in_trigger(&self, next: Next, index: usize, path: &str, value: &str) -> Next {
-        let operation =
-            json!({"op": "add", "path": format!("/spec/triggers/{index}/{path}"), "value": value});
-        patch(next, self.namespace, &self.title(), &operation)
     }
 }

@@ -12,9 +12,11 @@ use super::trial::giving;
 use crate::change::Next;
 use crate::evidence::status::End;
 use crate::input::situation::leaves_scale_down;
+use crate::notes::keda::is_cron;
 use crate::report::group::{DELAYED, is_delayed};
 use crate::state::State;
 use crate::statement::Statement;
+use crate::words::count;
 
 /// A load that differs from its target by this fraction is not within reach of it.
 const FAR: f64 = 0.5;
@@ -76,6 +78,48 @@ pub(super) fn wide_tolerance(subject: &Subject<'_>) -> Option<Finding> {
         "The tolerance hides a load that is far from the target.",
     );
     Some(Finding::doubt(said.field(field), Some(next)))
+}
+
+/// A cron trigger names an exact replica count, but the HPA applies its tolerance to that, too.
+pub(super) fn missed_schedule(subject: &Subject<'_>) -> Option<Finding> {
+    const ID: &str = "keda-timetable-within-tolerance";
+
+    let view = subject.present;
+    let current = view.from();
+    let exact = view.metrics.iter().filter_map(|metric| {
+        // During a rollout, the value is divided by more pods than there are replicas.
+        let measure = metric
+            .first
+            .filter(|one| is_cron(metric.spec) && one.entries == i64::from(current));
+        let scheduled = measure.map(|one| (one.usage as f64 / 1000.0).round() as i32);
+        scheduled
+            .filter(|_| metric.hold == Some(Hold::InsideTolerance))
+            .or(metric.replicas)
+    });
+    let wanted = exact
+        .max()?
+        .min(subject.status.max?)
+        .max(subject.status.min?);
+    if wanted == current || view.recommended != Some(current) {
+        return None;
+    }
+
+    let field = field(wanted > current, "tolerance");
+    let advice = "Set the tolerance to 0, which needs KEDA 2.18 and applies to all triggers.";
+    let next = tried(subject, Next::new(ID, advice), &field, json!("0")).unwrap_or_else(|| {
+        let advice =
+            "Choose replica counts that differ by more than the tolerance. For now, scale by hand.";
+        subject.scale(
+            giving(Next::new(ID, advice), subject.replicas_from(wanted)),
+            wanted,
+        )
+    });
+
+    let text = format!(
+        "The tolerance also applies to the cron trigger, so the workload doesn't get to {}.",
+        count(wanted, "replica")
+    );
+    Some(Finding::doubt(Statement::new(ID, text), Some(next)))
 }
 
 /// The load needs more replicas, and a window or a policy makes it wait.

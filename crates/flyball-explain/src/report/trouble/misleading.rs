@@ -206,10 +206,14 @@ pub(super) fn old_value(subject: &Subject<'_>) -> Option<Finding> {
     subject.present.metrics.iter().find_map(|metric| {
         let said = notes::old(subject.present, metric)?.reworded(|text| format!("But {text}."));
         let next = Next::new("stale-sample", "Find out why there is no newer value.");
-        Some(Finding::doubt(
-            said,
-            Some(server::sender(next, api(&metric.spec.r#type))),
-        ))
+        let next = Some(server::sender(next, api(&metric.spec.r#type)));
+
+        // Separate files may have been saved at different times.
+        Some(if subject.case.bundle.is_collected() {
+            Finding::of(State::Failing, said, next)
+        } else {
+            Finding::doubt(said, next)
+        })
     })
 }
 

@@ -114,7 +114,7 @@ pub(super) fn notes(subject: &Subject<'_>) -> Vec<Finding> {
                 short(&one.annotation)
             );
             Finding::note(Statement::new("option-needs-flyball", text))
-})),
+        })),
     }
     for problem in problems.into_iter().chain(elsewhere(subject, &chosen)) {
         let text = format!("Check {}: {problem}.", problem.annotation);

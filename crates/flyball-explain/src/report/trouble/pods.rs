@@ -107,20 +107,53 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
     Some(Finding::of(State::Failing, said, Some(next)))
 }
 
+/// The target's controller has not created the pods of a scale-up, and no pod is starting or terminating.
+pub(super) fn not_created(subject: &Subject<'_>) -> Option<Finding> {
+    let situation = subject.case.situation;
+    let scale = situation.scale.as_ref().ok()?;
+    let wanted = scale.spec.replicas;
+    let has = scale.status.replicas;
+    let age = subject
+        .age(&subject.raw["status"]["lastScaleTime"])
+        .filter(|age| *age >= START_MAX)?;
+
+    let pods = &situation.pods;
+    let is_behind = (1..wanted).contains(&has) && subject.status.desired == Some(wanted);
+    let is_quiet = pods.len() == has as usize && pods.iter().all(|pod| is_settled(subject, pod));
+    if !is_behind || !is_quiet {
+        return None;
+    }
+
+    let text = format!(
+        "{} should have {} but has {has}, {} after it last scaled.",
+        subject.name,
+        count(wanted, "pod"),
+        rounded(age)
+    );
+    let advice = "Check that the target's controller runs, and that the target is not paused. This shows its events:";
+    let next = subject.kubectl(
+        Next::new("pods-not-created", advice),
+        &["describe", &subject.target()],
+    );
+    Some(Finding::new(State::Failing, text, next))
+}
+
+/// Whether the pod has long been ready, and is not terminating.
+fn is_settled(subject: &Subject<'_>, pod: &Pod) -> bool {
+    let ready = flyball_bridge::pod::lower(pod, requests(pod).into()).ready;
+    pod.metadata.deletion_timestamp.is_none()
+        && ready.is_some_and(|ready| {
+            ready.state == ReadyState::True && subject.present.age(ready.since) >= START_MAX
+        })
+}
+
 /// Pods that have long been ready, and have no value although other pods have one.
 pub(super) fn without_metrics(subject: &Subject<'_>) -> Option<Finding> {
     const ID: &str = "pods-without-metrics";
 
     let view = subject.present;
-    let is_settled = |pod: &&Pod| {
-        let ready = flyball_bridge::pod::lower(pod, requests(pod).into()).ready;
-        ready.is_some_and(|ready| {
-            ready.state == ReadyState::True && view.age(ready.since) >= START_MAX
-        })
-    };
-
     view.metrics.iter().filter(|metric| metric.first.is_some()).find_map(|metric| {
-        let silent = view.pods_of(metric, Class::Missing).into_iter().filter(is_settled);
+        let silent = view.pods_of(metric, Class::Missing).into_iter().filter(|pod| is_settled(subject, pod));
         let silent = silent.filter(|pod| pod.status.phase == "Running" && owner::is_own(view, pod));
         let names: Vec<_> = silent.map(|pod| pod.metadata.name.as_str()).collect();
         let first = format!("pod/{}", names.first()?);

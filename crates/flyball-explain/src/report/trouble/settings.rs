@@ -2,17 +2,14 @@
 
 use serde_json::json;
 
-use super::Finding;
+use super::memory;
 use super::subject::Subject;
-use super::trial::{giving, pointer};
 use crate::change::{Next, enough};
 use crate::input::gaps::Gap;
 use crate::notes::keda::trigger_index;
-use crate::notes::memory_metric::{is_floor_above_target, keeping_pods};
-use crate::statement::Statement;
+use crate::notes::memory_metric::is_floor_above_target;
 use crate::words::{Unit, count};
 
-const MEMORY: &str = "memory-floor-above-target";
 const AVERAGE: &str = "prefer-average-value";
 
 pub(super) fn next(subject: &Subject<'_>) -> Option<Next> {
@@ -49,40 +46,12 @@ fn switched_off(subject: &Subject<'_>) -> Option<Next> {
         "With {}, the autoscaler takes over again:",
         count(size, "replica")
     );
-    let words = ["scale", &subject.target(), &format!("--replicas={size}")];
-    Some(subject.kubectl(Next::new("set-replicas-once", advice), &words))
+    Some(subject.scale(Next::new("set-replicas-once", advice), size))
 }
 
 /// Whether the step says that a higher maximum doesn't help.
 pub(super) fn rules_out_maximum(next: &Next) -> bool {
-    [MEMORY, AVERAGE].contains(&next.id)
-}
-
-/// Memory keeps the maximum, although the other metrics need fewer pods.
-pub(super) fn memory(subject: &Subject<'_>) -> Option<Finding> {
-    let view = subject.case.view?;
-    let index = keeping_pods(view)
-        .filter(|_| subject.status.max == Some(view.from()))?
-        .index;
-    let replicas = subject.replicas_after(|changed| {
-        changed.hpa.spec.metrics.remove(index);
-        let values = &mut changed.hpa.status.current_metrics;
-        if index < values.len() {
-            values.remove(index);
-        }
-    })?;
-
-    let field = format!("spec.metrics[{index}]");
-    let advice =
-        "If idle pods need this memory, a higher maximum doesn't help: remove the memory metric.";
-    let next = giving(Next::new(MEMORY, advice), Some(replicas));
-    let next = subject.patch_metrics(next, &json!({"op": "remove", "path": pointer(&field)}));
-
-    let text = "Only memory keeps these pods, and it rarely falls with the load.";
-    Some(Finding::doubt(
-        Statement::new("memory-keeps-maximum", text).field(field),
-        Some(next),
-    ))
+    [memory::ID, AVERAGE].contains(&next.id)
 }
 
 /// A target of type Value keeps the workload at maxReplicas. It recommends more with each new pod, so no maximum is enough.
@@ -108,7 +77,6 @@ fn value_target(subject: &Subject<'_>) -> Option<Next> {
         if value <= each {
             return None;
         }
-
 
         let advice = format!(
             "A target of type Value multiplies the pods at every sync, so a higher maximum doesn't help unless more pods lower {name}. Use averageValue {wanted}."

@@ -7,7 +7,7 @@ use flyball_bridge::reading::group_of;
 use flyball_core::time::{Instant, Span};
 use serde_json::{Value, json};
 
-use super::trial::{giving, pointer};
+use super::trial::{giving, pointer, refused};
 use crate::change::Next;
 use crate::evidence::status::Status;
 use crate::input::gaps::{Gap, Gaps};
@@ -177,6 +177,7 @@ impl<'a> Subject<'a> {
 
     /// The name of a field for people, and a step that sets it: in the ScaledObject, if there is one.
     pub(super) fn set(&self, field: &str, value: Value, next: impl FnOnce(&str) -> Next) -> Next {
+        let is_valid = self.spec_with(field, &value).is_some();
         let (object, field) = match keda::owner(self.hpa).zip(keda::field(self.hpa, field)) {
             Some((owner, field)) => (format!("scaledobject/{owner}"), field),
             None => (self.itself(), field.to_owned()),
@@ -185,6 +186,10 @@ impl<'a> Subject<'a> {
             .rsplit('.')
             .fold(value, |inner, key| json!({key: inner}));
         let next = next(field.trim_start_matches("spec."));
+
+        if !is_valid {
+            return refused(&next, &field);
+        }
         if self.lacks(Gap::Name) {
             return next;
         }
@@ -193,20 +198,35 @@ impl<'a> Subject<'a> {
 
     /// The step with its result, and with a command that replaces a field of a metric.
     pub(super) fn replace(&self, next: Next, field: &str, value: &Value) -> Next {
+        let Some(spec) = self.spec_with(field, value) else {
+            return refused(&next, field);
+        };
+
         let next = giving(next, self.replicas_with(field, value));
+        if keda::owner(self.hpa).is_some() {
+            return super::keda::set_metrics(self, &next, &spec.metrics).unwrap_or(next);
+        }
         self.patch_metrics(
             next,
-            &json!({"op": "replace", "path": pointer(field), "value": value}),
+            json!({"op": "replace", "path": pointer(field), "value": value}),
         )
     }
 
     /// The step with a command for one operation of a JSON patch. Without one if KEDA makes the metrics, or if their
     /// positions are not certain.
-    pub(super) fn patch_metrics(&self, next: Next, operation: &Value) -> Next {
+    pub(super) fn patch_metrics(&self, next: Next, operation: Value) -> Next {
         if keda::owner(self.hpa).is_some() || self.lacks(Gap::Name) || self.lacks(Gap::Metrics) {
             return next;
         }
-        patch(next, self.namespace(), &self.itself(), operation)
+        patch(next, self.namespace(), &self.itself(), vec![operation])
+    }
+
+    /// The step with a command that scales the target.
+    pub(super) fn scale(&self, next: Next, replicas: i32) -> Next {
+        self.kubectl(
+            next,
+            &["scale", &self.target(), &format!("--replicas={replicas}")],
+        )
     }
 
     /// The target as it was read.
@@ -229,14 +249,14 @@ pub(super) fn merge(next: Next, namespace: &str, object: &str, patch: &Value) ->
     kubectl(next, namespace, &words)
 }
 
-/// The step with a command that applies one operation of a JSON patch to an object.
-pub(super) fn patch(next: Next, namespace: &str, object: &str, operation: &Value) -> Next {
+/// The step with a command that applies a JSON patch to an object.
+pub(super) fn patch(next: Next, namespace: &str, object: &str, operations: Vec<Value>) -> Next {
     let words = [
         "patch",
         object,
         "--type=json",
         "-p",
-        &format!("[{operation}]"),
+        &Value::Array(operations).to_string(),
     ];
     kubectl(next, namespace, &words)
 }

@@ -5,8 +5,10 @@ use serde_json::Value;
 
 use super::Finding;
 use super::subject::{Subject, quoted, text};
+use super::trial::giving;
 use crate::change::{Next, is_similar};
 use crate::input::gaps::Gap;
+use crate::input::situation::Memory;
 use crate::state::State;
 use crate::statement::Statement;
 
@@ -20,14 +22,19 @@ const KINDS: [&str; 5] = [
     "Rollout",
 ];
 
+/// The usual kind of target that is spelled like this one, or nearly so.
+pub fn meant_kind(written: &str) -> Option<&'static str> {
+    KINDS
+        .into_iter()
+        .find(|kind| kind.eq_ignore_ascii_case(written) || is_similar(kind, written))
+}
+
 /// The target is not found, because its kind is misspelled.
 pub(super) fn wrong_kind(subject: &Subject<'_>) -> Option<Finding> {
     const FIELD: &str = "spec.scaleTargetRef.kind";
 
     let written = &subject.hpa.spec.scale_target_ref.kind;
-    let meant = KINDS
-        .into_iter()
-        .find(|kind| kind.eq_ignore_ascii_case(written) || is_similar(kind, written))?;
+    let meant = meant_kind(written)?;
     if !subject.lacks_scale() || is_kind(written, meant) {
         return None;
     }
@@ -37,12 +44,7 @@ pub(super) fn wrong_kind(subject: &Subject<'_>) -> Option<Finding> {
         subject.name
     );
     let said = Statement::of(&["target-unreadable", "target-kind-case"], text).field(FIELD);
-    let next = subject.set(FIELD, meant.into(), |field| {
-        Next::new(
-            "target-unreadable",
-            format!("If {meant} is meant, correct {field}:"),
-        )
-    });
+    let next = correction(subject, FIELD, meant);
     Some(Finding::of(State::Failing, said, Some(next)))
 }
 
@@ -141,11 +143,45 @@ fn missing(subject: &Subject<'_>) -> Next {
         }
     };
 
-    subject.set(field, Value::from(value), |field| {
-        Next::new(
-            "target-unreadable",
-            format!("If {value} is meant, correct {field}:"),
-        )
+    correction(subject, field, value)
+}
+
+/// The step that corrects a field of `scaleTargetRef`, tried with the pods and metrics of the target that it then names.
+fn correction(subject: &Subject<'_>, field: &str, meant: &str) -> Next {
+    const ID: &str = "target-unreadable";
+
+    let value = Value::from(meant);
+    let present = subject.case.situation;
+    let corrected = subject
+        .spec_with(field, &value)
+        .filter(|_| !present.around.lacks_targets)
+        .and_then(|spec| {
+            let mut hpa = subject.hpa.clone();
+            hpa.spec = spec;
+            let controller = present.controller.clone();
+            subject
+                .case
+                .bundle
+                .situation_of(hpa, present.now, controller, Memory::Unknown)
+                .ok()
+        });
+
+    // A second autoscaler would stop the one that works.
+    if let Some(other) = corrected
+        .as_ref()
+        .and_then(|it| it.around.claimants.first())
+    {
+        let advice = format!(
+            "If {meant} is meant, delete this autoscaler, because {other} scales those pods. Otherwise create the target, or correct {field}."
+        );
+        return Next::new(ID, advice);
+    }
+
+    let replicas =
+        corrected.and_then(|corrected| subject.replicas_after(|changed| *changed = corrected));
+    subject.set(field, value, |field| {
+        let advice = format!("If {meant} is meant, correct {field}.");
+        giving(Next::new(ID, advice), replicas)
     })
 }
 

@@ -1,10 +1,11 @@
 //! Puts the ranked findings into the report about the sync. No rule changes a report itself.
 
 use super::subject::Subject;
-use super::{Finding, Place, events, pasted, settings};
+use super::{Finding, Place, events, lint, pasted, settings};
 use crate::change::Next;
 use crate::notes::keda;
 use crate::report::Report;
+use crate::sentences::steps::Step;
 use crate::state::State;
 use crate::statement::Statement;
 
@@ -14,6 +15,62 @@ pub(super) fn report(subject: &Subject<'_>, findings: Vec<(Place, Finding)>) -> 
         report.explanation.answer = answer;
     }
 
+    let steps = add_statements(&mut report, findings);
+    add_steps(subject, &mut report, steps);
+    name_fields(subject, &mut report);
+    report
+}
+
+impl Report {
+    /// Adds the findings that it doesn't state yet as notes. One that explains a failure becomes the answer, and so does the first
+    /// one for a manifest without a status.
+    pub fn add_findings(&mut self, findings: Vec<lint::LintFinding>) {
+        let findings = lint::findings(self, findings);
+
+        // The step for the cause replaces those for the failure.
+        for step in add_statements(self, findings) {
+            self.next
+                .retain(|next| next.id != step.id && next.id != "scale-failed");
+            self.next.insert(0, step);
+        }
+    }
+
+    /// Makes a problem outside the formula the first line. The answer of the formula becomes the first step.
+    fn lead_with(&mut self, state: State, said: Statement) {
+        let explanation = &mut self.explanation;
+        let step = Step {
+            about: "sync".to_owned(),
+            said: std::mem::replace(&mut explanation.answer, said),
+        };
+        explanation.steps.insert(0, step);
+        explanation.state = explanation.state.min(state);
+    }
+
+    /// Adds a note that summaries show, too.
+    fn warn(&mut self, said: Statement) {
+        self.warnings.push(said.text.clone());
+        self.explanation.notes.push(said);
+    }
+
+    /// Replaces the answer where no sync takes place, so that nothing is predicted.
+    fn stop(&mut self, state: State, said: Statement) {
+        let explanation = &mut self.explanation;
+        explanation.answer = said;
+        explanation.state = state;
+        explanation.to = None;
+        explanation.hold = None;
+        self.next_sync = None;
+        explanation.steps.clear();
+        explanation.changes.clear();
+        explanation.safer.clear();
+        explanation.missing.clear();
+        self.assumed.clear();
+        self.next.clear();
+    }
+}
+
+/// Puts each statement in its place, and returns the steps.
+fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<Next> {
     let mut leading = Vec::new();
     let mut steps = Vec::new();
     for (place, Finding { state, said, next }) in findings {
@@ -24,7 +81,7 @@ pub(super) fn report(subject: &Subject<'_>, findings: Vec<(Place, Finding)>) -> 
                 .ids
                 .iter()
                 .all(|id| explanation.answer.ids.contains(id));
-            if place != Place::Note {
+            if !matches!(place, Place::Note | Place::Warning) {
                 explanation
                     .notes
                     .retain(|note| note.ids.first() != said.ids.first());
@@ -55,9 +112,7 @@ pub(super) fn report(subject: &Subject<'_>, findings: Vec<(Place, Finding)>) -> 
         report.lead_with(state, said);
     }
 
-    add_steps(subject, &mut report, steps);
-    name_fields(subject, &mut report);
-    report
+    steps
 }
 
 fn as_note(mut said: Statement) -> Statement {

@@ -6,7 +6,7 @@ use super::subject::Subject;
 use super::{Finding, events};
 use crate::change::Next;
 use crate::evidence::status::End;
-use crate::evidence::writer::Writers;
+use crate::evidence::writer::{STOP_APPLYING, STOP_WRITING, Writers};
 use crate::input::gaps::Gap;
 use crate::input::rescales::{Why, Write};
 use crate::notes::keda;
@@ -41,16 +41,20 @@ pub(super) fn overriding(subject: &Subject<'_>) -> Option<Finding> {
 /// Another writer that has not undone the last decision.
 pub(super) fn possible(subject: &Subject<'_>) -> Option<Finding> {
     let writers = writers(subject)?;
-    let text = match writers.applying() {
-        Some(who) => format!(
-            "{who} resets the replica count each time, because the manifest has spec.replicas"
-        ),
-        None => format!(
-            "{} has changed spec.replicas since the autoscaler did",
-            writers.later()?
-        ),
-    };
-    Some(Finding::note(Statement::new("replicas", text)))
+    let finding =
+        |text, advice| Finding::new(State::Overridden, text, Next::new("replicas", advice));
+
+    if let Some(who) = writers.applying() {
+        let text =
+            format!("The target's manifest has spec.replicas, so {who} resets the replica count.");
+        return Some(finding(text, STOP_APPLYING));
+    }
+
+    let text = format!(
+        "Since the autoscaler last scaled, {} has changed spec.replicas.",
+        writers.later()?
+    );
+    Some(finding(text, STOP_WRITING))
 }
 
 fn writers<'a>(subject: &Subject<'a>) -> Option<Writers<'a>> {

@@ -1,31 +1,38 @@
 //! Explains autoscalers in files: manifests, bundles, and what kubectl printed. It connects to no cluster.
 
-use flyball_explain::internal::{answers, row_of_scaled_object};
+use flyball_explain::internal::report_of_scaled_object;
 use flyball_explain::{Bundle, BundleError, Report, files};
 use serde_json::Value;
 
 use super::history::History;
+use super::stopped::is_named;
 use super::{Args, key};
-use crate::{flags, manifest_files, output};
+use crate::{flags, manifest_files};
 
 pub(super) async fn run(args: &Args) -> crate::Result<()> {
     let mut objects = manifest_files::objects(args.files.paths(), &args.render)?;
-    let (stopped, notes) = files::resolve(&mut objects, row_of_scaled_object);
+    let (mut stopped, notes) = files::resolve(&mut objects, |scaled| {
+        Some((scaled.clone(), report_of_scaled_object(scaled)?))
+    });
     manifest_files::notes(&notes);
     let bundle = Bundle::of_files(objects);
-    let wanted = wanted(&bundle, args)?;
+
+    let names = args.autoscaler.names()?;
+    stopped.retain(|(scaled, _)| {
+        let is_wanted = names.is_empty() || names.iter().any(|name| is_named(scaled, name));
+        is_wanted && flags::is_in(scaled, args.named_namespace())
+    });
+    let wanted = match wanted(&bundle, args) {
+        Err(_) if names.len() == 1 && !stopped.is_empty() => Vec::new(),
+        wanted => wanted?,
+    };
 
     let release = args.choice().release(bundle.minor_version())?;
     if let Some(to) = args.upgrade_to.filter(|_| !wanted.is_empty()) {
         return super::upgrade::of_files(&bundle, &wanted, release, to, args);
     }
 
-    let has_rows =
-        !stopped.is_empty() && args.output.is_text() && args.autoscaler.names()?.is_empty();
-    if !has_rows && !stopped.is_empty() {
-        output::to_stderr(answers(&stopped).trim_end());
-    }
-    if wanted.is_empty() && !has_rows {
+    if wanted.is_empty() && stopped.is_empty() {
         return Err(BundleError::NoAutoscaler.into());
     }
 
@@ -39,12 +46,8 @@ pub(super) async fn run(args: &Args) -> crate::Result<()> {
     }
     flyball_lint::add_findings(&bundle, &mut reports);
 
-    args.print(&reports)?;
-    if has_rows {
-        let gap = if reports.is_empty() { "" } else { "\n" };
-        output::text(&format!("{gap}{}", answers(&stopped)))?;
-    }
-    Ok(())
+    reports.extend(stopped.into_iter().map(|(_, report)| report));
+    args.print(&reports)
 }
 
 fn is_autoscaler(object: &Value) -> bool {

@@ -7,14 +7,13 @@ use flyball_cluster::internal::diagnose;
 use flyball_cluster::{Cluster, collect};
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
-use flyball_explain::internal::{answers, row_of_report, summary};
+use flyball_explain::internal::{report_without_hpa, row_of_report, summary};
 use flyball_explain::{BundleError, Report};
 use serde_json::Value;
 
 use super::history::History;
 use super::{Args, Unexplained, key, stopped};
 use crate::exit::UsageError;
-use crate::flags::NotFound;
 use crate::output;
 
 /// The default sync period of the built-in controller.
@@ -39,22 +38,20 @@ pub(super) async fn run(args: &Args) -> crate::Result<()> {
 
     let mut last = Vec::new();
     loop {
-        let found = args.autoscaler.find(&cluster, namespace).await;
-        let is_missing = found
-            .as_ref()
-            .is_err_and(|error| error.downcast_ref::<NotFound>().is_some());
-        if is_missing && names.len() == 1 && args.output.is_text() {
-            let rows = stopped::rows(&cluster, namespace, &names, args).await;
-            if !rows.is_empty() {
-                return Ok(output::text(&answers(&rows))?);
-            }
-        }
-
         let mut reports = Vec::new();
-        for autoscaler in found? {
-            let history = History::read(args, Some(&key(&autoscaler))).await?;
-            let objects = collect::around(&cluster, &autoscaler).await;
-            reports.push(report(objects, &history, release, args, args.lists_pods())?);
+        match args.autoscaler.find(&cluster, namespace).await {
+            Ok(found) => {
+                for autoscaler in found {
+                    let history = History::read(args, Some(&key(&autoscaler))).await?;
+                    let objects = collect::around(&cluster, &autoscaler).await;
+                    reports.push(report(objects, &history, release, args, args.lists_pods())?);
+                }
+            }
+            Err(error) => {
+                for scaled in stopped::instead_of(error, &cluster, namespace, &names).await? {
+                    reports.push(with_flags(report_without_hpa(&scaled), args));
+                }
+            }
         }
 
         // With --watch, print again only when an answer changes.
@@ -82,6 +79,13 @@ async fn all(
     let is_overview = args.output.is_text() && !args.output.is_wide();
     let history = History::read(args, None).await?;
 
+    let entry = |report| {
+        (
+            row_of_report(&report),
+            (!is_overview).then(|| Box::new(report)),
+        )
+    };
+
     // The dead time needs whole pods.
     let found = collect::all(cluster, namespace, args.pods, |name, objects| {
         let report = report(objects, &history, release, args, args.pods)
@@ -90,22 +94,24 @@ async fn all(
                 output::to_stderr(output::harmless(&line));
             })
             .ok()?;
-        let row = row_of_report(&report);
-        Some((row, (!is_overview).then(|| Box::new(report))))
+        Some(entry(report))
     });
     let found = found.await?;
 
     let unexplained = found.iter().filter(|one| one.is_none()).count();
     let mut found: Vec<_> = found.into_iter().flatten().collect();
+    for scaled in collect::without_autoscaler(cluster, namespace).await {
+        found.push(entry(with_flags(report_without_hpa(&scaled), args)));
+    }
+
     found.sort_by(|(one, _), (other, _)| one.cmp(other));
-    let (mut rows, reports): (Vec<_>, Vec<_>) = found.into_iter().unzip();
+    let (rows, reports): (Vec<_>, Vec<_>) = found.into_iter().unzip();
     let reports: Vec<_> = reports.into_iter().flatten().map(|one| *one).collect();
 
     if !is_overview {
         args.print(&reports)?;
     }
     if args.output.is_text() {
-        rows.extend(stopped::rows(cluster, namespace, &[], args).await);
         let gap = if reports.is_empty() { "" } else { "\n" };
         output::text(&format!(
             "{gap}{}",
@@ -130,11 +136,14 @@ fn report(
     let key = objects.first().map(key).ok_or(BundleError::NoAutoscaler)?;
     let mut options = args.options(release, Some(Instant(Clock::system().now_ms())), has_pods);
     options.record = history.newest(&key);
-    let mut report = diagnose(objects, &options)?;
+    Ok(with_flags(diagnose(objects, &options)?, args))
+}
 
+/// Gives the commands of a report the flags that choose the cluster.
+fn with_flags(mut report: Report, args: &Args) -> Report {
     let flags = args.cluster.config.kubectl_flags();
     for next in &mut report.next {
         next.add_flags(&flags);
     }
-    Ok(report)
+    report
 }

@@ -1,32 +1,33 @@
 //! ScaledObjects that have no autoscaler, because KEDA deletes it during a pause. "Not found" would hide the reason.
 
 use flyball_cluster::{Cluster, collect};
-use flyball_explain::overview::Row;
 use serde_json::{Value, json};
 
-use super::Args;
-use crate::flags::metadata;
 use crate::flags::names::Name;
+use crate::flags::{NotFound, metadata};
 
-/// Returns a row for each such ScaledObject that matches one of `names`, or for all if `names` is empty.
-pub(super) async fn rows(
+/// Returns such ScaledObjects if the search for the autoscaler of one name has found none, and otherwise the `error` of that search.
+pub(crate) async fn instead_of(
+    error: crate::CommandError,
     cluster: &Cluster,
     namespace: Option<&str>,
     names: &[Name],
-    args: &Args,
-) -> Vec<Row> {
+) -> crate::Result<Vec<Value>> {
+    let ([name], Some(_)) = (names, error.downcast_ref::<NotFound>()) else {
+        return Err(error);
+    };
+
     let mut objects = collect::without_autoscaler(cluster, namespace).await;
-    objects.retain(|object| names.is_empty() || names.iter().any(|name| is_named(object, name)));
-    let mut rows: Vec<_> = objects.iter().filter_map(Row::of_scaled_object).collect();
-    let flags = args.cluster.config.kubectl_flags();
-    for row in &mut rows {
-        row.add_flags(&flags);
+    objects.retain(|object| is_named(object, name));
+    if objects.is_empty() {
+        Err(error)
+    } else {
+        Ok(objects)
     }
-    rows
 }
 
 /// Whether it is the name of the object itself, or would be one of its autoscaler.
-fn is_named(object: &Value, name: &Name) -> bool {
+pub(super) fn is_named(object: &Value, name: &Name) -> bool {
     let own = metadata(object, "name");
     let target = &object["spec"]["scaleTargetRef"];
     let usual = flyball_api::keda::hpa_name(object);

@@ -4,7 +4,7 @@
 
 use flyball_core::time::Span;
 use flyball_manifest::internal::Activation;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::Scaled;
 use crate::change::Next;
@@ -105,13 +105,24 @@ impl Scaled<'_> {
             return Finding::doubt(said, self.set_activation(next, waiting, 0));
         }
 
-        let (change, spec) = if self.object["spec"]["idleReplicaCount"].is_null() {
-            ("set minReplicaCount to 1", json!({"minReplicaCount": 1}))
-        } else {
-            ("remove idleReplicaCount", json!({"idleReplicaCount": null}))
+        let step = |change| {
+            let advice = format!("Nothing, if there is no work. To keep it awake, {change}.");
+            giving(Next::new(ID, advice), self.replicas_when_awake())
         };
-        let advice = format!("Nothing, if there is no work. To keep it awake, {change}:");
-        Finding::new(State::Fine, text, self.set(Next::new(ID, advice), &spec))
+        let next = if self.object["spec"]["idleReplicaCount"].is_null() {
+            self.set(
+                step("set minReplicaCount to 1"),
+                "minReplicaCount",
+                &json!(1),
+            )
+        } else {
+            self.set(
+                step("remove idleReplicaCount"),
+                "idleReplicaCount",
+                &Value::Null,
+            )
+        };
+        Finding::new(State::Fine, text, next)
     }
 
     /// Why a workload that may have 0 replicas has more.
@@ -233,11 +244,9 @@ impl Scaled<'_> {
         }
 
         let length = match (period, passed) {
-            (Some(period), Some(passed)) => format!(
-                " ({}, of which {} have passed)",
-                span(period),
-                rounded(passed)
-            ),
+            (Some(period), Some(passed)) => {
+                format!(" ({}, which began {} ago)", span(period), rounded(passed))
+            }
             (Some(period), None) => format!(" ({})", span(period)),
             (None, _) => String::new(),
         };
@@ -345,19 +354,13 @@ impl Scaled<'_> {
     }
 
     fn set_activation(&self, next: Next, trigger: &Trigger<'_>, threshold: i64) -> Option<Next> {
-        let path = format!("metadata/{}", trigger.activation?.field);
-        Some(self.set_in_trigger(next, trigger.index, &path, &threshold.to_string()))
+        let path = format!("metadata.{}", trigger.activation?.field);
+        Some(self.set_in_trigger(next, trigger.index, &[(&path, &threshold.to_string())]))
     }
 
     /// What the HPA decides after KEDA has started the first pods.
     fn replicas_when_awake(&self) -> Option<i32> {
         let subject = self.autoscaler?;
-        let min = subject.status.min?;
-        subject.replicas_after(|changed| {
-            if let Ok(scale) = &mut changed.scale {
-                scale.spec.replicas = min;
-                scale.status.replicas = min;
-            }
-        })
+        subject.replicas_from(subject.status.min?)
     }
 }

@@ -1,0 +1,128 @@
+//! A memory metric that keeps pods which the load doesn't need. Most programs keep their memory when they become idle.
+
+use flyball_core::metric::Aim;
+use serde_json::json;
+
+use super::subject::Subject;
+use super::trial::{giving, pointer};
+use super::{Finding, keda};
+use crate::change::Next;
+use crate::notes::doubts::meant_in_mebibytes;
+use crate::notes::memory_metric::keeping_pods;
+use crate::statement::Statement;
+use crate::view::{MetricView, View};
+use crate::words::Unit;
+
+pub(super) const ID: &str = "memory-floor-above-target";
+
+/// A pod is idle if it uses less than this percentage of its CPU request.
+const IDLE_PERCENT: f64 = 10.0;
+/// The same in millicores for a pod without a request.
+const IDLE_MILLICORES: f64 = 10.0;
+/// The advised CPU target in percent.
+const CPU_TARGET: i32 = 70;
+
+/// Only memory keeps the pods, and they are idle. At the maximum, it is enough that the other metrics need fewer.
+pub(super) fn keeps_pods(subject: &Subject<'_>) -> Option<Finding> {
+    let view = subject.case.view?;
+    let metric = keeping_pods(view).filter(|metric| !lacks_unit(metric))?;
+    let has_others = view.metrics.len() > 1;
+
+    let said = if has_others && subject.status.max == Some(view.from()) {
+        Statement::new(
+            "memory-keeps-maximum",
+            "Only memory keeps these pods, and it rarely falls with the load.",
+        )
+    } else if are_idle(view) {
+        Statement::new(
+            "memory-does-not-fall-with-load",
+            "The pods use almost no CPU. Only memory keeps them, and it rarely falls with the load.",
+        )
+    } else {
+        return None;
+    };
+
+    let field = format!("spec.metrics[{}]", metric.index);
+    let next = if has_others {
+        remove(subject, metric, &field)?
+    } else {
+        use_cpu(subject, &field)
+    };
+    Some(Finding::doubt(said.field(field), Some(next)))
+}
+
+/// Such a target has its own finding.
+fn lacks_unit(metric: &MetricView<'_>) -> bool {
+    matches!(metric.metric.aim(), Aim::AverageValue(target) if meant_in_mebibytes(target).is_some())
+}
+
+/// False if the CPU usage is not known.
+fn are_idle(view: &View<'_>) -> bool {
+    let cpu = view
+        .metrics
+        .iter()
+        .find(|metric| metric.unit() == Unit::Cpu && metric.is_utilization());
+    if let Some(measure) = cpu.and_then(|cpu| cpu.first) {
+        return measure.value < IDLE_PERCENT;
+    }
+
+    let Some(usage) = view
+        .situation
+        .served
+        .resource
+        .as_ref()
+        .filter(|_| view.knows_pods())
+    else {
+        return false;
+    };
+    let samples = usage.samples("cpu", None);
+    view.situation.pods.iter().all(|pod| {
+        let requests = pod
+            .spec
+            .containers
+            .iter()
+            .filter_map(|one| one.resources.requests.get("cpu"));
+        let request: f64 = requests.map(|one| one.milli_value() as f64).sum();
+        let idle = if request > 0.0 {
+            request * IDLE_PERCENT / 100.0
+        } else {
+            IDLE_MILLICORES
+        };
+
+        samples
+            .get(pod.metadata.name.as_str())
+            .is_some_and(|sample| (sample.value as f64) < idle)
+    })
+}
+
+fn remove(subject: &Subject<'_>, metric: &MetricView<'_>, field: &str) -> Option<Next> {
+    let replicas = subject.replicas_after(|changed| {
+        changed.hpa.spec.metrics.remove(metric.index);
+        let values = &mut changed.hpa.status.current_metrics;
+        if metric.index < values.len() {
+            values.remove(metric.index);
+        }
+    })?;
+
+    let advice = "If idle pods need this memory, more pods don't help: remove the memory metric.";
+    let next = giving(Next::new(ID, advice), Some(replicas));
+    let removal = json!({"op": "remove", "path": pointer(field)});
+    keda::remove_trigger(subject, &next, metric.spec)
+        .or_else(|| Some(subject.patch_metrics(next, removal)))
+}
+
+fn use_cpu(subject: &Subject<'_>, field: &str) -> Next {
+    let target = json!({"type": "Utilization", "averageUtilization": CPU_TARGET});
+    let cpu = json!({"type": "Resource", "resource": {"name": "cpu", "target": target}});
+    if subject.replicas_with(field, &cpu).is_none() {
+        return Next::new(
+            ID,
+            "If idle pods need this memory, scale on CPU instead. Each container needs a CPU request for that.",
+        );
+    }
+
+    let advice = format!(
+        "If idle pods need this memory, scale on CPU instead, for example at {CPU_TARGET}%."
+    );
+    subject.replace(Next::new(ID, advice), field, &cpu)
+}
