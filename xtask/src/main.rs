@@ -42,10 +42,11 @@ use std::process::ExitCode;
 const USAGE: &str = "\
 usage: cargo xtask COMMAND
 
-  test                  run the checks and tests that need only Rust
-  test --full           also those with real servers, a browser or privileges; it says what it will install
+  test                  run the tests that need only Rust, with a fifth of the random cases
+  test --full           also clippy, all cases, real servers and a browser; it says what it will install
   test --long           large clusters and more replays, which the other runs leave out
   test STEP...          run only these steps, such as clippy unit
+  test -p CRATE [FILTER]  run the tests of one crate, from the same build as the other runs
   gen                   regenerate docs/reference, deploy/crds and deploy/rbac; tests fail if they are outdated
   tidy                  check source rules that clippy does not know, such as dependencies between crates
   conform [DIR]         compare function results with Kubernetes (default: fixtures/vectors)
@@ -111,6 +112,7 @@ fn main() -> ExitCode {
         ["test"] | ["test", "--quick"] => test::small(),
         ["test", "--full"] => test::full(),
         ["test", "--long"] => test::long(),
+        ["test", "-p", name, rest @ ..] => test::of_crate(name, rest),
         ["test", steps @ ..] => test::only(steps),
         ["gen"] => test::write_reference(),
         ["tidy"] => tidy::run(),

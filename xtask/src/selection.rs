@@ -1,8 +1,9 @@
 //! Selects tests by their names. Cargo accepts a filter that matches nothing, so a renamed module would silently lose its step.
 
-use std::process::Command;
+use std::process::{Command, Stdio};
 
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
+use serde_json::Value;
 
 use crate::project;
 
@@ -31,6 +32,45 @@ pub(crate) fn tests(programs: &[&str], arguments: &[&str]) -> Result<Command> {
     let mut command = project::cargo(programs);
     command.arg("--").args(arguments);
     Ok(command)
+}
+
+/// Builds the test programs of the workspace, and returns those of one crate. `cargo test -p` would select other features of
+/// third-party crates, and compile many of them again.
+pub(crate) fn of_crate(name: &str) -> Result<Vec<Command>> {
+    let folders = [
+        project::root().join("crates").join(name),
+        project::root().join(name),
+    ];
+    let folder = folders
+        .into_iter()
+        .find(|folder| folder.join("Cargo.toml").exists());
+    let folder = folder
+        .with_context(|| format!("there is no crate {name}; use a name such as flyball-core"))?;
+
+    let mut build = project::cargo(&["test", "--workspace", "--no-run", "--tests"]);
+    build
+        .arg("--message-format=json-render-diagnostics")
+        .stderr(Stdio::inherit());
+
+    let mut programs = Vec::new();
+    for line in project::stdout(&mut build)?.lines() {
+        let built: Value = serde_json::from_str(line)?;
+        let is_own = built["manifest_path"].as_str() == folder.join("Cargo.toml").to_str();
+
+        if let Some(file) = built["executable"].as_str()
+            && is_own
+            && built["profile"]["test"] == true
+        {
+            let mut program = Command::new(file);
+            program
+                .current_dir(&folder)
+                .env("CARGO_MANIFEST_DIR", &folder);
+            programs.push(program);
+        }
+    }
+
+    ensure!(!programs.is_empty(), "{name} has no tests");
+    Ok(programs)
 }
 
 /// The arguments that select or skip nothing in `list`, which is the output of `--list`.

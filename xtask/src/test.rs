@@ -1,7 +1,8 @@
 //! `cargo xtask test`: the checks of the project in three runs, the cheapest first.
 //!
-//! The small run must need nothing but Rust and the crates: no root, no system package, no network. Whatever needs more
-//! belongs to the full run, which continuous integration uses. Many of its tests mostly wait for servers, so steps that only
+//! The small run must need nothing but Rust and the crates: no root, no system package, no network. It tries a fifth of the cases
+//! of long tests. Clippy and everything else belong to the full run, which continuous integration uses.
+//! Many of its tests mostly wait for servers, so steps that only
 //! compute run alongside them. `--long` runs the steps for which continuous integration has no time.
 
 use std::os::unix::process::CommandExt as _;
@@ -45,30 +46,43 @@ const VIRTUAL_TIME: [&str; 3] = ["changes", "days", "oracle"];
 /// The test programs with large clusters, which only `--long` runs.
 const LARGE: [&str; 2] = ["allocations", "large"];
 
+/// Makes long tests try a fifth of their cases; `flyball-testkit` reads it.
+const FEWER_CASES: &str = "FLYBALL_FEWER_CASES";
+
 pub(crate) fn small() -> Result<ExitCode> {
+    if std::env::var_os(FEWER_CASES).is_none() {
+        return Err(restart()?.env(FEWER_CASES, "1").exec().into());
+    }
+
     let mut steps = Steps::only(&[])?;
     if is_tidy(&mut steps)? {
         with_rust_alone(&mut steps)?;
         virtual_time(&mut steps)?;
     }
     let code = steps.finish();
-    println!("`cargo xtask test --full` adds the tests with real servers and a browser.");
+    println!(
+        "`cargo xtask test --full` adds clippy, more random cases, real servers and a browser."
+    );
     Ok(code)
 }
 
 pub(crate) fn full() -> Result<ExitCode> {
     // The full run usually builds once, so it gains nothing from incremental builds. Tests call cargo, too, and inherit this.
     if std::env::var_os("CARGO_INCREMENTAL").is_none() {
-        let mut again = Command::new(std::env::current_exe()?);
-        again.args(["test", "--full"]);
-        again.envs([("CARGO_INCREMENTAL", "0"), ("CARGO_PROFILE_DEV_DEBUG", "0")]);
-        return Err(again.exec().into());
+        return Err(restart()?.env("CARGO_INCREMENTAL", "0").exec().into());
     }
     println!("{}", tools::plan());
     tools::components()?;
     let mut steps = Steps::only(&[])?;
     full_steps(&mut steps)?;
     Ok(steps.finish())
+}
+
+/// This command once more, to set variables that all its programs inherit.
+fn restart() -> Result<Command> {
+    let mut again = Command::new(std::env::current_exe()?);
+    again.args(std::env::args_os().skip(1));
+    Ok(again)
 }
 
 pub(crate) fn long() -> Result<ExitCode> {
@@ -85,6 +99,17 @@ pub(crate) fn only(names: &[&str]) -> Result<ExitCode> {
     Ok(steps.finish())
 }
 
+/// Runs the tests of one crate, except those in its documentation. `arguments` are for its test programs.
+pub(crate) fn of_crate(name: &str, arguments: &[&str]) -> Result<ExitCode> {
+    let mut code = ExitCode::SUCCESS;
+    for mut program in selection::of_crate(name)? {
+        if !program.args(arguments).status()?.success() {
+            code = ExitCode::FAILURE;
+        }
+    }
+    Ok(code)
+}
+
 fn full_steps(steps: &mut Steps) -> Result<()> {
     if !is_tidy(steps)? {
         return Ok(());
@@ -92,6 +117,8 @@ fn full_steps(steps: &mut Steps) -> Result<()> {
     // Before the others, because two of them must not install something at the same time.
     steps.step("tools", |_| tools::all().map(drop))?;
     let first = |steps: &mut Steps| {
+        let clippy = ["clippy", "--workspace", "--all-targets", "--", "-Dwarnings"];
+        steps.cargo("clippy", &clippy)?;
         with_rust_alone(steps)?;
         with_tools(steps)
     };
@@ -132,8 +159,6 @@ fn is_tidy(steps: &mut Steps) -> Result<bool> {
 }
 
 fn with_rust_alone(steps: &mut Steps) -> Result<()> {
-    let clippy = ["clippy", "--workspace", "--all-targets"];
-    steps.cargo("clippy", &[&clippy[..], &["--", "-Dwarnings"]].concat())?;
     let build = ["test", "--workspace", "--no-run", "--tests"];
     steps.cargo("build", &build)?;
     steps.step("unit", |log| {

@@ -2,6 +2,7 @@
 //! `cargo xtask conform days` runs longer and other ones.
 
 use flyball_conform::days::{Bug, Size, day, options, run};
+use flyball_testkit::cases_of;
 
 const SIZE: Size = Size {
     hpas: 3,
@@ -14,7 +15,7 @@ const KEPT: &[u64] = &[];
 
 #[test]
 fn bad_days_end_well() {
-    let seeds: Vec<u64> = FIRST.chain(KEPT.iter().copied()).collect();
+    let seeds: Vec<u64> = cases_of(FIRST).chain(KEPT.iter().copied()).collect();
     let mut report = Vec::new();
     let tally = run(&seeds, SIZE, &mut report).unwrap();
     assert_eq!(tally.failed, 0, "{}", String::from_utf8_lossy(&report));
@@ -24,7 +25,7 @@ fn bad_days_end_well() {
 fn bad_days_of_the_options_end_well() {
     // In these, a user scales down in a rollout right before the pods are listed.
     let in_rollouts = [798, 1053, 1220, 4548, 5732];
-    let seeds: Vec<u64> = (0..200).chain(in_rollouts).collect();
+    let seeds: Vec<u64> = cases_of(0..200).chain(in_rollouts).collect();
     let mut report = Vec::new();
     let tally = options::run(&seeds, &mut report).unwrap();
     assert_eq!(tally.failed, 0, "{}", String::from_utf8_lossy(&report));
@@ -45,14 +46,16 @@ fn the_same_seed_gives_the_same_day() {
 
 #[test]
 fn planted_bugs_are_found() {
-    for (bug, problem) in [
+    let bugs = [
         (Bug::DeposedLeader, "but the leader is"),
         (Bug::NoBounds, "but its bounds are"),
         (Bug::ForgottenWrite, "was acknowledged"),
         (Bug::SilentWatches, "has not settled"),
         (Bug::NoHistory, "in one period of its policy"),
         (Bug::EndedWindows, "before its window ends"),
-    ] {
+    ];
+
+    for (bug, problem) in cases_of(bugs) {
         let found = (0..20).find_map(|seed| day(seed, SIZE, Some(bug)).unwrap().problem);
         let found = found.unwrap_or_else(|| panic!("{bug:?} is not found"));
         assert!(found.contains(problem), "{bug:?}: {found}");

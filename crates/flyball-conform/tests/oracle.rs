@@ -7,6 +7,7 @@ use std::path::Path;
 use flyball_conform::report::Verdict;
 use flyball_conform::timeline::{replay, replay_all, replay_release};
 use flyball_core::release::Release;
+use flyball_testkit::cases_of;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../fixtures/oracle");
 
@@ -26,14 +27,18 @@ fn lines() -> Vec<String> {
             );
         }
     }
+
+    // A folder lists its files in any order.
+    lines.sort();
     lines
 }
 
 #[test]
 fn every_sync_equals_the_genuine_controllers() {
     let all = lines();
-    let all: Vec<&str> = all.iter().map(String::as_str).collect();
     assert!(all.len() >= 500, "{} lines", all.len());
+
+    let all: Vec<&str> = cases_of(&all).map(String::as_str).collect();
     let differing: Vec<String> = replay_all(&all)
         .into_iter()
         .filter_map(|(name, verdict)| match verdict {
@@ -80,7 +85,7 @@ fn each_profile_decides_as_the_controller_of_its_release() {
     for name in ["1.32", "1.33", "1.34", "1.35", "1.36", "1.38"] {
         let lines = of_release(name);
         assert!(lines.len() >= 20, "{name} has {} lines", lines.len());
-        for line in lines {
+        for line in cases_of(lines) {
             if let (timeline, Verdict::Failed(difference)) =
                 replay_release(Release::named(name), &line)
             {

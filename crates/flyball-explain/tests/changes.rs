@@ -7,6 +7,7 @@ use flyball_core::History;
 use flyball_core::time::Instant;
 use flyball_explain::change::{Change, Kind};
 use flyball_explain::{Bundle, Controller, Explanation, Inputs, Memory, Situation};
+use flyball_testkit::cases;
 use serde_json::{Value, json};
 
 /// Situations that are tried.
@@ -139,7 +140,7 @@ fn set(spec: &mut Value, field: &str, value: i64) {
 fn a_change_gives_another_size_and_one_step_less_does_not() {
     let mut checked: BTreeMap<String, u64> = BTreeMap::new();
 
-    for seed in 0..SITUATIONS {
+    for seed in 0..cases(SITUATIONS) {
         let world = World::new(seed);
         let explanation = Explanation::new(&world.situation(|_| {}));
 
@@ -164,6 +165,9 @@ fn a_change_gives_another_size_and_one_step_less_does_not() {
     // Without this, the test would pass if no change were ever suggested.
     for (subject, least) in CHANGES_MIN {
         let count = checked.get(subject).copied().unwrap_or(0);
-        assert!(count >= least, "too few changes of {subject}: {checked:?}");
+        assert!(
+            count >= cases(least),
+            "too few changes of {subject}: {checked:?}"
+        );
     }
 }

@@ -177,7 +177,7 @@ fn cases() -> impl Strategy<Value = Case> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 200, rng_seed: RngSeed::Fixed(50), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: flyball_testkit::cases(200), rng_seed: RngSeed::Fixed(50), ..ProptestConfig::default() })]
 
     #[test]
     fn every_form_of_a_status_gets_the_notes_for_what_it_shows(case in cases()) {

@@ -268,7 +268,7 @@ fn validate_and_a_server_take_the_same_manifests_as_either_kind() {
         ..ProptestConfig::default()
     };
     if std::env::var_os("PROPTEST_CASES").is_none() {
-        config.cases = CASES;
+        config.cases = flyball_testkit::cases(CASES);
     }
     proptest!(config, |(oddities in vec((any::<Index>(), oddity()), 1..4))| {
         let mut manifest = sound.clone();

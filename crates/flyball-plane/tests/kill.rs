@@ -134,7 +134,7 @@ fn every_acknowledged_version_survives_two_hundred_kills() {
     let folder = dir.path().join("data");
     let mut random = 1_u64;
     let mut acknowledged: BTreeMap<u64, (u64, u64)> = BTreeMap::new();
-    for round in 0..KILLS {
+    for round in 0..flyball_testkit::cases(KILLS) {
         random = random
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);

@@ -178,13 +178,14 @@ mod tests {
         Schedule::new(windows.collect()).unwrap()
     }
 
-    /// The times in UTC at which the minimum changes within three days, by asking for every minute.
+    /// The times in UTC at which the minimum changes within three days, by asking for every minute, or every fifth.
     fn changes(schedule: &Schedule, day: &str) -> String {
         let start = parse(&format!("{day}T00:00:00Z")).unwrap();
         let mut found = Vec::new();
         let mut last = 0;
         let mut promised = start;
-        for now in (0..3 * 24 * 60).map(|minute| start + minute * 60_000) {
+        let minutes = flyball_testkit::cases_of(0..3 * 24 * 60);
+        for now in minutes.map(|minute| start + minute * 60_000) {
             let replicas = schedule.at(now).map_or(0, |open| open.replicas);
             if replicas != last {
                 assert!(now >= promised, "{} was to be the same", print(now));

@@ -327,7 +327,7 @@ fn case() -> impl Strategy<Value = Case> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(100_000))]
+    #![proptest_config(ProptestConfig::with_cases(flyball_testkit::cases(100_000)))]
 
     #[test]
     fn options_keep_their_order_and_the_bounds(case in case()) {

@@ -335,7 +335,7 @@ fn world() -> BoxedStrategy<World> {
 
 fn config() -> ProptestConfig {
     ProptestConfig {
-        cases: CASES,
+        cases: flyball_testkit::cases(CASES),
         ..ProptestConfig::default()
     }
 }

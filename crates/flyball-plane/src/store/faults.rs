@@ -81,7 +81,7 @@ fn a_fault_at_any_operation_loses_and_invents_no_change() {
         "{operations} operations, {} faults at each",
         Fault::ALL.len()
     );
-    for at in 0..operations {
+    for at in flyball_testkit::cases_of(0..operations) {
         for fault in Fault::ALL {
             let _seed = Seed(at);
             script(Some((at, fault)));
@@ -123,8 +123,9 @@ fn random_run(seed: u64) -> u64 {
 
 #[test]
 fn a_thousand_random_runs_of_four_writers_and_four_watchers_keep_the_invariants() {
-    let faults: u64 = (0..RUNS).map(random_run).sum();
-    assert!(faults > RUNS, "{faults} faults are too few to say anything");
+    let runs = flyball_testkit::cases(RUNS);
+    let faults: u64 = (0..runs).map(random_run).sum();
+    assert!(faults > runs, "{faults} faults are too few to say anything");
 }
 
 #[test]

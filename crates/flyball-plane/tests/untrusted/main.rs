@@ -93,7 +93,7 @@ fn check(target: &str, cases: u32, entry: fn(&[u8])) {
     let noise = vec(any::<u8>(), 0..64);
     let config = ProptestConfig {
         source_file: Some(file!()),
-        ..ProptestConfig::with_cases(cases)
+        ..ProptestConfig::with_cases(flyball_testkit::cases(cases))
     };
     proptest!(config, |(input in prop_oneof![
         4 => edited.prop_map(|(seed, edits)| {

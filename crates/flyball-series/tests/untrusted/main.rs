@@ -9,7 +9,7 @@ const EXAMPLE: &[u8] = b"a{b=~\"x.*|.+y\",c!='z'}\n# TYPE a counter\na{b=\"x\\\"
 a_bucket{b=\"x\",le=\"+Inf\"} 3 # {id=\"1\"} 1\n# EOF\n\0{\"a\",b=\"x\\\"\\n\"} 5e3 2000\na_bucket{b=\"x\",le=\"1\"} 4\na_bucket{b=\"x\",le=\"+Inf\"} 9\n# EOF\n";
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(3000))]
+    #![proptest_config(ProptestConfig::with_cases(flyball_testkit::cases(3000)))]
 
     #[test]
     fn a_changed_response_gives_finite_values_or_an_error_however_it_is_split(

@@ -143,12 +143,17 @@ struct Comparison {
 
 /// Runs all days, prints their measures without and with Flyball, and returns what is wrong.
 pub fn run(out: &mut dyn Write) -> Result<Vec<String>> {
-    let kinds = Metric::ALL.into_par_iter().flat_map(|metric| {
+    let all = Metric::ALL.into_iter().flat_map(|metric| {
         Story::ALL
-            .into_par_iter()
+            .into_iter()
             .filter(move |story| story.runs_with(metric))
-            .map(move |story| compare(metric, story))
+            .map(move |story| (metric, story))
     });
+    let chosen: Vec<_> = flyball_testkit::cases_of(all).collect();
+
+    let kinds = chosen
+        .into_par_iter()
+        .map(|(metric, story)| compare(metric, story));
     let kinds: Vec<_> = kinds.collect::<Result<_>>()?;
 
     let mut problems = Vec::new();

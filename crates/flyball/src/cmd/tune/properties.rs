@@ -268,7 +268,7 @@ impl Answer {
 #[test]
 fn advice_keeps_its_rules_for_generated_manifests_and_loads() {
     let mut seen: BTreeMap<String, u32> = BTreeMap::new();
-    for seed in 0..CASES {
+    for seed in 0..flyball_testkit::cases(CASES) {
         println!("seed {seed}");
         let case = Case::new(seed);
         let output = output_of(&args(&case.line)).unwrap();
@@ -312,7 +312,10 @@ fn advice_keeps_its_rules_for_generated_manifests_and_loads() {
             *seen.entry(kind).or_default() += 1;
         }
     }
-    for kind in [MAX, DOWN_WINDOW, "peak", "kept", "minimum", "slower"] {
-        assert!(seen.contains_key(kind), "no case has {kind}: {seen:?}");
+
+    if flyball_testkit::tries_all_cases() {
+        for kind in [MAX, DOWN_WINDOW, "peak", "kept", "minimum", "slower"] {
+            assert!(seen.contains_key(kind), "no case has {kind}: {seen:?}");
+        }
     }
 }
