@@ -11,7 +11,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use flyball_manifest::field;
 use flyball_manifest::objects::{Contents, Object};
 use serde_json::{Value, json};
-use similar::{Algorithm, TextDiff};
 
 use crate::finding::{Edit, Finding};
 
@@ -116,12 +115,7 @@ fn complete(object: &mut Value, old: &str) {
 
 /// What a change of a file looks like, as `diff -u` prints it.
 pub fn difference(file: &str, before: &str, after: &str) -> String {
-    // The time of the default algorithm grows with the square of the number of changes.
-    let mut config = TextDiff::configure();
-    let diff = config
-        .algorithm(Algorithm::Patience)
-        .diff_lines(before, after);
-    diff.unified_diff().header(file, file).to_string()
+    crate::diff::unified_diff(file, before, after, 3)
 }
 
 /// Writes or removes a field such as `spec.metrics[0].type`. Nothing happens if its parent doesn't exist.

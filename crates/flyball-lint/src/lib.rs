@@ -7,6 +7,7 @@
 mod compat;
 mod config;
 mod decision;
+mod diff;
 #[cfg(test)]
 mod example;
 mod explain;

@@ -11,10 +11,10 @@ use std::sync::atomic::Ordering;
 
 use clap::ValueEnum;
 use flyball_api::gates::{Gate, Gates};
+use flyball_lint::internal::unified_diff;
 use flyball_sim::Scenario;
 use flyball_sim::part::{Part, WHOLE};
 use flyball_sim::tune::{Fields, Found, Goal, Options, Pain, Problem, Study, Verdict, search};
-use similar::TextDiff;
 
 use crate::exit::{Context as _, FileError, Unexpected};
 use crate::flags::OutputArgs;
@@ -188,10 +188,8 @@ fn output_of(args: &Args) -> crate::Result<Output> {
         match change::of(&args.scenario, source, &hpa, &verdict.set)? {
             change::Change::File(file, old, new) => {
                 let name = file.display().to_string();
-                let diff = TextDiff::from_lines(&old, &new);
-                let mut diff = diff.unified_diff();
                 text.push('\n');
-                text.push_str(&diff.context_radius(1).header(&name, &name).to_string());
+                text.push_str(&unified_diff(&name, &old, &new, 1));
                 changed.push((file, old, new));
             }
             change::Change::Patch(patch) => text.extend(["\n", &patch, "\n"]),
