@@ -1,7 +1,25 @@
-# An image of one static program. `cargo xtask dist image amd64` makes it first, so nothing is downloaded here:
-#   podman build --tag REGISTRY/flyball:0.2.0 .
-FROM scratch
-ARG TARGETARCH=amd64
-COPY dist/image/${TARGETARCH}/flyball /flyball
+# An image of one static program. `docker build .` or `podman build .` compiles it, so the host needs no Rust.
+# Dockerfile and Containerfile are the same, because each tool prefers its own name.
+
+# Debian with Rust from rustup and a C compiler.
+ARG BASE=rust:1.95-bookworm
+
+# For another architecture, this stage cross-compiles, which is much faster than emulation.
+FROM --platform=$BUILDPLATFORM ${BASE} AS build
+ARG TARGETARCH
+WORKDIR /source
+COPY . .
+RUN cargo xtask dist image ${TARGETARCH} && rm -r target
+
+FROM scratch AS empty
 USER 65532:65532
 ENTRYPOINT ["/flyball"]
+
+# `--target=prebuilt` takes the program from `cargo xtask dist` on the host, and downloads nothing.
+FROM empty AS prebuilt
+ARG TARGETARCH
+COPY dist/image/${TARGETARCH}/flyball /flyball
+
+FROM empty
+ARG TARGETARCH
+COPY --from=build /source/dist/image/${TARGETARCH}/flyball /flyball

@@ -171,6 +171,14 @@ mod tests {
     }
 
     #[test]
+    fn docker_and_podman_build_the_same_image_with_our_version_of_rust() {
+        let read = |name| fs::read_to_string(project::root().join(name)).unwrap();
+
+        assert_eq!(read("Dockerfile"), read("Containerfile"));
+        assert!(read("Dockerfile").contains(concat!("rust:", env!("CARGO_PKG_RUST_VERSION"), "-")));
+    }
+
+    #[test]
     fn an_archive_does_not_depend_on_times_or_the_umask_or_the_order_of_files() {
         let later = UNIX_EPOCH + Duration::from_secs(1);
         let one = packed(["flyball", "LICENSE", "man/flyball.1"], UNIX_EPOCH, 0o755);
