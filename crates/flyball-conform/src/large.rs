@@ -50,6 +50,8 @@ pub struct Window {
     pub failed: usize,
     /// Requests, except for watches and events.
     pub requests: usize,
+    /// The number of status writes, by the number of the autoscaler.
+    pub statuses: BTreeMap<usize, usize>,
     /// The number of events, by reason.
     pub events: BTreeMap<String, usize>,
 }

@@ -7,6 +7,7 @@ pub mod lanes;
 pub(crate) mod lateness;
 pub(crate) mod limit;
 pub mod overdue;
+mod overload;
 pub mod period;
 pub mod queue;
 pub mod queue_metrics;

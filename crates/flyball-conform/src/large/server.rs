@@ -156,7 +156,8 @@ impl Server {
                 json!({"versions": [{"version": "v1"}], "preferredVersion": {"version": "v1"}})
             }
             ["apps", "v1"] => json!({"resources": [{"name": "deployments", "kind": "Deployment"}]}),
-            [.., "status"] => {
+            [.., name, "status"] => {
+                *state.window.statuses.entry(number(name)).or_default() += 1;
                 state.publish(HPAS, "MODIFIED", &mut body);
                 body
             }

@@ -25,14 +25,18 @@ impl Spread {
     /// How much later the first periodic sync of the HPAs in `namespace` runs, in millionths of
     /// their period. It is the same for all HPAs of a namespace and after each restart.
     pub fn lateness_ppm(self, namespace: &str) -> u32 {
-        // Not the standard library's default hasher, which may change with any release of Rust.
-        let mut hasher = SipHasher13::new();
-        hasher.write(namespace.as_bytes());
-        hasher.write_u8(0xff);
-        let place = hasher.finish() % u64::from(WHOLE_PPM);
-        // At most a million, so it fits.
-        (place * u64::from(self.percent) / 100) as u32
-    }
+        place_ppm(namespace) * u32::from(self.percent) / 100
+}
+}
+
+/// The place of a name in an interval, in millionths. It never changes, and different names are spread evenly.
+pub(crate) fn place_ppm(name: &str) -> u32 {
+// Not the standard library's default hasher, which may change with any release of Rust.
+let mut hasher = SipHasher13::new();
+hasher.write(name.as_bytes());
+hasher.write_u8(0xff);
+
+(hasher.finish() % u64::from(WHOLE_PPM)) as u32
 }
 
 #[cfg(test)]

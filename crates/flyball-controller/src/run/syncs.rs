@@ -50,7 +50,7 @@ impl Syncs {
         }
     }
 
-    async fn sync(self: Arc<Self>, run: Run<ObjectKey>, seat: Seat) {
+    async fn sync(self: Arc<Self>, run: Run<ObjectKey>, mut seat: Seat) {
         let Reconciler {
             actor,
             cache,
@@ -59,6 +59,8 @@ impl Syncs {
         } = &*self.reconciler;
         self.handler.begin(&run.key);
         let due = self.handler.queue.due(&run);
+if run.origin != Origin::Event { seat.begin_periodic(due); }
+
 
         let sync = Box::pin(async {
             // After a panic, the HPA would count as running for good, and never be synced again.

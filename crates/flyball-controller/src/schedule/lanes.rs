@@ -25,6 +25,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::schedule::limit::{Rates, Throttled};
 use crate::schedule::overdue::Due;
+use crate::schedule::overload::Overload;
 use place::Place;
 use schedule::{Schedule, SyncId};
 
@@ -137,6 +138,7 @@ pub struct Lanes {
 #[derive(Debug)]
 struct Shared {
     schedule: Mutex<Schedule>,
+overload: Mutex<Overload>,
     clock: Clock,
     /// Notified when a sync waits that may continue after some time, even if nothing else happens.
     waiting: Notify,
@@ -153,6 +155,7 @@ impl Lanes {
     pub(crate) fn with_rates(seats: usize, rates: Rates, clock: Clock) -> Self {
         let shared = Shared {
             schedule: Mutex::new(Schedule::new(seats, rates)),
+overload: Mutex::default(),
             clock,
             waiting: Notify::new(),
         };
@@ -173,7 +176,8 @@ impl Lanes {
                 at_ms: 0,
                 period_ms: 0,
             },
-            abandoned: CancellationToken::new(),
+            is_periodic: false,
+abandoned: CancellationToken::new(),
         };
         // A new sync has not sent a request yet, so it cannot be refused.
         let _ = seat.turn().await;
@@ -216,7 +220,12 @@ impl Lanes {
         result
     }
 
-    fn lock(&self) -> MutexGuard<'_, Schedule> {
+    fn overload(&self) -> MutexGuard<'_, Overload> {
+let overload = self.shared.overload.lock();
+overload.unwrap_or_else(PoisonError::into_inner)
+}
+
+fn lock(&self) -> MutexGuard<'_, Schedule> {
         let schedule = self.shared.schedule.lock();
         schedule.unwrap_or_else(PoisonError::into_inner)
     }
@@ -230,10 +239,25 @@ pub struct Seat {
     bell: Arc<Notify>,
     /// Set by [`Seat::hold`].
     due: Due,
-    abandoned: CancellationToken,
+    /// Set by [`Seat::begin_periodic`].
+is_periodic: bool,
+abandoned: CancellationToken,
 }
 
 impl Seat {
+/// Lets the waits of this sync count as signs of overload. Other syncs don't count, because after a start all are due at once.
+pub(crate) fn begin_periodic(&mut self, due: Due) {
+self.due = due;
+self.is_periodic = true;
+self.waited_since(due.at_ms);
+}
+
+fn waited_since(&self, since_ms: UnixMs) {
+let now_ms = self.lanes.shared.clock.now_ms();
+self.lanes.overload().waited(now_ms - since_ms, self.due.period_ms, now_ms);
+}
+
+
     /// Runs a sync whose requests go through [`ask`]. Returns `None` if the controller stopped
     /// while the sync was waiting.
     pub async fn hold<T>(mut self, due: Due, sync: impl Future<Output = T>) -> Option<T> {
@@ -250,13 +274,16 @@ impl Seat {
     where
         F: Future<Output = T>,
     {
-        self.lanes
-            .schedule(|schedule, now_ms| schedule.ask(self.id, lane, self.due, now_ms));
-
         let clock = &self.lanes.shared.clock;
+let shows_overload = self.is_periodic && lane.backend == Backend::WriteStatus;
+let asked_ms = shows_overload.then(|| clock.now_ms());
+self.lanes.schedule(|schedule, now_ms| schedule.ask(self.id, lane, self.due, now_ms));
+
         let mut time_left = TIME_LIMIT;
         loop {
             self.turn().await?;
+if let Some(asked_ms) = asked_ms { self.waited_since(asked_ms); }
+
             let deadline = clock.elapsed() + time_left;
             let answer = tokio::select! {
                 biased;
@@ -352,6 +379,16 @@ pub(crate) async fn without_seat<T>(wait: impl Future<Output = T>) -> T {
 pub(crate) fn is_busy(backend: &Backend) -> bool {
     SEAT.try_with(|seat| seat.lanes.lock().is_busy(backend))
         .unwrap_or(false)
+}
+
+/// Whether syncs have been late, and are waiting again. Requests that can wait should make room then.
+pub(crate) fn is_overloaded() -> bool {
+    SEAT.try_with(|seat| {
+        let now_ms = seat.lanes.shared.clock.now_ms();
+        let overload = *seat.lanes.overload();
+        overload.is_present(now_ms) || overload.was_late(now_ms) && is_busy(&Backend::WriteStatus)
+    })
+    .unwrap_or(false)
 }
 
 /// How long the sync of this task has waited for rate limits so far.

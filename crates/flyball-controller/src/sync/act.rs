@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus, KIND};
+use flyball_api::protobuf::{self, Malformed};
 use flyball_clock::Clock;
 use flyball_core::message;
 use flyball_core::outcome::{Effect, OnFailure, Outcome, WriteResult};
@@ -271,15 +272,11 @@ impl Actor {
             "application/json",
             serde_json::to_vec(&object).unwrap_or_default(),
         ));
-        self.statuses
-            .object(Call {
-                method: Method::PUT,
-                path: &path,
-                asked,
-                body,
-            })
-            .await
-    }
+        let call = Call { method: Method::PUT, path: &path, asked, body };
+let response = self.statuses.call(call).await?;
+
+StatusResponse::parse(&response).map_err(|cause| ApiError::Unreadable { method: Method::PUT, path, cause })
+}
 }
 
 pub(crate) fn regarding(hpa: &HorizontalPodAutoscaler) -> Regarding {
@@ -312,6 +309,19 @@ pub(crate) fn lower_event(event: &message::Event) -> Event {
 #[derive(Deserialize)]
 struct StatusResponse {
     metadata: Meta,
+}
+
+impl StatusResponse {
+/// Protobuf costs both sides less, but a twin only comes as JSON.
+fn parse(body: &[u8]) -> Result<Self, serde_json::Error> {
+Self::from_protobuf(body).or_else(|Malformed| serde_json::from_slice(body))
+}
+
+fn from_protobuf(body: &[u8]) -> Result<Self, Malformed> {
+let metadata = protobuf::bytes(protobuf::unwrap(body)?, 1)?;
+let metadata = Meta { uid: protobuf::text(metadata, 5)?.to_owned(), resource_version: protobuf::text(metadata, 6)?.to_owned() };
+Ok(Self { metadata })
+}
 }
 
 #[derive(Deserialize)]

@@ -1,5 +1,5 @@
-//! `--status-min-interval`: if only the usage in a status has changed, it is written less often. Every
-//! write costs the API server, etcd and all watchers much more than the sync itself.
+//! If only the usage in a status has changed, it is written less often with `--status-min-interval`, and while the controller is
+//! overloaded. Every write costs the API server, etcd and all watchers much more than the sync itself.
 //!
 //! A twin's [`Heartbeat`] sets the opposite limit: its status is written now and then even without a change.
 
@@ -14,16 +14,22 @@ use flyball_bridge::internal::Heartbeat;
 use flyball_clock::UnixMs;
 
 use crate::config::Kind;
+use crate::config::spread::{WHOLE_PPM, place_ppm};
 use crate::gates::Gates;
 use crate::key::{ObjectKey, kind_of};
 use crate::schedule::lanes::{self, Backend};
 use crate::schedule::period::sync_period;
 
-/// The pace of these writes. **Bound:** one time for each HPA, removed with it. Cheap to clone.
+/// **Bound:** under overload, a status waits for less than twice this time, or twice a longer `--status-min-interval`.
+const OVERLOAD_INTERVAL: Duration = Duration::from_mins(1);
+
+/// The pace of these writes. **Bound:** two times for each HPA, removed with it. Cheap to clone.
 #[derive(Clone, Debug, Default)]
 pub struct StatusPace {
     interval: Duration,
     written: Arc<Mutex<BTreeMap<ObjectKey, Duration>>>,
+/// Since when overload has delayed the status of each HPA.
+delayed: Arc<Mutex<BTreeMap<ObjectKey, Duration>>>,
     /// The sync period of twins without their own; `None` if twins get no heartbeats.
     twin_period: Option<Duration>,
 }
@@ -72,12 +78,31 @@ impl StatusPace {
                 1
             };
         let is_early = last.is_some_and(|last| now.saturating_sub(*last) < interval);
-        is_early && differ_only_in_usage(old, new)
-    }
+        if is_early {
+return differ_only_in_usage(old, new);
+}
+
+lanes::is_overloaded()
+&& differ_only_in_usage(old, new)
+&& have_same_metrics(old, new)
+&& now < self.overload_deadline(hpa, last.copied().unwrap_or(now))
+}
+
+/// When a status is written despite overload. `since` counts only for the first delay after a write. Each HPA has its own
+/// limit, so that statuses which began to wait together are not written together.
+fn overload_deadline(&self, hpa: &ObjectKey, since: Duration) -> Duration {
+let mut delayed = self.delayed.lock().unwrap_or_else(PoisonError::into_inner);
+let since = *delayed.entry(hpa.clone()).or_insert(since);
+
+let interval = self.interval.max(OVERLOAD_INTERVAL);
+since + interval + interval / WHOLE_PPM * place_ppm(&hpa.to_string())
+}
 
     /// A write has succeeded. The interval begins now, so writes that a rate limit has spread out stay spread out.
     pub(crate) fn wrote(&self, hpa: ObjectKey, now: Duration) {
-        if !self.interval.is_zero() {
+        self.end_delay(&hpa);
+
+if !self.interval.is_zero() {
             let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
             written.insert(hpa, now);
         }
@@ -87,7 +112,13 @@ impl StatusPace {
     pub(crate) fn forget(&self, hpa: &ObjectKey) {
         let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
         written.remove(hpa);
-    }
+self.end_delay(hpa);
+}
+
+fn end_delay(&self, hpa: &ObjectKey) {
+let mut delayed = self.delayed.lock().unwrap_or_else(PoisonError::into_inner);
+delayed.remove(hpa);
+}
 }
 
 fn differ_only_in_usage(old: &Status, new: &Status) -> bool {
@@ -96,6 +127,12 @@ fn differ_only_in_usage(old: &Status, new: &Status) -> bool {
         ..new.clone()
     };
     of_old == *old && old.current_metrics.len() == new.current_metrics.len()
+}
+
+/// A metric that has failed has an entry without a type.
+fn have_same_metrics(old: &Status, new: &Status) -> bool {
+let mut pairs = old.current_metrics.iter().zip(&new.current_metrics);
+pairs.all(|(old, new)| old.r#type == new.r#type)
 }
 
 #[cfg(test)]
