@@ -62,7 +62,7 @@ const REALISTIC: Configuration = Configuration {
 };
 
 /// How many of the configurations are measured by default, and are in the manual.
-const PUBLISHED: usize = 1;
+const PUBLISHED: usize = 2;
 
 const CONFIGURATIONS: [Configuration; 8] = [
     REALISTIC,
@@ -113,6 +113,9 @@ const CONFIGURATIONS: [Configuration; 8] = [
         genuine: &[],
     },
 ];
+
+/// The name of the controller in a window without one.
+const NO_CONTROLLER: &str = "none";
 
 /// Pods of each autoscaler.
 const PODS: u32 = 10;
@@ -176,18 +179,23 @@ fn compare(options: &Options) -> Result<()> {
         eprintln!("{}: {}", configuration.name, configuration.what);
         realplane::measured(|processes, run| {
             let mut cluster = Cluster::fill((processes, run), &bin, configuration, options)?;
-            for controller in Controller::BOTH {
-                let mut measured = cluster.costs(controller)?;
-                measured.push(cluster.periods(controller)?);
-                for mut window in measured {
-                    window["configuration"] = configuration.name.into();
-                    window["controller"] = controller.name().into();
-                    eprintln!("{window}");
-                    windows.push(window);
-                }
-                // After each controller, so that an interrupted measurement has a result.
+            let mut record = |controller: &str, mut window: Value| {
+                window["configuration"] = configuration.name.into();
+                window["controller"] = controller.into();
+                eprintln!("{window}");
+                windows.push(window);
+
+                // After each window, so that an interrupted measurement has a result.
                 result["windows"] = windows.clone().into();
-                write(&file(configuration), &result)?;
+                write(&file(configuration), &result)
+            };
+
+            // In turns, because the speed of a machine changes over minutes.
+            for _ in 0..options.windows {
+                for controller in Controller::BOTH {
+                    record(controller.name(), cluster.costs(controller)?)?;
+                }
+                record(NO_CONTROLLER, cluster.costs_without_controller()?)?;
             }
             Ok(())
         })?;

@@ -23,6 +23,9 @@ const START: Duration = Duration::from_secs(10);
 /// Caches fill, connections are made, and `--spread` lengthens the first period of each autoscaler.
 const WARM_UP: Duration = Duration::from_secs(2 * PERIOD_SECONDS as u64);
 
+/// The API server finishes the deletion of the autoscalers.
+const COOL_DOWN: Duration = Duration::from_secs(2);
+
 pub(super) struct Cluster<'a> {
     processes: &'a mut Processes,
     run: &'a Path,
@@ -30,8 +33,7 @@ pub(super) struct Cluster<'a> {
     bin: &'a Path,
     configuration: &'a Configuration,
     options: &'a Options,
-    /// How many of the workloads get an autoscaler.
-    autoscalers: u32,
+
     /// For the metrics of each controller. One that has just ended can still hold its port.
     ports: [u16; 2],
 }
@@ -52,7 +54,7 @@ impl<'a> Cluster<'a> {
             bin,
             configuration,
             options,
-            autoscalers: options.autoscalers,
+
             ports: [genuine, own],
         };
         let mut serve = cluster.population("serve");
@@ -71,54 +73,41 @@ impl<'a> Cluster<'a> {
         population
             .arg(command)
             .arg(format!("-kubeconfig={}", self.kubeconfig.display()))
-            .arg(format!("-autoscalers={}", self.autoscalers))
+            .arg(format!("-autoscalers={}", self.options.autoscalers))
             .arg(format!("-pods={PODS}"))
             .args(self.configuration.flags);
         population
     }
 
-    /// Runs a controller and measures what it costs in each window.
-    pub(super) fn costs(&mut self, controller: Controller) -> Result<Vec<Value>> {
+    /// Runs a controller and measures what it costs in one window.
+    pub(super) fn costs(&mut self, controller: Controller) -> Result<Value> {
         let id = self.start(controller, &[])?;
-        let windows = (0..self.options.windows).map(|_| self.window(controller, id));
-        let windows = windows.collect::<Result<_>>()?;
+        let window = self.window(controller, id)?;
         self.stop()?;
-        Ok(windows)
+        Ok(window)
     }
 
-    /// Runs a controller that logs each sync, which would add to its costs, and reads the periods from that log.
-    pub(super) fn periods(&mut self, controller: Controller) -> Result<Value> {
-        let seconds = Duration::from_secs(self.options.seconds.into());
-        self.with_periods(controller, &[], |_, _| {
-            sleep(seconds);
-            Ok(json!({}))
-        })
+    /// What the API server costs in one period without a controller, for each sync that a controller would make.
+    pub(super) fn costs_without_controller(&self) -> Result<Value> {
+        let server = self.server()?;
+        sleep(COOL_DOWN);
+
+        let before = window::cpu_ms(server)?;
+        sleep(Duration::from_secs(PERIOD_SECONDS.into()));
+        let used = window::cpu_ms(server)? - before;
+        Ok(json!({"serverCpuMsPerSync": used / f64::from(self.options.autoscalers)}))
     }
 
-    /// Measures costs and periods in the same window, with an autoscaler for only so many of the workloads.
-    pub(super) fn under_load(
+    /// Measures costs and periods in the same window. The controller logs each sync, which adds to its costs.
+    pub(super) fn costs_and_periods(
         &mut self,
         controller: Controller,
         flags: &[&str],
-        autoscalers: u32,
-    ) -> Result<Value> {
-        self.autoscalers = autoscalers;
-        self.with_periods(controller, flags, |cluster, id| {
-            cluster.window(controller, id)
-        })
-    }
-
-    /// What `measure` returns for the controller's process id, and the periods that end meanwhile.
-    fn with_periods(
-        &mut self,
-        controller: Controller,
-        flags: &[&str],
-        measure: impl FnOnce(&Self, u32) -> Result<Value>,
     ) -> Result<Value> {
         let id = self.start(controller, &[flags, &[controller.logs_syncs()]].concat())?;
         let log = self.processes.log(controller.name());
         let earlier = fs::read_to_string(&log)?.lines().count();
-        let mut measured = measure(self, id)?;
+        let mut measured = self.window(controller, id)?;
         let periods = periods::of(&fs::read_to_string(&log)?, earlier)?;
         self.stop()?;
         for (key, value) in periods.as_object().into_iter().flatten() {
@@ -129,10 +118,15 @@ impl<'a> Cluster<'a> {
 
     fn window(&self, controller: Controller, id: u32) -> Result<Value> {
         let port = self.ports[controller as usize];
-        let server = self.processes.id("kube-apiserver");
-        let server = server.context("kube-apiserver has ended")?;
         let read = || controller.metrics(port).map(Metrics);
-        window::measure([id, server], self.options, &read)
+        window::measure([id, self.server()?], self.options, &read)
+    }
+
+    /// The process id of the API server.
+    fn server(&self) -> Result<u32> {
+        self.processes
+            .id("kube-apiserver")
+            .context("kube-apiserver has ended")
     }
 
     /// Starts a controller, and then creates the autoscalers within one period, which spreads their syncs over it. Returns its id

@@ -1,5 +1,4 @@
-//! `cargo xtask bench large`: do the controllers keep their periods with 5,000 autoscalers? If Flyball doesn't, this looks for
-//! the largest number that is on time. The cluster keeps all its pods meanwhile.
+//! `cargo xtask bench large`: do the controllers keep their periods with 5,000 autoscalers?
 
 use anyhow::Result;
 use serde_json::{Value, json};
@@ -7,73 +6,56 @@ use serde_json::{Value, json};
 use super::cluster::Cluster;
 use super::controller::Controller;
 use super::options::Options;
-use super::{FEWER_STATUSES, REALISTIC, machine, programs, write};
+use super::{FEWER_STATUSES, REALISTIC, machine, programs, table, write};
 use crate::{project, realplane};
 
 pub(super) const DEFAULTS: [&str; 4] = ["--hpas", "5000", "--seconds", "45"];
 
-/// On time means that 99% of the periods take at most this long.
-const ON_TIME_SECONDS: f64 = 16.5;
-/// The search only tries multiples of this number of autoscalers.
-const STEP: u32 = 500;
+/// The controllers that take turns, with their flags.
+const TURN: [(Controller, &[&str]); 3] = [
+    (Controller::Flyball, &[FEWER_STATUSES]),
+    (Controller::Flyball, &[]),
+    (Controller::Genuine, &[]),
+];
+
+const COLUMNS: [table::Column; 6] = [
+    ("syncsPerSecond", "syncs a second", 0),
+    ("periodSecondsP99", "period, 99%, s", 1),
+    ("requestsPerSync", "requests per sync", 2),
+    ("cores", "cores", 2),
+    ("serverCores", "cores of the API server", 2),
+    ("memoryMib", "memory, MiB", 0),
+];
 
 pub(super) fn run(options: &Options) -> Result<()> {
     let bin = programs()?;
-    let mut result = json!({"machine": machine()?, "windowSeconds": options.seconds});
-    let mut rows = Vec::new();
+    let mut rows: Vec<Value> = Vec::new();
+
     realplane::measured(|processes, run| {
         let mut cluster = Cluster::fill((processes, run), &bin, &REALISTIC, options)?;
-        let mut is_on_time = |controller: Controller, flags: &[&str], autoscalers: u32| {
-            let mut row = cluster.under_load(controller, flags, autoscalers)?;
+
+        for (controller, flags) in (0..options.windows).flat_map(|_| TURN) {
+            let mut row = cluster.costs_and_periods(controller, flags)?;
             row["controller"] = controller.name().into();
             row["flags"] = flags.into();
-            row["autoscalers"] = autoscalers.into();
-            println!("{row}");
-            let seconds = row["periodSecondsP99"].as_f64();
+            row["autoscalers"] = options.autoscalers.into();
+
+            eprintln!("{row}");
             rows.push(row);
-            Ok(seconds.is_some_and(|seconds| seconds <= ON_TIME_SECONDS))
-        };
-        is_on_time(Controller::Genuine, &[], options.autoscalers)?;
-        for (key, flags) in [
-            ("onTime", &[][..]),
-            ("onTimeWithFewerStatuses", &[FEWER_STATUSES]),
-        ] {
-            let with = |autoscalers| is_on_time(Controller::Flyball, flags, autoscalers);
-            result[key] = largest(options.autoscalers, with)?.into();
         }
         Ok(())
     })?;
-    println!("{result}");
-    result["rows"] = Value::Array(rows);
+
+    print!("{}", table::head(["controller", "flags"], &COLUMNS));
+    for (place, (controller, flags)) in TURN.into_iter().enumerate() {
+        let own: Vec<_> = rows.iter().skip(place).step_by(TURN.len()).collect();
+        let cells = table::cells(&own, &COLUMNS);
+        print!(
+            "{}",
+            table::row([controller.name(), &flags.join(" ")], &cells)
+        );
+    }
+
+    let result = json!({"machine": machine()?, "windowSeconds": options.seconds, "rows": rows});
     write(&project::root().join("target/bench/large.json"), &result)
-}
-
-/// `all` if that many are on time, otherwise the largest multiple of [`STEP`] that is.
-fn largest(all: u32, mut is_on_time: impl FnMut(u32) -> Result<bool>) -> Result<u32> {
-    if is_on_time(all)? {
-        return Ok(all);
-    }
-    let mut good = 0;
-    let mut late = all.div_ceil(STEP);
-    while late - good > 1 {
-        let middle = good.midpoint(late);
-        if is_on_time(middle * STEP)? {
-            good = middle;
-        } else {
-            late = middle;
-        }
-    }
-    Ok(good * STEP)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::largest;
-
-    #[test]
-    fn the_search_finds_the_last_step_before_the_limit() {
-        for (limit, found) in [(9000, 5000), (4999, 4500), (2700, 2500), (100, 0)] {
-            assert_eq!(largest(5000, |count| Ok(count <= limit)).unwrap(), found);
-        }
-    }
 }

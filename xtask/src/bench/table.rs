@@ -5,8 +5,8 @@ use std::fs;
 use anyhow::{Context as _, Result};
 use serde_json::Value;
 
-use super::CONFIGURATIONS;
 use super::controller::Controller;
+use super::{CONFIGURATIONS, NO_CONTROLLER};
 use crate::project;
 
 const PAGE: &str = "docs/benchmarks.md";
@@ -15,63 +15,93 @@ const BEGIN: &str = "<!-- Written by `cargo xtask bench page`. -->\n";
 const END: &str = "<!-- End -->\n";
 
 /// Key in the result, heading, and digits after the point.
-const COLUMNS: [(&str, &str, usize); 6] = [
-    ("cpuMsPerSync", "CPU per sync, ms", 3),
-    ("serverCpuMsPerSync", "CPU of the API server, ms", 3),
-    ("requestsPerSync", "requests per sync", 3),
+pub(super) type Column = (&'static str, &'static str, usize);
+
+const COLUMNS: [Column; 4] = [
+    ("cpuMsPerSync", "CPU per sync, ms", 2),
+    ("serverCpuMsPerSync", "CPU of the API server, ms", 2),
+    ("requestsPerSync", "requests per sync", 2),
     ("memoryMib", "memory, MiB", 0),
-    ("periodSecondsP50", "period, median, s", 2),
-    ("periodSecondsP99", "period, 99%, s", 2),
 ];
 
-/// The medians of all windows, with the ratio of the two controllers below them.
+/// The medians and ranges of all windows, and those of the ratios of the two controllers in each turn.
 pub(super) fn text(result: &Value) -> String {
-    let headings = COLUMNS.map(|(_, heading, _)| heading.to_owned());
-    let mut text = row("autoscalers", "controller", &headings);
-    text += &"|---".repeat(COLUMNS.len() + 2);
-    text += "|\n";
+    let mut text = head(["autoscalers", "controller"], &COLUMNS);
+
     for configuration in &CONFIGURATIONS {
-        let of = |controller: Controller| figures(result, configuration.name, controller.name());
-        let [Some(genuine), Some(own)] = Controller::BOTH.map(of) else {
-            continue;
+        let of = |controller: &str| -> Vec<&Value> {
+            let windows = result["windows"].as_array().into_iter().flatten();
+            windows
+                .filter(|window| {
+                    window["configuration"] == configuration.name
+                        && window["controller"] == controller
+                })
+                .collect()
         };
-        let ratios = own.iter().zip(&genuine).map(|(own, genuine)| own / genuine);
-        let ratios: Vec<_> = ratios.map(|ratio| format!("{ratio:.3}")).collect();
+        let [genuine, own] = Controller::BOTH.map(Controller::name);
+        if of(own).is_empty() {
+            continue;
+        }
+
+        let ratios = COLUMNS.map(|(key, ..)| {
+            let turns = of(own).into_iter().zip(of(genuine));
+            let ratios = turns
+                .filter_map(|(own, genuine)| Some(own[key].as_f64()? / genuine[key].as_f64()?));
+            cell(ratios.collect(), 2)
+        });
+
         let what = format!("`{}`: {}", configuration.name, configuration.what);
-        let [first, second] = Controller::BOTH.map(Controller::name);
-        text += &row(&what, first, &rounded(&genuine));
-        text += &row("", second, &rounded(&own));
-        text += &row("", "ratio", &ratios);
+        text += &row([&what, genuine], &cells(&of(genuine), &COLUMNS));
+        text += &row(["", own], &cells(&of(own), &COLUMNS));
+        text += &row(["", "ratio"], &ratios);
+        text += &row(["", NO_CONTROLLER], &cells(&of(NO_CONTROLLER), &COLUMNS));
     }
     text + "\n" + &circumstances(result)
 }
 
-/// The median of each column over all windows; `None` if there is no window.
-fn figures(result: &Value, configuration: &str, controller: &str) -> Option<Vec<f64>> {
-    let windows = result["windows"].as_array()?.iter();
-    let windows: Vec<_> = windows
-        .filter(|window| {
-            window["configuration"] == configuration && window["controller"] == controller
-        })
+/// The headings, and the line below them.
+pub(super) fn head(labels: [&str; 2], columns: &[Column]) -> String {
+    let headings: Vec<_> = columns
+        .iter()
+        .map(|(_, heading, _)| (*heading).to_owned())
         .collect();
-    let column = |key: &str| {
+    row(labels, &headings) + &"|---".repeat(labels.len() + columns.len()) + "|\n"
+}
+
+pub(super) fn row(labels: [&str; 2], cells: &[String]) -> String {
+    format!("| {} | {} |\n", labels.join(" | "), cells.join(" | "))
+}
+
+/// The median and the range of each column over these windows.
+pub(super) fn cells(windows: &[&Value], columns: &[Column]) -> Vec<String> {
+    let values = |key: &str| {
         windows
             .iter()
             .filter_map(|window| window[key].as_f64())
             .collect()
     };
-    (!windows.is_empty()).then(|| COLUMNS.map(|(key, ..)| median(column(key))).to_vec())
-}
-
-fn rounded(figures: &[f64]) -> Vec<String> {
-    let cells = figures.iter().zip(COLUMNS);
-    cells
-        .map(|(figure, (_, _, digits))| format!("{figure:.digits$}"))
+    columns
+        .iter()
+        .map(|(key, _, digits)| cell(values(key), *digits))
         .collect()
 }
 
-fn row(autoscalers: &str, controller: &str, cells: &[String]) -> String {
-    format!("| {autoscalers} | {controller} | {} |\n", cells.join(" | "))
+fn cell(mut values: Vec<f64>, digits: usize) -> String {
+    values.sort_by(f64::total_cmp);
+    let round = |value: f64| format!("{value:.digits$}");
+
+    match values[..] {
+        [] => "–".to_owned(),
+        [least, .., most] if round(least) != round(most) => {
+            format!(
+                "{} ({} to {})",
+                round(median(values)),
+                round(least),
+                round(most)
+            )
+        }
+        [same, ..] => round(same),
+    }
 }
 
 fn circumstances(result: &Value) -> String {
@@ -96,7 +126,7 @@ fn circumstances(result: &Value) -> String {
         format!(" with `{}`", flags.join(" "))
     };
     format!(
-        "Medians; windows: {}, of {} s each. {} autoscalers with {} pods each, a sync every {} s, {failed} failed. {}, Kubernetes {}, {}{flags}.\n",
+        "Medians and ranges of {} turns, with a window of {} s in each. {} autoscalers with {} pods each, a sync every {} s, {failed} failed. {}, Kubernetes {}, {}{flags}.\n",
         word("windowCount"),
         word("windowSeconds"),
         word("autoscalers"),
@@ -142,34 +172,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_table_has_medians_and_ratios_of_what_was_measured() {
-        let window = |controller: &str, cpu: f64| {
-            json!({"configuration": "moving", "controller": controller, "cpuMsPerSync": cpu, "serverCpuMsPerSync": 1.0,
-                "requestsPerSync": 2.0, "memoryMib": 40.0, "periodSecondsP50": 15.0, "periodSecondsP99": 15.0})
-        };
-        let genuine = [0.9, 0.5, 0.6].map(|cpu| window("kube-controller-manager", cpu));
-        let own = [0.1, 0.2].map(|cpu| window("flyball", cpu));
-        let windows: Vec<_> = genuine.into_iter().chain(own).collect();
+    fn a_table_has_medians_and_ranges_and_compares_the_windows_of_each_turn() {
+        let window = |controller: &str, cpu: f64| json!({"configuration": "moving", "controller": controller, "cpuMsPerSync": cpu, "memoryMib": 40.0});
+        let genuine = [1.0, 0.5, 0.6].map(|cpu| window("kube-controller-manager", cpu));
+        let own = [0.1, 0.2, 0.3].map(|cpu| window("flyball", cpu));
+        let windows = [genuine, own].concat();
+
         let text = text(&json!({"windows": windows}));
-        let rows: Vec<_> = text
-            .lines()
-            .filter(|line| line.starts_with('|'))
-            .skip(2)
-            .collect();
-        let same = "1.000 | 2.000 | 40 | 15.00 | 15.00 |";
-        assert_eq!(rows.len(), 3, "{text}");
-        assert!(
-            rows[0].ends_with(&format!(" kube-controller-manager | 0.600 | {same}")),
-            "{text}"
-        );
-        assert!(
-            rows[1].ends_with(&format!(" flyball | 0.150 | {same}")),
-            "{text}"
-        );
-        assert!(
-            rows[2].contains(" ratio | 0.250 | 1.000 | 1.000 |"),
-            "{text}"
-        );
+
+        for row in [
+            "| kube-controller-manager | 0.60 (0.50 to 1.00) | – | – | 40 |",
+            "| flyball | 0.20 (0.10 to 0.30) | – | – | 40 |",
+            "| ratio | 0.40 (0.10 to 0.50) | – | – | 1.00 |",
+        ] {
+            assert!(text.contains(row), "{text}");
+        }
     }
 
     #[test]
