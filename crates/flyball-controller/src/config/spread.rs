@@ -26,17 +26,17 @@ impl Spread {
     /// their period. It is the same for all HPAs of a namespace and after each restart.
     pub fn lateness_ppm(self, namespace: &str) -> u32 {
         place_ppm(namespace) * u32::from(self.percent) / 100
-}
+    }
 }
 
 /// The place of a name in an interval, in millionths. It never changes, and different names are spread evenly.
 pub(crate) fn place_ppm(name: &str) -> u32 {
-// Not the standard library's default hasher, which may change with any release of Rust.
-let mut hasher = SipHasher13::new();
-hasher.write(name.as_bytes());
-hasher.write_u8(0xff);
+    // Not the standard library's default hasher, which may change with any release of Rust.
+    let mut hasher = SipHasher13::new();
+    hasher.write(name.as_bytes());
+    hasher.write_u8(0xff);
 
-(hasher.finish() % u64::from(WHOLE_PPM)) as u32
+    (hasher.finish() % u64::from(WHOLE_PPM)) as u32
 }
 
 #[cfg(test)]

@@ -59,8 +59,9 @@ impl Syncs {
         } = &*self.reconciler;
         self.handler.begin(&run.key);
         let due = self.handler.queue.due(&run);
-if run.origin != Origin::Event { seat.begin_periodic(due); }
-
+        if run.origin != Origin::Event {
+            seat.begin_periodic(due);
+        }
 
         let sync = Box::pin(async {
             // After a panic, the HPA would count as running for good, and never be synced again.

@@ -138,7 +138,7 @@ pub struct Lanes {
 #[derive(Debug)]
 struct Shared {
     schedule: Mutex<Schedule>,
-overload: Mutex<Overload>,
+    overload: Mutex<Overload>,
     clock: Clock,
     /// Notified when a sync waits that may continue after some time, even if nothing else happens.
     waiting: Notify,
@@ -155,7 +155,7 @@ impl Lanes {
     pub(crate) fn with_rates(seats: usize, rates: Rates, clock: Clock) -> Self {
         let shared = Shared {
             schedule: Mutex::new(Schedule::new(seats, rates)),
-overload: Mutex::default(),
+            overload: Mutex::default(),
             clock,
             waiting: Notify::new(),
         };
@@ -177,7 +177,7 @@ overload: Mutex::default(),
                 period_ms: 0,
             },
             is_periodic: false,
-abandoned: CancellationToken::new(),
+            abandoned: CancellationToken::new(),
         };
         // A new sync has not sent a request yet, so it cannot be refused.
         let _ = seat.turn().await;
@@ -221,11 +221,11 @@ abandoned: CancellationToken::new(),
     }
 
     fn overload(&self) -> MutexGuard<'_, Overload> {
-let overload = self.shared.overload.lock();
-overload.unwrap_or_else(PoisonError::into_inner)
-}
+        let overload = self.shared.overload.lock();
+        overload.unwrap_or_else(PoisonError::into_inner)
+    }
 
-fn lock(&self) -> MutexGuard<'_, Schedule> {
+    fn lock(&self) -> MutexGuard<'_, Schedule> {
         let schedule = self.shared.schedule.lock();
         schedule.unwrap_or_else(PoisonError::into_inner)
     }
@@ -240,23 +240,24 @@ pub struct Seat {
     /// Set by [`Seat::hold`].
     due: Due,
     /// Set by [`Seat::begin_periodic`].
-is_periodic: bool,
-abandoned: CancellationToken,
+    is_periodic: bool,
+    abandoned: CancellationToken,
 }
 
 impl Seat {
-/// Lets the waits of this sync count as signs of overload. Other syncs don't count, because after a start all are due at once.
-pub(crate) fn begin_periodic(&mut self, due: Due) {
-self.due = due;
-self.is_periodic = true;
-self.waited_since(due.at_ms);
-}
+    /// Lets the waits of this sync count as signs of overload. Other syncs don't count, because after a start all are due at once.
+    pub(crate) fn begin_periodic(&mut self, due: Due) {
+        self.due = due;
+        self.is_periodic = true;
+        self.waited_since(due.at_ms);
+    }
 
-fn waited_since(&self, since_ms: UnixMs) {
-let now_ms = self.lanes.shared.clock.now_ms();
-self.lanes.overload().waited(now_ms - since_ms, self.due.period_ms, now_ms);
-}
-
+    fn waited_since(&self, since_ms: UnixMs) {
+        let now_ms = self.lanes.shared.clock.now_ms();
+        self.lanes
+            .overload()
+            .waited(now_ms - since_ms, self.due.period_ms, now_ms);
+    }
 
     /// Runs a sync whose requests go through [`ask`]. Returns `None` if the controller stopped
     /// while the sync was waiting.
@@ -275,14 +276,17 @@ self.lanes.overload().waited(now_ms - since_ms, self.due.period_ms, now_ms);
         F: Future<Output = T>,
     {
         let clock = &self.lanes.shared.clock;
-let shows_overload = self.is_periodic && lane.backend == Backend::WriteStatus;
-let asked_ms = shows_overload.then(|| clock.now_ms());
-self.lanes.schedule(|schedule, now_ms| schedule.ask(self.id, lane, self.due, now_ms));
+        let shows_overload = self.is_periodic && lane.backend == Backend::WriteStatus;
+        let asked_ms = shows_overload.then(|| clock.now_ms());
+        self.lanes
+            .schedule(|schedule, now_ms| schedule.ask(self.id, lane, self.due, now_ms));
 
         let mut time_left = TIME_LIMIT;
         loop {
             self.turn().await?;
-if let Some(asked_ms) = asked_ms { self.waited_since(asked_ms); }
+            if let Some(asked_ms) = asked_ms {
+                self.waited_since(asked_ms);
+            }
 
             let deadline = clock.elapsed() + time_left;
             let answer = tokio::select! {

@@ -18,8 +18,8 @@ const LASTS_MS: i64 = 3_000;
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Overload {
     /// When a sync was last late.
-late_ms: Option<UnixMs>,
-/// When a wait has last counted.
+    late_ms: Option<UnixMs>,
+    /// When a wait has last counted.
     noticed_ms: Option<UnixMs>,
 }
 
@@ -29,20 +29,28 @@ impl Overload {
         let is_late = waited_ms > LATE_MS && waited_ms as f64 > LATE_SHARE * period_ms as f64;
 
         if is_late && !self.was_late(now_ms) {
-            tracing::info!(waited_ms, "Syncs are late; statuses with only new metric values are written less often");
+            tracing::info!(
+                waited_ms,
+                "Syncs are late; statuses with only new metric values are written less often"
+            );
         }
-        if is_late { self.late_ms = Some(now_ms); }
+        if is_late {
+            self.late_ms = Some(now_ms);
+        }
 
-if waited_ms > SHORT_WAIT_MS && self.was_late(now_ms) {
+        if waited_ms > SHORT_WAIT_MS && self.was_late(now_ms) {
             self.noticed_ms = Some(now_ms);
         }
     }
 
     pub(crate) fn is_present(&self, now_ms: UnixMs) -> bool {
-        self.noticed_ms.is_some_and(|at_ms| now_ms - at_ms < LASTS_MS)
+        self.noticed_ms
+            .is_some_and(|at_ms| now_ms - at_ms < LASTS_MS)
     }
 
-    pub(crate) fn was_late(&self, now_ms: UnixMs) -> bool { self.late_ms.is_some_and(|at_ms| now_ms - at_ms < REMEMBERED_MS)
+    pub(crate) fn was_late(&self, now_ms: UnixMs) -> bool {
+        self.late_ms
+            .is_some_and(|at_ms| now_ms - at_ms < REMEMBERED_MS)
     }
 }
 

@@ -272,11 +272,20 @@ impl Actor {
             "application/json",
             serde_json::to_vec(&object).unwrap_or_default(),
         ));
-        let call = Call { method: Method::PUT, path: &path, asked, body };
-let response = self.statuses.call(call).await?;
+        let call = Call {
+            method: Method::PUT,
+            path: &path,
+            asked,
+            body,
+        };
+        let response = self.statuses.call(call).await?;
 
-StatusResponse::parse(&response).map_err(|cause| ApiError::Unreadable { method: Method::PUT, path, cause })
-}
+        StatusResponse::parse(&response).map_err(|cause| ApiError::Unreadable {
+            method: Method::PUT,
+            path,
+            cause,
+        })
+    }
 }
 
 pub(crate) fn regarding(hpa: &HorizontalPodAutoscaler) -> Regarding {
@@ -312,16 +321,19 @@ struct StatusResponse {
 }
 
 impl StatusResponse {
-/// Protobuf costs both sides less, but a twin only comes as JSON.
-fn parse(body: &[u8]) -> Result<Self, serde_json::Error> {
-Self::from_protobuf(body).or_else(|Malformed| serde_json::from_slice(body))
-}
+    /// Protobuf costs both sides less, but a twin only comes as JSON.
+    fn parse(body: &[u8]) -> Result<Self, serde_json::Error> {
+        Self::from_protobuf(body).or_else(|Malformed| serde_json::from_slice(body))
+    }
 
-fn from_protobuf(body: &[u8]) -> Result<Self, Malformed> {
-let metadata = protobuf::bytes(protobuf::unwrap(body)?, 1)?;
-let metadata = Meta { uid: protobuf::text(metadata, 5)?.to_owned(), resource_version: protobuf::text(metadata, 6)?.to_owned() };
-Ok(Self { metadata })
-}
+    fn from_protobuf(body: &[u8]) -> Result<Self, Malformed> {
+        let metadata = protobuf::bytes(protobuf::unwrap(body)?, 1)?;
+        let metadata = Meta {
+            uid: protobuf::text(metadata, 5)?.to_owned(),
+            resource_version: protobuf::text(metadata, 6)?.to_owned(),
+        };
+        Ok(Self { metadata })
+    }
 }
 
 #[derive(Deserialize)]

@@ -28,8 +28,8 @@ const OVERLOAD_INTERVAL: Duration = Duration::from_mins(1);
 pub struct StatusPace {
     interval: Duration,
     written: Arc<Mutex<BTreeMap<ObjectKey, Duration>>>,
-/// Since when overload has delayed the status of each HPA.
-delayed: Arc<Mutex<BTreeMap<ObjectKey, Duration>>>,
+    /// Since when overload has delayed the status of each HPA.
+    delayed: Arc<Mutex<BTreeMap<ObjectKey, Duration>>>,
     /// The sync period of twins without their own; `None` if twins get no heartbeats.
     twin_period: Option<Duration>,
 }
@@ -79,30 +79,30 @@ impl StatusPace {
             };
         let is_early = last.is_some_and(|last| now.saturating_sub(*last) < interval);
         if is_early {
-return differ_only_in_usage(old, new);
-}
+            return differ_only_in_usage(old, new);
+        }
 
-lanes::is_overloaded()
-&& differ_only_in_usage(old, new)
-&& have_same_metrics(old, new)
-&& now < self.overload_deadline(hpa, last.copied().unwrap_or(now))
-}
+        lanes::is_overloaded()
+            && differ_only_in_usage(old, new)
+            && have_same_metrics(old, new)
+            && now < self.overload_deadline(hpa, last.copied().unwrap_or(now))
+    }
 
-/// When a status is written despite overload. `since` counts only for the first delay after a write. Each HPA has its own
-/// limit, so that statuses which began to wait together are not written together.
-fn overload_deadline(&self, hpa: &ObjectKey, since: Duration) -> Duration {
-let mut delayed = self.delayed.lock().unwrap_or_else(PoisonError::into_inner);
-let since = *delayed.entry(hpa.clone()).or_insert(since);
+    /// When a status is written despite overload. `since` counts only for the first delay after a write. Each HPA has its own
+    /// limit, so that statuses which began to wait together are not written together.
+    fn overload_deadline(&self, hpa: &ObjectKey, since: Duration) -> Duration {
+        let mut delayed = self.delayed.lock().unwrap_or_else(PoisonError::into_inner);
+        let since = *delayed.entry(hpa.clone()).or_insert(since);
 
-let interval = self.interval.max(OVERLOAD_INTERVAL);
-since + interval + interval / WHOLE_PPM * place_ppm(&hpa.to_string())
-}
+        let interval = self.interval.max(OVERLOAD_INTERVAL);
+        since + interval + interval / WHOLE_PPM * place_ppm(&hpa.to_string())
+    }
 
     /// A write has succeeded. The interval begins now, so writes that a rate limit has spread out stay spread out.
     pub(crate) fn wrote(&self, hpa: ObjectKey, now: Duration) {
         self.end_delay(&hpa);
 
-if !self.interval.is_zero() {
+        if !self.interval.is_zero() {
             let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
             written.insert(hpa, now);
         }
@@ -112,13 +112,13 @@ if !self.interval.is_zero() {
     pub(crate) fn forget(&self, hpa: &ObjectKey) {
         let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
         written.remove(hpa);
-self.end_delay(hpa);
-}
+        self.end_delay(hpa);
+    }
 
-fn end_delay(&self, hpa: &ObjectKey) {
-let mut delayed = self.delayed.lock().unwrap_or_else(PoisonError::into_inner);
-delayed.remove(hpa);
-}
+    fn end_delay(&self, hpa: &ObjectKey) {
+        let mut delayed = self.delayed.lock().unwrap_or_else(PoisonError::into_inner);
+        delayed.remove(hpa);
+    }
 }
 
 fn differ_only_in_usage(old: &Status, new: &Status) -> bool {
@@ -131,8 +131,8 @@ fn differ_only_in_usage(old: &Status, new: &Status) -> bool {
 
 /// A metric that has failed has an entry without a type.
 fn have_same_metrics(old: &Status, new: &Status) -> bool {
-let mut pairs = old.current_metrics.iter().zip(&new.current_metrics);
-pairs.all(|(old, new)| old.r#type == new.r#type)
+    let mut pairs = old.current_metrics.iter().zip(&new.current_metrics);
+    pairs.all(|(old, new)| old.r#type == new.r#type)
 }
 
 #[cfg(test)]

@@ -141,8 +141,12 @@ impl SharedLists {
         };
 
         // Under overload, a request of its own would be as slow as the check, and would add to the load.
-let time = if lanes::is_overloaded() { USED_FOR } else { QUICK };
-wait(&refresh.awaited, time).await;
+        let time = if lanes::is_overloaded() {
+            USED_FOR
+        } else {
+            QUICK
+        };
+        wait(&refresh.awaited, time).await;
         if refresh.ended.is_cancelled() {
             return read();
         }
