@@ -344,3 +344,28 @@ fn a_policy_that_held_the_last_sync_counts_although_the_last_change_seems_old() 
     let next = report(with_pods(hpa, 4, 100)).next_sync.unwrap();
     assert_eq!((next.at_least, next.to), (4, None));
 }
+
+#[test]
+fn a_status_far_above_the_target_is_not_fine_without_a_scale_up() {
+    assert_eq!(report(vec![kept(4, 100)]).explanation.state, State::Unknown);
+    assert_eq!(report(vec![kept(4, 52)]).explanation.state, State::Fine);
+}
+
+#[test]
+fn pods_that_could_not_be_read_are_not_called_absent() {
+    let text = |objects: &[Value]| {
+        let options = Options::new(Controller::default());
+        let report = Report::new(&Bundle::new(objects.to_vec()), "web", &options).unwrap();
+        report.explanation.answer.text
+    };
+    let mut objects = with_pods(kept(4, 50), 4, 50);
+    objects.retain(|object| object["kind"] != "Pod");
+    assert!(text(&objects).contains("the selector matches none"));
+
+    objects.push(flyball_explain::internal::unread_resource("pods"));
+    assert!(
+        text(&objects).starts_with("web stays at 4"),
+        "{}",
+        text(&objects)
+    );
+}

@@ -227,7 +227,11 @@ impl Bundle {
         let mut pods = pods.collect::<Result<Vec<_>, _>>()?;
         pods.sort_by(|a, b| a.metadata.name.cmp(&b.metadata.name));
 
-        let served = self.served(&namespace, selector.as_ref())?;
+        let mut served = self.served(&namespace, selector.as_ref())?;
+        if super::unread::resources(self).any(|resource| resource == "pods") {
+            served.use_status();
+        }
+
         let around = self.around(&hpa, &selected, &pods, now);
         Ok(Situation {
             now,

@@ -222,6 +222,16 @@ impl Served {
         })
     }
 
+    /// Drops the answers, so that the values in the status count. If the pods could not be read, a decision with the answers would
+    /// fail as if there were no pods.
+    pub(super) fn use_status(&mut self) {
+        *self = Self {
+            absent: Absent::NotAsked,
+            forbidden: std::mem::take(&mut self.forbidden),
+            ..Self::default()
+        };
+    }
+
     fn absent(&self, spec: &MetricSpec, status: Option<&MetricStatus>) -> Answer {
         let (api, has_api) = match spec.r#type.as_str() {
             "Pods" | "Object" => ("custom", self.has_custom()),

@@ -116,6 +116,7 @@ const RULES: &[(Place, Rule)] = &[
     (After, |it| all(keda::divided_average(it))),
     (After, |it| all(load::wide_tolerance(it))),
     (After, |it| all(load::missed_schedule(it))),
+    (After, |it| all(load::unexplained(it))),
     // It works for now.
     (After, |it| all(writers::possible(it))),
     // It works as it is configured.
