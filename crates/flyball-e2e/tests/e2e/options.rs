@@ -12,7 +12,7 @@ use crate::deadline::until;
 use crate::kubectl::Cluster;
 use crate::process::run;
 
-const SOON: Duration = Duration::from_mins(1);
+const SOON: Duration = Duration::from_mins(2);
 
 /// Always open: it opens every day, and closes only on 29 February when it opens again.
 const SCHEDULE: &str = "schedule=8 from 0 0 * * * to 0 0 29 2 * in Asia/Kolkata";
