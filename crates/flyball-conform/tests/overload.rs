@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use flyball_conform::large::{Cluster, Population, Window};
-use flyball_controller::client::api_client::Rate;
+use flyball_controller::api_client::Rate;
 use flyball_controller::config::Config;
 
 const HPAS: usize = 60;
