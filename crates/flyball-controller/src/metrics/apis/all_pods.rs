@@ -111,18 +111,12 @@ impl AllPods {
         chosen
     }
 
-    /// Whether `selector` matches pods in `other`, and all of them have the same times and usage here. A pod that was deleted
-    /// meanwhile is no sign of a new scrape. Sums are compared, because the containers of a pod come in any order.
+    /// Whether `selector` matches the same pods in `other`, with the same times and usage. Sums are compared, because the
+    /// containers of a pod come in any order.
     pub(super) fn agrees_on(&self, other: &Self, namespace: &str, selector: &Selector) -> bool {
         ["cpu", "memory"].into_iter().all(|resource| {
             let samples = |list: &Self| list.samples(namespace, selector, resource, None);
-
-            match (samples(self), samples(other)) {
-                (Some(old), Some(new)) => {
-                    new.iter().all(|(pod, sample)| old.get(pod) == Some(sample))
-                }
-                (old, new) => old == new,
-            }
+            samples(self) == samples(other)
         })
     }
 
@@ -282,20 +276,6 @@ mod tests {
             let mut witnesses = old.witnesses(turn).into_iter();
             assert!(witnesses.any(|(of, selector)| !old.agrees_on(&new, of, &selector)));
         }
-    }
-
-    #[test]
-    fn a_deleted_pod_is_no_new_scrape_but_a_new_pod_is() {
-        let list = |names: &[&str]| {
-            let item = |name| json!({"metadata": {"namespace": "shop", "name": name}, "containers": [{"usage": {"cpu": "1"}}]});
-            let items: Vec<_> = names.iter().map(item).collect();
-            AllPods::from_json(json!({"items": items}).to_string().as_bytes()).unwrap()
-        };
-        let agrees = |now| list(&["a", "b"]).agrees_on(&list(now), "shop", &Selector::everything());
-
-        assert!(agrees(&["b"]));
-        assert!(!agrees(&["b", "c"]));
-        assert!(!agrees(&[]));
     }
 
     #[test]
