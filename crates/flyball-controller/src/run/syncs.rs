@@ -59,7 +59,8 @@ impl Syncs {
         } = &*self.reconciler;
         self.handler.begin(&run.key);
         let due = self.handler.queue.due(&run);
-        if run.origin != Origin::Event {
+        // After a start, all first syncs are due at once, and the second ones wait behind them. Neither has a measured delay.
+        if run.delay.is_some() {
             seat.begin_periodic(due);
         }
 

@@ -245,7 +245,7 @@ pub struct Seat {
 }
 
 impl Seat {
-    /// Lets the waits of this sync count as signs of overload. Other syncs don't count, because after a start all are due at once.
+    /// Lets the waits of this sync count as signs of overload.
     pub(crate) fn begin_periodic(&mut self, due: Due) {
         self.due = due;
         self.is_periodic = true;

@@ -11,7 +11,7 @@ const LATE_MS: i64 = 1_000;
 /// After that, this wait is enough.
 const SHORT_WAIT_MS: i64 = 100;
 /// How long short waits count after a late sync.
-const REMEMBERED_MS: i64 = 600_000;
+const REMEMBERED_MS: i64 = 300_000;
 /// How long overload lasts after a wait.
 const LASTS_MS: i64 = 3_000;
 
@@ -69,8 +69,8 @@ mod tests {
             (4, 0, 15_000, true),
             (5, 100, 15_000, false),
             (200, 200, 15_000, true),
-            (601, 200, 15_000, true),
-            (605, 200, 15_000, false),
+            (301, 200, 15_000, true),
+            (305, 200, 15_000, false),
         ] {
             overload.waited(waited_ms, period_ms, second * 1000);
             assert_eq!(overload.is_present(second * 1000), expected, "{second}");
