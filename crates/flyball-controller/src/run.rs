@@ -193,7 +193,7 @@ impl Parts {
         }
         let actor = Actor {
             scales: gatherer.scales.clone(),
-            statuses: client(UNLIMITED).with_protobuf(),
+            statuses: client(UNLIMITED),
             recorder,
             records,
             clock: clock.clone(),

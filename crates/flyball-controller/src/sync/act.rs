@@ -278,7 +278,7 @@ impl Actor {
             asked,
             body,
         };
-        let response = self.statuses.call(call).await?;
+        let response = self.statuses.with_protobuf().call(call).await?;
 
         StatusResponse::parse(&response).map_err(|cause| ApiError::Unreadable {
             method: Method::PUT,
