@@ -1,6 +1,6 @@
 {{- /* Refuses an upgrade that would change the results of existing queries. A sum would add pods for the load of other namespaces,
 and an average could remove busy ones. */}}
-{{- if and .Release.IsUpgrade (.Values.podMetrics).unconfined (.Capabilities.APIVersions.Has "metrics.flyball.dev/v1") }}
+{{- if and (include "flyball.readsSources" .) .Release.IsUpgrade (.Values.podMetrics).unconfined (.Capabilities.APIVersions.Has "metrics.flyball.dev/v1") }}
 {{- $before := list }}
 {{- with lookup "apps/v1" "Deployment" .Release.Namespace (include "flyball.fullname" .) }}
 {{- range regexFindAll `--pod-metrics-unconfined[= ]\S+` (join " " (first .spec.template.spec.containers).args) -1 }}
