@@ -54,12 +54,12 @@ pub(crate) fn of_crate(name: &str) -> Result<Vec<Command>> {
 
     let mut programs = Vec::new();
     for line in project::stdout(&mut build)?.lines() {
-        let built: Value = serde_json::from_str(line)?;
-        let is_own = built["manifest_path"].as_str() == folder.join("Cargo.toml").to_str();
+        let artifact: Value = serde_json::from_str(line)?;
+        let is_own = artifact["manifest_path"].as_str() == folder.join("Cargo.toml").to_str();
 
-        if let Some(file) = built["executable"].as_str()
+        if let Some(file) = artifact["executable"].as_str()
             && is_own
-            && built["profile"]["test"] == true
+            && artifact["profile"]["test"] == true
         {
             let mut program = Command::new(file);
             program
