@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
 use flyball_explain::share::COLLECTED;
+use flyball_manifest::internal::nested;
 use flyball_manifest::keda::{self, Concern, Remark, SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::target::SimilarNames;
@@ -212,7 +213,7 @@ impl Item {
     }
 
     pub(crate) fn text(&self, pointer: &str) -> &str {
-        let value = self.value.pointer(pointer);
+        let value = nested(&self.value, pointer);
         value.and_then(Value::as_str).unwrap_or_default()
     }
 
@@ -228,10 +229,7 @@ impl Item {
 
     /// The object that manages it, as `Kind/name`.
     pub(crate) fn owner(&self) -> Option<String> {
-        let owners = self
-            .value
-            .pointer("/metadata/ownerReferences")?
-            .as_array()?;
+        let owners = nested(&self.value, "/metadata/ownerReferences")?.as_array()?;
         let owner = owners.iter().find(|owner| owner["controller"] == true)?;
         Some(format!(
             "{}/{}",
@@ -248,7 +246,7 @@ impl Item {
 
     /// Whether it is only a part that Kustomize puts into another object.
     fn is_patch(&self) -> bool {
-        let has = |pointer: &str| self.value.pointer(pointer).is_some();
+        let has = |pointer: &str| nested(&self.value, pointer).is_some();
         // The first beta takes the labels of the pods for the selector.
         let is_optional =
             self.api_version == "apps/v1beta1" && has("/spec/template/metadata/labels");
@@ -454,7 +452,7 @@ fn keys(item: &Item) -> Vec<Key> {
     }
 
     for pointer in ["/spec/scaleTargetRef/name", "/spec/targetRef/name"] {
-        let name = item.value.pointer(pointer).and_then(Value::as_str);
+        let name = nested(&item.value, pointer).and_then(Value::as_str);
         keys.extend(name.map(|name| Key::Target(name.to_owned())));
     }
 
@@ -479,8 +477,8 @@ fn keys(item: &Item) -> Vec<Key> {
 
 /// The pod template of a workload: its metadata and its specification.
 pub(crate) fn template(item: &Item) -> Option<&Value> {
-    let of_job = item.value.pointer("/spec/jobTemplate/spec/template");
-    let template = item.value.pointer("/spec/template").or(of_job)?;
+    let of_job = nested(&item.value, "/spec/jobTemplate/spec/template");
+    let template = nested(&item.value, "/spec/template").or(of_job)?;
     template
         .pointer("/spec/containers")
         .is_some()

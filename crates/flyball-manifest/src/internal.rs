@@ -2,3 +2,4 @@
 
 pub use crate::adapter::{AdapterConfig, Translation};
 pub use crate::keda::scalers::Activation;
+pub use crate::nested::nested;

@@ -21,6 +21,7 @@ pub mod kind;
 pub mod kinds;
 pub mod limit_range;
 pub mod metadata;
+mod nested;
 mod node;
 pub mod objects;
 pub mod old_deployment;

@@ -4,6 +4,7 @@
 use serde_json::Value;
 
 use crate::keda::SCALED_OBJECT;
+use crate::nested::nested;
 use crate::{Fault, Node, Problem, field, is_autoscaler};
 
 /// Kinds whose whole specification decides about scaling, besides autoscalers.
@@ -42,7 +43,7 @@ pub fn is_patch(object: &Value) -> bool {
     let of_server = ["/status", "/metadata/uid", "/metadata/ownerReferences"];
     let is_stored = of_server
         .iter()
-        .any(|at| object.pointer(at).is_some_and(|value| !value.is_null()));
+        .any(|at| nested(object, at).is_some_and(|value| !value.is_null()));
     !object["$patch"].is_null()
         || version.starts_with("apps/") && !is_stored && spec["selector"].is_null() && lacks_pods()
 }
@@ -54,7 +55,7 @@ pub fn variable(object: &Value) -> Option<&str> {
         || WHOLE.contains(&kind)
         || crate::source::is_source(text(&object["apiVersion"]), kind)
         || !object["spec"]["scaleTargetRef"].is_null();
-    let containers = object.pointer("/spec/template/spec/containers");
+    let containers = nested(object, "/spec/template/spec/containers");
     let containers = containers.and_then(Value::as_array);
     let of_spec: &[&str] = match containers {
         _ if is_whole => &["/spec"],
@@ -64,11 +65,11 @@ pub fn variable(object: &Value) -> Option<&str> {
     let fields = NAMES
         .iter()
         .chain(of_spec)
-        .filter_map(|at| object.pointer(at));
+        .filter_map(|at| nested(object, at));
     let containers = containers.into_iter().flatten();
     let of_containers = containers.flat_map(|one| [&one["name"], &one["resources"]]);
     let strict = NAMES.iter().chain(&NOT_IN_CAPITALS).chain(&OF_WORKLOADS);
-    let mut strict = strict.filter_map(|at| object.pointer(at)?.as_str());
+    let mut strict = strict.filter_map(|at| nested(object, at)?.as_str());
     let found = fields.chain(of_containers).find_map(first_variable);
     found.or_else(|| strict.find(|text| is_placeholder(text)))
 }

@@ -28,9 +28,13 @@ pub fn omit(node: Node<'_>, value: &mut Value, zeros: Zeros) {
         return;
     };
     for field in go.fields() {
-        let (Some(value), Some(node)) = (object.get_mut(field.name), node.field(field.name)) else {
+        let Some(value) = object.get_mut(field.name) else {
             continue;
         };
+        let Some(node) = node.field(field.name) else {
+            continue;
+        };
+
         omit(node, value, zeros);
         let is_kept = field.is_pointer || field.is_always_written;
         if !is_kept && is_zero(node.shape(), value, zeros) {
