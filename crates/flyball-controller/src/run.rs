@@ -487,6 +487,11 @@ pub(crate) fn handler(
     };
     let selectors = Arc::new(Mutex::new(SelectorStore::new(search)));
 
+    let queue = WorkQueue::new(config.sync_period, clock.clone(), queue_metrics);
+    if config.spread.is_on() {
+        queue.use_batches();
+    }
+
     HpaHandler {
         kind: Kind::Native,
         is_served: true,
@@ -495,7 +500,7 @@ pub(crate) fn handler(
             selectors,
             consistency: Arc::default(),
         },
-        queue: WorkQueue::new(config.sync_period, clock.clone(), queue_metrics),
+        queue,
         monitor,
         gates: config.gates,
         spread: config.spread,

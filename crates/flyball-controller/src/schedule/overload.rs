@@ -5,11 +5,14 @@
 
 use flyball_clock::UnixMs;
 
-/// A sync is late if it has waited for both this share of its period and this time.
+use crate::schedule::batch;
+
+/// A sync is late if it has waited for both this share of its period and this time. The event `SyncsLate` has a higher
+/// limit, because nobody needs to act if skipping statuses is enough.
 const LATE_SHARE: f64 = 0.1;
 const LATE_MS: i64 = 1_000;
-/// After that, this wait is enough.
-const SHORT_WAIT_MS: i64 = 100;
+/// After that, this wait is enough. The wait for a batch alone is no sign of overload.
+const SHORT_WAIT_MS: i64 = batch::WAIT_MAX_MS + 100;
 /// How long short waits count after a late sync.
 const REMEMBERED_MS: i64 = 300_000;
 /// How long overload lasts after a wait.
@@ -67,10 +70,10 @@ mod tests {
             (1, 900, 3_000, false),
             (2, 1_600, 15_000, true),
             (4, 0, 15_000, true),
-            (5, 100, 15_000, false),
-            (200, 200, 15_000, true),
-            (301, 200, 15_000, true),
-            (305, 200, 15_000, false),
+            (5, 200, 15_000, false),
+            (200, 300, 15_000, true),
+            (301, 300, 15_000, true),
+            (305, 300, 15_000, false),
         ] {
             overload.waited(waited_ms, period_ms, second * 1000);
             assert_eq!(overload.is_present(second * 1000), expected, "{second}");

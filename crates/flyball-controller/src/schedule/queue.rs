@@ -13,6 +13,7 @@ use std::time::Duration;
 use flyball_clock::UnixMs;
 
 use crate::config::spread::WHOLE_PPM;
+use crate::schedule::batch;
 use crate::schedule::overdue::{Due, Overdue};
 
 /// Where the interval of a periodic run comes from (the `period_source` label of KEP-6003).
@@ -154,6 +155,7 @@ pub struct Queue<K> {
     ready: Overdue<K>,
     waiting: BTreeMap<(UnixMs, u64), K>,
     order: u64,
+    uses_batches: bool,
 }
 
 impl<K: Ord + Clone> Queue<K> {
@@ -165,7 +167,13 @@ impl<K: Ord + Clone> Queue<K> {
             ready: Overdue::default(),
             waiting: BTreeMap::new(),
             order: 0,
+            uses_batches: false,
         }
+    }
+
+    /// Lets delays end together with others; see [`batch`].
+    pub(crate) fn use_batches(&mut self) {
+        self.uses_batches = true;
     }
 
     /// Sets an interval for `key`, for later calls of `add_rate_limited`.
@@ -379,7 +387,11 @@ impl<K: Ord + Clone> Queue<K> {
             return;
         }
 
-        let due_ms = now_ms.saturating_add(delay_ms);
+        let mut due_ms = now_ms.saturating_add(delay_ms);
+        if self.uses_batches {
+            due_ms = batch::start_ms(due_ms, delay_ms, self.items.len());
+        }
+
         let item = match self.items.get_mut(key) {
             Some(item) => item,
             None => self.items.entry(key.clone()).or_default(),

@@ -56,6 +56,11 @@ impl<K: Ord + Clone + fmt::Display> WorkQueue<K> {
         }
     }
 
+    /// See [`Queue::use_batches`].
+    pub(crate) fn use_batches(&self) {
+        self.state().queue.use_batches();
+    }
+
     /// Makes `key` ready now.
     pub fn add(&self, key: &K) {
         let now_ms = self.shared.clock.now_ms();
