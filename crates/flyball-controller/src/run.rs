@@ -181,6 +181,11 @@ impl Parts {
 
         let (recorder, sink) = sink::channel(client(config.rate), clock.clone());
         let handler = handler(config, &clock, queue_metrics, monitor);
+        // A sync that waits for its batch falls behind the rounds of a MetricSource, and then causes extra scrapes and queries.
+        if config.spread.is_on() && setup.sources.is_none() {
+            handler.queue.use_batches();
+        }
+
         let records = handler.records.clone();
         let gatherer = reading::gatherer(&setup, client, records.clone(), &clock);
         let pods = gatherer.pods.clone();
@@ -487,11 +492,6 @@ pub(crate) fn handler(
     };
     let selectors = Arc::new(Mutex::new(SelectorStore::new(search)));
 
-    let queue = WorkQueue::new(config.sync_period, clock.clone(), queue_metrics);
-    if config.spread.is_on() {
-        queue.use_batches();
-    }
-
     HpaHandler {
         kind: Kind::Native,
         is_served: true,
@@ -500,7 +500,7 @@ pub(crate) fn handler(
             selectors,
             consistency: Arc::default(),
         },
-        queue,
+        queue: WorkQueue::new(config.sync_period, clock.clone(), queue_metrics),
         monitor,
         gates: config.gates,
         spread: config.spread,

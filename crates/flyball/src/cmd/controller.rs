@@ -91,7 +91,8 @@ pub(crate) struct Args {
     take_over: bool,
 
     /// Delay the first periodic sync of each autoscaler by up to this percentage of its period,
-    /// depending on the namespace, so that not all of them are always due at the same time
+    /// depending on the namespace, so that not all of them are always due at the same time; with hundreds of
+    /// autoscalers, syncs also start in small batches
     #[arg(long, value_name = "PERCENT", default_value = "0", value_parser = spread, hide_default_value = true)]
     spread: Spread,
 
