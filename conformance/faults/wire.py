@@ -42,6 +42,7 @@ class Request:
     resource: str = ""
     name: str = ""
     sub: str = ""
+    accept: str = ""
 
     def __post_init__(self) -> None:
         if place := PLACE.fullmatch(self.path):
@@ -101,7 +102,9 @@ class Conversation(BaseHTTPRequestHandler):
         shown: Any = self.connection.getpeercert() if isinstance(self.connection, ssl.SSLSocket) else None
         names = dict(pair for part in (shown or {}).get("subject", ()) for pair in part)
         query, client = dict(parse_qsl(url.query)), names.get("commonName", "")
-        return Request(time.monotonic(), self.command, url.path, query, json.loads(body or "{}"), token, client)
+        request = Request(time.monotonic(), self.command, url.path, query, json.loads(body or "{}"), token, client)
+        request.accept = self.headers.get("Accept", "")
+        return request
 
     def watch(self, request: Request) -> None:
         """Sends changes until the time of the watch is over or the connection ends."""
