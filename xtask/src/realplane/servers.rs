@@ -118,6 +118,8 @@ fn start_server(
     etcd.arg("--name=real")
         .arg(format!("--data-dir={}", run.join("etcd").display()))
         .arg("--unsafe-no-fsync")
+        // The 100,000 pods of a benchmark come close to the default of 2 GiB.
+        .arg("--quota-backend-bytes=8000000000")
         .arg(format!("--listen-client-urls={client}"))
         .arg(format!("--advertise-client-urls={client}"))
         .arg(format!("--listen-peer-urls={peer}"))
