@@ -86,26 +86,44 @@ pub(crate) fn count(
     // together. Most pods are.
     let window_start = at - second(window.whole_seconds());
     let is_alike = |pod: &&Pod| pod.ready <= window_start && pod.load == 1 && !scraped.has_failed;
-    let mut samples = 0;
+    let oldest = fleet.pods().iter().take_while(is_alike).count();
+    let newer = &fleet.pods()[oldest..];
+
+    let mut samples = oldest + newer.iter().filter(is_alike).count();
     if let Some(pod) = fleet.pods().iter().find(is_alike) {
-        samples = fleet.pods().iter().filter(is_alike).count();
         prototype.member.usage = Some(scraped.usage(pod, pod.ready));
         prototype.member.class = Class::Counted;
         prototype.member.running_and_ready = true;
         groups.add_alike(&prototype.member, signed(samples));
     }
 
-    for pod in fleet.pods().iter().filter(|pod| !is_alike(pod)) {
-        let sample = scraped.sample(pod);
-        samples += usize::from(sample.is_some());
-        prototype.sort(groups, pod, false, sample, now);
+    for together in newer.chunk_by(have_same_past) {
+        let Some(first) = together.first().filter(|pod| !is_alike(pod)) else {
+            continue;
+        };
+
+        let sample = scraped.sample(first);
+        for pod in together {
+            samples += usize::from(sample.is_some());
+            prototype.sort(groups, pod, false, sample, now);
+        }
     }
+
     for pod in fleet.leaving() {
         samples += usize::from(scraped.sampled_since(pod).is_some());
         prototype.sort(groups, pod, true, None, now);
     }
 
     samples
+}
+
+/// Such pods have the same sample. A readiness probe that has failed gives a pod a past of its own.
+fn have_same_past(one: &Pod, other: &Pod) -> bool {
+    one.running == other.running
+        && one.started == other.started
+        && one.load == other.load
+        && one.ready == one.started
+        && other.ready == other.started
 }
 
 /// Every pod of a workload as the API server would return it, with its latest available sample.
