@@ -479,8 +479,7 @@ fn keys(item: &Item) -> Vec<Key> {
 pub(crate) fn template(item: &Item) -> Option<&Value> {
     let of_job = nested(&item.value, "/spec/jobTemplate/spec/template");
     let template = nested(&item.value, "/spec/template").or(of_job)?;
-    template
-        .pointer("/spec/containers")
+    nested(template, "/spec/containers")
         .is_some()
         .then_some(template)
 }

@@ -8,6 +8,7 @@ use serde_json::Value;
 
 use crate::repository::Item;
 use crate::rule::Rule;
+use flyball_manifest::internal::nested;
 
 /// What a comment begins with: `# flyball-lint: ignore RULE: REASON`.
 const COMMENT: &str = "flyball-lint: ignore ";
@@ -85,7 +86,7 @@ fn names(list: &str) -> Vec<String> {
 
 /// The suppressions in the annotations of an object, by the name of the annotation.
 pub(crate) fn annotations(item: &Item) -> Vec<(String, Suppression)> {
-    let annotations = item.value.pointer("/metadata/annotations");
+    let annotations = nested(&item.value, "/metadata/annotations");
     let annotations = annotations.and_then(Value::as_object).into_iter().flatten();
 
     let found = annotations.filter_map(|(key, value)| {

@@ -5,6 +5,7 @@ mod syntax;
 use std::fmt;
 
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
+use serde::{Serialize, Serializer};
 use serde_json::Value;
 use serde_saphyr::{Location, Spanned};
 
@@ -47,6 +48,20 @@ pub(super) enum Written {
     Scalar(Value),
     List(Vec<Node>),
     Object(Vec<Field>),
+}
+
+impl Serialize for Written {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Self::Scalar(value) => value.serialize(serializer),
+            Self::List(elements) => {
+                serializer.collect_seq(elements.iter().map(|element| &element.value))
+            }
+            Self::Object(fields) => {
+                serializer.collect_map(fields.iter().map(|field| (&field.name, &field.value.value)))
+            }
+        }
+    }
 }
 
 /// A field of an object, with the position of its name.
@@ -228,9 +243,8 @@ impl Node {
 
     /// The value as JSON, with duplicate fields.
     pub(super) fn json(&self) -> String {
-        let mut text = String::new();
-        self.write_json(&mut text);
-        text
+        // Serializing cannot fail: all names are strings.
+        serde_json::to_string(&self.value).unwrap_or_default()
     }
 
     /// The value as JSON. Of duplicate fields, only the last one is kept.
@@ -281,30 +295,6 @@ impl Node {
             value: Written::Scalar(Value::Null),
         };
         known.unwrap_or(&here).with_value(value)
-    }
-
-    fn write_json(&self, into: &mut String) {
-        match &self.value {
-            Written::Scalar(value) => into.push_str(&value.to_string()),
-            Written::List(elements) => {
-                into.push('[');
-                for (index, element) in elements.iter().enumerate() {
-                    into.push_str(if index == 0 { "" } else { "," });
-                    element.write_json(into);
-                }
-                into.push(']');
-            }
-            Written::Object(fields) => {
-                into.push('{');
-                for (index, field) in fields.iter().enumerate() {
-                    into.push_str(if index == 0 { "" } else { "," });
-                    into.push_str(&Value::from(field.name.as_str()).to_string());
-                    into.push(':');
-                    field.value.write_json(into);
-                }
-                into.push('}');
-            }
-        }
     }
 
     /// A value that no file has.

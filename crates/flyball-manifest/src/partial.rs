@@ -176,6 +176,11 @@ fn first_variable(value: &Value) -> Option<&str> {
 
 /// `${NAME}`, `$(NAME)`, `$NAME`, `{{ name }}`, `#{name}#`, `((name))`, `%NAME%`, `@name@`, `__NAME__` or `<NAME>`.
 pub(crate) fn has_variable(text: &str) -> bool {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'/');
+    if text.bytes().all(is_plain) {
+        return false;
+    }
+
     let begins_name = |rest: &str| {
         rest.starts_with(|next: char| "{(".contains(next) || next.is_ascii_alphabetic())
     };

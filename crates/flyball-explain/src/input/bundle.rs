@@ -17,6 +17,7 @@ use flyball_api::{list, vertical, wire::nullable};
 use flyball_bridge::reading::group_of;
 use flyball_core::failure::ScaleProblem;
 use flyball_core::time::Instant;
+use flyball_manifest::internal::nested;
 use flyball_manifest::target::SimilarNames;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -424,7 +425,7 @@ impl Bundle {
             .get(&(target.kind.to_lowercase(), target.name.clone()));
         let mut templates = found.into_iter().chain(pasted);
         let template =
-            templates.find_map(|one| read::<Template>(one.pointer("/spec/template")?).ok());
+            templates.find_map(|one| read::<Template>(nested(one, "/spec/template")?).ok());
         let elsewhere = || {
             let others = self.in_namespace(&target.kind, namespace, Some(&target.name));
             let other = others
@@ -501,8 +502,7 @@ fn unreadable(object: &Value, cause: serde_json::Error) -> BundleError {
 }
 
 fn text<'a>(object: &'a Value, pointer: &str) -> &'a str {
-    object
-        .pointer(pointer)
+    nested(object, pointer)
         .and_then(Value::as_str)
         .unwrap_or_default()
 }

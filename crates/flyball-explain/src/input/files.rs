@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use flyball_api::gates::{Gate, Gates};
 use flyball_api::{list, object};
 use flyball_manifest::keda::ScaledObject;
-use flyball_manifest::objects::{AUTOSCALER, Contents};
+use flyball_manifest::objects::{AUTOSCALER, Contents, Object};
 use flyball_manifest::resolve::Resolved;
 use flyball_manifest::resolve::read::{self, FileOrigin, Manifests};
 use flyball_manifest::{Checker, Problem, old_deployment, upgrade};
@@ -144,6 +144,12 @@ pub(crate) fn refusals(objects: &mut [Value]) -> Vec<String> {
     let manifests = objects.iter_mut().filter(|one| one["status"].is_null());
     let notes = manifests.filter_map(|object| {
         let note = if object["kind"] == AUTOSCALER {
+            // Most have no problem, and need not be parsed again.
+            let whole = Object::patched(object.clone(), "", None, Vec::new());
+            if checker.object(whole.node()).is_empty() {
+                return None;
+            }
+
             let problems = checker.check(object.to_string().as_bytes()).problems;
             // The version has a note of its own.
             let is_other =

@@ -7,6 +7,7 @@ use serde_json::{Map, Value};
 
 use super::{label_selector, pod_spec};
 use crate::field::{self, FieldError};
+use crate::nested::nested;
 
 /// The problem of a negative number at `spec.<field>`.
 pub fn nonnegative(object: &Value, field: &str) -> Option<FieldError> {
@@ -50,7 +51,7 @@ pub fn validate(object: &Value, owner: &str) -> Vec<FieldError> {
 /// The problem of a template with `activeDeadlineSeconds`. The message has the kind that creates
 /// the pods.
 fn deadline(object: &Value, owner: &str) -> Option<FieldError> {
-    object.pointer("/spec/template/spec/activeDeadlineSeconds")?;
+    nested(object, "/spec/template/spec/activeDeadlineSeconds")?;
     let kind = if owner == "statefulset" {
         "StatefulSet"
     } else {
@@ -64,9 +65,7 @@ fn deadline(object: &Value, owner: &str) -> Option<FieldError> {
 
 /// The selector of a workload, `None` if it has none.
 fn given_selector(object: &Value) -> Option<&Value> {
-    object
-        .pointer("/spec/selector")
-        .filter(|selector| selector.is_object())
+    nested(object, "/spec/selector").filter(|selector| selector.is_object())
 }
 
 /// The problems of `spec.selector`, if it is set.
@@ -99,7 +98,7 @@ const NO_MATCH: &str = "`selector` does not match template `labels`";
 /// The problems of `spec.template`. Its labels must match the selector.
 pub fn template(object: &Value) -> Vec<FieldError> {
     let selector = given_selector(object);
-    let Some(template) = object.pointer("/spec/template") else {
+    let Some(template) = nested(object, "/spec/template") else {
         // Upstream's type then has an empty template.
         return vec![
             field::invalid(LABELS, Value::Null, NO_MATCH),
@@ -107,8 +106,7 @@ pub fn template(object: &Value) -> Vec<FieldError> {
         ];
     };
 
-    let labels = template
-        .pointer("/metadata/labels")
+    let labels = nested(template, "/metadata/labels")
         .cloned()
         .unwrap_or_default();
     let mut errors = Vec::new();
@@ -118,8 +116,7 @@ pub fn template(object: &Value) -> Vec<FieldError> {
     }
     errors.extend(pod_spec::of_template("spec.template", template));
 
-    let policy = template
-        .pointer("/spec/restartPolicy")
+    let policy = nested(template, "/spec/restartPolicy")
         .and_then(Value::as_str)
         .unwrap_or_default();
     if policy != "Always" {
@@ -142,8 +139,8 @@ fn compiled(selector: &Value) -> Option<Selector> {
 
 /// The problem of a selector that was changed.
 pub fn selector_is_immutable(object: &Value, old: &Value) -> Option<FieldError> {
-    let new = object.pointer("/spec/selector");
-    let old = old.pointer("/spec/selector");
+    let new = nested(object, "/spec/selector");
+    let old = nested(old, "/spec/selector");
     (new != old).then(|| {
         label_selector::invalid(
             "spec.selector",

@@ -169,14 +169,14 @@ impl<'a> Node<'a> {
             Some("MicroTime") => return Shape::MicroTime,
             _ => {}
         }
-        let format = self.target["format"].as_str();
+        let format = || self.target["format"].as_str();
         match self.target["type"].as_str() {
             Some("object") if self.target.get("properties").is_some() => Shape::Struct,
             Some("object") if self.target.get("additionalProperties").is_some() => Shape::Map,
             Some("array") => Shape::List,
-            Some("string") if format == Some("byte") => Shape::Bytes,
+            Some("string") if format() == Some("byte") => Shape::Bytes,
             Some("string") => Shape::String,
-            Some("integer") if format == Some("int64") => Shape::Int64,
+            Some("integer") if format() == Some("int64") => Shape::Int64,
             Some("integer") => Shape::Int32,
             Some("number") => Shape::Double,
             Some("boolean") => Shape::Boolean,
@@ -191,7 +191,7 @@ impl<'a> Node<'a> {
 
     /// The type's name without its package: `PodSpec`. `None` for a type without a definition of its own.
     pub fn short_name(self) -> Option<&'a str> {
-        self.name?.rsplit('.').next()
+        self.name?.rsplit(['.']).next()
     }
 
     /// The type as Go prints it: `v1.PodSpec`, `[]v1.Container`, `map[string]string`, `int32`, `v1.PodPhase`.

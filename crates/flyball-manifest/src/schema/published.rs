@@ -16,7 +16,7 @@ pub fn problems(node: Node<'_>, path: &str, value: &Value) -> Vec<FieldError> {
     match (node.shape(), value) {
         (Shape::Struct, Value::Object(fields)) => {
             for (name, value) in fields {
-                inside(node.field(name), format!("{path}.{name}"), value);
+                inside(node.field(name), [path, name].join("."), value);
             }
             errors.extend(missing(node, path, fields));
         }
