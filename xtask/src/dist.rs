@@ -37,6 +37,7 @@ pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
             continue;
         }
         let program = provide(target)?;
+        program::check_size(&program)?;
         if target.is_host() {
             contents::describe(&program, &shared)?;
         }

@@ -80,15 +80,19 @@ impl Target {
             "the program for {} does not build",
             self.arch
         );
-        let program = target.join(self.triple).join("dist/flyball");
-        let size = fs::metadata(&program)?.len();
-        ensure!(
-            size <= PROGRAM_MAX,
-            "{} has {size} bytes, more than {PROGRAM_MAX}",
-            program.display()
-        );
-        Ok(program)
+        Ok(target.join(self.triple).join("dist/flyball"))
     }
+}
+
+/// Only a release is checked. The size depends on the version of Rust, and a user's image must not fail because of that.
+pub(super) fn check_size(program: &Path) -> Result<()> {
+    let size = fs::metadata(program)?.len();
+    ensure!(
+        size <= PROGRAM_MAX,
+        "{} has {size} bytes, more than {PROGRAM_MAX}",
+        program.display()
+    );
+    Ok(())
 }
 
 /// The compiler's flags. Messages of a program contain the paths of its sources: here they are the same on every machine.
