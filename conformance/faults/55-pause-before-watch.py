@@ -30,7 +30,8 @@ def refuse_protobuf(request: Request) -> Answer | None:
 
 def check(binary: str, faulty: bool) -> Verdict:
     """A person pauses a workload that needs 3 pods, and gives it 8."""
-    with StalledWatch() as api:
+    api = StalledWatch()
+    with api:
         api.faults.append(refuse_protobuf)
         api.steady("web", 3, "external")
         api.annotate("web", paused="scale-up")
