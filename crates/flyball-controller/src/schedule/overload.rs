@@ -8,7 +8,7 @@ use flyball_clock::UnixMs;
 use crate::schedule::batch;
 
 /// A sync is late if it has waited for both this share of its period and this time. The event `SyncsLate` has a higher
-/// limit, because nobody needs to act if skipping statuses is enough.
+/// limit, because users need not act if skipping statuses is enough.
 const LATE_SHARE: f64 = 0.1;
 const LATE_MS: i64 = 1_000;
 /// After that, this wait is enough. The wait for a batch alone is no sign of overload.
