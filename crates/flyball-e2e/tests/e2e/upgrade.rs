@@ -22,7 +22,7 @@ const KINDS: &str =
 fn unpack(folder: &Path) {
     let archives = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/e2e/upgrade");
 
-    for name in ["files.tar.gz", "records.tar.gz"] {
+    for name in ["files.tar.gz", "records.tar.gz", "6cb816d3.tar.gz"] {
         let mut tar = Command::new("tar");
         tar.args(["--extract", "--gzip", "--file"])
             .arg(archives.join(name));

@@ -20,3 +20,4 @@ const _: () = { fn f(a0: &flyball_clock::Clock, a1: flyball_clock::UnixMs) -> im
 const _: () = { fn f(v: *mut (flyball_clock::UnixMs,)) -> *mut (i64,) { v } };
 // New in c36b3652
 // New in bb5ceff8
+// New in 6cb816d3

@@ -260,3 +260,4 @@ const _: () = { const fn f(a0: flyball_core::release::Release, a1: flyball_core:
 const _: fn(&flyball_explain::upgrade::Upgrade, &flyball_explain::Bundle, &str, &flyball_explain::Options) -> std::result::Result<flyball_explain::upgrade::Comparison, flyball_explain::BundleError> = <flyball_explain::upgrade::Upgrade>::compare;
 const _: fn(&mut flyball_explain::upgrade::Upgrade, flyball_explain::upgrade::Comparison) = <flyball_explain::upgrade::Upgrade>::add;
 const _: () = { fn f(v: flyball_explain::upgrade::Upgrade) -> impl Clone + Send + Sync + serde::Serialize + std::fmt::Debug + std::fmt::Display { v } };
+// New in 6cb816d3

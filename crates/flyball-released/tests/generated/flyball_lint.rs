@@ -67,3 +67,4 @@ const _: () = { const fn f(a0: flyball_lint::Config, a1: Option<flyball_core::re
 const _: () = { fn f<'a>(v: *mut (flyball_lint::IgnoresReplicas<'a>,)) -> *mut (&'a dyn Fn(&str, &str, &str) -> bool,) { v } };
 const _: fn(&flyball_explain::Bundle, &mut [flyball_explain::Report]) = flyball_lint::add_findings;
 const _: fn(&[String], &[flyball_lint::Group<'_>], flyball_lint::Read<'_>, &flyball_lint::Config, flyball_lint::IgnoresReplicas<'_>) -> flyball_lint::Report = flyball_lint::lint_deployed;
+// New in 6cb816d3

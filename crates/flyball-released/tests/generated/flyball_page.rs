@@ -15,3 +15,4 @@ const _: fn(&str, serde_json::Value) -> std::result::Result<flyball_page::Respon
 const _: fn(&str) -> std::result::Result<String, String> = flyball_page::scenario_data;
 const _: () = { fn f() -> impl Iterator<Item = (&'static str, &'static str)> { flyball_page::scenarios() } };
 // New in bb5ceff8
+// New in 6cb816d3

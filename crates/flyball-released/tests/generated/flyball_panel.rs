@@ -29,3 +29,4 @@ use flyball_panel::scenarios as _;
 const _: () = { async fn f(a0: tokio::net::TcpListener, a1: flyball_panel::Sights, a2: &flyball_panel::Options) -> std::io::Result<()> { flyball_panel::serve_with(a0, a1, a2).await } };
 const _: () = { fn f(a0: tokio::net::TcpListener, a1: flyball_panel::Sights, a2: &flyball_panel::Options) -> impl Send { flyball_panel::serve_with(a0, a1, a2) } }; // Send
 // New in bb5ceff8
+// New in 6cb816d3

@@ -685,3 +685,17 @@ use flyball_plane::manifest::resolve::read::removed_version as _;
 use flyball_plane::manifest::resolve::read::values as _;
 use flyball_plane::manifest::resolve::read::why_incomplete as _;
 const _: () = { fn f(v: flyball_plane::manifest::target::SimilarNames) -> flyball_manifest::target::SimilarNames { v } };
+// New in 6cb816d3
+use flyball_plane::manifest::internal as _;
+const _: () = { fn f(v: &flyball_plane::manifest::internal::Activation) { match v { flyball_plane::manifest::internal::Activation { field: a0, milli: a1 } => { let t = (a0, a1); let _: (&&'static str, &i64) = t; } } } };
+const _: fn(&serde_json::Value) -> Option<flyball_plane::manifest::internal::Activation> = <flyball_plane::manifest::internal::Activation>::of;
+const _: () = { fn f(v: flyball_plane::manifest::internal::Activation) -> impl Clone + Copy + Send + Sync + std::fmt::Debug { v } };
+const _: () = { fn f(v: &flyball_plane::manifest::internal::AdapterConfig) { match v { flyball_plane::manifest::internal::AdapterConfig { .. } => {} } } };
+const _: fn(&[u8]) -> std::result::Result<flyball_plane::manifest::internal::AdapterConfig, flyball_api::InputError> = <flyball_plane::manifest::internal::AdapterConfig>::read;
+const _: fn(&mut flyball_plane::manifest::internal::AdapterConfig, &[u8]) -> std::result::Result<(), flyball_api::InputError> = <flyball_plane::manifest::internal::AdapterConfig>::read_series_names;
+const _: fn(&flyball_plane::manifest::internal::AdapterConfig, &[flyball_api::autoscaling::v2::HorizontalPodAutoscaler], &str) -> flyball_plane::manifest::internal::Translation = <flyball_plane::manifest::internal::AdapterConfig>::translate;
+const _: () = { fn f(v: flyball_plane::manifest::internal::AdapterConfig) -> impl Send + Sync + std::fmt::Debug { v } };
+const _: () = { fn f<'de>(v: flyball_plane::manifest::internal::AdapterConfig) -> impl serde::Deserialize<'de> { v } };
+const _: () = { fn f(v: &flyball_plane::manifest::internal::Translation) { match v { flyball_plane::manifest::internal::Translation { sources: a0, failures: a1, notes: a2 } => { let t = (a0, a1, a2); let _: (&std::collections::BTreeMap<(String, String), serde_json::Value>, &Vec<String>, &std::collections::BTreeSet<String>) = t; } } } };
+const _: () = { fn f(v: flyball_plane::manifest::internal::Translation) -> impl Default + Send + Sync + std::fmt::Debug { v } };
+const _: () = { fn f<'v>(a0: &'v serde_json::Value, a1: &str) -> Option<&'v serde_json::Value> { flyball_plane::manifest::internal::nested(a0, a1) } };

@@ -115,3 +115,4 @@ const _: () = { fn f(v: flyball_trace::journal::Writer) -> impl Send + Sync + st
 // New in bb5ceff8
 const _: fn(&flyball_trace::Inputs) -> Option<i32> = <flyball_trace::Inputs>::safe_replicas;
 const _: fn(flyball_trace::Inputs, Option<i32>) -> flyball_trace::Inputs = <flyball_trace::Inputs>::with_safe_replicas;
+// New in 6cb816d3

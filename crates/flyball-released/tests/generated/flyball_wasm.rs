@@ -8,3 +8,4 @@ const _: extern "C" fn() -> usize = flyball_wasm::simulate;
 // New in c36b3652
 const _: extern "C" fn() -> usize = flyball_wasm::respond;
 // New in bb5ceff8
+// New in 6cb816d3

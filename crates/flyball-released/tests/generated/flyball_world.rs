@@ -301,3 +301,4 @@ const _: () = { fn f(v: &flyball_world::view::Write) { use flyball_world::view::
 const _: () = { fn f(v: flyball_world::view::Write) -> impl Clone + PartialEq + Send + Sync + std::fmt::Debug { v } };
 // New in c36b3652
 // New in bb5ceff8
+// New in 6cb816d3
