@@ -290,7 +290,11 @@ impl Judge<'_> {
             .iter()
             .any(|it| !it.is_resource() && it.why_fixed().is_none())
         {
-            notes.push("Its metric is assumed not to depend on the number of pods. The length of a queue does.".to_owned());
+            notes.push(
+                "Its metric is assumed not to depend on the number of pods. The length of a \
+                 queue does."
+                    .to_owned(),
+            );
         }
 
         notes
@@ -311,9 +315,24 @@ impl Judge<'_> {
         let is_summed =
             cpu.is_some_and(|it| it.container.is_empty()) && today.pod.summed_limits() > 1;
         let notes = [
-            (!reasons.is_empty()).then(|| format!("Overload may be higher than shown if {}.", reasons.join(", or if "))),
-            cpu.and_then(|it| self.past.idle(it)).map(|_| format!("The record does not show what a pod uses without load. Up to {IDLE_PERCENT}% of its CPU request is assumed; if it is more, a higher maximum costs more than shown.")),
-            is_summed.then(|| "The CPU limits of its containers are added up, so one of them may be near its own limit sooner.".to_owned()),
+            (!reasons.is_empty()).then(|| {
+                format!(
+                    "Overload may be higher than shown if {}.",
+                    reasons.join(", or if ")
+                )
+            }),
+            cpu.and_then(|it| self.past.idle(it)).map(|_| {
+                format!(
+                    "The record does not show what a pod uses without load. Up to {IDLE_PERCENT}% \
+                     of its CPU request is assumed; if it is more, a higher maximum costs more \
+                     than shown."
+                )
+            }),
+            is_summed.then(|| {
+                "The CPU limits of its containers are added up, so one of them may be near \
+                 its own limit sooner."
+                    .to_owned()
+            }),
         ];
         notes.into_iter().flatten().collect()
     }

@@ -172,45 +172,54 @@ impl fmt::Display for Limit {
         match self {
             Self::NotShorter(period) => write!(
                 f,
-                "the sync period gains nothing, because the built-in controller syncs every {} s anyway",
+                "the sync period gains nothing, because the built-in controller syncs \
+                 every {} s anyway",
                 period.whole_seconds()
             ),
             Self::NoScaleUp => f.write_str(
-                "the sync period gains nothing, because --assist only speeds up scaling up, which is disabled",
+                "the sync period gains nothing, because --assist only speeds up scaling \
+                 up, which is disabled",
             ),
             Self::StrictScaleUp => f.write_str(
-                "--assist=write leaves this autoscaler out, because its scale-up policies or window are stricter than the \
-                 default, and the built-in controller would not count Flyball's scaling actions",
+                "--assist=write leaves this autoscaler out, because its scale-up policies \
+                 or window are stricter than the default, and the built-in controller \
+                 would not count Flyball's scaling actions",
             ),
             Self::NoWake => f.write_str(
-                "--assist can't wake the built-in controller, because it does not sync when the spec of an autoscaler changes",
+                "--assist can't wake the built-in controller, because it does not sync \
+                 when the spec of an autoscaler changes",
             ),
             Self::NoRoomForMark => f.write_str(
-                "--assist can't wake the built-in controller, because the field that it would set is in use in every metric",
+                "--assist can't wake the built-in controller, because the field that it \
+                 would set is in use in every metric",
             ),
             Self::VisibleToArgoCd => f.write_str(
-                "--assist does not wake the built-in controller, because Argo CD would see the change of this autoscaler, and \
-                 might sync its whole application",
+                "--assist does not wake the built-in controller, because Argo CD would \
+                 see the change of this autoscaler, and might sync its whole application",
             ),
             Self::Unanswered => f.write_str(
-                "--assist leaves this autoscaler alone for an hour, because the built-in controller did not sync it soon after \
-                 three wakes in a row",
+                "--assist leaves this autoscaler alone for an hour, because the built-in \
+                 controller did not sync it soon after three wakes in a row",
             ),
             Self::ResourcesAlone => f.write_str(
-                "the sync period gains little or nothing, because metrics-server measures CPU and memory only every 15 to 60 s",
+                "the sync period gains little or nothing, because metrics-server measures \
+                 CPU and memory only every 15 to 60 s",
             ),
             Self::ReadsHideLag => f.write_str(
-                "more frequent reads hide the lag of a Kafka trigger with excludePersistentLag, so assist mode and a shadow leave \
-                 this autoscaler alone",
+                "more frequent reads hide the lag of a Kafka trigger with \
+                 excludePersistentLag, so assist mode and a shadow leave this autoscaler \
+                 alone",
             ),
             Self::Undone(pause) => write!(
                 f,
-                "--assist makes no early scale-up for {} minutes, because the last one was undone",
+                "--assist makes no early scale-up for {} minutes, because the last one \
+                 was undone",
                 pause.whole_seconds() / 60
             ),
             Self::Cached(period) | Self::CachedLag(period) => write!(
                 f,
-                "the sync period gains little or nothing, because with useCachedMetrics KEDA has a new value only every {} s",
+                "the sync period gains little or nothing, because with useCachedMetrics \
+                 KEDA has a new value only every {} s",
                 period.whole_seconds()
             ),
         }

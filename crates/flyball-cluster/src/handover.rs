@@ -201,7 +201,8 @@ impl<'a> Handover<'a> {
         is_outdated(old).then(|| Done {
             line: format!("{} is not handed over", self.id(self.from)),
             warning: Some(format!(
-                "it scales nothing, because an HPA with a newer spec had replaced it; `kubectl delete fhpa {} -n {}` removes it",
+                "it scales nothing, because an HPA with a newer spec had replaced it; \
+                 `kubectl delete fhpa {} -n {}` removes it",
                 self.name, self.namespace
             )),
         })

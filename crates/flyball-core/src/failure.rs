@@ -87,18 +87,23 @@ impl MetricFailure {
             Failure::NoPods => {
                 f.write_str("no pods returned by selector while calculating replica count")
             }
-            Failure::NoSamples => f.write_str(
-                "did not receive metrics for targeted pods (pods might be unready)",
-            ),
+            Failure::NoSamples => {
+                f.write_str("did not receive metrics for targeted pods (pods might be unready)")
+            }
             Failure::NoRequests => f.write_str("no metrics returned matched known pods"),
             Failure::Request(problem) => write!(f, "{problem}"),
             Failure::NoReadyPods => f.write_str(
-                "unable to calculate ready pods: no pods returned by selector while calculating replica count",
+                "unable to calculate ready pods: no pods returned by selector while \
+                 calculating replica count",
             ),
             Failure::NoTarget => self.write_no_target(f),
             Failure::Negative => f.write_str("the metric is negative"),
             Failure::UnknownSource => {
-                write!(f, "unknown metric source type {:?}", self.metric.type_name())
+                write!(
+                    f,
+                    "unknown metric source type {:?}",
+                    self.metric.type_name()
+                )
             }
         }
     }
@@ -130,14 +135,17 @@ impl MetricFailure {
     fn write_no_target(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self.metric.source {
             Source::Object { .. } => {
-                "invalid object metric source: neither a value target nor an average value target was set"
+                "invalid object metric source: neither a value target nor an average \
+                 value target was set"
             }
             Source::External { .. } => {
-                "invalid external metric source: neither a value target nor an average value target was set"
+                "invalid external metric source: neither a value target nor an average \
+                 value target was set"
             }
             Source::Pods { .. } => "invalid pods metric source: no average value target was set",
             _ => {
-                "invalid resource metric source: neither an average utilization target nor an average value (usage) target was set"
+                "invalid resource metric source: neither an average utilization target \
+                 nor an average value (usage) target was set"
             }
         })
     }

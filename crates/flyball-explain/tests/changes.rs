@@ -73,16 +73,33 @@ impl World {
         let metadata = |number: i64| json!({"name": format!("web-{number}"), "namespace": "ns", "labels": {"app": "web"}});
         let pods = (0..self.replicas).map(|number| {
             json!({
-                "apiVersion": "v1", "kind": "Pod", "metadata": metadata(number),
-                "spec": {"containers": [{"name": "app", "resources": {"requests": {"cpu": "1"}}}]},
-                "status": {"phase": "Running", "startTime": "2026-01-01T00:00:00Z",
-                    "conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": "2026-01-01T00:00:09Z"}]},
+                "apiVersion": "v1",
+                "kind": "Pod",
+                "metadata": metadata(number),
+                "spec": {
+                    "containers": [{"name": "app", "resources": {"requests": {"cpu": "1"}}}],
+                },
+                "status": {
+                    "phase": "Running",
+                    "startTime": "2026-01-01T00:00:00Z",
+                    "conditions": [
+                        {
+                            "type": "Ready",
+                            "status": "True",
+                            "lastTransitionTime": "2026-01-01T00:00:09Z",
+                        },
+                    ],
+                },
             })
         });
         let samples = (self.silent..self.replicas).map(|number| {
             json!({
-                "metadata": metadata(number), "timestamp": "2027-01-15T07:59:50Z", "window": "15s",
-                "containers": [{"name": "app", "usage": {"cpu": format!("{}m", self.percent * 10)}}],
+                "metadata": metadata(number),
+                "timestamp": "2027-01-15T07:59:50Z",
+                "window": "15s",
+                "containers": [
+                    {"name": "app", "usage": {"cpu": format!("{}m", self.percent * 10)}},
+                ],
             })
         });
         let list =

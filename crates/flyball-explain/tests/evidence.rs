@@ -54,12 +54,32 @@ fn with_pods(hpa: Value, replicas: i32, percent: i32) -> Vec<Value> {
     let target = json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web", "namespace": "shop"},
         "spec": {"replicas": replicas, "selector": {"matchLabels": {"app": "web"}}}, "status": {"replicas": replicas}});
     let pods = (0..replicas).flat_map(|number| {
-        let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": metadata(number),
-            "spec": {"containers": [{"name": "app", "resources": {"requests": {"cpu": "100m"}}}]},
-            "status": {"phase": "Running", "startTime": "2027-01-15T07:00:00Z",
-                "conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": "2027-01-15T07:00:09Z"}]}});
-        let usage = json!({"kind": "PodMetrics", "metadata": metadata(number), "timestamp": "2027-01-15T08:00:00Z", "window": "15s",
-            "containers": [{"name": "app", "usage": {"cpu": format!("{percent}m")}}]});
+        let pod = json!({
+            "apiVersion": "v1",
+            "kind": "Pod",
+            "metadata": metadata(number),
+            "spec": {
+                "containers": [{"name": "app", "resources": {"requests": {"cpu": "100m"}}}],
+            },
+            "status": {
+                "phase": "Running",
+                "startTime": "2027-01-15T07:00:00Z",
+                "conditions": [
+                    {
+                        "type": "Ready",
+                        "status": "True",
+                        "lastTransitionTime": "2027-01-15T07:00:09Z",
+                    },
+                ],
+            },
+        });
+        let usage = json!({
+            "kind": "PodMetrics",
+            "metadata": metadata(number),
+            "timestamp": "2027-01-15T08:00:00Z",
+            "window": "15s",
+            "containers": [{"name": "app", "usage": {"cpu": format!("{percent}m")}}],
+        });
         [pod, usage]
     });
     [hpa, target].into_iter().chain(pods).collect()

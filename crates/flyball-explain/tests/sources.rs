@@ -11,8 +11,13 @@ use serde_json::{Value, json};
 /// Two metrics that differ only in their selector.
 fn autoscaler(status: &Value) -> Value {
     let metrics = ["orders", "refunds"].map(|queue| {
-        json!({"type": "External", "external": {"metric": {"name": "waiting", "selector": {"matchLabels": {"queue": queue}}},
-            "target": {"type": "AverageValue", "averageValue": "10"}}})
+        json!({
+            "type": "External",
+            "external": {
+                "metric": {"name": "waiting", "selector": {"matchLabels": {"queue": queue}}},
+                "target": {"type": "AverageValue", "averageValue": "10"},
+            },
+        })
     });
     json!({"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler", "metadata": {"name": "web", "namespace": "shop"},
         "spec": {"scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}, "maxReplicas": 9, "metrics": metrics},

@@ -6,9 +6,11 @@ use crate::RULES;
 
 /// The page in Markdown.
 fn page() -> String {
-    let mut text = "<!-- Written by `cargo xtask gen`. -->\n\n# Rules of `flyball lint`\n\nThe examples show only the lines that matter. A document \
-        without `kind` is a HorizontalPodAutoscaler.\n\n| rule | severity | finds |\n|---|---|---|\n"
-        .to_owned();
+    let mut text =
+        "<!-- Written by `cargo xtask gen`. -->\n\n# Rules of `flyball lint`\n\nThe examples \
+         show only the lines that matter. A document without `kind` is a \
+         HorizontalPodAutoscaler.\n\n| rule | severity | finds |\n|---|---|---|\n"
+            .to_owned();
     for rule in RULES {
         let _ = writeln!(
             text,

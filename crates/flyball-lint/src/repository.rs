@@ -124,9 +124,18 @@ impl FileContents {
             let kind = &one.kind;
             let name = one.name();
             match kind.as_str() {
-                "Template" => format!("{place}: this OpenShift Template is not checked; run `oc process --local -f FILE | flyball lint -`"),
-                "" => format!("{place}: the autoscaler in this file of another tool is not checked; run `flyball lint --live` after deploying it"),
-                _ => format!("{place}: the autoscaler that an operator makes of {kind}/{name} is not checked"),
+                "Template" => format!(
+                    "{place}: this OpenShift Template is not checked; run `oc process --local \
+                     -f FILE | flyball lint -`"
+                ),
+                "" => format!(
+                    "{place}: the autoscaler in this file of another tool is not checked; run \
+                     `flyball lint --live` after deploying it"
+                ),
+                _ => format!(
+                    "{place}: the autoscaler that an operator makes of {kind}/{name} is not \
+                     checked"
+                ),
             }
         });
 

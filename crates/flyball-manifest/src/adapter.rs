@@ -203,9 +203,10 @@ impl Translation {
             }
         } else {
             self.notes.insert(format!(
-                "{namespace}/{name} can read other namespaces, as its rule does. If it only needs series of {namespace}, set its \
-                 spec.confined to true. Otherwise set that in your own sources there, and then add {namespace} to the chart's \
-                 podMetrics.unconfined"
+                "{namespace}/{name} can read other namespaces, as its rule does. If it \
+                 only needs series of {namespace}, set its spec.confined to true. \
+                 Otherwise set that in your own sources there, and then add {namespace} to \
+                 the chart's podMetrics.unconfined"
             ));
         }
 

@@ -457,7 +457,8 @@ mod tests {
     #[test]
     fn a_field_has_the_position_of_its_name_and_a_missing_one_that_of_its_parent() {
         let node = read(concat!(
-            "# about\nfirst: 1\n---\nspec:\n  metrics:\n  - type: Pods\n    pods: {metric: {name: x}}\n",
+            "# about\nfirst: 1\n---\nspec:\n  metrics:\n  - type: Pods\n    pods: \
+             {metric: {name: x}}\n",
             "  labels:\n    a: x\n    a.b/c: y\n    a.b/c: z\n",
         ))
         .unwrap();

@@ -102,7 +102,8 @@ impl Contents {
                 Err(NotRead::Template(_)) => {
                     let line = document.start.line;
                     contents.notes.push(format!(
-                        "{file}:{line}: skipped, because it is a template: render it first, for example with `helm template . > all.yaml`"
+                        "{file}:{line}: skipped, because it is a template: render it \
+                         first, for example with `helm template . > all.yaml`"
                     ));
                 }
                 Err(NotRead::Invalid(problem)) => contents.problems.push(unreadable(problem)),

@@ -187,8 +187,12 @@ impl Resolved {
             let used = &objects[*used];
             (copy.value["spec"] != used.value["spec"]).then(|| {
                 format!(
-                    "{}: {}/{} is left out, because {} has one with the same name; name single files to choose",
-                    copy.file, copy.kind, copy.name(), used.file
+                    "{}: {}/{} is left out, because {} has one with the same name; name \
+                     single files to choose",
+                    copy.file,
+                    copy.kind,
+                    copy.name(),
+                    used.file
                 )
             })
         });
@@ -243,7 +247,10 @@ impl Resolved {
                     object::set_meta(one, "namespace", namespace);
                     let kind = one["kind"].as_str().unwrap_or_default();
                     let name = object::name(one);
-                    notes.push(format!("{kind}/{name} has no namespace: assuming that it is applied in {namespace}, like its target"));
+                    notes.push(format!(
+                        "{kind}/{name} has no namespace: assuming that it is applied in \
+                         {namespace}, like its target"
+                    ));
                 }
             }
         }

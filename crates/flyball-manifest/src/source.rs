@@ -65,7 +65,8 @@ pub fn problems(node: &Node) -> Vec<Problem> {
     };
     let unknown = unknown.iter().map(|field| {
         let message = format!("unknown field {field:?}");
-        let advice = "remove it, or correct its name: `kubectl explain metricsources --recursive` lists the fields";
+        let advice = "remove it, or correct its name: `kubectl explain metricsources --recursive` \
+            lists the fields";
         found.problem(field, Fault::UnknownField, message, advice.to_owned())
     });
 

@@ -75,7 +75,8 @@ pub(super) fn convert(
     let spec = object::child(&mut object, "spec");
     if !has_period && spec.remove(PERIOD).is_some() {
         losses.push(format!(
-            "spec.{PERIOD} is left out, because it needs the feature gate HPAConfigurableSyncPeriod in {}",
+            "spec.{PERIOD} is left out, because it needs the feature gate \
+             HPAConfigurableSyncPeriod in {}",
             target.api_version()
         ));
     }
@@ -187,12 +188,19 @@ fn changed_metrics(
         losses.push(if is_gone {
             format!("spec.metrics[{index}] is lost: {V1} can only have one cpu utilization")
         } else {
-            format!("spec.metrics[{index}].target changes its type or value if you convert it back: {V1} derives the type from the values")
+            format!(
+                "spec.metrics[{index}].target changes its type or value if you convert it \
+                 back: {V1} derives the type from the values"
+            )
         });
     }
 
     if losses.len() < 2 && after.len() == before.len() && after != *before {
-        losses.push("the order of spec.metrics changes if you convert it back: the cpu utilization is then the last".to_owned());
+        losses.push(
+            "the order of spec.metrics changes if you convert it back: the cpu utilization is \
+             then the last"
+                .to_owned(),
+        );
     }
     losses
 }

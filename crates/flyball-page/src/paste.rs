@@ -71,7 +71,8 @@ pub(crate) fn explain(Question { file }: &Question) -> PasteResponse {
     if names.len() > AUTOSCALERS_MAX {
         names.truncate(AUTOSCALERS_MAX);
         answer.notes.push(format!(
-            "only the first {AUTOSCALERS_MAX} autoscalers are explained; flyball explain -f has no limit"
+            "only the first {AUTOSCALERS_MAX} autoscalers are explained; flyball explain \
+             -f has no limit"
         ));
     }
 

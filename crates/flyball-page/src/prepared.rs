@@ -121,8 +121,10 @@ fn read(text: &str) -> Result<Document, Vec<Trouble>> {
 fn small_world(scenario: &Scenario) -> Result<World, InputError> {
     if scenario.workloads.len() > WORKLOADS_MAX || scenario.load_days() > LOAD_DAYS_MAX {
         return Err(format!(
-            "the web UI takes up to {WORKLOADS_MAX} workloads, and {LOAD_DAYS_MAX} days of all loads together: use flyball simulate"
-        ).into());
+            "the web UI takes up to {WORKLOADS_MAX} workloads, and {LOAD_DAYS_MAX} days \
+             of all loads together: use flyball simulate"
+        )
+        .into());
     }
     scenario.world().map_err(InputError::new)
 }

@@ -128,8 +128,10 @@ fn runs(seconds: flyball_sim::Second) -> Result<usize, InputError> {
     if runs < RUNS_MIN {
         let most = SECONDS_MAX / RUNS_MIN / 60;
         return Err(format!(
-            "a search with more than {most} simulated minutes takes too long: shorten duration, or use flyball tune"
-        ).into());
+            "a search with more than {most} simulated minutes takes too long: shorten \
+             duration, or use flyball tune"
+        )
+        .into());
     }
     Ok(runs.min(RUNS_MAX))
 }

@@ -394,7 +394,12 @@ fn group_version(group: &str, version: &str) -> String {
 fn group_fields(group: &str, versions: &[(String, Vec<Resource>)]) -> Value {
     let list: Vec<Value> = versions
         .iter()
-        .map(|(version, _)| json!({"groupVersion": group_version(group, version), "version": version}))
+        .map(|(version, _)| {
+            json!({
+                "groupVersion": group_version(group, version),
+                "version": version,
+            })
+        })
         .collect();
     json!({"name": group, "versions": list, "preferredVersion": list.first()})
 }
@@ -456,7 +461,11 @@ fn aggregated(resource: &Resource) -> Value {
             .subresources
             .iter()
             .map(|(name, response)| {
-                json!({"subresource": name, "responseKind": response.to_json(), "verbs": SUBRESOURCE_VERBS})
+                json!({
+                    "subresource": name,
+                    "responseKind": response.to_json(),
+                    "verbs": SUBRESOURCE_VERBS,
+                })
             })
             .collect();
         entry["subresources"] = list.into();

@@ -167,7 +167,11 @@ impl Refusal {
     ) -> Self {
         let mut refusal = Self::plain(StatusCode::CONFLICT, "Conflict", message);
         let causes = conflicts.map(|(message, field)| {
-            json!({"reason": "FieldManagerConflict", "message": message, "field": field})
+            json!({
+                "reason": "FieldManagerConflict",
+                "message": message,
+                "field": field,
+            })
         });
         let causes = Value::Array(causes.collect());
         refusal.details = Some(Map::from_iter([("causes".to_owned(), causes)]));
@@ -191,7 +195,13 @@ impl Refusal {
         }
         let causes: Vec<Value> = seen
             .iter()
-            .map(|error| json!({"reason": error.kind.cause(), "message": error.body(), "field": error.field}))
+            .map(|error| {
+                json!({
+                    "reason": error.kind.cause(),
+                    "message": error.body(),
+                    "field": error.field,
+                })
+            })
             .collect();
 
         let mut refusal = Self::about(

@@ -127,23 +127,67 @@ impl Telemetry {
             registry: Registry::new(),
             clock,
             requests: IntCounterVec::new(
-                options("request_total", "[STABLE] Counter of apiserver requests broken out for each verb, dry run value, group, version, resource, scope, component, and HTTP response code."),
-                &["verb", "dry_run", "group", "version", "resource", "subresource", "scope", "component", "code"],
+                options(
+                    "request_total",
+                    "[STABLE] Counter of apiserver requests broken out for each verb, dry run \
+                     value, group, version, resource, scope, component, and HTTP response \
+                     code.",
+                ),
+                &[
+                    "verb",
+                    "dry_run",
+                    "group",
+                    "version",
+                    "resource",
+                    "subresource",
+                    "scope",
+                    "component",
+                    "code",
+                ],
             )?,
             seconds: HistogramVec::new(
-                HistogramOpts::new("request_duration_seconds", "[STABLE] Response latency distribution in seconds for each verb, dry run value, group, version, resource, subresource, scope and component.")
-                    .subsystem(SUBSYSTEM)
-                    .buckets(SECONDS.to_vec()),
-                &["verb", "dry_run", "group", "version", "resource", "subresource", "scope", "component"],
+                HistogramOpts::new(
+                    "request_duration_seconds",
+                    "[STABLE] Response latency distribution in seconds for each verb, dry run \
+                     value, group, version, resource, subresource, scope and component.",
+                )
+                .subsystem(SUBSYSTEM)
+                .buckets(SECONDS.to_vec()),
+                &[
+                    "verb",
+                    "dry_run",
+                    "group",
+                    "version",
+                    "resource",
+                    "subresource",
+                    "scope",
+                    "component",
+                ],
             )?,
             reading: in_flight.with_label_values(&["readOnly"]),
             mutating: in_flight.with_label_values(&["mutating"]),
             long_running: IntGaugeVec::new(
-                options("longrunning_requests", "[STABLE] Gauge of all active long-running apiserver requests broken out by verb, group, version, resource, scope and component. Not all requests are tracked this way."),
-                &["verb", "group", "version", "resource", "subresource", "scope", "component"],
+                options(
+                    "longrunning_requests",
+                    "[STABLE] Gauge of all active long-running apiserver requests broken out \
+                     by verb, group, version, resource, scope and component. Not all requests \
+                     are tracked this way.",
+                ),
+                &[
+                    "verb",
+                    "group",
+                    "version",
+                    "resource",
+                    "subresource",
+                    "scope",
+                    "component",
+                ],
             )?,
             watch_events: IntCounterVec::new(
-                options("watch_events_total", "[BETA] Number of events sent in watch clients"),
+                options(
+                    "watch_events_total",
+                    "[BETA] Number of events sent in watch clients",
+                ),
                 &["group", "version", "resource"],
             )?,
         };

@@ -202,26 +202,32 @@ impl Cluster {
         };
 
         let why = match chart.objects(release) {
-// Such a chart is only ever deployed with values.
-Ok(objects) if !chart.options.has_values() && objects.iter().any(is_nameless) => {
-cluster.lacks_objects = true;
-format!("its autoscaler has no valid name. {}", advice())
-}
-Ok(objects) => {
-cluster.is_whole = true;
-cluster.add(objects);
-if let Some(template) = template.filter(|_| !cluster.has_autoscaler()) { cluster.note_turned_off(template, &advice()); }
-cluster.doubt_release();
-return cluster;
-}
-Err(error) => match &error {
-NotRendered::Failed { why, .. } if why.contains("missing in charts/ directory") => {
-"its dependencies are missing. Run `helm dependency build` first, which downloads them".to_owned()
-}
-NotRendered::Failed { why, .. } if !why.starts_with("it ") => format!("{error}. {}", advice()),
-_ => error.to_string(),
-},
-};
+            // Such a chart is only ever deployed with values.
+            Ok(objects) if !chart.options.has_values() && objects.iter().any(is_nameless) => {
+                cluster.lacks_objects = true;
+                format!("its autoscaler has no valid name. {}", advice())
+            }
+            Ok(objects) => {
+                cluster.is_whole = true;
+                cluster.add(objects);
+                if let Some(template) = template.filter(|_| !cluster.has_autoscaler()) {
+                    cluster.note_turned_off(template, &advice());
+                }
+                cluster.doubt_release();
+                return cluster;
+            }
+            Err(error) => match &error {
+                NotRendered::Failed { why, .. } if why.contains("missing in charts/ directory") => {
+                    "its dependencies are missing. Run `helm dependency build` first, which \
+                     downloads them"
+                        .to_owned()
+                }
+                NotRendered::Failed { why, .. } if !why.starts_with("it ") => {
+                    format!("{error}. {}", advice())
+                }
+                _ => error.to_string(),
+            },
+        };
 
         let note = format!("the chart {} was not checked: {why}", title(&cluster));
         cluster.lacks_objects |= template.is_some();

@@ -284,8 +284,15 @@ mod tests {
             ("bank", "c", "db"),
         ];
         let sources = sources.map(|(namespace, name, app)| {
-            let spec = json!({"pods": {"selector": {"matchLabels": {"app": app}}}, "metrics": [{"name": "load"}]});
-            from_value(json!({"metadata": {"namespace": namespace, "name": name}, "spec": spec})).unwrap()
+            let spec = json!({
+                "pods": {"selector": {"matchLabels": {"app": app}}},
+                "metrics": [{"name": "load"}],
+            });
+            from_value(json!({
+                "metadata": {"namespace": namespace, "name": name},
+                "spec": spec,
+            }))
+            .unwrap()
         });
         let metric = json!({"name": "load"});
         let pods = json!({"type": "Pods", "pods": {"metric": metric}});

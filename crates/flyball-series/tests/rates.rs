@@ -249,7 +249,10 @@ fn the_quantile_of_several_pods_is_that_of_all_their_observations() {
         let mut pod = Pod::new(json!({"histogram": "a", "quantile": 0.9}));
         let body = |at: i64| {
             let (fast, all) = (fast * at, (fast + slow) * at);
-            format!("a_bucket{{le=\"1\"}} {fast}\na_bucket{{le=\"2\"}} {all}\na_bucket{{le=\"+Inf\"}} {all}")
+            format!(
+                "a_bucket{{le=\"1\"}} {fast}\na_bucket{{le=\"2\"}} \
+                 {all}\na_bucket{{le=\"+Inf\"}} {all}"
+            )
         };
         pod.watch(0..9, body);
         pod.late((9, 9), &body(9)).unwrap()

@@ -264,7 +264,8 @@ impl Export {
         let step_ms = join::step(&self.measured.samples);
         if step_ms > COARSE_MS {
             notes.push(format!(
-                "note: {name}: peaks shorter than {} can't be seen in these samples, so the real overload may be higher",
+                "note: {name}: peaks shorter than {} can't be seen in these samples, so \
+                 the real overload may be higher",
                 join::span(step_ms)
             ));
         }

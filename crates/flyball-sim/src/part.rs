@@ -92,7 +92,11 @@ impl FromStr for Part {
             .and_then(|(index, of)| Some((read(index)?, read(of)?)))
             .filter(|(index, of)| index < of)
             .map(|(index, of)| Self { index, of })
-            .ok_or_else(|| "write the number of the part, from 0, and the number of parts: 0/4 is the first of four and 3/4 the last".to_owned())
+            .ok_or_else(|| {
+                "write the number of the part, from 0, and the number of parts: 0/4 is the \
+                 first of four and 3/4 the last"
+                    .to_owned()
+            })
     }
 }
 

@@ -63,11 +63,14 @@ impl Choice<'_> {
             (Some(Named::Arithmetic(_)), _) => None,
             (Some(Named::Release(minor)), _) => Some(minor),
             (Some(Named::Cluster), _) => Some(cluster.ok_or_else(|| {
-                let why = "--profile cluster needs the version of a cluster, and there is none to read: name the release, such as --profile 1.34";
+                let why = "--profile cluster needs the version of a cluster, and there is none to \
+                    read: name the release, such as --profile 1.34";
                 UsageError(why.to_owned())
             })?),
             (None, Some(text)) => release::minor_of(text).or_else(|| {
-                note(&format!("--kube-version {text} is no version of Kubernetes, so only charts get it"));
+                note(&format!(
+                    "--kube-version {text} is no version of Kubernetes, so only charts get it"
+                ));
                 cluster
             }),
             (None, None) => cluster,

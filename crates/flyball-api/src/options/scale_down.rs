@@ -58,8 +58,8 @@ pub(super) fn problem(spec: &HorizontalPodAutoscalerSpec) -> Option<Problem> {
     }
 
     (spec.min_replicas == Some(0)).then(|| {
-        let message = "with manage-scale-down the last pod stays, because the built-in controller would take 0 replicas for a \
-            manual pause";
+        let message = "with manage-scale-down the last pod stays, because the built-in controller \
+            would take 0 replicas for a manual pause";
         let advice = "set minReplicas to 1, or let KEDA scale to zero";
         Problem::new(MANAGE_SCALE_DOWN, message.to_owned(), advice.to_owned())
     })

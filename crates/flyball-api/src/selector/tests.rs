@@ -51,23 +51,63 @@ fn each_malformed_selector_has_the_error_of_upstream() {
                    alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is \
                    '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')";
     let rows = [
-        ("=", "found '=', expected: !, identifier, or 'end of string'".to_owned()),
-        ("a=b,", "found '', expected: identifier after ','".to_owned()),
-        ("a b", "unable to parse requirement: found 'b', expected: in, notin, =, ==, !=, gt, lt".to_owned()),
-        ("a=b c", "found 'c', expected: ',' or 'end of string'".to_owned()),
-        ("!", "unable to parse requirement: found '', expected: identifier".to_owned()),
-        ("!a=b", "found '=', expected: ',' or 'end of string'".to_owned()),
-        ("a=!", "unable to parse requirement: found '!', expected: identifier".to_owned()),
-        ("a in b", "unable to parse requirement: found 'b' expected: '('".to_owned()),
-        ("a in (b", "unable to parse requirement: found '', expected: ',' or ')'".to_owned()),
-        ("a in (b=", "unable to parse requirement: found '=', expected: ',' or ')'".to_owned()),
-        ("a in (=", "unable to parse requirement: found '=', expected: ',', ')' or identifier".to_owned()),
-        ("a in (b,=", "unable to parse requirement: found '=', expected: ',', or identifier".to_owned()),
-        ("_=b", format!("unable to parse requirement: <nil>: Invalid value: \"_\": {bad_key}")),
+        (
+            "=",
+            "found '=', expected: !, identifier, or 'end of string'".to_owned(),
+        ),
+        (
+            "a=b,",
+            "found '', expected: identifier after ','".to_owned(),
+        ),
+        (
+            "a b",
+            "unable to parse requirement: found 'b', expected: in, notin, =, ==, !=, gt, lt"
+                .to_owned(),
+        ),
+        (
+            "a=b c",
+            "found 'c', expected: ',' or 'end of string'".to_owned(),
+        ),
+        (
+            "!",
+            "unable to parse requirement: found '', expected: identifier".to_owned(),
+        ),
+        (
+            "!a=b",
+            "found '=', expected: ',' or 'end of string'".to_owned(),
+        ),
+        (
+            "a=!",
+            "unable to parse requirement: found '!', expected: identifier".to_owned(),
+        ),
+        (
+            "a in b",
+            "unable to parse requirement: found 'b' expected: '('".to_owned(),
+        ),
+        (
+            "a in (b",
+            "unable to parse requirement: found '', expected: ',' or ')'".to_owned(),
+        ),
+        (
+            "a in (b=",
+            "unable to parse requirement: found '=', expected: ',' or ')'".to_owned(),
+        ),
+        (
+            "a in (=",
+            "unable to parse requirement: found '=', expected: ',', ')' or identifier".to_owned(),
+        ),
+        (
+            "a in (b,=",
+            "unable to parse requirement: found '=', expected: ',', or identifier".to_owned(),
+        ),
+        (
+            "_=b",
+            format!("unable to parse requirement: <nil>: Invalid value: \"_\": {bad_key}"),
+        ),
         (
             "a>b",
-            "unable to parse requirement: values[0]: Invalid value: \"b\": for 'Gt', 'Lt' operators, the value must be \
-             an integer"
+            "unable to parse requirement: values[0]: Invalid value: \"b\": for 'Gt', 'Lt' \
+             operators, the value must be an integer"
                 .to_owned(),
         ),
     ];

@@ -41,7 +41,8 @@ impl Handover<'_> {
     fn tolerance_ends(&self, old: &Value, new: &Value) -> Option<String> {
         (copy::lacks_tolerances(new) && !copy::lacks_tolerances(old)).then(|| {
             format!(
-                "{} lacks the twin's tolerance, so that of the controller applies; before Kubernetes 1.35, the API server drops that field",
+                "{} lacks the twin's tolerance, so that of the controller applies; before \
+                 Kubernetes 1.35, the API server drops that field",
                 self.id(self.to)
             )
         })
@@ -80,8 +81,12 @@ impl Handover<'_> {
 
     fn is_needless(&self, old: &Value) -> Option<String> {
         (self.to == Kind::Twin && copy::has_period_field(old)).then(|| {
-        format!("this cluster stores spec.syncPeriodSeconds, so {} needs no twin for its sync period alone", self.id(self.from))
-    })
+            format!(
+                "this cluster stores spec.syncPeriodSeconds, so {} needs no twin for its sync \
+                 period alone",
+                self.id(self.from)
+            )
+        })
     }
 
     /// This is no reason to refuse, because `helm uninstall` must be able to hand all twins back.
@@ -93,7 +98,8 @@ impl Handover<'_> {
             .collect();
         (self.to == Kind::Native && !names.is_empty()).then(|| {
             format!(
-                "{} has options that the built-in controller ignores, so it may change the replicas at once: {}",
+                "{} has options that the built-in controller ignores, so it may change \
+                 the replicas at once: {}",
                 self.id(self.to),
                 names.join(", "),
             )

@@ -242,7 +242,8 @@ mod tests {
     #[test]
     fn a_body_that_uses_another_is_merged_over_it() {
         let file = parse(
-            "about: a\nbodies: {x: {a: 1, b: {c: 2, d: 3}}}\nscripts: [{name: n, steps: [{do: POST /, body: {use: x, b: {c: 4, d: ~}}}]}]",
+            "about: a\nbodies: {x: {a: 1, b: {c: 2, d: 3}}}\nscripts: [{name: n, steps: \
+             [{do: POST /, body: {use: x, b: {c: 4, d: ~}}}]}]",
         )
         .unwrap();
         assert_eq!(

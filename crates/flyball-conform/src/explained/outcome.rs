@@ -18,7 +18,12 @@ pub(super) fn summary(situation: &Situation, inputs: &Inputs, verdict: &Verdict)
     let status =
         flyball_bridge::raise::status(&outcome.status, &situation.hpa.spec, &situation.hpa.status);
     let conditions = status.conditions.iter().map(|one| {
-        json!({"type": one.r#type, "status": one.status, "reason": one.reason, "message": one.message})
+        json!({
+            "type": one.r#type,
+            "status": one.status,
+            "reason": one.reason,
+            "message": one.message,
+        })
     });
     let emitted = outcome.effects.iter().filter_map(|effect| match effect {
         Effect::Emit(event) => Some(event),

@@ -296,7 +296,11 @@ impl Writer<'_> {
             self.name()
         );
         let body = self.dice.chance(6).then(|| {
-            json!({"kind": "DeleteOptions", "apiVersion": "v1", "preconditions": {"uid": "{uid}"}})
+            json!({
+                "kind": "DeleteOptions",
+                "apiVersion": "v1",
+                "preconditions": {"uid": "{uid}"},
+            })
         });
         Self::asked("DELETE", &path, body)
     }
@@ -322,7 +326,8 @@ mod tests {
     #[test]
     fn a_seed_and_a_number_give_the_same_script_each_time() {
         let kinds: Vec<Kind> = serde_saphyr::from_str(
-            "[{kind: ConfigMap, api: v1, plural: configmaps, object: {data: {k: v}}, change: {data: {k: w}}}]",
+            "[{kind: ConfigMap, api: v1, plural: configmaps, object: {data: {k: v}}, \
+             change: {data: {k: w}}}]",
         )
         .unwrap();
         let text = |seed, number| format!("{:?}", script(&kinds, seed, number).script);

@@ -253,7 +253,14 @@ fn external_metrics(state: &State, metric: &str) -> Result<Value, Refusal> {
     let timestamp = instant::text(state.nominal_s());
     let items: Vec<Value> = values
         .iter()
-        .map(|value| json!({"metricName": metric, "metricLabels": {}, "timestamp": timestamp, "value": value.milli()}))
+        .map(|value| {
+            json!({
+                "metricName": metric,
+                "metricLabels": {},
+                "timestamp": timestamp,
+                "value": value.milli(),
+            })
+        })
         .collect();
     let api = "external.metrics.k8s.io/v1beta1";
     Ok(

@@ -167,31 +167,43 @@ fn generic(code: StatusCode, method: &Method, asked: Asked<'_>, body: &Bytes) ->
     let text = if text.is_empty() { "unknown" } else { text };
 
     let (reason, message) = match code.as_u16() {
-        400 => ("BadRequest", "the server rejected our request for an unknown reason".to_owned()),
-        401 => {
-            ("Unauthorized", "the server has asked for the client to provide credentials".to_owned())
-        }
+        400 => (
+            "BadRequest",
+            "the server rejected our request for an unknown reason".to_owned(),
+        ),
+        401 => (
+            "Unauthorized",
+            "the server has asked for the client to provide credentials".to_owned(),
+        ),
         403 => ("Forbidden", text.to_owned()),
-        404 => ("NotFound", "the server could not find the requested resource".to_owned()),
+        404 => (
+            "NotFound",
+            "the server could not find the requested resource".to_owned(),
+        ),
         405 => (
             "MethodNotAllowed",
             "the server does not allow this method on the requested resource".to_owned(),
         ),
         406 => (
             "NotAcceptable",
-            "the server was unable to respond with a content type that the client supports".to_owned(),
+            "the server was unable to respond with a content type that the client \
+             supports"
+                .to_owned(),
         ),
         409 if *method == Method::POST => {
             ("AlreadyExists", "the server reported a conflict".to_owned())
         }
         409 => ("Conflict", "the server reported a conflict".to_owned()),
         415 => ("UnsupportedMediaType", text.to_owned()),
-        422 => {
-            ("Invalid", "the server rejected our request due to an error in our request".to_owned())
-        }
+        422 => (
+            "Invalid",
+            "the server rejected our request due to an error in our request".to_owned(),
+        ),
         429 => (
             "TooManyRequests",
-            "the server has received too many requests and has asked us to try again later".to_owned(),
+            "the server has received too many requests and has asked us to try again \
+             later"
+                .to_owned(),
         ),
         503 => (
             "ServiceUnavailable",
@@ -199,7 +211,8 @@ fn generic(code: StatusCode, method: &Method, asked: Asked<'_>, body: &Bytes) ->
         ),
         504 => (
             "Timeout",
-            "the server was unable to return a response in the time allotted, but may still be processing the request"
+            "the server was unable to return a response in the time allotted, but may \
+             still be processing the request"
                 .to_owned(),
         ),
         500.. => (
@@ -208,7 +221,10 @@ fn generic(code: StatusCode, method: &Method, asked: Asked<'_>, body: &Bytes) ->
         ),
         other => (
             "",
-            format!("the server responded with the status code {other} but did not return more information"),
+            format!(
+                "the server responded with the status code {other} but did not return more \
+                 information"
+            ),
         ),
     };
 

@@ -88,12 +88,13 @@ impl Lateness {
 fn cause(limit: Option<RateLimit>) -> String {
     match limit {
         Some(limit) => format!(
-            "its requests wait for Flyball's own rate limit; raise --{} (in the Helm chart: {})",
+            "its requests wait for Flyball's own rate limit; raise --{} (in the Helm \
+             chart: {})",
             limit.flag(),
             limit.chart_value()
         ),
-        None => "the controller has more work than its limits allow or an API is slow; `flyball capacity -A` prints the limits \
-                 that it needs"
+        None => "the controller has more work than its limits allow or an API is slow; `flyball \
+            capacity -A` prints the limits that it needs"
             .to_owned(),
     }
 }

@@ -49,7 +49,10 @@ impl QueueMetrics {
             |name: &str, help: &str| Opts::new(name, help).const_label("name", QUEUE_NAME);
 
         let metrics = Self {
-            depth: IntGauge::with_opts(options("workqueue_depth", "[ALPHA] Current depth of workqueue"))?,
+            depth: IntGauge::with_opts(options(
+                "workqueue_depth",
+                "[ALPHA] Current depth of workqueue",
+            ))?,
             adds: IntCounter::with_opts(options(
                 "workqueue_adds_total",
                 "[ALPHA] Total number of adds handled by workqueue",
@@ -60,7 +63,8 @@ impl QueueMetrics {
             ))?,
             queue_seconds: histogram(
                 "workqueue_queue_duration_seconds",
-                "[ALPHA] How long in seconds an item stays in workqueue before being requested.",
+                "[ALPHA] How long in seconds an item stays in workqueue before being \
+                 requested.",
             )?,
             work_seconds: histogram(
                 "workqueue_work_duration_seconds",
@@ -68,19 +72,22 @@ impl QueueMetrics {
             )?,
             unfinished_seconds: Gauge::with_opts(options(
                 "workqueue_unfinished_work_seconds",
-                "[ALPHA] How many seconds of work has done that is in progress and hasn't been observed by \
-                 work_duration. Large values indicate stuck threads. One can deduce the number of stuck threads \
-                 by observing the rate at which this increases.",
+                "[ALPHA] How many seconds of work has done that is in progress and hasn't \
+                 been observed by work_duration. Large values indicate stuck threads. One \
+                 can deduce the number of stuck threads by observing the rate at which \
+                 this increases.",
             ))?,
             longest_seconds: Gauge::with_opts(options(
                 "workqueue_longest_running_processor_seconds",
-                "[ALPHA] How many seconds has the longest running processor for workqueue been running.",
+                "[ALPHA] How many seconds has the longest running processor for workqueue \
+                 been running.",
             ))?,
             delay_ratio: HistogramVec::new(
                 HistogramOpts::new(
                     "horizontal_pod_autoscaler_controller_reconciliation_delay_ratio",
-                    "[ALPHA] Ratio of the observed to the requested delay between the end of one reconciliation \
-                     of an HPA and the start of its next periodic one.",
+                    "[ALPHA] Ratio of the observed to the requested delay between the end \
+                     of one reconciliation of an HPA and the start of its next periodic \
+                     one.",
                 )
                 .buckets(vec![1.0, 1.1, 1.25, 1.5, 2.0, 3.0, 5.0, 10.0]),
                 &["period_source"],
@@ -88,16 +95,18 @@ impl QueueMetrics {
             interval_ratio: Histogram::with_opts(
                 HistogramOpts::new(
                     "horizontal_pod_autoscaler_controller_sync_interval_ratio",
-                    "[ALPHA] Time between the ends of two reconciliations of an HPA, divided by its sync period. \
-                     Unlike the delay ratio, it includes the waits for responses.",
+                    "[ALPHA] Time between the ends of two reconciliations of an HPA, \
+                     divided by its sync period. Unlike the delay ratio, it includes the \
+                     waits for responses.",
                 )
                 .buckets(vec![1.05, 1.1, 1.25, 1.5, 2.0, 3.0, 5.0, 10.0]),
             )?,
             late_syncs: IntCounterVec::new(
                 Opts::new(
                     "horizontal_pod_autoscaler_controller_late_syncs_total",
-                    "[ALPHA] Number of syncs that were late by a quarter of their period and by at least a second. The label 'cause' \
-                     is the rate limit that they waited for, 'kube-api-qps' or 'adapter-qps', or else 'other'.",
+                    "[ALPHA] Number of syncs that were late by a quarter of their period \
+                     and by at least a second. The label 'cause' is the rate limit that \
+                     they waited for, 'kube-api-qps' or 'adapter-qps', or else 'other'.",
                 ),
                 &["cause"],
             )?,

@@ -102,7 +102,11 @@ impl World {
         for (number, name) in names.enumerate() {
             let metadata = json!({"name": format!("web-{number}")});
             let usage = json!({"cpu": format!("{}m", self.load / 2 / i64::from(self.replicas))});
-            items.push(json!({"metadata": metadata, "timestamp": "2001-09-09T00:00:00Z", "containers": [{"name": name, "usage": usage}]}));
+            items.push(json!({
+                "metadata": metadata,
+                "timestamp": "2001-09-09T00:00:00Z",
+                "containers": [{"name": name, "usage": usage}],
+            }));
             let container = json!({"name": name, "resources": {"requests": {"cpu": "1"}}});
             let time = "2001-01-01T00:00:00Z";
             let spec = json!({"containers": [container]});

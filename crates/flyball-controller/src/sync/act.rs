@@ -129,7 +129,8 @@ impl Actor {
                 Ok(Ok(latest)) => scale = latest,
                 Err(unanswered) => return failed(&unanswered),
                 Ok(Err(error)) => report.errors.push(format!(
-                    "error getting latest scale for {}/{namespace}/{} during conflict retry: {error}",
+                    "error getting latest scale for {}/{namespace}/{} during conflict \
+                     retry: {error}",
                     reference.kind, reference.name
                 )),
             }

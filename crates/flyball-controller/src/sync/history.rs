@@ -180,7 +180,8 @@ impl Keeper {
         let stored = lanes::without_seat(part.store_change(change)).await;
         stored.map_err(|why| {
             let message = format!(
-                "scaling goes on, but after a change of leader it may be earlier or faster than it should: {why}"
+                "scaling goes on, but after a change of leader it may be earlier or \
+                 faster than it should: {why}"
             );
             warning("FailedStoreHistory", message)
         })

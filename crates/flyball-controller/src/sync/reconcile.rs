@@ -197,8 +197,9 @@ impl Reconciler {
         let warning = Event {
             event_type: EventType::Warning,
             reason: "NotCompared".to_owned(),
-            message: "a shadow's reads would hide the lag of a Kafka trigger with excludePersistentLag; to compare this autoscaler, \
-                set useCachedMetrics on such triggers, and let the shadow list ScaledObjects"
+            message: "a shadow's reads would hide the lag of a Kafka trigger with \
+                excludePersistentLag; to compare this autoscaler, set useCachedMetrics on \
+                such triggers, and let the shadow list ScaledObjects"
                 .to_owned(),
         };
 

@@ -171,7 +171,8 @@ fn doctor_finds_a_period_that_gains_nothing_beside_the_built_in_controller() {
     cluster.apply(&manifest.to_string());
     assert_eq!(doctor(), Value::Null);
     cluster.ok(&format!(
-        "patch hpa mail --subresource=status --field-manager=kube-controller-manager --type=merge -p '{status}'"
+        "patch hpa mail --subresource=status --field-manager=kube-controller-manager \
+         --type=merge -p '{status}'"
     ));
     let fine = doctor();
     assert!(

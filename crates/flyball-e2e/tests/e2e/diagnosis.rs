@@ -164,7 +164,11 @@ fn lint_finds_keda_settings_that_defeat_their_purpose() {
         "no load adds a pod"
     ));
 
-    let disabled = formula.replace("advanced:", "advanced:\n    horizontalPodAutoscalerConfig: {behavior: {scaleDown: {selectPolicy: Disabled}}}");
+    let disabled = formula.replace(
+        "advanced:",
+        "advanced:\n    horizontalPodAutoscalerConfig: {behavior: {scaleDown: {selectPolicy: \
+         Disabled}}}",
+    );
     assert!(finds(
         &disabled.replace("minReplicaCount: 4", ""),
         "in spite of selectPolicy"

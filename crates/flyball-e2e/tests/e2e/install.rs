@@ -48,7 +48,10 @@ fn rendered(cluster: &Cluster, values: &[&str]) -> (Option<i32>, String, String)
 fn the_api_server_takes_every_mode_and_option() {
     let cluster = cluster();
     cluster.ok("apply -f prometheus-operator.yaml");
-    cluster.ok("wait --for=condition=Established crd/servicemonitors.monitoring.coreos.com crd/prometheusrules.monitoring.coreos.com");
+    cluster.ok(
+        "wait --for=condition=Established crd/servicemonitors.monitoring.coreos.com \
+         crd/prometheusrules.monitoring.coreos.com",
+    );
     let namespace = cluster.genuine_namespace().unwrap();
     let watched = format!("--set=mode=twin,watchNamespace={namespace}");
     for values in [

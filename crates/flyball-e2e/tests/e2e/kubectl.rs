@@ -21,14 +21,18 @@ fn program() -> &'static Path {
         let program = named.unwrap_or_else(|| workspace().join("target/tools/bin/kubectl"));
         assert!(
             program.exists(),
-            "kubectl is not at {}: `cargo xtask tools` installs it, FLYBALL_KUBECTL names another one",
+            "kubectl is not at {}: `cargo xtask tools` installs it, FLYBALL_KUBECTL names \
+             another one",
             program.display()
         );
         let ask = ["version", "--client", "--output", "json"];
         let (_, version, _) = process::run(Command::new(&program).args(ask));
         let version: Value = serde_json::from_str(&version).unwrap();
         let version = version["clientVersion"]["gitVersion"].as_str().unwrap();
-        assert!(version.starts_with(VERSION), "kubectl is {version}; the transcripts need {VERSION}x");
+        assert!(
+            version.starts_with(VERSION),
+            "kubectl is {version}; the transcripts need {VERSION}x"
+        );
         program
     })
 }

@@ -132,7 +132,12 @@ fn argo_cd_shows_the_health_of_a_twin_by_its_conditions() {
     ];
     let object = |conditions: &Vec<[&str; 3]>| {
         let conditions = conditions.iter().map(|[name, status, reason]| {
-            json!({"type": name, "status": status, "reason": reason, "message": reason})
+            json!({
+                "type": name,
+                "status": status,
+                "reason": reason,
+                "message": reason,
+            })
         });
         json!({"status": {"conditions": conditions.collect::<Value>()}})
     };

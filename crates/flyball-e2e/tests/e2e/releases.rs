@@ -49,8 +49,19 @@ fn bundle(minor: u8, last: &str, cpu: &str) -> Vec<Value> {
             json!({"name": format!("web-{number}"), "namespace": "shop", "labels": {"app": "web"}});
         let ready = json!({"type": "Ready", "status": "True", "lastTransitionTime": old});
         let status = json!({"phase": "Running", "startTime": old, "conditions": [ready]});
-        objects.push(json!({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": pod_spec(name), "status": status}));
-        samples.push(json!({"metadata": metadata, "timestamp": now, "window": "15s", "containers": [{"name": name, "usage": {"cpu": cpu}}]}));
+        objects.push(json!({
+            "apiVersion": "v1",
+            "kind": "Pod",
+            "metadata": metadata,
+            "spec": pod_spec(name),
+            "status": status,
+        }));
+        samples.push(json!({
+            "metadata": metadata,
+            "timestamp": now,
+            "window": "15s",
+            "containers": [{"name": name, "usage": {"cpu": cpu}}],
+        }));
     }
     objects.push(
         json!({"apiVersion": "metrics.k8s.io/v1beta1", "kind": "PodMetricsList", "items": samples}),

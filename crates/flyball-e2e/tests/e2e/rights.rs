@@ -181,10 +181,12 @@ impl<'a> Account<'a> {
         }
         let widgets = format!("widgets-{own}");
         cluster.ok(&format!(
-            "create clusterrole {widgets} --verb={to_widgets} --resource=widgets.shop.example.com/scale"
+            "create clusterrole {widgets} --verb={to_widgets} \
+             --resource=widgets.shop.example.com/scale"
         ));
         cluster.ok(&format!(
-            "create clusterrolebinding {widgets} --clusterrole={widgets} --serviceaccount={home}:{own}"
+            "create clusterrolebinding {widgets} --clusterrole={widgets} \
+             --serviceaccount={home}:{own}"
         ));
         roles.push(format!("clusterrole/{widgets}"));
         let token = cluster.ok(&format!("create token {own}"));

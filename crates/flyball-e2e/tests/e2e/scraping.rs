@@ -84,8 +84,19 @@ impl Scene {
         let ports = json!([{"name": "metrics", "containerPort": endpoints.port}]);
         let spec = json!({"hostNetwork": host_network, "containers": [{"name": "app", "image": "app", "ports": ports}]});
         let pods = endpoints.ips.iter().enumerate().map(|(number, ip)| {
-            let status = json!({"phase": "Running", "podIP": ip, "podIPs": [{"ip": ip}], "conditions": [{"type": "Ready", "status": "True"}]});
-            json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": format!("{name}-{number}"), "labels": labels}, "spec": spec, "status": status})
+            let status = json!({
+                "phase": "Running",
+                "podIP": ip,
+                "podIPs": [{"ip": ip}],
+                "conditions": [{"type": "Ready", "status": "True"}],
+            });
+            json!({
+                "apiVersion": "v1",
+                "kind": "Pod",
+                "metadata": {"name": format!("{name}-{number}"), "labels": labels},
+                "spec": spec,
+                "status": status,
+            })
         });
         let pods: Vec<_> = pods.collect();
         let template = json!({"metadata": {"labels": labels}, "spec": spec});

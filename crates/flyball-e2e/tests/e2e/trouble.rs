@@ -252,7 +252,10 @@ fn pods_that_stay_unready_are_a_problem_and_pods_that_start_are_none() {
     let cluster = Cluster::autoscaled();
     cluster.ok("create deployment shop --image=example/shop --replicas=0");
     cluster.ok("set resources deployment shop --requests=cpu=100m");
-    cluster.ok(r#"annotate deployment shop 'flyball.dev/odd-pods=[{"every": 2, "readySeconds": "never"}]'"#);
+    let never_ready = r#"[{"every": 2, "readySeconds": "never"}]"#;
+    cluster.ok(&format!(
+        "annotate deployment shop 'flyball.dev/odd-pods={never_ready}'"
+    ));
     cluster.ok("autoscale deployment shop --cpu=50% --min=4 --max=9");
     cluster.ok("scale deploy/shop --replicas=4");
     cluster.ok("wait deployment/shop --for=jsonpath={.status.readyReplicas}=2");
@@ -278,13 +281,35 @@ fn objects() -> Value {
     let owner = json!({"kind": "StatefulSet", "name": "web", "controller": true});
     let metadata = |number: usize| json!({"name": format!("web-{number}"), "namespace": "shop", "labels": labels, "creationTimestamp": "2026-03-02T10:00:00Z", "ownerReferences": [owner]});
     let pods = (0..3).map(|number| {
-        let ready = json!({"type": "Ready", "status": "True", "lastTransitionTime": "2026-03-02T10:00:10Z"});
-        let status = json!({"phase": "Running", "startTime": "2026-03-02T10:00:00Z", "conditions": [ready]});
-        json!({"apiVersion": "v1", "kind": "Pod", "metadata": metadata(number), "spec": {"containers": [container]}, "status": status})
+        let ready = json!({
+            "type": "Ready",
+            "status": "True",
+            "lastTransitionTime": "2026-03-02T10:00:10Z",
+        });
+        let status = json!({
+            "phase": "Running",
+            "startTime": "2026-03-02T10:00:00Z",
+            "conditions": [ready],
+        });
+        json!({
+            "apiVersion": "v1",
+            "kind": "Pod",
+            "metadata": metadata(number),
+            "spec": {"containers": [container]},
+            "status": status,
+        })
     });
-    let values = ["11.2s", "19s", "28.4s"].into_iter().enumerate().map(|(number, window)| {
-        json!({"metadata": metadata(number), "timestamp": "2026-03-02T10:09:50Z", "window": window, "containers": [{"name": "app", "usage": {"cpu": "400m"}}]})
-    });
+    let values = ["11.2s", "19s", "28.4s"]
+        .into_iter()
+        .enumerate()
+        .map(|(number, window)| {
+            json!({
+                "metadata": metadata(number),
+                "timestamp": "2026-03-02T10:09:50Z",
+                "window": window,
+                "containers": [{"name": "app", "usage": {"cpu": "400m"}}],
+            })
+        });
     let own = json!({"name": "web", "namespace": "shop"});
     json!({
         "hpa": {"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler", "metadata": own, "spec": {

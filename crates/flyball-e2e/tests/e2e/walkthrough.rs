@@ -76,5 +76,6 @@ fn the_walkthrough_of_the_kubernetes_documentation_works_as_written() {
     cluster.until_size("deploy php-apache", "php-apache", 1);
     let yaml = cluster.ok("get hpa php-apache -o yaml");
     assert!(yaml.contains("averageUtilization: 50"), "{yaml}");
-    cluster.ok("delete deployment.apps/php-apache service/php-apache horizontalpodautoscaler.autoscaling/php-apache");
+    cluster.ok("delete deployment.apps/php-apache service/php-apache \
+        horizontalpodautoscaler.autoscaling/php-apache");
 }

@@ -51,7 +51,13 @@ pub fn findings(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
 
     findings.extend(helped.into_iter().map(|(flag, number)| {
         let autoscalers = count(number, "autoscaler");
-        Finding::fine("assist", format!("The short sync period of {autoscalers} takes effect while `flyball controller {flag}` runs."))
+        Finding::fine(
+            "assist",
+            format!(
+                "The short sync period of {autoscalers} takes effect while `flyball controller \
+                 {flag}` runs."
+            ),
+        )
     }));
     findings
 }

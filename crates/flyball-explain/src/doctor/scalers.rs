@@ -151,8 +151,8 @@ fn shared<'a>(autoscalers: &'a [Value], scaled: impl Iterator<Item = &'a Value>)
             list(&scalers),
             target.title()
         );
-        let next =
-            "Put all metrics into one of them, and delete the others: the highest recommendation is used.";
+        let next = "Put all metrics into one of them, and delete the others: the highest \
+            recommendation is used.";
         Finding::problem("scalers", text, next)
     });
     findings.collect()

@@ -53,7 +53,10 @@ pub fn read(
             .split("\n\n")
             .any(flyball_manifest::has_lost_indentation)
         {
-            read.notes.push(format!("{file}: a manifest in it is not read, because it has lost its indentation; copy the original"));
+            read.notes.push(format!(
+                "{file}: a manifest in it is not read, because it has lost its indentation; \
+                 copy the original"
+            ));
         }
         return Ok(read);
     }

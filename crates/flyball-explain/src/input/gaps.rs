@@ -155,7 +155,10 @@ pub(crate) fn filled_otherwise(hpa: &Value) -> Option<Value> {
 
     if gaps.has(Gap::Metrics) {
         let target = json!({"type": "AverageValue", "averageValue": "1"});
-        metrics.push(json!({"type": "External", "external": {"metric": {"name": "other"}, "target": target}}));
+        metrics.push(json!({
+            "type": "External",
+            "external": {"metric": {"name": "other"}, "target": target},
+        }));
     }
     Some(other)
 }

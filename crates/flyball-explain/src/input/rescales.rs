@@ -221,9 +221,16 @@ mod tests {
         let time = |minutes: i64| Time::from_millis(now - minutes * 60_000).to_string();
         let events = events.iter().map(|(why, count, first, last)| {
             json!({
-                "involvedObject": {"kind": "HorizontalPodAutoscaler", "namespace": "shop", "name": "web"},
-                "reason": "SuccessfulRescale", "message": format!("New size: 4; reason: {why}"),
-                "count": count, "firstTimestamp": time(*first), "lastTimestamp": time(*last),
+                "involvedObject": {
+                    "kind": "HorizontalPodAutoscaler",
+                    "namespace": "shop",
+                    "name": "web",
+                },
+                "reason": "SuccessfulRescale",
+                "message": format!("New size: 4; reason: {why}"),
+                "count": count,
+                "firstTimestamp": time(*first),
+                "lastTimestamp": time(*last),
             })
         });
         Rescales::of(&events.collect::<Vec<_>>(), "shop", "web", Instant(now))

@@ -184,7 +184,8 @@ impl Served {
             Some(value) => Answer::Object(value, found.list.newest()),
             None => Answer::Unavailable(
                 format!(
-                    "unable to fetch metrics from custom metrics API: the custom metrics API server returned {} results when we asked for exactly one",
+                    "unable to fetch metrics from custom metrics API: the custom metrics \
+                     API server returned {} results when we asked for exactly one",
                     found.list.len()
                 )
                 .into(),

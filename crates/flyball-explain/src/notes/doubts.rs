@@ -241,16 +241,25 @@ pub(crate) fn is_demand_false(view: &View<'_>) -> bool {
 pub(crate) fn thousandths(situation: &Situation, view: Option<&View<'_>>) -> Option<Statement> {
     let earlier = Beside::of(&situation.hpa).earlier;
     Fact::all(situation, view).iter().find_map(|fact| {
-        let earlier = earlier.iter().filter_map(|row| *row.values.get(fact.index)?);
+        let earlier = earlier
+            .iter()
+            .filter_map(|row| *row.values.get(fact.index)?);
         let is_shown = fact.origin == Origin::Status || fact.unit == Unit::Memory;
-        let mut values = is_shown.then_some(fact.value as i64).into_iter().chain(earlier);
-        let value = values.find(|value| *value > 1000 && value % 1000 != 0 && (*value as f64) < OVERFLOW / 1e3)?;
+        let mut values = is_shown
+            .then_some(fact.value as i64)
+            .into_iter()
+            .chain(earlier);
+        let value = values
+            .find(|value| *value > 1000 && value % 1000 != 0 && (*value as f64) < OVERFLOW / 1e3)?;
         let whole = number(value as f64 / 1000.0);
         let text = match fact.unit {
             Unit::Cpu => return None,
-            Unit::Plain => format!("{value}m, as kubectl shows it, is {whole}: m means a thousandth"),
+            Unit::Plain => {
+                format!("{value}m, as kubectl shows it, is {whole}: m means a thousandth")
+            }
             Unit::Memory => format!(
-                "{value}m, as kubectl shows it, is {whole} bytes or {}: m means a thousandth, and the average is no whole number of bytes",
+                "{value}m, as kubectl shows it, is {whole} bytes or {}: m means a \
+                 thousandth, and the average is no whole number of bytes",
                 amount(value as f64, Unit::Memory)
             ),
         };

@@ -246,7 +246,8 @@ fn ratio_of_sums(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> 
     let mean = percents.iter().sum::<f64>() / percents.len() as f64;
     ((mean - measure.value).abs() >= POINTS_MIN).then(|| {
         let text = format!(
-            "the pods have different requests, and utilization is a ratio of sums: {} used of {} requested is {}%, while the mean of their percentages is {}%",
+            "the pods have different requests, and utilization is a ratio of sums: {} \
+             used of {} requested is {}%, while the mean of their percentages is {}%",
             quantity(measure.usage, metric.unit()),
             quantity(measure.request, metric.unit()),
             number(measure.value),

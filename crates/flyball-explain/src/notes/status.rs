@@ -81,7 +81,9 @@ fn outside(view: &View<'_>) -> Option<Statement> {
     let is_below = view.needs? == Needs::NothingBelowMin && decided >= view.inputs.policy.min();
     (is_below && was_written && !view.situation.around.lacks_targets).then(|| {
         let text = format!(
-            "the autoscaler had set {decided}, and a user or another controller wrote {from}: an apply of a manifest with spec.replicas does that each time, so leave spec.replicas out of it"
+            "the autoscaler had set {decided}, and a user or another controller wrote \
+             {from}: an apply of a manifest with spec.replicas does that each time, so \
+             leave spec.replicas out of it"
         );
         Statement::new("fights-with-manifest", text).field("the target's spec.replicas")
     })

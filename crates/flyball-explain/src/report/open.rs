@@ -157,7 +157,9 @@ pub(crate) fn missing(view: &View<'_>) -> Vec<String> {
     let is_at_min = view.from() == view.inputs.policy.min() && view.recommended < Some(view.from());
     if !view.knows_history() && (view.range.is_some() || waits && !is_at_min) {
         missing.push(
-            "what the controller recommended in earlier syncs: the status doesn't have it; --history reads it from the records of `flyball controller`".to_owned(),
+            "what the controller recommended in earlier syncs: the status doesn't have \
+             it; --history reads it from the records of `flyball controller`"
+                .to_owned(),
         );
     }
 

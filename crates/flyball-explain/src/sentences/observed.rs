@@ -376,7 +376,9 @@ fn choice(status: &Status<'_>, last: &LastSync) -> Option<Statement> {
     let open = |cause, text: &str| last.possible.contains(&cause).then(|| text.to_owned());
     let causes = [
         may(Cause::Pods).then(|| {
-            "the pods that count are not the replicas (some are not ready, have no metrics, or are extra)".to_owned()
+            "the pods that count are not the replicas (some are not ready, have no \
+             metrics, or are extra)"
+                .to_owned()
         }),
         open(Cause::Window, "a stabilization window applied"),
         open(Cause::Rate, "the scaling rate is limited"),

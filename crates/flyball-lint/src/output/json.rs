@@ -27,7 +27,13 @@ pub fn json(report: &Report) -> Value {
     });
 
     let unreadable = report.unreadable.iter().map(|one| {
-        json!({"file": &*one.file, "line": one.line, "column": one.column, "message": one.message, "help": one.help})
+        json!({
+            "file": &*one.file,
+            "line": one.line,
+            "column": one.column,
+            "message": one.message,
+            "help": one.help,
+        })
     });
 
     json!({

@@ -39,7 +39,9 @@ pub fn add_unchecked_folder(report: &mut Report, config: &Config, folder: &str, 
         object: String::new(),
         field: String::new(),
         message: why.to_owned(),
-        help: "remove the cause, or render the folder yourself and pipe the result to `flyball lint -`".to_owned(),
+        help: "remove the cause, or render the folder yourself and pipe the result to `flyball \
+            lint -`"
+            .to_owned(),
         fix: Vec::new(),
         index: 0,
         rendered_in: Vec::new(),

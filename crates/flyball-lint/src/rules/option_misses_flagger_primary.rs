@@ -42,7 +42,11 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
     let command = CommandLine::new("kubectl annotate hpa").arg(format!("{name}-primary"));
 
     let found = canary(subject).map(|canary| {
-        let text = format!("{} scales the pods that serve with hpa/{name}-primary, which doesn't get these options", canary.title());
+        let text = format!(
+            "{} scales the pods that serve with hpa/{name}-primary, which doesn't get these \
+             options",
+            canary.title()
+        );
         Violation::new("metadata.annotations", text).help(format!("also set them with {command}"))
     });
     found.into_iter().collect()

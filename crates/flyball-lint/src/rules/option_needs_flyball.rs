@@ -35,10 +35,13 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         .problems
         .into_iter()
         .map(|mut problem| {
-            if !has_both_lines(subject) { let name = short(&problem.annotation);
-            problem.message = format!(
-                "the option {name} has no effect if the built-in controller scales this autoscaler"
-            ); }
+            if !has_both_lines(subject) {
+                let name = short(&problem.annotation);
+                problem.message = format!(
+                    "the option {name} has no effect if the built-in controller scales this \
+                     autoscaler"
+                );
+            }
             Violation::of_option(problem)
         });
     found.collect()

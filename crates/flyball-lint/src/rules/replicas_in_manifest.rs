@@ -35,20 +35,33 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         let applied = item.value["metadata"]["annotations"][APPLIED].as_str();
         let applied: Option<Value> = applied.and_then(|text| serde_json::from_str(text).ok());
         // In a cluster the field always exists; only the manifest says who sets it.
-        let manifest = if item.is_stored() { applied.as_ref()? } else { &item.value };
+        let manifest = if item.is_stored() {
+            applied.as_ref()?
+        } else {
+            &item.value
+        };
         let replicas = manifest.pointer("/spec/replicas")?.as_i64()?;
         let unit = if replicas == 1 { "replica" } else { "replicas" };
         let text = format!("every apply resets {} to {replicas} {unit}", item.title());
-        let help = "remove spec.replicas; if kubectl applies the manifest, remove it from the annotation \
-            last-applied-configuration first, or there is one pod for a moment";
+        let help = "remove spec.replicas; if kubectl applies the manifest, remove it from the \
+            annotation last-applied-configuration first, or there is one pod for a moment";
         let of_overlay = item.rendered.as_ref().filter(|one| !one.is_of_template());
         let is_changed = of_overlay.is_some_and(|one| {
             let source = one.source_of("spec.replicas");
             // The file is a kustomization, or it has another value.
-            source.file.to_lowercase().contains("kustomization.") || source.near > 0 && source.place.line == 0
+            source.file.to_lowercase().contains("kustomization.")
+                || source.near > 0 && source.place.line == 0
         });
-        let also = if is_changed { ". Here a kustomization sets it, with replicas or a patch" } else { "" };
-        Some(Violation::new("spec.replicas", text).help(format!("{help}{also}")).of(item))
+        let also = if is_changed {
+            ". Here a kustomization sets it, with replicas or a patch"
+        } else {
+            ""
+        };
+        Some(
+            Violation::new("spec.replicas", text)
+                .help(format!("{help}{also}"))
+                .of(item),
+        )
     });
     found.into_iter().collect()
 }

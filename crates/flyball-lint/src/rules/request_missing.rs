@@ -78,7 +78,10 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
                 target.item.title()
             );
             let found = Violation::new(format!("{path}.resources"), text)
-                .help(format!("write resources.requests.{resource}; if the cluster adds a default request, add its LimitRange to the files, or suppress this finding"))
+                .help(format!(
+                    "write resources.requests.{resource}; if the cluster adds a default \
+                     request, add its LimitRange to the files, or suppress this finding"
+                ))
                 .of(template);
             if !all.iter().any(|other| other.message == found.message) {
                 all.push(found);

@@ -35,9 +35,14 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         .options()
         .sync_period_seconds
         .filter(|period| *period < 15);
-    let found = period.filter(|_| subject.written.spec.behavior.is_none()).map(|period| {
-        let text = format!("the workload can double every {period} s, because without behavior the scale-up limit applies to each sync");
-        Violation::new("spec.behavior", text).help("write behavior.scaleUp.policies")
-    });
+    let found = period
+        .filter(|_| subject.written.spec.behavior.is_none())
+        .map(|period| {
+            let text = format!(
+                "the workload can double every {period} s, because without behavior the scale-up \
+                 limit applies to each sync"
+            );
+            Violation::new("spec.behavior", text).help("write behavior.scaleUp.policies")
+        });
     found.into_iter().collect()
 }

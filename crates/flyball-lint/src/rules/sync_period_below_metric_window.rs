@@ -46,9 +46,13 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
     let is_stale =
         |period: &i32| Limit::of_metrics(&policy, Span::seconds((*period).into()), None).is_some();
     let found = period.filter(is_stale).map(|period| {
-        let text = format!("there is a sync every {period} s, but cpu and memory are measured every {MEASURED} s at best");
-        Violation::new(sync_period_path(&subject.written), text)
-            .help(format!("write {MEASURED}, or add a metric that changes faster"))
+        let text = format!(
+            "there is a sync every {period} s, but cpu and memory are measured every \
+             {MEASURED} s at best"
+        );
+        Violation::new(sync_period_path(&subject.written), text).help(format!(
+            "write {MEASURED}, or add a metric that changes faster"
+        ))
     });
     found.into_iter().collect()
 }

@@ -6,8 +6,8 @@ pub(super) const RULE: Rule = Rule {
     id: "target-above-limit",
     severity: Severity::Warning,
     summary: "The limits of the containers are below the target",
-    reason: "Utilization is the usage in percent of the requests, and the usage can't be higher than the limits. The \
-        workload never scales up.",
+    reason: "Utilization is the usage in percent of the requests, and the usage can't be higher \
+        than the limits. The workload never scales up.",
     also: &[],
     bad: "\
 spec:
@@ -43,7 +43,8 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         let percent = metric.percent()?;
         let most = most(subject, &metric).filter(|most| *most < i64::from(percent))?;
         let text = format!(
-            "the {} target is {percent}%, but with these requests and limits a pod reaches {most}% at most",
+            "the {} target is {percent}%, but with these requests and limits a pod \
+             reaches {most}% at most",
             metric.name()
         );
         let help = format!("write a target well below {most}, or raise the limits");

@@ -37,12 +37,17 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
             return None;
         }
 
-        let target = metric.target.average_value.as_ref().filter(|_| metric.resource().is_none())?;
+        let target = metric
+            .target
+            .average_value
+            .as_ref()
+            .filter(|_| metric.resource().is_none())?;
         let each = target.milli_value() / 1000;
         let waiting = (each as f64 * f64::from(subject.max()) * tolerance).floor();
 
         let text = format!(
-            "{} pods that handle {target} each can be full while {waiting} more wait: the controller tolerates {}%",
+            "{} pods that handle {target} each can be full while {waiting} more wait: the \
+             controller tolerates {}%",
             subject.max(),
             (tolerance * 100.0).round()
         );

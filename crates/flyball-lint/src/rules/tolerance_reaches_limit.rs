@@ -8,8 +8,9 @@ pub(super) const RULE: Rule = Rule {
     id: "tolerance-reaches-limit",
     severity: Severity::Warning,
     summary: "The load can't rise above the target by more than the tolerance",
-    reason: "Pods are only added when the utilization is more than 10% above the target. A container can't use more than \
-        its limit. If the limit is reached before that, the pods are slow or killed, and the autoscaler does nothing.",
+    reason: "Pods are only added when the utilization is more than 10% above the target. A \
+        container can't use more than its limit. If the limit is reached before that, the \
+        pods are slow or killed, and the autoscaler does nothing.",
     also: &[],
     bad: "\
 spec:
@@ -49,7 +50,8 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
             return None;
         }
         let text = format!(
-            "pods at their {} limit are at {most}%, which is too close to the target of {percent}% to add pods",
+            "pods at their {} limit are at {most}%, which is too close to the target of \
+             {percent}% to add pods",
             metric.name()
         );
         let help = if subject.takes_tolerance() {

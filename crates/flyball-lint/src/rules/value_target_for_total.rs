@@ -86,15 +86,25 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         let value = metric.target.value.as_ref()?;
         let words = words(metric.name());
         let has = |list: &[&str]| words.iter().any(|word| list.contains(&word.as_str()));
-        if !has(&TOTALS) || has(&LEVELS) || metric.name().contains("per_pod") || is_divided(subject, metric.name()) {
+        if !has(&TOTALS)
+            || has(&LEVELS)
+            || metric.name().contains("per_pod")
+            || is_divided(subject, metric.name())
+        {
             return None;
         }
         // The total of a MetricSource's histogram is a quantile.
         let sources = subject.readable_sources();
-        if serving(&sources, subject.item.namespace(), metric.spec, None).is_some_and(|(_, own)| own.histogram.is_some()) {
+        if serving(&sources, subject.item.namespace(), metric.spec, None)
+            .is_some_and(|(_, own)| own.histogram.is_some())
+        {
             return None;
         }
-        let text = format!("{} is a total that more pods don't lower, so at more than {value} the workload scales up at every sync", metric.name());
+        let text = format!(
+            "{} is a total that more pods don't lower, so at more than {value} the workload \
+             scales up at every sync",
+            metric.name()
+        );
         let help = "write type: AverageValue, and as averageValue what one pod can handle";
         Some(Violation::new(metric.target_field("type"), text).help(help))
     });

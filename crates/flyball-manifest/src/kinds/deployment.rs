@@ -139,14 +139,23 @@ fn rolling_update(rolling: &Value) -> Vec<FieldError> {
         let path = format!("{PATH}.{field}");
         match (value.as_i64(), value.as_str()) {
             (Some(number), _) if number < 0 => {
-                errors.push(field::invalid(path, number, "must be greater than or equal to 0"));
+                errors.push(field::invalid(
+                    path,
+                    number,
+                    "must be greater than or equal to 0",
+                ));
             }
             (Some(number), _) => zeros += usize::from(number == 0),
-            (None, Some(text)) => match text.strip_suffix('%').and_then(|digits| digits.parse::<u32>().ok()) {
+            (None, Some(text)) => match text
+                .strip_suffix('%')
+                .and_then(|digits| digits.parse::<u32>().ok())
+            {
                 None => errors.push(field::invalid(
                     path,
                     text,
-                    "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%', regex used for validation is '[0-9]+%')",
+                    "a valid percent string must be a numeric string followed by an \
+                     ending '%' (e.g. '1%',  or '93%', regex used for validation is \
+                     '[0-9]+%')",
                 )),
                 Some(percent) => {
                     zeros += usize::from(percent == 0);
@@ -155,7 +164,11 @@ fn rolling_update(rolling: &Value) -> Vec<FieldError> {
                     }
                 }
             },
-            (None, None) => errors.push(field::invalid(path, value, "must be an integer or percentage (e.g '5%%')")),
+            (None, None) => errors.push(field::invalid(
+                path,
+                value,
+                "must be an integer or percentage (e.g '5%%')",
+            )),
         }
     }
 

@@ -141,7 +141,8 @@ pub fn removed_version(object: &Value) -> Option<String> {
     let name = object::name(object);
     (version.starts_with("autoscaling/v2beta") && object["status"].is_null()).then(|| {
         format!(
-            "{AUTOSCALER}/{name}: servers no longer have {version}, so it is read as autoscaling/v2; `flyball lint` says what to change"
+            "{AUTOSCALER}/{name}: servers no longer have {version}, so it is read as \
+             autoscaling/v2; `flyball lint` says what to change"
         )
     })
 }
@@ -164,7 +165,11 @@ pub fn why_incomplete(object: &Value) -> Option<String> {
             ));
         }
         None if object["kind"] == "Template" => {
-            return Some("an OpenShift Template is left out; pipe the output of `oc process --local -f FILE` to flyball".to_owned());
+            return Some(
+                "an OpenShift Template is left out; pipe the output of `oc process --local -f \
+                 FILE` to flyball"
+                    .to_owned(),
+            );
         }
         None if object["kind"].is_null() => {
             return Some("an autoscaler inside a file of another tool is left out".to_owned());

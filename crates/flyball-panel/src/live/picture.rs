@@ -52,15 +52,22 @@ pub(super) fn of(records: &[DecisionRecord]) -> Option<Value> {
     let metric = measured
         .last()
         .map_or("cpu", |(_, measured)| measured.metric);
-    let pods = decided.iter().zip(&measured).map(|(decided, (at, measured))| {
-        let pods = decided.pods;
-        let requested = measured.first.map_or(0, |measure| measure.request_milli);
-        json!({
-            "at": at, "existing": pods.existing, "ready": pods.ready, "starting": pods.starting, "pending": 0,
-            "is_unknown": measured.pods.is_none() || measured.first.is_none(),
-            "capacity_milli": {metric: requested},
-        })
-    });
+    let pods = decided
+        .iter()
+        .zip(&measured)
+        .map(|(decided, (at, measured))| {
+            let pods = decided.pods;
+            let requested = measured.first.map_or(0, |measure| measure.request_milli);
+            json!({
+                "at": at,
+                "existing": pods.existing,
+                "ready": pods.ready,
+                "starting": pods.starting,
+                "pending": 0,
+                "is_unknown": measured.pods.is_none() || measured.first.is_none(),
+                "capacity_milli": {metric: requested},
+            })
+        });
 
     Some(json!({
         "seconds": end,

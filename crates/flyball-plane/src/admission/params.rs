@@ -67,7 +67,11 @@ impl ParamKind {
             (namespace, true) => namespace,
         };
         if namespace.is_empty() && self.kind.is_namespaced() {
-            return Err("cannot use namespaced paramRef in policy binding that matches cluster-scoped resources".into());
+            return Err(
+                "cannot use namespaced paramRef in policy binding that matches cluster-scoped \
+                 resources"
+                    .into(),
+            );
         }
 
         let state = registry.store.read();

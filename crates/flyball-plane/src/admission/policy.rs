@@ -140,7 +140,10 @@ impl Policy {
                 Ok(kind) => Some(kind),
                 Err(why) => {
                     let name = self.name();
-                    let denials = self.failed(format!("ValidatingAdmissionPolicy '{name}' denied request: failed to configure policy: {why}"));
+                    let denials = self.failed(format!(
+                        "ValidatingAdmissionPolicy '{name}' denied request: failed to \
+                         configure policy: {why}"
+                    ));
                     verdict.denials.extend(denials);
                     return verdict;
                 }
@@ -185,9 +188,18 @@ impl Policy {
             for action in actions.into_iter().flatten().filter_map(Json::as_str) {
                 match action {
                     "Deny" => verdict.denials.push(self.bound(binding, denial.clone())),
-                    "Warn" => verdict.warnings.push(format!("Validation failed for ValidatingAdmissionPolicy '{policy}' with binding '{name}': {}", denial.message)),
+                    "Warn" => verdict.warnings.push(format!(
+                        "Validation failed for ValidatingAdmissionPolicy '{policy}' with \
+                         binding '{name}': {}",
+                        denial.message
+                    )),
                     // There is no audit log, so write it to the server's log.
-                    _ => tracing::info!(policy, binding = name, message = denial.message, "a validation failed"),
+                    _ => tracing::info!(
+                        policy,
+                        binding = name,
+                        message = denial.message,
+                        "a validation failed"
+                    ),
                 }
             }
         }

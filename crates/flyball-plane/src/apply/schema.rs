@@ -197,9 +197,11 @@ impl<'a> Type<'a> {
         if found.is_empty() {
             let keys: Vec<String> = keys.iter().map(Value::to_string).collect();
             return Err(format!(
-                "associative list with keys has an element that omits all key fields [{}] (and doesn't have default values for any key fields)",
+                "associative list with keys has an element that omits all key fields [{}] \
+                 (and doesn't have default values for any key fields)",
                 keys.join(" ")
-            ).into());
+            )
+            .into());
         }
         Ok(fields::keyed(&found))
     }

@@ -214,9 +214,17 @@ mod tests {
         for (json, missing, said) in [
             ("{}", Missing::Expected, Said::Expected),
             ("null", Missing::Expected, Said::Expected),
-            (r#"{"apiVersion":"apps/v1"}"#, Missing::Unversioned, Said::Expected),
+            (
+                r#"{"apiVersion":"apps/v1"}"#,
+                Missing::Unversioned,
+                Said::Expected,
+            ),
             ("{}", Missing::Unversioned, Said::Unversioned),
-            (r#"{"kind":"Deployment"}"#, Missing::Unversioned, Said::Unversioned),
+            (
+                r#"{"kind":"Deployment"}"#,
+                Missing::Unversioned,
+                Said::Unversioned,
+            ),
             (
                 r#"{"kind":"Secret","apiVersion":"v1"}"#,
                 Missing::Expected,
@@ -226,7 +234,9 @@ mod tests {
                 r#"{"kind":"Secret"}"#,
                 Missing::Expected,
                 Said::Unregistered(
-                    r#"no kind "Secret" is registered for version "apps/v1" in scheme "pkg/runtime/scheme.go:111""#.into(),
+                    "no kind \"Secret\" is registered for version \"apps/v1\" in scheme \
+                     \"pkg/runtime/scheme.go:111\""
+                        .into(),
                 ),
             ),
             (

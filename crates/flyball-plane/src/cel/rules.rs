@@ -305,7 +305,11 @@ impl Check<'_> {
 
         let (outcome, cost) = program.run(selves);
         let Some(left) = self.budget.checked_sub(cost) else {
-            self.problems.push(invalid("validation failed due to running out of cost budget, no further validation rules will be run".to_owned()));
+            self.problems.push(invalid(
+                "validation failed due to running out of cost budget, no further validation \
+                 rules will be run"
+                    .to_owned(),
+            ));
             return Err(OutOfBudget);
         };
         self.budget = left;

@@ -14,16 +14,24 @@ const POD: Gvk<'static> = Gvk::new("", "v1", "Pod");
 
 pub(super) static COLUMNS: [Column; 9] = [
     Column::NAME,
-    Column::text("Ready").meaning("The aggregate readiness state of this pod for accepting traffic."),
+    Column::text("Ready")
+        .meaning("The aggregate readiness state of this pod for accepting traffic."),
     Column::text("Status").meaning("The aggregate status of the containers in this pod."),
     Column::text("Restarts").meaning(
-        "The number of times the containers in this pod have been restarted and when the last container in this pod has restarted.",
+        "The number of times the containers in this pod have been restarted and when the \
+         last container in this pod has restarted.",
     ),
     Column::AGE,
     Column::text("IP").field(POD, &["status", "podIP"]).wide(),
-    Column::text("Node").field(POD, &["spec", "nodeName"]).wide(),
-    Column::text("Nominated Node").field(POD, &["status", "nominatedNodeName"]).wide(),
-    Column::text("Readiness Gates").field(POD, &["spec", "readinessGates"]).wide(),
+    Column::text("Node")
+        .field(POD, &["spec", "nodeName"])
+        .wide(),
+    Column::text("Nominated Node")
+        .field(POD, &["status", "nominatedNodeName"])
+        .wide(),
+    Column::text("Readiness Gates")
+        .field(POD, &["spec", "readinessGates"])
+        .wide(),
 ];
 
 pub(super) fn cells(pod: &Value, now_ms: UnixMs) -> Vec<Value> {

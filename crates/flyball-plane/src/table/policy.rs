@@ -33,11 +33,11 @@ pub(super) static INGRESS_COLUMNS: [Column; 6] = [
 ];
 pub(super) static QUOTA_COLUMNS: [Column; 4] = [
     Column::NAME,
-    Column::text("Request").meaning(
-        "Request represents a minimum amount of cpu/memory that a container may consume.",
-    ),
+    Column::text("Request")
+        .meaning("Request represents a minimum amount of cpu/memory that a container may consume."),
     Column::text("Limit").meaning(
-        "Limits control the maximum amount of cpu/memory that a container may use independent of contention on the node.",
+        "Limits control the maximum amount of cpu/memory that a container may use \
+         independent of contention on the node.",
     ),
     Column::AGE,
 ];

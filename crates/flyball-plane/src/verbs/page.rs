@@ -135,8 +135,10 @@ fn fields(bytes: &[u8]) -> Result<Map<String, Value>, InputError> {
         if !fits {
             let kind = go_kind(&fields[name]);
             return Err(format!(
-                "json: cannot unmarshal {kind} into Go struct field continueToken.{name} of type {wanted}"
-            ).into());
+                "json: cannot unmarshal {kind} into Go struct field continueToken.{name} \
+                 of type {wanted}"
+            )
+            .into());
         }
     }
 

@@ -145,7 +145,8 @@ impl Call {
         let asked = self.query.get("includeObject").unwrap_or_default();
         IncludeObject::parse(asked).ok_or_else(|| {
             Refusal::bad_request(format!(
-                "Unable to convert to Table as requested: includeObject: Invalid value: {asked:?}: must be 'Metadata', 'Object', 'None', or empty"
+                "Unable to convert to Table as requested: includeObject: Invalid value: \
+                 {asked:?}: must be 'Metadata', 'Object', 'None', or empty"
             ))
         })
     }

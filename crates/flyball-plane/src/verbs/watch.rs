@@ -149,7 +149,10 @@ impl Call {
 
         let asked = asked.map(|asked| {
             asked.parse::<Revision>().map_err(|_| {
-                Refusal::unknown(format!("resourceVersion: Invalid value: {asked:?}: strconv.ParseUint: parsing {asked:?}: invalid syntax"))
+                Refusal::unknown(format!(
+                    "resourceVersion: Invalid value: {asked:?}: strconv.ParseUint: parsing \
+                     {asked:?}: invalid syntax"
+                ))
             })
         });
         if watcher.bookmarks == Bookmarks::Periodic {

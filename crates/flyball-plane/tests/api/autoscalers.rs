@@ -43,7 +43,14 @@ async fn a_bare_autoscaler_is_completed() {
 #[tokio::test(start_paused = true)]
 async fn a_wrong_autoscaler_is_refused_with_every_problem() {
     let world = World::new().await;
-    let reply = world.post(PATH, &autoscaler(&json!({"scaleTargetRef": {"kind": "Deployment", "name": "web", "apiVersion": "apps/v1"}}))).await;
+    let reply = world
+        .post(
+            PATH,
+            &autoscaler(&json!({
+                "scaleTargetRef": {"kind": "Deployment", "name": "web", "apiVersion": "apps/v1"},
+            })),
+        )
+        .await;
     assert_eq!(
         reply.refusal(),
         (

@@ -179,7 +179,8 @@ async fn bytes_that_are_not_a_request_get_an_error_or_a_closed_connection() {
                 .head(
                     "POST",
                     CONFIG_MAPS,
-                    "content-length: 1\r\ntransfer-encoding: chunked\r\nconnection: close\r\n\r\n0\r\n",
+                    "content-length: 1\r\ntransfer-encoding: chunked\r\nconnection: \
+                     close\r\n\r\n0\r\n",
                 )
                 .into_bytes(),
             &[0, 400],

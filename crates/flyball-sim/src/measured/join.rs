@@ -147,7 +147,8 @@ fn doubt_repeats(series: &Series) -> Option<String> {
     let repeats = pairs.filter(|two| two[0].at_ms == two[1].at_ms && two[0].value != two[1].value);
     (repeats.count() * 5 > series.samples.len() * 2).then(|| {
         format!(
-            "{} has several values for the same time, which are not added up; if they are those of pods, add a column with their names",
+            "{} has several values for the same time, which are not added up; if they are \
+             those of pods, add a column with their names",
             series.name.metric
         )
     })

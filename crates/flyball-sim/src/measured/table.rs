@@ -192,12 +192,14 @@ impl Table<'_> {
                 continue;
             }
 
-            let (value, suffix) = number::read(text, decimal).ok_or_else(|| MeasuredError::Line {
-                line: row.line,
-                why: format!(
-                    "{text:?} is not a number of zero or more; correct it, or leave the cell empty if there is no value"
-                ),
-            })?;
+            let (value, suffix) =
+                number::read(text, decimal).ok_or_else(|| MeasuredError::Line {
+                    line: row.line,
+                    why: format!(
+                        "{text:?} is not a number of zero or more; correct it, or leave the \
+                         cell empty if there is no value"
+                    ),
+                })?;
             series.suffix = series.suffix.max(suffix);
             let at_ms = self.at_ms[*index];
             series.samples.push(Sample { at_ms, value });
@@ -283,7 +285,8 @@ fn times(heading: &str, data: &[&Row], columns: &[usize]) -> Result<time::Times,
             Some(row) if good > 0 => MeasuredError::Line {
                 line: row.line,
                 why: format!(
-                    "{:?} is not a time in the format of the lines above; correct it or remove the line",
+                    "{:?} is not a time in the format of the lines above; correct it or \
+                     remove the line",
                     cells[good]
                 ),
             },

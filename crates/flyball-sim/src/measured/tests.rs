@@ -163,15 +163,32 @@ fn the_load_is_found_among_other_columns_and_converted() {
         below("pod,container,cpu", "web-0,app", "web-0,"),
         table("cpu (millicores)", [&["2400"], &["4800"], &["7200"]]),
         table("CPU (m)", [&["2400m"], &["4800m"], &["7200m"]]),
-        table("pod,note,cpu", [&["web-0,x,2", "web-1,y,0.4"], &["web-0,x,4", "web-1,y,0.8"], &["web-0,x,7", "web-1,y,0.2"]]),
+        table(
+            "pod,note,cpu",
+            [
+                &["web-0,x,2", "web-1,y,0.4"],
+                &["web-0,x,4", "web-1,y,0.8"],
+                &["web-0,x,7", "web-1,y,0.2"],
+            ],
+        ),
         table("day,cpu", [&["Mon,2.4"], &["Mon,4.8"], &["Tue,7.2"]]),
         table("cpu,note", [&["2.4,1"], &["4.8,-1"], &["7.2,x"]]),
-        table("sum(rate(cpu_seconds_total[5m]))", [&["2.4"], &["4.8"], &["7.2"]]),
+        table(
+            "sum(rate(cpu_seconds_total[5m]))",
+            [&["2.4"], &["4.8"], &["7.2"]],
+        ),
         "time,cpu,limit\ns,millicores,-\n0,2400,9\n60,4800,9\n180,7200,9\n".to_owned(),
         ",time,web\n0,0,2.4\n1,60,4.8\n2,180,7.2\n".to_owned(),
-        "TIME  NAME   CPU(cores)\n0     web-0  2400m\nTIME  NAME   CPU(cores)\n60    web-0  4800m\n180   web-0  7200m\n".to_owned(),
-        r#"[{"time":0,"cpu":2.4},{"time":60,"cpu":4.8},{"time":180,"cpu":7.2,"memory":1}]"#.to_owned(),
-        r#"{"MetricDataResults":[{"Label":"web","Timestamps":["2026-12-22T10:03:00+00:00","2026-12-22T10:01:00+00:00","2026-12-22T10:00:00+00:00"],"Values":[7.2,4.8,2.4]}]}"#.to_owned(),
+        "TIME  NAME   CPU(cores)\n0     web-0  2400m\n\
+         TIME  NAME   CPU(cores)\n60    web-0  4800m\n180   web-0  7200m\n"
+            .to_owned(),
+        r#"[{"time":0,"cpu":2.4},{"time":60,"cpu":4.8},{"time":180,"cpu":7.2,"memory":1}]"#
+            .to_owned(),
+        concat!(
+            r#"{"MetricDataResults":[{"Label":"web","Timestamps":["2026-12-22T10:03:00+00:00","#,
+            r#""2026-12-22T10:01:00+00:00","2026-12-22T10:00:00+00:00"],"Values":[7.2,4.8,2.4]}]}"#
+        )
+        .to_owned(),
     ] {
         assert_eq!(read(&text), CLEAN, "{text}");
     }
@@ -231,7 +248,8 @@ fn the_requests_of_a_load_test_are_counted_for_each_second() {
         ("http_reqs", 2),
     ];
     for text in [
-        "timeStamp,elapsed,label\n1797000000000,1,old\n1797897602900,85,a\n1797897600100,90,b\n1797897602000,70,a\n"
+        "timeStamp,elapsed,label\n1797000000000,1,old\n\
+         1797897602900,85,a\n1797897600100,90,b\n1797897602000,70,a\n"
             .to_owned(),
         k6.map(|(metric, second)| point(metric, second).to_string())
             .join("\n"),

@@ -94,7 +94,8 @@ pub(super) fn convert(
                 units.push(COUNTER);
             } else {
                 doubts.push(format!(
-                    "{} has the name of a counter, but falls too often, so its values are read as they are; if it is a counter, add {}",
+                    "{} has the name of a counter, but falls too often, so its values are \
+                     read as they are; if it is a counter, add {}",
                     series.name.metric,
                     reading.option("unit", "counter")
                 ));
@@ -210,7 +211,8 @@ fn doubt_cores(series: &Series, reading: &Reading) -> Option<String> {
     let is_cpu = topic(&reading.metric) == Topic::Cpu && reading.factor.is_none();
     (is_cpu && is_large && has_plain_integers(series)).then(|| {
         format!(
-            "the values are read as cores, but all are whole numbers; if they are millicores or percent, add {}",
+            "the values are read as cores, but all are whole numbers; if they are \
+             millicores or percent, add {}",
             reading.option("unit", "UNIT")
         )
     })

@@ -260,7 +260,8 @@ impl Managed {
         ];
         let annotated = annotated.into_iter().filter(|(is_set, _)| *is_set);
         let fallback = operator.fallback.map(|_| {
-            "no trigger fails, so the fallback is not used; scrape.gaps in a scenario makes them fail"
+            "no trigger fails, so the fallback is not used; scrape.gaps in a scenario \
+             makes them fail"
                 .to_owned()
         });
 

@@ -130,7 +130,8 @@ impl Wish {
         } else {
             let text = open(load).map_err(|why| {
                 error(format!(
-                    "it is neither a file ({why}) nor a load such as x3 (three times today's), 900m or 900m..2700m"
+                    "it is neither a file ({why}) nor a load such as x3 (three times \
+                     today's), 900m or 900m..2700m"
                 ))
             })?;
             let mut export = reading.read(&text).map_err(|why| error(why.to_string()))?;
@@ -240,8 +241,10 @@ pub fn apply(document: &mut Document, wish: &Wish) -> Result<(), InputError> {
         known.sort();
         let known = known.join(", ");
         return Err(format!(
-            "--load: write the name of one of the scenario's loads, as in --load NAME=900m; it has {known}"
-        ).into());
+            "--load: write the name of one of the scenario's loads, as in --load \
+             NAME=900m; it has {known}"
+        )
+        .into());
     }
 
     for (index, load) in loads.into_iter().enumerate() {

@@ -166,16 +166,25 @@ pub fn scenario(objects: &[Object], wishes: &[Wish]) -> Result<Made, Missing> {
 /// A warning for each autoscaler whose target has another one. Each gets a workload of its own.
 fn shared_targets(autoscalers: &[Autoscaler<'_>]) -> Vec<String> {
     let mut seen = BTreeMap::new();
-    let shared = autoscalers.iter().filter_map(|Autoscaler { object, scaler, hpa, .. }| {
-        let reference = &hpa["spec"]["scaleTargetRef"];
-        let kind = reference["kind"].as_str()?;
-        let name = reference["name"].as_str()?;
-        let first = seen.insert(scaler.target_key(), object)?;
-        let [one, other] = [first, object].map(|it| format!("{} ({})", it.name(), it.location("")));
-        Some(format!(
-            "warning: {one} and {other} both scale {kind} {name}, which does not work, and its pods count twice here; keep only one"
-        ))
-    });
+    let shared = autoscalers.iter().filter_map(
+        |Autoscaler {
+             object,
+             scaler,
+             hpa,
+             ..
+         }| {
+            let reference = &hpa["spec"]["scaleTargetRef"];
+            let kind = reference["kind"].as_str()?;
+            let name = reference["name"].as_str()?;
+            let first = seen.insert(scaler.target_key(), object)?;
+            let [one, other] =
+                [first, object].map(|it| format!("{} ({})", it.name(), it.location("")));
+            Some(format!(
+                "warning: {one} and {other} both scale {kind} {name}, which does not work, \
+                 and its pods count twice here; keep only one"
+            ))
+        },
+    );
     shared.collect()
 }
 
@@ -243,8 +252,13 @@ fn autoscalers(
         |object| {
             let kind = &object.kind;
             let name = object.name();
-            let command = CommandLine::new("kubectl get hpa").arg(name).fixed("-o yaml");
-            format!("the files have no autoscaler for {kind} {name}: add its HorizontalPodAutoscaler, for example from `{command}`")
+            let command = CommandLine::new("kubectl get hpa")
+                .arg(name)
+                .fixed("-o yaml");
+            format!(
+                "the files have no autoscaler for {kind} {name}: add its \
+                 HorizontalPodAutoscaler, for example from `{command}`"
+            )
         },
     )))
 }

@@ -107,7 +107,10 @@ fn refused_periods(scenario: &Scenario) -> impl Iterator<Item = Doubt> {
         let seconds = workload.hpa["spec"]["syncPeriodSeconds"].as_i64()?;
 
         let path = format!("workloads[{index}].hpa.spec.syncPeriodSeconds");
-        let message = format!("Kubernetes {release} refuses this field; the simulation syncs every {seconds} s, as Flyball's controller would");
+        let message = format!(
+            "Kubernetes {release} refuses this field; the simulation syncs every {seconds} s, \
+             as Flyball's controller would"
+        );
         let advice = format!("with Flyball's controller, use the annotation {SYNC_PERIOD}");
         Some((path, message, advice))
     })

@@ -34,7 +34,11 @@ pub fn patched(manifest: &Value, set: &Fields) -> Result<Value, InputError> {
 
     let version = manifest["apiVersion"].as_str().unwrap_or_default();
     if !["autoscaling/v2", autoscaling::TWIN].contains(&version) {
-        return Err("only autoscaling/v2 has all the fields: convert the autoscaler with `flyball convert --to v2`".into());
+        return Err(
+            "only autoscaling/v2 has all the fields: convert the autoscaler with `flyball \
+             convert --to v2`"
+                .into(),
+        );
     }
 
     let hpa = autoscaling::stored(manifest).map_err(InputError::new)?;
@@ -84,7 +88,11 @@ pub fn place_in_scaled_object(
     }
 
     place_of_target(object, field, value).ok_or_else(|| {
-        format!("the ScaledObject has no known field for the target {field} of its autoscaler: set it to {value} by hand").into()
+        format!(
+            "the ScaledObject has no known field for the target {field} of its autoscaler: \
+             set it to {value} by hand"
+        )
+        .into()
     })
 }
 

@@ -137,8 +137,15 @@ mod tests {
     fn record(at_ms: i64) -> String {
         let empty: [Value; 0] = [];
         serde_json::json!({
-            "schema": 1, "at_ms": at_ms, "profile": "upstream", "action": "none", "metrics": empty, "conditions": empty,
-            "events": empty, "autoscaler": {"namespace": "default", "name": "web"}, "target": {"kind": "Deployment", "name": "web"},
+            "schema": 1,
+            "at_ms": at_ms,
+            "profile": "upstream",
+            "action": "none",
+            "metrics": empty,
+            "conditions": empty,
+            "events": empty,
+            "autoscaler": {"namespace": "default", "name": "web"},
+            "target": {"kind": "Deployment", "name": "web"},
         })
         .to_string()
     }

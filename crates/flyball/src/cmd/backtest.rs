@@ -244,7 +244,11 @@ fn verdict(report: &Report) -> crate::Result<()> {
     let all = report.rows().len();
     let worse = count(Outcome::Worse);
     if worse > 0 {
-        return Err(crate::exit::Unexpected(format!("the proposal is worse for {worse} of {all} autoscalers; --allow-overload and --allow-cost set the limits")).into());
+        return Err(crate::exit::Unexpected(format!(
+            "the proposal is worse for {worse} of {all} autoscalers; --allow-overload and \
+             --allow-cost set the limits"
+        ))
+        .into());
     }
     let open = all - count(Outcome::Acceptable);
     if open > 0 {

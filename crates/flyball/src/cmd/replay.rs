@@ -187,7 +187,10 @@ fn words(outcome: &Outcome, is_other: bool) -> String {
     }
 
     if is_other && !outcome.different.is_empty() {
-        out.push_str("\nLater decisions can't be compared, because the number of pods would differ. `flyball simulate` can show them.\n");
+        out.push_str(
+            "\nLater decisions can't be compared, because the number of pods would differ. \
+             `flyball simulate` can show them.\n",
+        );
     }
     out
 }

@@ -47,7 +47,8 @@ pub(crate) fn of_one_cluster(paths: &[PathBuf], render: &RenderArgs) -> crate::R
     let beside: Vec<_> = reading.files.extract_if(.., is_beside_own).collect();
     for folder in plain_folders(beside.iter()).folders {
         reading.notes.push(format!(
-            "the autoscalers in the plain files of {} are left out, because you have named a chart or kustomization; name these files to use them",
+            "the autoscalers in the plain files of {} are left out, because you have \
+             named a chart or kustomization; name these files to use them",
             folder.display()
         ));
     }

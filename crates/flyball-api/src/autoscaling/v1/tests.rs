@@ -143,13 +143,34 @@ fn metric() -> impl Strategy<Value = Value> {
         let share = json!({"type": "Utilization", "averageUtilization": percent});
         let object = json!({"kind": "K", "name": "n", "apiVersion": "g/v1"});
         match kind {
-            0 => json!({"type": "Object", "object": {"describedObject": object, "metric": metric, "target": total}}),
-            1 => json!({"type": "Object", "object": {"describedObject": object, "metric": metric, "target": average}}),
-            2 => json!({"type": "Pods", "pods": {"metric": metric, "target": average}}),
-            3 => json!({"type": "External", "external": {"metric": metric, "target": total}}),
-            4 => json!({"type": "Resource", "resource": {"name": "memory", "target": share}}),
-            5 => json!({"type": "Resource", "resource": {"name": "cpu", "target": average}}),
-            _ => json!({"type": "ContainerResource", "containerResource": {"name": "cpu", "container": "c", "target": share}}),
+            0 => json!({
+                "type": "Object",
+                "object": {"describedObject": object, "metric": metric, "target": total},
+            }),
+            1 => json!({
+                "type": "Object",
+                "object": {"describedObject": object, "metric": metric, "target": average},
+            }),
+            2 => json!({
+                "type": "Pods",
+                "pods": {"metric": metric, "target": average},
+            }),
+            3 => json!({
+                "type": "External",
+                "external": {"metric": metric, "target": total},
+            }),
+            4 => json!({
+                "type": "Resource",
+                "resource": {"name": "memory", "target": share},
+            }),
+            5 => json!({
+                "type": "Resource",
+                "resource": {"name": "cpu", "target": average},
+            }),
+            _ => json!({
+                "type": "ContainerResource",
+                "containerResource": {"name": "cpu", "container": "c", "target": share},
+            }),
         }
     })
 }
@@ -164,11 +185,20 @@ fn rules() -> impl Strategy<Value = Value> {
             |(kind, value, period)| json!({"type": kind, "value": value, "periodSeconds": period}),
         );
     let select = of(prop::sample::select(vec!["Max", "Min", "Disabled"]));
-    (of(0..3600_i32), select, of(vec(policy, 1..3)), of(quantity())).prop_map(
-        |(window, select, policies, tolerance)| {
-            json!({"stabilizationWindowSeconds": window, "selectPolicy": select, "policies": policies, "tolerance": tolerance})
-        },
+    (
+        of(0..3600_i32),
+        select,
+        of(vec(policy, 1..3)),
+        of(quantity()),
     )
+        .prop_map(|(window, select, policies, tolerance)| {
+            json!({
+                "stabilizationWindowSeconds": window,
+                "selectPolicy": select,
+                "policies": policies,
+                "tolerance": tolerance,
+            })
+        })
 }
 
 fn autoscaler() -> impl Strategy<Value = v2::HorizontalPodAutoscaler> {
@@ -179,7 +209,15 @@ fn autoscaler() -> impl Strategy<Value = v2::HorizontalPodAutoscaler> {
     let bounds = (of(0..9_i32), -1..99_i32, of(3..3600_i32));
     let parts = (vec(metric(), 0..4), cpu, of(behavior), bounds, "\\PC{0,8}");
     parts.prop_map(|(mut metrics, cpu, behavior, (min, max, period), text)| {
-        let share = |percent| json!({"type": "Resource", "resource": {"name": "cpu", "target": {"type": "Utilization", "averageUtilization": percent}}});
+        let share = |percent| {
+            json!({
+                "type": "Resource",
+                "resource": {
+                    "name": "cpu",
+                    "target": {"type": "Utilization", "averageUtilization": percent},
+                },
+            })
+        };
         // Version 1 puts the cpu utilization last, and adds one if there is no other metric.
         metrics.extend(cpu.map(share));
         if metrics.is_empty() {
@@ -190,13 +228,28 @@ fn autoscaler() -> impl Strategy<Value = v2::HorizontalPodAutoscaler> {
             "kind": "HorizontalPodAutoscaler",
             "metadata": {"name": "a", "annotations": {"other": text}},
             "spec": {
-                "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "d"},
-                "minReplicas": min, "maxReplicas": max, "syncPeriodSeconds": period,
-                "metrics": metrics, "behavior": behavior,
+                "scaleTargetRef": {
+                    "apiVersion": "apps/v1",
+                    "kind": "Deployment",
+                    "name": "d",
+                },
+                "minReplicas": min,
+                "maxReplicas": max,
+                "syncPeriodSeconds": period,
+                "metrics": metrics,
+                "behavior": behavior,
             },
             "status": {
-                "currentReplicas": max, "desiredReplicas": 1, "observedGeneration": 2, "lastScaleTime": "2020-01-01T00:00:00Z",
-                "currentMetrics": [{"type": "Pods", "pods": {"metric": {"name": "m"}, "current": {"averageValue": "5"}}}],
+                "currentReplicas": max,
+                "desiredReplicas": 1,
+                "observedGeneration": 2,
+                "lastScaleTime": "2020-01-01T00:00:00Z",
+                "currentMetrics": [
+                    {
+                        "type": "Pods",
+                        "pods": {"metric": {"name": "m"}, "current": {"averageValue": "5"}},
+                    },
+                ],
                 "conditions": [{"type": "AbleToScale", "status": "True", "message": text}],
             },
         }))

@@ -288,8 +288,11 @@ mod tests {
             ("shop", "e", "web", 4),
         ];
         let items = items.map(|(namespace, name, app, second)| {
-            json!({"metadata": {"namespace": namespace, "name": name, "labels": {"app": app}},
-                "timestamp": format!("1970-01-01T00:00:0{second}Z"), "containers": [{"usage": {"cpu": "1"}}]})
+            json!({
+                "metadata": {"namespace": namespace, "name": name, "labels": {"app": app}},
+                "timestamp": format!("1970-01-01T00:00:0{second}Z"),
+                "containers": [{"usage": {"cpu": "1"}}],
+            })
         });
         let pods = AllPods::from_json(json!({"items": items}).to_string().as_bytes()).unwrap();
         assert_eq!(pods.count, 5);

@@ -43,7 +43,11 @@ impl Scene {
         let prometheus = Scripted::default();
         let clock = Clock::starting_at(0);
         let list = |items: &[Json]| json!({"metadata": {"resourceVersion": "1"}, "items": items});
-        let pods = ["web-0", "web-1"].map(|name| json!({"metadata": {"namespace": "shop", "name": name, "labels": {"app": "web"}}}));
+        let pods = ["web-0", "web-1"].map(|name| {
+            json!({
+                "metadata": {"namespace": "shop", "name": name, "labels": {"app": "web"}},
+            })
+        });
         api.serve("GET /api/v1/pods", list(&pods));
         api.serve(&format!("GET {SOURCES}"), list(sources));
         api.serve(STATUS, json!({}));

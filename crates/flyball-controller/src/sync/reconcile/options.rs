@@ -87,14 +87,17 @@ impl Reconciler {
         options: &EffectiveOptions,
         report: &mut SyncReport,
     ) {
-        let unread = keda::owner(hpa).filter(|_| options.is_unknown).map(|name| Event {
-            event_type: EventType::Warning,
-            reason: "FailedGetScaledObject".to_owned(),
-            message: format!(
-                "the options of the ScaledObject {name} are unknown, because it can't be read; the autoscaler waits for it for \
-                 at most a minute, and then uses its own annotations; check that the controller may list scaledobjects.keda.sh"
-            ),
-        });
+        let unread = keda::owner(hpa)
+            .filter(|_| options.is_unknown)
+            .map(|name| Event {
+                event_type: EventType::Warning,
+                reason: "FailedGetScaledObject".to_owned(),
+                message: format!(
+                    "the options of the ScaledObject {name} are unknown, because it can't be \
+                     read; the autoscaler waits for it for at most a minute, and then uses its \
+                     own annotations; check that the controller may list scaledobjects.keda.sh"
+                ),
+            });
         let period = period::complaint(hpa, self.gates).map(|event| lower_event(&event));
         let warnings = [invalid_options(&options.values.problems), unread, period];
         let warnings = warnings.into_iter().flatten().collect();

@@ -121,15 +121,30 @@ fn an_interrupted_run_does_not_read_finished_autoscalers_again() {
 fn prometheus_is_found_and_reached_through_the_api_server() {
     let prometheus = Prometheus::with_history(&[]);
     let front = prometheus.front(|request| {
-        let service = |name, port| json!({"metadata": {"namespace": "watch", "name": name}, "spec": {"ports": [{"port": port}]}});
+        let service = |name, port| {
+            json!({
+                "metadata": {"namespace": "watch", "name": name},
+                "spec": {"ports": [{"port": port}]},
+            })
+        };
         let list = |items| response("200 OK", &json!({"items": items}).to_string());
         match request.path.split('?').next().unwrap() {
-            "/api/v1/services" => list(json!([service("thanos-query", 9090), service("prometheus-k8s", 9090)])),
+            "/api/v1/services" => list(json!([
+                service("thanos-query", 9090),
+                service("prometheus-k8s", 9090),
+            ])),
             "/apis/apps/v1/deployments" => list(json!([manifests("web")["items"][0]])),
-            "/apis/autoscaling/v2/horizontalpodautoscalers" => list(json!([manifests("web")["items"][1]])),
+            "/apis/autoscaling/v2/horizontalpodautoscalers" => {
+                list(json!([manifests("web")["items"][1]]))
+            }
             // The history is older than what the search for a server looks at.
-            "/api/v1/namespaces/watch/services/prometheus-k8s:9090/proxy/api/v1/query" if !request.path.contains("&time=") => {
-                response("200 OK", r#"{"status":"success","data":{"resultType":"scalar","result":[1,"1"]}}"#)
+            "/api/v1/namespaces/watch/services/prometheus-k8s:9090/proxy/api/v1/query"
+                if !request.path.contains("&time=") =>
+            {
+                response(
+                    "200 OK",
+                    r#"{"status":"success","data":{"resultType":"scalar","result":[1,"1"]}}"#,
+                )
             }
             _ => request.pass_on("/api/v1/namespaces/watch/services/prometheus-k8s:9090/proxy"),
         }

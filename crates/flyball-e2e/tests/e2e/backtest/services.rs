@@ -98,10 +98,13 @@ fn a_server_that_rejects_unknown_parameters_gives_the_same_report() {
 fn queries_shrink_until_they_are_within_the_limits_of_cortex() {
     let small = Prometheus::with_history(&["--query.max-samples=3000"]);
     let cortex = small.front(|request| {
-        let limit = "expanding series: the query hit the aggregated data size limit (limit: 5000000000 bytes)";
+        let limit = "expanding series: the query hit the aggregated data size limit (limit: \
+            5000000000 bytes)";
         let error = json!({"status": "error", "errorType": "execution", "error": limit});
         match request.pass_on("") {
-            answer if answer.contains("too many samples") => response("422 Unprocessable Entity", &error.to_string()),
+            answer if answer.contains("too many samples") => {
+                response("422 Unprocessable Entity", &error.to_string())
+            }
             answer => answer,
         }
     });

@@ -43,14 +43,33 @@ pub(super) fn serve(cluster: &Cluster) {
         let port = listener.local_addr().unwrap().port();
         runtime.spawn(accept(listener));
         let name = "v1beta2.custom.metrics.k8s.io";
-        let service = json!({"apiVersion": "v1", "kind": "Service", "metadata": {"name": "jobs"},
-            "spec": {"type": "ExternalName", "externalName": "localhost"}});
-        let api = json!({"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService", "metadata": {"name": name},
-            "spec": {"group": "custom.metrics.k8s.io", "version": "v1beta2", "insecureSkipTLSVerify": true,
-                "service": {"namespace": cluster.genuine_namespace(), "name": "jobs", "port": port},
-                "groupPriorityMinimum": 100, "versionPriority": 100}});
+        let service = json!({
+            "apiVersion": "v1",
+            "kind": "Service",
+            "metadata": {"name": "jobs"},
+            "spec": {"type": "ExternalName", "externalName": "localhost"},
+        });
+        let api = json!({
+            "apiVersion": "apiregistration.k8s.io/v1",
+            "kind": "APIService",
+            "metadata": {"name": name},
+            "spec": {
+                "group": "custom.metrics.k8s.io",
+                "version": "v1beta2",
+                "insecureSkipTLSVerify": true,
+                "service": {
+                    "namespace": cluster.genuine_namespace(),
+                    "name": "jobs",
+                    "port": port,
+                },
+                "groupPriorityMinimum": 100,
+                "versionPriority": 100,
+            },
+        });
         cluster.apply(&format!("{service}\n{api}"));
-        cluster.ok(&format!("wait --for=condition=Available --timeout=60s apiservice/{name}"));
+        cluster.ok(&format!(
+            "wait --for=condition=Available --timeout=60s apiservice/{name}"
+        ));
         runtime
     });
 }
@@ -98,8 +117,12 @@ fn answer(uri: &Uri) -> Option<Value> {
     let all = JOBS.lock().unwrap();
     let jobs = all.get(&(namespace.to_owned(), app.to_owned()))?;
     let items = jobs.iter().map(|(pod, jobs)| {
-        json!({"describedObject": {"kind": "Pod", "namespace": namespace, "name": pod},
-            "metric": {"name": "jobs"}, "timestamp": "2026-01-01T00:00:00Z", "value": jobs.to_string()})
+        json!({
+            "describedObject": {"kind": "Pod", "namespace": namespace, "name": pod},
+            "metric": {"name": "jobs"},
+            "timestamp": "2026-01-01T00:00:00Z",
+            "value": jobs.to_string(),
+        })
     });
     Some(json!({"apiVersion": API, "kind": "MetricValueList", "items": items.collect::<Vec<_>>()}))
 }

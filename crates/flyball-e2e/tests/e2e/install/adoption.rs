@@ -65,7 +65,13 @@ impl Scene {
     /// The kubeconfig of a new user with these permissions in the namespace.
     fn user<'r>(&self, rights: impl Iterator<Item = &'r Right>) -> PathBuf {
         let name = format!("user-{}", self.users.replace(self.users.get() + 1));
-        let rules = rights.map(|[group, resource, verb]| json!({"apiGroups": [group], "resources": [resource], "verbs": [verb]}));
+        let rules = rights.map(|[group, resource, verb]| {
+            json!({
+                "apiGroups": [group],
+                "resources": [resource],
+                "verbs": [verb],
+            })
+        });
         let seen = json!({"apiGroups": [""], "resources": ["limitranges"], "verbs": ["list"]});
         let role = json!({
             "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": {"name": name},

@@ -18,12 +18,19 @@ fn explain(hpa: &Value) -> Value {
     let [a, b] = ["a", "b"].map(|name| {
         let metadata = json!({"name": name, "labels": labels});
         let pod = json!({
-            "apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": target["spec"]["template"]["spec"],
+            "apiVersion": "v1",
+            "kind": "Pod",
+            "metadata": metadata,
+            "spec": target["spec"]["template"]["spec"],
             "status": {"phase": "Running", "startTime": since, "conditions": [ready]},
         });
         let usage = json!({
-            "apiVersion": "metrics.k8s.io/v1beta1", "kind": "PodMetrics", "metadata": metadata,
-            "timestamp": "2026-01-02T00:00:00Z", "window": "15s", "containers": [{"name": "app", "usage": {"cpu": "1"}}],
+            "apiVersion": "metrics.k8s.io/v1beta1",
+            "kind": "PodMetrics",
+            "metadata": metadata,
+            "timestamp": "2026-01-02T00:00:00Z",
+            "window": "15s",
+            "containers": [{"name": "app", "usage": {"cpu": "1"}}],
         });
         format!("{pod}{usage}")
     });

@@ -10,7 +10,13 @@ fn application(name: &str, helm: &Value) -> String {
         {"repoURL": "shop", "ref": "own"},
         {"repoURL": "other", "ref": "other"},
     ]);
-    json!({"apiVersion": "argoproj.io/v1alpha1", "kind": "Application", "metadata": {"name": name}, "spec": {"sources": sources}}).to_string()
+    json!({
+        "apiVersion": "argoproj.io/v1alpha1",
+        "kind": "Application",
+        "metadata": {"name": name},
+        "spec": {"sources": sources},
+    })
+    .to_string()
 }
 
 #[test]

@@ -76,7 +76,10 @@ fn exporter() -> Endpoints {
 /// It scrapes each endpoint as the pod `web-0` of a namespace.
 fn prometheus(scene: &Scene, targets: &[(&str, &Endpoints)]) -> Prometheus {
     let targets = targets.iter().map(|(namespace, pods)| {
-        json!({"targets": [format!("{}:{}", pods.ips[0], pods.port)], "labels": {"namespace": namespace, "pod": "web-0"}})
+        json!({
+            "targets": [format!("{}:{}", pods.ips[0], pods.port)],
+            "labels": {"namespace": namespace, "pod": "web-0"},
+        })
     });
     let job = json!({"job_name": "pods", "scrape_interval": format!("{INTERVAL_MS}ms"), "static_configs": targets.collect::<Vec<_>>()});
     Prometheus::with_config(
@@ -116,8 +119,18 @@ fn an_autoscaler_gets_the_values_that_prometheus_gets_from_the_same_pod() {
     ];
     scene.workload("web", &pods, false);
     scene.create(&[
-        source("web", &json!({"pods": {"selector": {}, "port": pods.port}, "periodSeconds": 1, "metrics": metrics})),
-        autoscaler("web", &["gauge", "rate", "quantile"].map(|name| per_pod(name, "1000"))),
+        source(
+            "web",
+            &json!({
+                "pods": {"selector": {}, "port": pods.port},
+                "periodSeconds": 1,
+                "metrics": metrics,
+            }),
+        ),
+        autoscaler(
+            "web",
+            &["gauge", "rate", "quantile"].map(|name| per_pod(name, "1000")),
+        ),
     ]);
     let _controller = scene.controller(&[LOOPBACK]);
     for (index, (query, tolerance)) in queries.into_iter().enumerate() {
@@ -226,7 +239,15 @@ fn a_query_sees_only_its_namespace_unless_the_operator_exempts_it() {
         |(index, case)| json!({"name": format!("m{index}"), "query": case.0, "absentAsZero": true}),
     );
     let mut metrics: Vec<_> = metrics.collect();
-    let external = metrics.iter().map(|metric| json!({"type": "External", "external": {"metric": {"name": metric["name"]}, "target": {"type": "Value", "value": "1000"}}}));
+    let external = metrics.iter().map(|metric| {
+        json!({
+            "type": "External",
+            "external": {
+                "metric": {"name": metric["name"]},
+                "target": {"type": "Value", "value": "1000"},
+            },
+        })
+    });
     let mut asked: Vec<_> = external.collect();
     metrics.push(json!({"name": "load", "query": "load"}));
     asked.push(per_pod("load", "1000"));

@@ -68,8 +68,8 @@ fn send(address: &str, method: &str, path: &str, body: &str) -> TcpStream {
     let mut stream = TcpStream::connect(address).unwrap();
     write!(
         stream,
-        "{method} {path} HTTP/1.0\r\nhost: localhost\r\ncontent-type: application/merge-patch+json\r\n\
-         content-length: {}\r\n\r\n{body}",
+        "{method} {path} HTTP/1.0\r\nhost: localhost\r\ncontent-type: \
+         application/merge-patch+json\r\ncontent-length: {}\r\n\r\n{body}",
         body.len()
     )
     .unwrap();

@@ -85,15 +85,55 @@ fn cluster(random: &mut Random) -> Vec<Value> {
         json!({"kind": "VerticalPodAutoscaler", "metadata": metadata, "spec": {"targetRef": target,
             "updatePolicy": {"updateMode": if random.below(2) == 0 { "Off" } else { "Auto" }}}}),
     ];
-    objects.extend([format!("{hits} above target"), "All metrics below target".to_owned()].map(|why| {
-        json!({"kind": "Event", "reason": "SuccessfulRescale", "message": format!("New size: 3; reason: {why}"), "count": random.below(6),
-            "lastTimestamp": NOW, "involvedObject": {"kind": "HorizontalPodAutoscaler", "name": name, "namespace": namespace}})
-    }));
+    objects.extend(
+        [
+            format!("{hits} above target"),
+            "All metrics below target".to_owned(),
+        ]
+        .map(|why| {
+            json!({
+                "kind": "Event",
+                "reason": "SuccessfulRescale",
+                "message": format!("New size: 3; reason: {why}"),
+                "count": random.below(6),
+                "lastTimestamp": NOW,
+                "involvedObject": {
+                    "kind": "HorizontalPodAutoscaler",
+                    "name": name,
+                    "namespace": namespace,
+                },
+            })
+        }),
+    );
     objects.extend(pods.iter().map(|pod| {
-        let ready = if random.below(5) == 0 { "False" } else { "True" };
-        json!({"kind": "Pod", "spec": spec, "metadata": {"name": pod, "namespace": namespace, "labels": {&key: value, "pod-template-hash": hash},
-                "ownerReferences": [{"kind": "ReplicaSet", "name": format!("{name}-{hash}"), "controller": true}]},
-            "status": {"phase": "Running", "startTime": EARLIER, "conditions": [{"type": "Ready", "status": ready, "lastTransitionTime": EARLIER}]}})
+        let ready = if random.below(5) == 0 {
+            "False"
+        } else {
+            "True"
+        };
+        json!({
+            "kind": "Pod",
+            "spec": spec,
+            "metadata": {
+                "name": pod,
+                "namespace": namespace,
+                "labels": {&key: value, "pod-template-hash": hash},
+                "ownerReferences": [
+                    {
+                        "kind": "ReplicaSet",
+                        "name": format!("{name}-{hash}"),
+                        "controller": true,
+                    },
+                ],
+            },
+            "status": {
+                "phase": "Running",
+                "startTime": EARLIER,
+                "conditions": [
+                    {"type": "Ready", "status": ready, "lastTransitionTime": EARLIER},
+                ],
+            },
+        })
     }));
     objects.extend(answers(&hpa, &pods, &container, random));
     objects.push(hpa);
@@ -113,10 +153,20 @@ fn answers(hpa: &Value, pods: &[String], container: &str, random: &mut Random) -
         let items = pods[..count].iter().map(|pod| {
             let value = random.below(900);
             if path.last() == Some(&"pods") {
-                json!({"metadata": {"name": pod}, "timestamp": NOW, "window": "30s",
-                    "containers": [{"name": container, "usage": {"cpu": format!("{value}m")}}]})
+                json!({
+                    "metadata": {"name": pod},
+                    "timestamp": NOW,
+                    "window": "30s",
+                    "containers": [
+                        {"name": container, "usage": {"cpu": format!("{value}m")}},
+                    ],
+                })
             } else {
-                json!({"describedObject": {"name": pod}, "timestamp": NOW, "value": (value / 30).to_string()})
+                json!({
+                    "describedObject": {"name": pod},
+                    "timestamp": NOW,
+                    "value": (value / 30).to_string(),
+                })
             }
         });
         let list = json!({"items": items.collect::<Vec<_>>()});

@@ -153,20 +153,42 @@ pub(super) fn divided_average(subject: &Subject<'_>) -> Option<Finding> {
 
     let scaled = Scaled::of(subject)?;
     subject.present.metrics.iter().find_map(|metric| {
-        let index = trigger_index(metric.spec).filter(|index| trigger::is_average(&scaled.object["spec"]["triggers"][index]))?;
-        let threshold = metric.spec.external.as_ref()?.target.average_value.as_ref()?;
-        let replicas = subject.replicas_with(&metric.target_path(), &json!({"type": "Value", "value": threshold}))?;
+        let index = trigger_index(metric.spec)
+            .filter(|index| trigger::is_average(&scaled.object["spec"]["triggers"][index]))?;
+        let threshold = metric
+            .spec
+            .external
+            .as_ref()?
+            .target
+            .average_value
+            .as_ref()?;
+        let replicas = subject.replicas_with(
+            &metric.target_path(),
+            &json!({"type": "Value", "value": threshold}),
+        )?;
         if replicas <= subject.replicas_needed()?.max(subject.present.from()) {
             return None;
         }
 
         let text = format!(
-            "The query gives {} and is an average already, but the metricType AverageValue divides it by the {}.",
-            number(metric.first?.usage as f64 / 1000.0), count(subject.present.from(), "replica")
+            "The query gives {} and is an average already, but the metricType \
+             AverageValue divides it by the {}.",
+            number(metric.first?.usage as f64 / 1000.0),
+            count(subject.present.from(), "replica")
         );
-        let said = Statement::new(ID, text).field(scaled.field(&format!("triggers[{index}].metricType")));
-        let next = giving(Next::new(ID, "If it is an average over the pods, set metricType: Value."), Some(replicas));
-        Some(Finding::doubt(said, Some(scaled.set_in_trigger(next, index, &[("metricType", "Value")]))))
+        let said =
+            Statement::new(ID, text).field(scaled.field(&format!("triggers[{index}].metricType")));
+        let next = giving(
+            Next::new(
+                ID,
+                "If it is an average over the pods, set metricType: Value.",
+            ),
+            Some(replicas),
+        );
+        Some(Finding::doubt(
+            said,
+            Some(scaled.set_in_trigger(next, index, &[("metricType", "Value")])),
+        ))
     })
 }
 

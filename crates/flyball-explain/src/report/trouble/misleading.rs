@@ -151,8 +151,15 @@ pub(super) fn vertical(subject: &Subject<'_>) -> Option<Finding> {
             Unit::Memory => format!("{}Mi", (equal - 1) / doubts::MEBIBYTE + 1),
             unit => quantity(equal, unit),
         };
-        let advice = format!("Use an AverageValue target of {value}, which equals {percent}% of the request in the pod template.");
-        subject.replace(Next::new(ID, advice), &field, &json!({"type": "AverageValue", "averageValue": value}))
+        let advice = format!(
+            "Use an AverageValue target of {value}, which equals {percent}% of the request in \
+             the pod template."
+        );
+        subject.replace(
+            Next::new(ID, advice),
+            &field,
+            &json!({"type": "AverageValue", "averageValue": value}),
+        )
     });
 
     let text = format!(

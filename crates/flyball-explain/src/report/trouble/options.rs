@@ -110,7 +110,8 @@ pub(super) fn notes(subject: &Subject<'_>) -> Vec<Finding> {
         ScaledBy::Flyball => found.extend(applied(subject).map(Finding::note)),
         ScaledBy::Unknown => found.extend(ignored.iter().map(|one| {
             let text = format!(
-                "the option {} takes effect only if Flyball's controller scales it, and nothing here shows that",
+                "the option {} takes effect only if Flyball's controller scales it, and \
+                 nothing here shows that",
                 short(&one.annotation)
             );
             Finding::note(Statement::new("option-needs-flyball", text))

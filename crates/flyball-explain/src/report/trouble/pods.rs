@@ -152,23 +152,46 @@ pub(super) fn without_metrics(subject: &Subject<'_>) -> Option<Finding> {
     const ID: &str = "pods-without-metrics";
 
     let view = subject.present;
-    view.metrics.iter().filter(|metric| metric.first.is_some()).find_map(|metric| {
-        let silent = view.pods_of(metric, Class::Missing).into_iter().filter(|pod| is_settled(subject, pod));
-        let silent = silent.filter(|pod| pod.status.phase == "Running" && owner::is_own(view, pod));
-        let names: Vec<_> = silent.map(|pod| pod.metadata.name.as_str()).collect();
-        let first = format!("pod/{}", names.first()?);
+    view.metrics
+        .iter()
+        .filter(|metric| metric.first.is_some())
+        .find_map(|metric| {
+            let silent = view
+                .pods_of(metric, Class::Missing)
+                .into_iter()
+                .filter(|pod| is_settled(subject, pod));
+            let silent =
+                silent.filter(|pod| pod.status.phase == "Running" && owner::is_own(view, pod));
+            let names: Vec<_> = silent.map(|pod| pod.metadata.name.as_str()).collect();
+            let first = format!("pod/{}", names.first()?);
 
-        let text = format!(
-            "{} scales less than it should: {} has no value for {} of {} ({}), more than {} after the start.",
-            subject.name, metric.name(), names.len(), count(own(subject).len() as i64, "pod"), list(&names), rounded(START_MAX)
-        );
-        let advice = match metric.metric.resource() {
-            Some(_) => "Look in the log of metrics-server for errors about the pod's node. This shows the node:",
-            None => "Check that the pod exports the metric, and that it is scraped. This shows its address:",
-        };
-        let next = subject.kubectl(Next::new(ID, advice), &["get", &first, "-o", "wide"]);
-        Some(Finding::of(State::Failing, Statement::new(ID, text).pods(&names), Some(next)))
-    })
+            let text = format!(
+                "{} scales less than it should: {} has no value for {} of {} ({}), more than \
+                 {} after the start.",
+                subject.name,
+                metric.name(),
+                names.len(),
+                count(own(subject).len() as i64, "pod"),
+                list(&names),
+                rounded(START_MAX)
+            );
+            let advice = match metric.metric.resource() {
+                Some(_) => {
+                    "Look in the log of metrics-server for errors about the pod's node. This \
+                     shows the node:"
+                }
+                None => {
+                    "Check that the pod exports the metric, and that it is scraped. This shows \
+                     its address:"
+                }
+            };
+            let next = subject.kubectl(Next::new(ID, advice), &["get", &first, "-o", "wide"]);
+            Some(Finding::of(
+                State::Failing,
+                Statement::new(ID, text).pods(&names),
+                Some(next),
+            ))
+        })
 }
 
 /// The pods of the target that have not ended.

@@ -66,12 +66,25 @@ fn value_target(subject: &Subject<'_>) -> Option<Next> {
     let mut metrics = spec.metrics.iter().zip(&status.current_metrics).enumerate();
     metrics.find_map(|(index, (spec, status))| {
         let (source, name, target, current) = match (&spec.external, &spec.object) {
-            (Some(one), _) => ("external", &one.metric.name, &one.target, &status.external.as_ref()?.current),
-            (_, Some(one)) => ("object", &one.metric.name, &one.target, &status.object.as_ref()?.current),
+            (Some(one), _) => (
+                "external",
+                &one.metric.name,
+                &one.target,
+                &status.external.as_ref()?.current,
+            ),
+            (_, Some(one)) => (
+                "object",
+                &one.metric.name,
+                &one.target,
+                &status.object.as_ref()?.current,
+            ),
             _ => return None,
         };
 
-        let wanted = target.value.as_ref().filter(|one| target.r#type == "Value" && one.sign() > 0)?;
+        let wanted = target
+            .value
+            .as_ref()
+            .filter(|one| target.r#type == "Value" && one.sign() > 0)?;
         let value = current.value.as_ref()?.milli_value();
         let each = wanted.milli_value();
         if value <= each {
@@ -79,7 +92,9 @@ fn value_target(subject: &Subject<'_>) -> Option<Next> {
         }
 
         let advice = format!(
-            "A target of type Value multiplies the pods at every sync, so a higher maximum doesn't help unless more pods lower {name}. Use averageValue {wanted}."
+            "A target of type Value multiplies the pods at every sync, so a higher \
+             maximum doesn't help unless more pods lower {name}. Use averageValue \
+             {wanted}."
         );
         let average = json!({"type": "AverageValue", "averageValue": wanted.to_string()});
         let field = format!("spec.metrics[{index}].{source}.target");

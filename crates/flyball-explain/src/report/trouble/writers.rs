@@ -81,7 +81,12 @@ fn outside_bounds(subject: &Subject<'_>, repeated: &[Write<'_>]) -> Option<Strin
     });
 
     (!is_own && !has_ended(subject, write)).then(|| {
-        format!("keeps setting the replica count {side}, and the autoscaler has {verb} it to {} again {}", write.size, write.times())
+        format!(
+            "keeps setting the replica count {side}, and the autoscaler has {verb} it to {} \
+             again {}",
+            write.size,
+            write.times()
+        )
     })
 }
 
@@ -109,7 +114,12 @@ fn undone(subject: &Subject<'_>, repeated: &[Write<'_>]) -> Option<String> {
     let is_own = 2 * reversals.iter().map(|other| other.count).sum::<u64>() >= write.count;
 
     (write.interval()?.0 < round_trip && !is_own).then(|| {
-        format!("keeps setting the replica count back, and the autoscaler has scaled {direction} to {} again {}", write.size, write.times())
+        format!(
+            "keeps setting the replica count back, and the autoscaler has scaled {direction} \
+             to {} again {}",
+            write.size,
+            write.times()
+        )
     })
 }
 
@@ -136,8 +146,13 @@ fn replaced(subject: &Subject<'_>) -> Option<String> {
 
 fn step(subject: &Subject<'_>, manager: Option<&str>) -> Next {
     let advice = match manager {
-        Some(manager) => format!("Stop {manager} from writing spec.replicas: leave the field out of its manifest or custom resource. This shows what it writes:"),
-        None => "Look for spec.replicas in a manifest that is applied again and again, or for an operator or a second autoscaler of the same target.".to_owned(),
+        Some(manager) => format!(
+            "Stop {manager} from writing spec.replicas: leave the field out of its manifest \
+             or custom resource. This shows what it writes:"
+        ),
+        None => "Look for spec.replicas in a manifest that is applied again and again, or for an \
+            operator or a second autoscaler of the same target."
+            .to_owned(),
     };
 
     let next = Next::new(ID, advice);

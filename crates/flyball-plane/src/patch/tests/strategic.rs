@@ -252,7 +252,9 @@ fn a_patch_whose_order_contradicts_the_order_asked_for_is_refused() {
     check_error(
         patch,
         &PatchError::Internal(
-            "The order in patch list:\n[map[name:a] map[name:b]]\n doesn't match $setElementOrder list:\n[map[name:b] map[name:a]]\n".into(),
+            "The order in patch list:\n[map[name:a] map[name:b]]\n doesn't match \
+             $setElementOrder list:\n[map[name:b] map[name:a]]\n"
+                .into(),
         ),
     );
 }

@@ -166,7 +166,10 @@ impl Line {
             Size::Percent(percent) => {
                 let request = request(workload, &self.metric).ok_or_else(|| {
                     let metric = harmless(&self.metric);
-                    format!("--capacity: the pods request no {metric}: write an amount instead of a percentage")
+                    format!(
+                        "--capacity: the pods request no {metric}: write an amount instead of \
+                         a percentage"
+                    )
                 })?;
                 integer(float(request) * percent / 100.0).max(1)
             }

@@ -104,7 +104,9 @@ impl<'w> Wishes<'w> {
         if *self.reading != Reading::default() && wishes.iter().all(|wish| wish.note.is_none()) {
             return Err(WishError {
                 text: self.texts.join(" --load "),
-                why: "--load-column, --load-unit and --load-factor are for a file with a measured load".to_owned(),
+                why: "--load-column, --load-unit and --load-factor are for a file with a \
+                    measured load"
+                    .to_owned(),
             });
         }
 

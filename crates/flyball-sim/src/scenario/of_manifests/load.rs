@@ -52,8 +52,18 @@ impl Today<'_, '_> {
                 let first = load_flag(names[0], "x3");
                 let names = names.join(", ");
                 return Err(Missing::Asked(wish.metric.as_ref().map_or_else(
-                    || format!("--load: the metrics of {name} are {names}, which don't follow the traffic: name one, as in {first}"),
-                    |wanted| format!("--load {wanted}=...: the metrics of {name} are {names}: use one of these names"),
+                    || {
+                        format!(
+                            "--load: the metrics of {name} are {names}, which don't follow the \
+                             traffic: name one, as in {first}"
+                        )
+                    },
+                    |wanted| {
+                        format!(
+                            "--load {wanted}=...: the metrics of {name} are {names}: use one of \
+                             these names"
+                        )
+                    },
                 )));
             }
         }
@@ -83,7 +93,8 @@ impl Today<'_, '_> {
                 let total = total.unwrap_or(0.0);
                 if measured.is_none() {
                     self.notes.push(format!(
-                        "{}: assuming that {name} stays at half of its target; {} sets another value",
+                        "{}: assuming that {name} stays at half of its target; {} sets \
+                         another value",
                         self.name,
                         load_flag(metric.name, "AMOUNT"),
                         name = metric.name
@@ -104,7 +115,11 @@ impl Today<'_, '_> {
                     self.name, metric.name
                 ));
             } else if wish.is_some() && metric.seems_queue() {
-                self.notes.push(format!("{}: assuming that {} does not depend on the pods, but a real queue empties when they keep up; a scenario with load.queues shows that", self.name, metric.name));
+                self.notes.push(format!(
+                    "{}: assuming that {} does not depend on the pods, but a real queue \
+                     empties when they keep up; a scenario with load.queues shows that",
+                    self.name, metric.name
+                ));
             }
             put(&mut load, metric, curve);
         }
@@ -127,7 +142,8 @@ impl Today<'_, '_> {
             "pods are"
         };
         self.notes.push(format!(
-            "{}: assuming that today {} {pods} at the target, which is {} {} in total; {} sets another value",
+            "{}: assuming that today {} {pods} at the target, which is {} {} in total; {} \
+             sets another value",
             self.name,
             self.replicas,
             written(total),

@@ -90,7 +90,10 @@ pub(super) fn manifest(objects: &[Object], workload: Workload, notes: &mut Vec<S
 pub(super) fn disabled(hpa: &Value, manifest: &Value) -> Option<String> {
     let name = manifest["metadata"]["name"].as_str()?;
     (manifest["spec"]["replicas"] == 0 && hpa["spec"]["minReplicas"] != 0).then(|| {
-        format!("warning: {name} has 0 replicas, which turns its autoscaler off; simulating it as if a user had started it")
+        format!(
+            "warning: {name} has 0 replicas, which turns its autoscaler off; simulating it as \
+             if a user had started it"
+        )
     })
 }
 

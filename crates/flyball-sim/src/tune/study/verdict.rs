@@ -286,12 +286,19 @@ impl Study {
     fn notes(&self, set: &Fields, results: &Results) -> Vec<String> {
         let mut notes = Vec::new();
         if self.is_paused {
-            notes.push(format!("A pause prevented scaling, and no setting overrides it. To tune without it, remove the annotation {PAUSED}."));
+            notes.push(format!(
+                "A pause prevented scaling, and no setting overrides it. To tune without it, \
+                 remove the annotation {PAUSED}."
+            ));
         }
         notes.extend(self.empty_queue.as_ref().map(ToString::to_string));
         if let Some(pods) = self.pods_before_rise(set) {
             notes.extend((!set.is_empty()).then(|| pods.sentence()));
-            notes.push("This load only rises, so it says nothing about an ordinary day. For advice on the target and the minimum, give a measured load.".to_owned());
+            notes.push(
+                "This load only rises, so it says nothing about an ordinary day. For advice \
+                 on the target and the minimum, give a measured load."
+                    .to_owned(),
+            );
         }
 
         notes.extend(self.maximum_note(set, results));
@@ -331,12 +338,19 @@ impl Study {
         let new = results.given.flaps;
         let old = self.today().flaps;
         if flapping.is_none() && !set.is_empty() && new > 0 && new * 5 > old * 4 {
-            notes.push("These settings have about as many flaps as today's, so on other days they may have more.".to_owned());
+            notes.push(
+                "These settings have about as many flaps as today's, so on other days they \
+                 may have more."
+                    .to_owned(),
+            );
         }
 
         let peak = self.rules().peak.zip(self.goal.peak_percent);
         if let Some((_, percent)) = peak.filter(|(peak, _)| results.given.peak_percent > *peak) {
-            notes.push(format!("The load of a pod is at times above {percent}% of its request, and no better setting avoids that."));
+            notes.push(format!(
+                "The load of a pod is at times above {percent}% of its request, and no better \
+                 setting avoids that."
+            ));
         }
         notes
     }

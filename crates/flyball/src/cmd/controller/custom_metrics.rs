@@ -126,7 +126,8 @@ async fn keep_current(mut adapter: Adapter, folder: PathBuf, client: ApiClient, 
 async fn credentials(folder: &Path, client: &ApiClient) -> crate::Result<Credentials> {
     let (certificate, key) = key_pair(folder)?;
     let proxy = published(client).await.context(
-        "the cluster's front proxy cannot be read, which needs the Role extension-apiserver-authentication-reader in kube-system",
+        "the cluster's front proxy cannot be read, which needs the Role \
+         extension-apiserver-authentication-reader in kube-system",
     )?;
     let absent =
         "the cluster has no front proxy: start kube-apiserver with --requestheader-client-ca-file";

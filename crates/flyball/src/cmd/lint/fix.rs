@@ -35,10 +35,16 @@ impl Files for Linter {
             };
             Overlay::new(name, one.files, rendered)
         });
-        let unnamed = self.other_users(texts).into_iter().map(|OtherUser { overlay, file }| {
-let why = format!("{overlay} uses this file, too; add a patch to your overlay, or name the base to change all overlays");
-Overlay::new(overlay, vec![file], Err(why))
-});
+        let unnamed = self
+            .other_users(texts)
+            .into_iter()
+            .map(|OtherUser { overlay, file }| {
+                let why = format!(
+                    "{overlay} uses this file, too; add a patch to your overlay, or name the \
+                     base to change all overlays"
+                );
+                Overlay::new(overlay, vec![file], Err(why))
+            });
 
         templates.chain(overlays).chain(unnamed).collect()
     }

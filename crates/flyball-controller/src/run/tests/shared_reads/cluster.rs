@@ -145,10 +145,15 @@ impl State {
             .points
             .range((app.unwrap_or(0), 0)..(app.map_or(WORKLOADS, |app| app + 1), 0));
         let items = points.map(|((app, pod), (time, cpu))| {
-            let mut containers = [("app", cpu - 1), ("proxy", 1)].map(|(name, cpu)| json!({"name": name, "usage": {"cpu": format!("{cpu}m")}}));
+            let mut containers = [("app", cpu - 1), ("proxy", 1)]
+                .map(|(name, cpu)| json!({"name": name, "usage": {"cpu": format!("{cpu}m")}}));
             containers.rotate_left(self.metric_reads % 2);
-            json!({"metadata": metadata(&format!("{app}-{pod}"), *app), "timestamp": flyball_api::time::print(*time),
-                "window": "15s", "containers": containers})
+            json!({
+                "metadata": metadata(&format!("{app}-{pod}"), *app),
+                "timestamp": flyball_api::time::print(*time),
+                "window": "15s",
+                "containers": containers,
+            })
         });
         json!({"items": items.collect::<Vec<_>>()})
     }

@@ -157,18 +157,30 @@ impl Scaled<'_> {
 
         let said = awake.and_then(|awake| awake.said).unwrap_or_else(|| {
             let text = if !self.may_reach_zero() {
-                let unless = if self.is_row() { ", unless it has idleReplicaCount" } else { "" };
-                format!("{name} does not scale to zero{unless}: minReplicaCount is {}.", self.object["spec"]["minReplicaCount"])
+                let unless = if self.is_row() {
+                    ", unless it has idleReplicaCount"
+                } else {
+                    ""
+                };
+                format!(
+                    "{name} does not scale to zero{unless}: minReplicaCount is {}.",
+                    self.object["spec"]["minReplicaCount"]
+                )
             } else if active["status"] == "False" {
                 let details = self.details(&self.triggers());
-                format!("{name} has no active trigger: after cooldownPeriod, KEDA keeps the target at 0 replicas until a value is above its activation threshold.{details}")
+                format!(
+                    "{name} has no active trigger: after cooldownPeriod, KEDA keeps the \
+                     target at 0 replicas until a value is above its activation \
+                     threshold.{details}"
+                )
             } else {
                 format!("{name} has a status that doesn't say whether a trigger is active.")
             };
             Statement::new("keda-activity", text)
         });
 
-        let advice = "The HPA has the values, and decides above zero. Give the output of this command to `flyball explain -f -`.";
+        let advice = "The HPA has the values, and decides above zero. Give the output of this command \
+            to `flyball explain -f -`.";
         let next = kubectl(
             Next::new("see-more", advice),
             self.namespace,
@@ -206,7 +218,10 @@ impl Scaled<'_> {
         let next = only.and_then(|only| {
             // Every scaler accepts a whole number.
             let threshold = (only.value.filter(|value| *value > 0)? - 1) / 1000 + 1;
-            let advice = format!("Nothing, if there is work. If this value means idle, an activation threshold of {threshold} gives 0 replicas after the cooldown:");
+            let advice = format!(
+                "Nothing, if there is work. If this value means idle, an activation threshold \
+                 of {threshold} gives 0 replicas after the cooldown:"
+            );
             self.set_activation(Next::new(ID, advice), only, threshold)
         });
         Finding::of(State::Fine, Statement::new(ID, text), next)
@@ -239,7 +254,11 @@ impl Scaled<'_> {
                 "{} is not at 0 replicas, although no trigger is active and {field} is over.",
                 self.subject
             );
-            let next = self.describe(Next::new("keda-overdue", "Check that KEDA's operator runs, and that nothing else sets the replicas. This shows what KEDA did:"));
+            let next = self.describe(Next::new(
+                "keda-overdue",
+                "Check that KEDA's operator runs, and that nothing else sets the replicas. \
+                 This shows what KEDA did:",
+            ));
             return Finding::doubt(Statement::new(next.id, text), Some(next));
         }
 

@@ -36,7 +36,8 @@ pub(crate) struct Elsewhere;
 impl clap::Args for Elsewhere {
     fn augment_args(command: Command) -> Command {
         let needless = NEEDLESS.lines().map(|name| {
-            let advice = "leave it out: it is a flag of kube-controller-manager that has no effect on the autoscaler";
+            let advice = "leave it out: it is a flag of kube-controller-manager that has no \
+                effect on the autoscaler";
             (name, advice)
         });
         needless
