@@ -4,6 +4,8 @@
 //! Source: pkg/features/kube_features.go, component-base featuregate/feature_gate.go, v1.37.2.
 //! `HPAConfigurableSyncPeriod` comes from KEP-6003.
 
+pub(crate) mod proposed;
+
 use std::str::FromStr;
 
 use thiserror::Error;
@@ -119,6 +121,8 @@ pub struct Gates {
     /// One bit for each [`Lack`].
     lacks: u8,
     minor: Option<u8>,
+    /// Whether the API server knows `syncPeriodSeconds` even while its gate is off.
+    knows_sync_period: bool,
 }
 
 impl Default for Gates {
@@ -127,6 +131,7 @@ impl Default for Gates {
             on: 0,
             lacks: 0,
             minor: None,
+            knows_sync_period: false,
         };
         let initial = KNOWN.iter().filter(|known| known.stage != Stage::Alpha);
         initial.fold(none, |gates, known| gates.with(known.gate, true))

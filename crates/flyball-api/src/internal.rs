@@ -1,4 +1,5 @@
 //! Items that only Flyball's own crates use. They promise nothing, and can change in any release.
 
 pub use crate::command_line::CommandLine;
+pub use crate::gates::proposed::{has_sync_period_field, with_sync_period_field};
 pub use crate::options::scale_down::{MANAGE_SCALE_DOWN, ManagedScaleDown, disables_scale_down};

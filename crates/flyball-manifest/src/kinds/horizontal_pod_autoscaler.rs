@@ -5,7 +5,8 @@ use flyball_api::InputError;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler as Typed;
 use flyball_api::autoscaling::{annotations, v1};
 use flyball_api::defaults;
-use flyball_api::gates::{Gate, Gates};
+use flyball_api::gates::Gates;
+use flyball_api::internal::has_sync_period_field;
 use flyball_api::strategy;
 use flyball_api::time::UnixMs;
 use serde::Deserialize as _;
@@ -121,12 +122,12 @@ impl HorizontalPodAutoscaler {
 }
 
 impl Strategy for HorizontalPodAutoscaler {
-    /// If the feature gate is off, `syncPeriodSeconds` is an unknown field as in Kubernetes 1.37,
-    /// unless the stored object has it.
+    /// By default, `syncPeriodSeconds` is an unknown field as in Kubernetes 1.37, unless the stored
+    /// object has it.
     fn schema(&self, stored: Option<&Value>) -> &'static Schema {
         let is_stored =
             stored.is_some_and(|stored| stored.pointer("/spec/syncPeriodSeconds").is_some());
-        let is_known = is_stored || self.gates.enabled(Gate::ConfigurableSyncPeriod);
+        let is_known = is_stored || has_sync_period_field(self.gates);
         if is_known && self.release == Release::Proposed {
             Schema::proposed()
         } else {

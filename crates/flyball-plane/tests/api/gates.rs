@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use flyball_api::gates::{Gate, Gates};
+use flyball_api::internal::with_sync_period_field;
 use flyball_plane::{Config, Release};
 use serde_json::{Value, json};
 
@@ -80,7 +81,24 @@ async fn a_period_out_of_range_is_refused_in_both_versions() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_new_period_is_unknown_while_its_gate_is_off() {
+async fn a_server_that_knows_the_period_drops_a_new_one_while_its_gate_is_off() {
+    for (path, version) in [(V1, "v1"), (V2, "v2")] {
+        let world = in_memory(with_sync_period_field(Gates::default())).await;
+        // The value is out of range, but a dropped field is not validated.
+        let object = autoscaler(version, &period(2));
+
+        let strict = format!("{path}?fieldValidation=Strict");
+        let created = world.post(&strict, &object).await.ok();
+        assert_eq!(created.pointer(PERIOD), None);
+
+        let strict = format!("{path}/web?fieldValidation=Strict");
+        let updated = world.put(&strict, &object).await.ok();
+        assert_eq!(updated.pointer(PERIOD), None);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_new_period_is_unknown_by_default() {
     let world = in_memory(Gates::default()).await;
     let strict = format!("{V2}?fieldValidation=Strict");
     let reply = world.post(&strict, &autoscaler("v2", &period(5))).await;

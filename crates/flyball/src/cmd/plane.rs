@@ -3,7 +3,8 @@
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 
-use flyball_api::gates::{Gate, Gates};
+use flyball_api::gates::{Gate, Gates, Settings};
+use flyball_api::internal::with_sync_period_field;
 use flyball_clock::Clock;
 use flyball_plane::{Config, Exposure, Plane, Release};
 use thiserror::Error;
@@ -27,7 +28,7 @@ pub(crate) struct Args {
         default_value = "",
         hide_default_value = true
     )]
-    feature_gates: Gates,
+    feature_gates: Settings,
 
     /// Use the types of this release, 1.37, without fields that are only proposed. Those are not shown, and an update removes them
     #[arg(long, value_name = "VERSION", value_parser = release, alias = "emulated-version")]
@@ -120,9 +121,23 @@ impl Kubeconfig {
     }
 }
 
+/// The server's gates. A user who turns off the gate of KEP-6003 means a server that has that gate.
+fn gates_of(flag: &Settings) -> Gates {
+    let gates = flag.over(Gates::default());
+    let turned_on = gates.with(Gate::ConfigurableSyncPeriod, true);
+    let is_turned_off = !flag.over(turned_on).enabled(Gate::ConfigurableSyncPeriod);
+
+    if is_turned_off {
+        with_sync_period_field(gates)
+    } else {
+        gates
+    }
+}
+
 pub(crate) async fn run(args: Args) -> crate::Result<()> {
+    let gates = gates_of(&args.feature_gates);
     let release = args.emulate_version.unwrap_or_default();
-    if release == Release::V1_37 && args.feature_gates.enabled(Gate::ConfigurableSyncPeriod) {
+    if release == Release::V1_37 && gates.enabled(Gate::ConfigurableSyncPeriod) {
         return Err(GateOfLaterVersion.into());
     }
 
@@ -136,7 +151,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         Some(data_dir::choose(args.server.data_dir.as_deref())?)
     };
     let config = Config {
-        gates: args.feature_gates,
+        gates,
         release,
         ..args.server.config(folder, &clock)
     };
