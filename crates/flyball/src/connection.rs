@@ -2,12 +2,13 @@
 
 use std::path::PathBuf;
 
+use flyball_api::internal::CommandLine;
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
 use flyball_controller::transport::{ConnectError, Transport};
 use thiserror::Error;
 
-use crate::output;
+use crate::{data_dir, output};
 
 /// The kubeconfig is missing or cannot be used.
 #[derive(Debug, Error)]
@@ -21,8 +22,25 @@ pub(crate) struct KubeconfigError {
 
 /// There is no kubeconfig at all.
 #[derive(Debug, Error)]
-#[error("no cluster found: set KUBECONFIG, or start `flyball up` first")]
-struct NoCluster;
+enum NoCluster {
+    #[error("no cluster found: set KUBECONFIG, or start `flyball up` first")]
+    NeverStarted,
+    #[error("no cluster found: set KUBECONFIG. For the cluster of `flyball up`, run: {0}")]
+    NotExported(CommandLine),
+}
+
+impl NoCluster {
+    /// The error, with the kubeconfig of `flyball up` if the default data directory has one.
+    fn with_advice() -> Self {
+        match data_dir::choose(None).map(|folder| folder.join("kubeconfig")) {
+            Ok(file) if file.is_file() => {
+                let variable = format!("KUBECONFIG={}", file.display());
+                Self::NotExported(CommandLine::new("export").arg(variable))
+            }
+            _ => Self::NeverStarted,
+        }
+    }
+}
 
 crate::exit::exit_code!(Cluster: KubeconfigError, NoCluster);
 
@@ -57,7 +75,7 @@ impl KubeconfigArgs {
             Err(ConnectError::NoCluster { .. })
                 if self.kubeconfig.is_none() && std::env::var_os("KUBECONFIG").is_none() =>
             {
-                Err(NoCluster)?
+                Err(NoCluster::with_advice())?
             }
             Err(error @ ConnectError::NoCluster { .. }) if self.kubeconfig.is_none() => Err(error)?,
             Err(error) if self.context.is_none() => Err(KubeconfigError {

@@ -1,7 +1,6 @@
 //! `flyball doctor`: is a cluster fine for autoscalers?
 
-use flyball_clock::Clock;
-use flyball_cluster::{Cluster, doctor};
+use flyball_cluster::doctor;
 use thiserror::Error;
 
 use crate::connection::ClusterArgs;
@@ -43,8 +42,7 @@ pub(crate) struct Problems(usize);
 crate::exit::exit_code!(Cluster: Problems);
 
 pub(crate) async fn run(args: Args) -> crate::Result<()> {
-    let transport = args.cluster.config.transport()?;
-    let cluster = Cluster::new(transport, Clock::system());
+    let cluster = args.cluster.config.connect()?;
     let namespace = args
         .cluster
         .scope(&cluster, args.all_namespaces)
