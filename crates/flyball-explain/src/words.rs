@@ -89,6 +89,19 @@ pub(crate) fn count(count: impl Into<i64>, thing: &str) -> String {
     format!("{count} {thing}{ending}")
 }
 
+/// `1 is`, `2 are`.
+pub(crate) fn are(count: impl Into<i64>) -> String {
+    let count = count.into();
+    let verb = if count == 1 { "is" } else { "are" };
+    format!("{count} {verb}")
+}
+
+/// `1 was`, `2 were`.
+pub(crate) fn were(count: i32) -> String {
+    let verb = if count == 1 { "was" } else { "were" };
+    format!("{count} {verb}")
+}
+
 /// `a`, `a and b`, `a, b, c and 5 more`.
 pub(crate) fn list<T: AsRef<str>>(names: &[T]) -> String {
     let shown: Vec<_> = names.iter().take(NAMES_MAX).map(AsRef::as_ref).collect();
@@ -111,6 +124,12 @@ pub(crate) fn in_prose(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_verb_agrees_with_its_number() {
+        assert_eq!([0, 1, 2].map(are), ["0 are", "1 is", "2 are"]);
+        assert_eq!([0, 1, 2].map(were), ["0 were", "1 was", "2 were"]);
+    }
 
     #[test]
     fn figures_are_short() {

@@ -116,6 +116,10 @@ fn write_stay(
         } if *metric == found.metric => Some((*missing_pods, *unready_pods)),
         _ => None,
     });
+
+    let low = Brief(found.band.lowest);
+    let high = Brief(found.band.highest);
+    let ratio = Brief(found.last.ratio);
     if wanted != record.from.unwrap_or(wanted) {
         write!(f, ", which recommends {wanted}")?;
 
@@ -128,13 +132,14 @@ fn write_stay(
         }
     } else if let Some((missing, unready)) = refilled.filter(|pods| *pods != (0, 0)) {
         write_uncounted(f, missing, unready)?;
+        write!(f, ", so the ratio is {ratio}")?;
+        if inside(hold) {
+            write!(f, ", within {low}..{high}")?;
+        }
     } else if inside(hold) {
-        let low = Brief(found.band.lowest);
-        let high = Brief(found.band.highest);
-        let ratio = Brief(found.last.ratio);
         write!(f, ", and the ratio {ratio} is within {low}..{high}")?;
     } else if found.last.ratio.0.is_finite() {
-        write!(f, ", a ratio of {}", Brief(found.last.ratio))?;
+        write!(f, ", a ratio of {ratio}")?;
     }
     write!(f, " ({hold})")
 }

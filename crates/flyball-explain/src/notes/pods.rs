@@ -11,7 +11,7 @@ use flyball_core::time::Instant;
 use crate::notes::owner;
 use crate::statement::Statement;
 use crate::view::{MetricView, View};
-use crate::words::{count, list, number, quantity};
+use crate::words::{are, count, list, number, quantity};
 
 /// How many times the average a pod must use to be called hot.
 const HOT: f64 = 1.5;
@@ -39,13 +39,13 @@ pub(crate) fn whose(view: &View<'_>) -> Vec<Statement> {
         let owners: Vec<_> = owners.into_iter().collect();
         let target = &situation.hpa.spec.scale_target_ref;
         let text = format!(
-            "{} of the {} that count don't belong to {}/{} but to {}, because its selector matches them too; {} are its own",
+            "{} of the {} that count don't belong to {}/{} but to {}, because its selector matches them too; {} its own",
             foreign.len(),
             count(pods.len() as i64, "pod"),
             target.kind,
             target.name,
             list(&owners),
-            own.len()
+            are(own.len() as i64)
         );
         let field = format!("{}/{} spec.selector", target.kind, target.name);
         notes.push(

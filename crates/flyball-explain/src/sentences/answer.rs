@@ -373,15 +373,16 @@ fn held_by_window(view: &View<'_>, compared: &str, wanted: i32) -> Statement {
     let age = view.age(by.at);
     let until = window::until(view, by);
     let text = if wanted < from {
-        let needed = by.replicas;
+        let needed = words::were(by.replicas);
         format!(
-            "{wanted} would do now, but {needed} were needed {} ago, and it may not scale down before {until}",
+            "{wanted} would do now, but {needed} needed {} ago, and it may not scale down before {until}",
             span(age)
         )
     } else {
         format!(
-            "{wanted} are needed now, but {} were enough {} ago, and it may not scale up before {until}",
-            by.replicas,
+            "{} needed now, but {} enough {} ago, and it may not scale up before {until}",
+            words::are(wanted),
+            words::were(by.replicas),
             span(age)
         )
     };

@@ -51,7 +51,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
              {MEASURED} s at best"
         );
         Violation::new(sync_period_path(&subject.written), text).help(format!(
-            "write {MEASURED}, or add a metric that changes faster"
+            "set the sync period to {MEASURED} s, or add a faster metric"
         ))
     });
     found.into_iter().collect()

@@ -27,7 +27,8 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
             "a window of {window} s delays nothing, because there is a sync every {period} s"
         );
         let field = format!("spec.behavior.{side}.stabilizationWindowSeconds");
-        let found = Violation::new(field, text).help(format!("write 0, or more than {period}"));
+        let found = Violation::new(field, text)
+            .help(format!("set the window to 0, or to more than {period} s"));
         (window > 0 && f64::from(window) < period).then_some(found)
     });
     found.collect()

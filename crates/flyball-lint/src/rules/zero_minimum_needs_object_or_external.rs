@@ -29,6 +29,6 @@ fn check(problem: &Problem, _: &Subject<'_>) -> Option<Violation<'static>> {
         problem.field == "spec.metrics" && problem.fault == Fault::Rule(FieldErrorKind::Forbidden);
     let text = "minReplicas is 0, but none of the metrics has a value without pods";
     let found = Violation::new("spec.minReplicas", text)
-        .help("write 1, or add a metric of type External or Object");
+        .help("set minReplicas to 1, or add a metric of type External or Object");
     is_meant.then_some(found)
 }

@@ -18,7 +18,7 @@ use crate::report::options::Chosen;
 use crate::report::{Case, Report};
 use crate::state::State;
 use crate::statement::Statement;
-use crate::words::{count, span};
+use crate::words::{are, count, span};
 
 /// Advised windows are a multiple of these seconds, and at most what the API server accepts.
 const WINDOW_STEP: i64 = 300;
@@ -161,7 +161,8 @@ fn next_step(case: &Case<'_>, writes: &[Write<'_>], report: &Report) -> Option<S
         let time = Span(left.0.saturating_add(period.0.saturating_mul(more)));
         (more > 0).then(|| {
             format!(
-                "; at this rate, {wanted} are reached in about {}",
+                "; at this rate, {} reached in about {}",
+                are(wanted),
                 span(time)
             )
         })
