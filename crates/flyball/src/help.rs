@@ -2,10 +2,12 @@
 //! and `--help` has everything.
 
 mod commands;
+mod unknown;
 
 use std::fmt::Write as _;
 
 pub(crate) use commands::of_command;
+pub(crate) use unknown::for_unknown_command;
 
 use crate::exit;
 

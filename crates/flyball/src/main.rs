@@ -50,7 +50,7 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    Up(cmd::up::Args),
+    Up(Box<cmd::up::Args>),
     Panel(Box<cmd::panel::Args>),
     Plane(cmd::plane::Args),
     Controller(Box<cmd::controller::Args>),
@@ -99,10 +99,13 @@ impl Command {
 fn main() -> ExitCode {
     quiet_damaged_store();
 
-    let cli = match Cli::try_parse_from(flags::with_command_first(std::env::args_os().collect())) {
+    let words = flags::with_command_first(std::env::args_os().collect());
+    let cli = match Cli::try_parse_from(&words) {
         Ok(cli) => cli,
         Err(refusal) if refusal.use_stderr() => {
-            output::to_stderr(refusal.render().to_string().trim_end());
+            let message = help::for_unknown_command(&words, &refusal)
+                .unwrap_or_else(|| refusal.render().to_string());
+            output::to_stderr(message.trim_end());
             return Exit::Usage.into();
         }
         Err(help) => {
@@ -165,7 +168,7 @@ fn run(command: Command) -> Result<()> {
         Command::Adopt(args) => block_on(cmd::adopt::run(args)),
         Command::Switch(args) => block_on(cmd::switch::run(args)),
         Command::CheckRelease(args) => block_on(cmd::check_release::run(args)),
-        Command::Up(args) => block_on(cmd::up::run(args)),
+        Command::Up(args) => block_on(cmd::up::run(*args)),
         Command::Panel(args) => block_on(cmd::panel::run(*args)),
         Command::Plane(args) => block_on(cmd::plane::run(args)),
         Command::Controller(args) => on_one_thread(cmd::controller::run(*args)),

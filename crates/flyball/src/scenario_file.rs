@@ -6,6 +6,7 @@ mod load;
 mod manifests;
 mod measure;
 mod names;
+mod units;
 
 use std::path::{Path, PathBuf};
 
@@ -276,9 +277,9 @@ fn autoscaler_names(scenario: &Scenario) -> impl Iterator<Item = &str> {
         .filter_map(|workload| workload.hpa["metadata"]["name"].as_str())
 }
 
-/// The scenario in a file. For manifests, the traffic triples.
-pub(crate) fn scenario(file: &Path) -> crate::Result<Scenario> {
-    let sources = watched(&[file.to_owned()], &LoadArgs::default())?;
+/// The scenario in a file. For manifests without a load, the traffic triples.
+pub(crate) fn scenario(file: &Path, load: &LoadArgs) -> crate::Result<Scenario> {
+    let sources = watched(&[file.to_owned()], load)?;
     let [source] = sources.as_slice() else {
         return Err(UsageError(format!("{} is not one scenario", file.display())).into());
     };
@@ -525,7 +526,7 @@ pub(crate) fn refuse_flag(flag: &str, refused: &Refused) -> crate::CommandError 
     for problem in &refused.0 {
         let without_line = Problem {
             line: 0,
-            ..problem.clone()
+            ..units::in_plain_words(problem.clone())
         };
         output::to_stderr(output::problem(flag, &without_line));
     }

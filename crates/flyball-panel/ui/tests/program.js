@@ -2,6 +2,8 @@
 
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import fs from 'node:fs'
+import https from 'node:https'
 import net from 'node:net'
 import path from 'node:path'
 import readline from 'node:readline'
@@ -34,7 +36,25 @@ export async function up(folder, ...flags) {
   const child = spawn(program, ['up', '--data-dir', folder, ...flags], { stdio: ['ignore', 'pipe', 'pipe'] })
   // The iterator has to be there before the first line, or that line is lost.
   const decisions = readline.createInterface({ input: child.stdout })[Symbol.asyncIterator]()
-  return { child, address: new URL(await find(child.stderr, /^panel +(\S+)$/)), decisions }
+  return { child, address: new URL(await find(child.stderr, /^web UI +(\S+)$/)), decisions }
+}
+
+/**
+ * Creates an object in the cluster of `flyball up`.
+ *
+ * @param {string} folder The data directory.
+ * @param {string} collection The path in the API.
+ * @param {object} object
+ */
+export async function create(folder, collection, object) {
+  const read = (/** @type {string} */ name) => fs.readFileSync(path.join(folder, name), 'utf8').trim()
+  const server = /https:[^\s"]+/.exec(read('kubeconfig'))?.[0]
+  const headers = { authorization: `Bearer ${read('token')}`, 'content-type': 'application/json' }
+
+  const request = https.request(new URL(collection, server), { method: 'POST', ca: read('ca.crt'), headers })
+  const [response] = await once(request.end(JSON.stringify(object)), 'response')
+  response.resume()
+  if (response.statusCode !== 201) throw new Error(`POST ${collection} got the status ${response.statusCode}`)
 }
 
 /** Ends a process as Ctrl-C does, and waits until it is gone. @param {ChildProcess | undefined} child */

@@ -314,7 +314,8 @@ mod tests {
         let found = Found::read(&json).unwrap();
         let cheapest = found.points[0].score;
         run(&args(&format!("{line} --point 1 --write"))).unwrap();
-        let scenario = scenario_file::scenario(&path).unwrap();
+        let load = scenario_file::LoadArgs::default();
+        let scenario = scenario_file::scenario(&path, &load).unwrap();
         let figures = flyball_sim::run(&scenario.world().unwrap(), &mut flyball_sim::run::Nobody);
         assert_eq!(figures[0].pod_seconds, cheapest.pod_seconds);
     }

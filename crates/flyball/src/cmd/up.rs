@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, io};
 
+use flyball_api::internal::with_sync_period_field;
 use flyball_clock::{Clock, UnixMs};
 use flyball_cluster::{Cluster, ClusterError, collect, lease, staging};
 use flyball_controller::admin::Readers;
@@ -28,6 +29,7 @@ use crate::cmd::controller::{AutoscalerArgs, Replica, recorded};
 use crate::cmd::plane::ServerArgs;
 use crate::journal::RecordArgs;
 use crate::live_panel::{LivePanel, PageArgs};
+use crate::scenario_file::LoadArgs;
 use crate::{data_dir, leader, output, sample, scenario_file, signal, socket};
 
 /// **Bound:** decisions that wait to be printed. If the terminal is paused, lines are lost, but syncs continue.
@@ -41,6 +43,10 @@ const UNLIMITED: Rate = Rate {
 
 /// Run a small cluster with an autoscaler and a sample workload, and print each decision with the time since the start.
 #[derive(Debug, clap::Args)]
+#[command(mut_arg("texts", |load| load.requires("scenario")))]
+#[command(mut_arg("no_delays", |flag| flag.requires("scenario")))]
+#[command(mut_group("RenderArgs", |flags| flags.requires("scenario")))]
+#[command(mut_arg("kube_version", |flag| flag.help("Version of Kubernetes that charts see")))]
 pub(crate) struct Args {
     #[command(flatten)]
     server: ServerArgs,
@@ -53,6 +59,9 @@ pub(crate) struct Args {
     #[arg(long, value_name = "FILE")]
     scenario: Option<PathBuf>,
 
+    #[command(flatten)]
+    load: LoadArgs,
+
     /// Print only scale-ups and scale-downs
     #[arg(long)]
     changes: bool,
@@ -61,7 +70,7 @@ pub(crate) struct Args {
     #[arg(short, long, default_value_t = 0, value_name = "N")]
     v: u8,
 
-    /// Port of the panel, a page that shows each decision; 0 means the last one, or any free one
+    /// Port of the web UI, which shows each decision; 0 means the last one, or any free one
     #[arg(long, default_value_t = 0, value_name = "N")]
     panel_port: u16,
 
@@ -82,7 +91,8 @@ pub(crate) struct Args {
 pub(crate) async fn run(args: Args) -> crate::Result<()> {
     output::log(output::Voice::Terminal, args.v);
     let stop = signal::stop_token()?;
-    let scenario = args.scenario.as_deref().map(read).transpose()?;
+    let file = args.scenario.as_deref();
+    let scenario = file.map(|file| read(file, &args.load)).transpose()?;
     let clock = Clock::system();
     let folder = data_dir::choose(args.server.data_dir.as_deref())?;
     if args.reset {
@@ -92,7 +102,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         .autoscaler
         .gates(Gates::default().with(Gate::ConfigurableSyncPeriod, true));
     let config = flyball_plane::Config {
-        gates,
+        gates: with_sync_period_field(gates),
         ..args.server.config(Some(folder.clone()), &clock)
     };
     let plane = Plane::open(config, clock.clone()).await?;
@@ -165,8 +175,8 @@ fn setup(config: Config) -> Setup {
 }
 
 /// Reads a scenario, and says what of it does not run here.
-fn read(file: &Path) -> crate::Result<Scenario> {
-    let scenario = scenario_file::scenario(file)?;
+fn read(file: &Path, load: &LoadArgs) -> crate::Result<Scenario> {
+    let scenario = scenario_file::scenario(file, load)?;
     if scenario.has_scaled_object() {
         output::to_stderr(
             "KEDA does not run here, only the HPA of each ScaledObject: no scaling to zero, pauses, formulas or cron; `flyball simulate` has them",
@@ -289,7 +299,7 @@ impl fmt::Display for Introduction {
             is_sample,
         } = self;
         writeln!(f, "cluster   {server}, kept in {}", folder.display())?;
-        writeln!(f, "panel     {panel}")?;
+        writeln!(f, "web UI    {panel}")?;
         writeln!(f, "metrics   {metrics}")?;
         let mut label = if *is_sample { "sample" } else { "scenario" };
         for line in story {

@@ -20,7 +20,7 @@ const USUAL: [(&str, &str, &[&str]); 26] = [
     ("tune", "load capacity keep write output", &["web.yaml --load export.csv"]),
     ("backtest", "namespace all-namespaces since prometheus with report", &["-A --report report.html", "web -n shop --prometheus http://localhost:9090 --since 14d", "--with new-hpa.yaml"]),
     ("merge", "", &["part-0.json part-1.json"]),
-    ("up", "scenario changes reset data-dir panel-port", &["", "--scenario web.yaml"]),
+    ("up", "scenario load changes reset data-dir panel-port", &["", "--scenario web.yaml --load x3"]),
     ("load", "cpu memory namespace", &["deploy/web --cpu 6"]),
     ("plane", "data-dir port in-memory", &["--in-memory"]),
     ("metrics-server", "kubeconfig listen service external-name", &["--kubeconfig test-cluster.yaml"]),

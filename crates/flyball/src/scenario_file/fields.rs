@@ -11,7 +11,7 @@ use flyball_sim::sweep::Axis;
 use serde_json::{Value, json};
 
 use super::names::{manifest_of_workload, selects};
-use super::{Origin, Source};
+use super::{Origin, Source, units};
 use crate::exit::UsageError;
 
 /// What a path can be, for an error.
@@ -152,6 +152,8 @@ fn typed(manifest: &Value, path: &str, value: Value) -> Value {
     if path.contains(".annotations.") {
         return value;
     }
+
+    let value = units::number(path, &value).unwrap_or(value);
 
     // KEDA takes only texts in the metadata of a trigger, and a twin takes a decimal quantity only as a text.
     let is_of_twin = manifest["apiVersion"] == autoscaling::TWIN && first_name(path) == "spec";

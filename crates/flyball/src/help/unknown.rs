@@ -1,0 +1,111 @@
+//! The error for an unknown command, with the commands that the user may have meant.
+
+use std::ffi::OsString;
+
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+
+use super::{TASKS, rows};
+
+/// Each command, and the names that other tools have for its task.
+const SYNONYMS: [(&str, &str); 12] = [
+    (
+        "explain",
+        "describe get inspect list ls show status top watch why",
+    ),
+    ("doctor", "check debug diagnose health status"),
+    ("timeline", "events history log logs"),
+    ("bundle", "dump export"),
+    ("lint", "analyze audit check fix scan test verify"),
+    ("simulate", "plan run test try"),
+    ("panel", "dashboard gui open serve ui web"),
+    ("tune", "advise optimize recommend suggest"),
+    (
+        "backtest",
+        "advise analyze optimize recommend report suggest",
+    ),
+    ("up", "demo example init run start try"),
+    ("controller", "assist install operator run"),
+    ("adopt", "migrate"),
+];
+
+/// The message if clap has refused the command line `words` because Flyball has no such command.
+pub(crate) fn for_unknown_command(words: &[OsString], refusal: &clap::Error) -> Option<String> {
+    let typed = refusal.get(ContextKind::InvalidSubcommand)?.to_string();
+    // clap reports the same for a word after a command that has its own subcommands.
+    let is_unknown = refusal.kind() == ErrorKind::InvalidSubcommand;
+    if !is_unknown || words.get(1)?.to_str()? != typed {
+        return None;
+    }
+
+    let mut meant = with_synonym(&typed);
+    if meant.is_empty() {
+        meant = with_similar_name(refusal);
+    }
+
+    // Unlike clap's suggestions, the tasks have no hidden command.
+    let listed = TASKS.iter().flat_map(|(_, commands)| *commands);
+    let mut suggestions = rows(listed.filter(|(name, _)| meant.contains(name)));
+    if !suggestions.is_empty() {
+        suggestions.insert_str(0, "\nDid you mean this?\n");
+    }
+
+    Some(format!(
+        "error: unrecognized subcommand '{typed}'\n\
+         {suggestions}\n\
+         `flyball --help` lists all commands."
+    ))
+}
+
+fn with_synonym(typed: &str) -> Vec<&'static str> {
+    SYNONYMS
+        .iter()
+        .filter(|(_, synonyms)| synonyms.split(' ').any(|synonym| synonym == typed))
+        .map(|(command, _)| *command)
+        .collect()
+}
+
+fn with_similar_name(refusal: &clap::Error) -> Vec<&str> {
+    match refusal.get(ContextKind::SuggestedSubcommand) {
+        Some(ContextValue::Strings(names)) => names.iter().map(String::as_str).collect(),
+        _ => Vec::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser as _;
+
+    use super::*;
+    use crate::Cli;
+
+    fn message(line: &str) -> Option<String> {
+        let words: Vec<_> = line.split(' ').map(OsString::from).collect();
+        let refusal = Cli::try_parse_from(&words).unwrap_err();
+        for_unknown_command(&words, &refusal)
+    }
+
+    #[test]
+    fn each_synonym_and_a_typing_error_lead_to_their_command() {
+        for (command, guesses) in SYNONYMS.into_iter().chain([("explain", "explian")]) {
+            for guess in guesses.split(' ') {
+                let text = message(&format!("flyball {guess} hpa/web")).unwrap();
+                assert!(text.contains(&format!("\n  {command} ")), "{text}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_hidden_command_is_never_suggested() {
+        for line in ["flyball check", "flyball check-relase"] {
+            let text = message(line).unwrap();
+            assert!(!text.contains("check-release"), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_mistake_after_a_known_command_keeps_its_own_message() {
+        for line in ["flyball shadow status", "flyball up --status"] {
+            assert_eq!(message(line), None, "{line}");
+        }
+    }
+}
