@@ -106,11 +106,15 @@ export function outcome(sync: Sync, scaler: Autoscaler): string {
   return sync.to > sync.from ? 'scales up' : sync.to < sync.from ? 'scales down' : 'no reason recorded'
 }
 
+/** The reasons of syncs that have read no replica count. The engine gives them 0 for the chart. */
+const WITHOUT_REPLICAS = ['scale-unreadable', 'target-taken']
+
 /** What a sync did, in a few words. */
 export function verdict(sync: Sync, scaler: Autoscaler): string {
   const replicas = counted(sync.to, 'replica')
   if (sync.from !== sync.to) return `Scales ${sync.to > sync.from ? 'up' : 'down'} from ${sync.from} to ${replicas}`
   if (sync.hold === undefined) return `Stays at ${replicas}`
+  if (WITHOUT_REPLICAS.includes(sync.hold)) return `No decision: ${outcome(sync, scaler)}`
   return `Stays at ${replicas}: ${dot(sync, scaler) === 'starting' ? DOTS.starting : outcome(sync, scaler)}`
 }
 

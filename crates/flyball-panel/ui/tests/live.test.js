@@ -7,7 +7,7 @@ import path from 'node:path'
 import { after, test } from 'node:test'
 
 import { answered, inspect, more, photograph, visit, words } from './browser.js'
-import { end, panel, quietPort, root, up } from './program.js'
+import { create, end, panel, quietPort, root, up } from './program.js'
 
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'flyball-'))
 const data = path.join(folder, 'data')
@@ -164,6 +164,44 @@ test('a workload whose pods a quota refuses is in trouble, although its decision
     await end(child)
   }
 })
+
+/** Looks at the autoscaler `auth`, whose target is missing. @param {Parameters<typeof visit>[1]} look */
+async function visitWithoutTarget(look) {
+  const own = path.join(folder, 'without-target')
+  const { child, address } = await up(own, '--reset')
+  const choose = async (/** @type {import('playwright-core').Page} */ page) => {
+    await page.getByRole('button', { name: 'default/auth' }).click()
+    await page.locator('.which b', { hasText: 'auth' }).waitFor()
+    await look(page)
+  }
+
+  try {
+    await create(own, '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers', {
+      apiVersion: 'autoscaling/v2',
+      kind: 'HorizontalPodAutoscaler',
+      metadata: { name: 'auth' },
+      spec: { maxReplicas: 5, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'auth' } },
+    })
+    await visit(address.hash, choose, { at: `${address.origin}/` })
+  } finally {
+    await end(child)
+  }
+}
+
+test('a missing target has no replica count', () =>
+  visitWithoutTarget(async (page) => {
+    assert.match(await words(page, '.moment'), /No decision: the scale can’t be read/)
+  }))
+
+test('a phone shows the whole name next to a note and a button', () =>
+  visitWithoutTarget(async (page) => {
+    await page.setViewportSize({ width: 390, height: 844 })
+    await page.locator('.sticky .chart').waitFor()
+    await photograph(page, 'live-phone', true)
+
+    const hidden = await page.locator('.which b').evaluate((name) => name.scrollWidth - name.clientWidth)
+    assert.equal(hidden, 0)
+  }))
 
 test('nobody looks on without the token', async () => {
   const { address } = await start()
