@@ -1,175 +1,141 @@
-//! `cargo xtask dist`: what a release consists of, in `dist`. Two builds of one commit give the same bytes, wherever they are made.
-//! Not here: signing and publishing.
+//! `cargo xtask dist`: builds the files of a release in `dist`. Two builds of one commit give the
+//! same bytes in any folder. `release.rs` publishes them.
 
+mod archive;
+pub(crate) mod chart;
 mod contents;
+mod krew;
 pub(crate) mod parts;
-mod program;
+pub(crate) mod program;
 
-use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 
-use self::program::{TARGETS, Target};
+use self::program::{LINUX, MACOS, Target};
 use crate::project;
 
+pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+/// Where the files will be published, and what another machine has built for them.
+pub(crate) struct Options<'a> {
+    /// The URL below which each tag has a folder with its archives.
+    pub(crate) address: &'a str,
+    /// The chart's default image, without a tag.
+    pub(crate) image: Option<&'a str>,
+    /// The result of `cargo xtask dist macos`.
+    pub(crate) macos_binary: Option<&'a Path>,
+}
+
 pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
-    // Where the archives will be, for krew.
     let address = match args {
         [] => "https://example.com/flyball",
-        ["image", arch] => return image(arch),
-        [address] => address.trim_end_matches('/'),
-        _ => bail!(
-            "usage: cargo xtask dist [ADDRESS OF THE ARCHIVES], or cargo xtask dist image amd64|arm64"
-        ),
+        ["macos"] => return only_binary(&MACOS),
+        ["image", arch] => return only_binary(linux(arch)?),
+        [address] if address.contains("://") => address.trim_end_matches('/'),
+        _ => bail!("usage: cargo xtask dist [URL OF THE ARCHIVES | image amd64|arm64 | macos]"),
     };
+
+    build(&Options {
+        address,
+        image: None,
+        macos_binary: None,
+    })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+pub(crate) fn folder() -> PathBuf {
+    project::root().join("dist")
+}
+
+/// Replaces `dist` with all files of a release, and prints their checksums.
+pub(crate) fn build(options: &Options<'_>) -> Result<()> {
+    ensure!(
+        cfg!(target_os = "linux"),
+        "the archives are made on Linux; on a Mac, `cargo xtask dist macos` builds the binary"
+    );
+
     let dist = folder();
     if dist.exists() {
         fs::remove_dir_all(&dist)?;
     }
-    let shared = contents::write(&dist.join("contents"))?;
-    let mut archives = Vec::new();
-    for target in &TARGETS {
-        if let Err(problem) = target.prepare() {
-            println!("{}: left out: {problem:#}", target.arch);
-            continue;
-        }
-        let program = provide(target)?;
-        program::check_size(&program)?;
-        if target.is_host() {
-            contents::describe(&program, &shared)?;
-        }
-        archives.push((target.arch, program));
-    }
-    let mut names = Vec::new();
-    for (arch, program) in &archives {
-        fs::copy(program, shared.join("flyball"))?;
-        let name = format!("flyball-{}-linux-{arch}.tar.gz", version());
-        pack(&shared, &dist.join(&name))?;
-        names.push((*arch, name));
-    }
-    fs::remove_file(shared.join("flyball"))?;
-    let sums = checksums(&dist, &names)?;
-    fs::write(dist.join("SHA256SUMS"), &sums)?;
-    fs::write(dist.join("flyball.krew.yaml"), krew(address, &names, &sums))?;
-    for (_, name) in &names {
-        println!("{}", dist.join(name).display());
-    }
-    Ok(ExitCode::SUCCESS)
-}
+    fs::create_dir(&dist)?;
 
-/// Only the program for an image, which takes half as long as all files.
-fn image(arch: &str) -> Result<ExitCode> {
-    let target = TARGETS.iter().find(|target| target.arch == arch);
-    let target = target.with_context(|| format!("there is no {arch}: use amd64 or arm64"))?;
-    target.prepare()?;
-    println!("{}", provide(target)?.display());
-    Ok(ExitCode::SUCCESS)
-}
+    chart::package(&dist, options.image)?;
+    let targets = binaries(options)?;
+    archives(&targets)?;
 
-/// Builds the program, and puts it where the Containerfile looks.
-fn provide(target: &Target) -> Result<PathBuf> {
-    let image = folder().join("image").join(target.arch);
-    fs::create_dir_all(&image)?;
-    let program = image.join("flyball");
-    fs::copy(target.build()?, &program)?;
-    Ok(program)
-}
-
-fn folder() -> PathBuf {
-    project::root().join("dist")
-}
-
-fn version() -> &'static str {
-    env!("CARGO_PKG_VERSION")
-}
-
-/// An archive that depends on nothing but names, contents and whether a file is a program.
-fn pack(folder: &Path, archive: &Path) -> Result<()> {
-    let mut tar = Command::new("tar");
-    tar.arg("--directory")
-        .arg(folder)
-        .args(["--sort=name", "--mtime=@0", "--owner=0", "--group=0"])
-        .args(["--numeric-owner", "--mode=u+rw,go=rX", "--format=ustar"])
-        .args(["--use-compress-program=gzip -9n", "--create", "--file"])
-        .arg(archive)
-        .arg(".");
-    project::stdout(&mut tar).map(drop)
-}
-
-/// In the form of sha256sum.
-fn checksums(dist: &Path, names: &[(&str, String)]) -> Result<String> {
     let mut sum = Command::new("sha256sum");
-    sum.current_dir(dist)
-        .args(names.iter().map(|(_, name)| name))
-        .args(["contents/sbom.json"]);
-    project::stdout(&mut sum)
+    sum.current_dir(&dist)
+        .args(targets.iter().map(|target| target.archive_name()))
+        .arg(chart::file_name());
+    let sums = project::stdout(&mut sum)?;
+    fs::write(dist.join("SHA256SUMS"), &sums)?;
+
+    let manifest = krew::manifest(options.address, &targets, &sums)?;
+    fs::write(dist.join("flyball.krew.yaml"), manifest)?;
+
+    print!("{}:\n{sums}", dist.display());
+    Ok(())
 }
 
-/// The manifest with which krew installs `kubectl flyball`.
-fn krew(address: &str, names: &[(&str, String)], sums: &str) -> String {
-    let version = version();
-    let mut manifest = format!(
-        "apiVersion: krew.googlecontainertools.github.com/v1alpha2
-kind: Plugin
-metadata:
-  name: flyball
-spec:
-  version: v{version}
-  shortDescription: See what an autoscaler will do, and why
-  description: |
-    Simulates Horizontal Pod Autoscalers, finds better settings, compares
-    decisions, and hands autoscalers over to Flyball and back.
-  platforms:
-"
-    );
-    for (arch, name) in names {
-        let sum = sums.lines().find(|line| line.ends_with(name));
-        let sum = sum
-            .and_then(|line| line.split(' ').next())
-            .unwrap_or_default();
-        let _ = write!(
-            manifest,
-            "  - selector: {{matchLabels: {{os: linux, arch: {arch}}}}}
-    uri: {address}/v{version}/{name}
-    sha256: {sum}
-    bin: flyball
-    files:
-    - {{from: ./flyball, to: .}}
-    - {{from: ./LICENSE, to: .}}
-"
-        );
+/// Puts the binaries into `dist`, and returns the targets that have one.
+fn binaries(options: &Options<'_>) -> Result<Vec<&'static Target>> {
+    let mut targets = Vec::new();
+    if let Some(binary) = options.macos_binary {
+        MACOS.store(binary)?;
+        targets.push(&MACOS);
     }
-    manifest
+
+    for target in &LINUX {
+        match target.prepare() {
+            Ok(()) => {
+                target.build()?;
+                program::check_size(&target.binary())?;
+                targets.push(target);
+            }
+            // A published image needs each architecture.
+            Err(problem) if options.image.is_some() => return Err(problem),
+            Err(problem) => println!("{}: left out: {problem:#}", target.arch),
+        }
+    }
+    Ok(targets)
+}
+
+fn archives(targets: &[&Target]) -> Result<()> {
+    let staging = tempfile::tempdir()?;
+    let staging = staging.path();
+
+    let host = targets.iter().find(|target| target.is_host());
+    let host = host.context("the manual pages need a binary that runs on this machine")?;
+    contents::describe(&host.binary(), staging)?;
+
+    for target in targets {
+        contents::write(staging, target.triple)?;
+        fs::copy(target.binary(), staging.join("flyball"))?;
+        archive::pack(staging, ".", &folder().join(target.archive_name()))?;
+    }
+    Ok(())
+}
+
+fn linux(arch: &str) -> Result<&'static Target> {
+    let target = LINUX.iter().find(|target| target.arch == arch);
+    target.with_context(|| format!("there is no {arch}: use amd64 or arm64"))
+}
+
+fn only_binary(target: &Target) -> Result<ExitCode> {
+    target.prepare()?;
+    target.build()?;
+
+    println!("{}", target.binary().display());
+    Ok(ExitCode::SUCCESS)
 }
 
 #[cfg(test)]
 mod tests {
-    use std::os::unix::fs::PermissionsExt as _;
-    use std::time::{Duration, SystemTime, UNIX_EPOCH};
-
     use super::*;
-
-    /// Writes the files in this order, with this time, and with this mode for the program and the folder, and packs them.
-    fn packed(names: [&str; 3], time: SystemTime, mode: u32) -> Vec<u8> {
-        let place = tempfile::tempdir().unwrap();
-        let folder = place.path().join("contents");
-        fs::create_dir_all(folder.join("man")).unwrap();
-        for name in names {
-            fs::write(folder.join(name), name).unwrap();
-            let file = fs::File::open(folder.join(name)).unwrap();
-            file.set_modified(time).unwrap();
-        }
-        for name in ["flyball", "man"] {
-            let mode = fs::Permissions::from_mode(mode);
-            fs::set_permissions(folder.join(name), mode).unwrap();
-        }
-        let archive = place.path().join("archive.tar.gz");
-        pack(&folder, &archive).unwrap();
-        fs::read(archive).unwrap()
-    }
 
     #[test]
     fn docker_and_podman_build_the_same_image_with_our_version_of_rust() {
@@ -177,13 +143,5 @@ mod tests {
 
         assert_eq!(read("Dockerfile"), read("Containerfile"));
         assert!(read("Dockerfile").contains(concat!("rust:", env!("CARGO_PKG_RUST_VERSION"), "-")));
-    }
-
-    #[test]
-    fn an_archive_does_not_depend_on_times_or_the_umask_or_the_order_of_files() {
-        let later = UNIX_EPOCH + Duration::from_secs(1);
-        let one = packed(["flyball", "LICENSE", "man/flyball.1"], UNIX_EPOCH, 0o755);
-        let other = packed(["man/flyball.1", "LICENSE", "flyball"], later, 0o700);
-        assert!(one == other, "two archives of the same files differ");
     }
 }

@@ -1,15 +1,14 @@
 //! `cargo xtask macos`: checks on Linux that the CLI compiles for Apple silicon. Zig compiles the dependencies' C code.
 //!
-//! It links nothing, and so `dist` has no archive for macOS: the system's certificates are read through Apple's Security
-//! framework, and linking that needs Apple's SDK.
+//! It links nothing. `cargo xtask dist macos` does that, on a Mac.
 
 use std::process::{Command, ExitCode};
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::{project, tools};
+use crate::{dist, project, tools};
 
-const TARGET: &str = "aarch64-apple-darwin";
+const TARGET: &str = dist::program::MACOS.triple;
 
 pub(crate) fn run() -> Result<ExitCode> {
     tools::rust_target(TARGET)?;

@@ -18,19 +18,18 @@ const SHELLS: [(&str, &str); 3] = [
     ("fish", "flyball.fish"),
 ];
 
-/// Writes what needs no program into `folder`, and returns it.
-pub(super) fn write(folder: &Path) -> Result<PathBuf> {
-    fs::create_dir_all(folder)?;
+/// Writes the licences and the list of parts for the Rust target `triple` into `folder`.
+pub(super) fn write(folder: &Path, triple: &str) -> Result<()> {
     fs::copy(project::root().join("LICENSE"), folder.join("LICENSE"))?;
     // The licence texts are in the packages.
     Npm::installed()?;
-    let mut parts = parts::crates()?;
+    let mut parts = parts::crates(triple)?;
     parts.extend(parts::npm_packages()?);
     let compiler = project::stdout(Command::new("rustc").arg("--version"))?;
     let bill = bill(&parts, compiler.trim());
     fs::write(folder.join("sbom.json"), format!("{bill:#}\n"))?;
     fs::write(folder.join("LICENSES.txt"), licences(&parts)?)?;
-    Ok(folder.to_owned())
+    Ok(())
 }
 
 /// Writes what the program says of itself.
@@ -63,7 +62,7 @@ fn bill(parts: &BTreeSet<Part>, compiler: &str) -> Value {
             "component": {
                 "type": "application",
                 "name": "flyball",
-                "version": super::version(),
+                "version": super::VERSION,
             },
             "properties": [{"name": "compiler", "value": compiler}],
         },

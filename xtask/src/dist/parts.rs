@@ -41,13 +41,14 @@ impl Part {
 }
 
 /// The third-party crates in the program, without those that only run during the build.
-pub(super) fn crates() -> Result<BTreeSet<Part>> {
+pub(super) fn crates(triple: &str) -> Result<BTreeSet<Part>> {
     let tree = [
         "tree",
         "--locked",
         "--package=flyball",
         "--edges=normal,no-proc-macro",
-        "--target=x86_64-unknown-linux-gnu",
+        "--target",
+        triple,
         "--prefix=none",
         "--format={p}",
     ];

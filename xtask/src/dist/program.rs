@@ -1,10 +1,11 @@
-//! The program for one kind of machine: static, and the same bytes in whatever folder it is built.
+//! The program for one kind of machine: static on Linux, and the same bytes in whatever folder it is built.
 
 use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 
 use crate::{project, tools};
 
@@ -12,66 +13,134 @@ use crate::{project, tools};
 const PROGRAM_MAX: u64 = 32_000_000;
 
 /// A kind of machine that the program is built for.
-pub(super) struct Target {
-    triple: &'static str,
+pub(crate) struct Target {
+    pub(crate) triple: &'static str,
     /// As Go, images and krew name it.
-    pub(super) arch: &'static str,
-    /// The C compiler of other machines for this one. It also links.
-    compiler: &'static str,
-    /// Debian's packages with the C library and the compiler, in the order in which they are installed.
+    pub(super) os: &'static str,
+    /// As Go, images and krew name it.
+    pub(crate) arch: &'static str,
+    /// `None` if only this kind of machine can build the program.
+    cross_compiler: Option<CrossCompiler>,
+}
+
+/// The C compiler of other machines for a target. It also links.
+struct CrossCompiler {
+    program: &'static str,
+    /// Debian's packages with the C library and the compiler, in the order of their installation.
     packages: [&'static str; 2],
 }
 
-pub(super) const TARGETS: [Target; 2] = [
+pub(crate) const LINUX: [Target; 2] = [
     Target {
         triple: "x86_64-unknown-linux-gnu",
+        os: "linux",
         arch: "amd64",
-        compiler: "x86_64-linux-gnu-gcc",
-        packages: ["libc6-dev-amd64-cross", "gcc-x86-64-linux-gnu"],
+        cross_compiler: Some(CrossCompiler {
+            program: "x86_64-linux-gnu-gcc",
+            packages: ["libc6-dev-amd64-cross", "gcc-x86-64-linux-gnu"],
+        }),
     },
     Target {
         triple: "aarch64-unknown-linux-gnu",
+        os: "linux",
         arch: "arm64",
-        compiler: "aarch64-linux-gnu-gcc",
-        packages: ["libc6-dev-arm64-cross", "gcc-aarch64-linux-gnu"],
+        cross_compiler: Some(CrossCompiler {
+            program: "aarch64-linux-gnu-gcc",
+            packages: ["libc6-dev-arm64-cross", "gcc-aarch64-linux-gnu"],
+        }),
     },
 ];
+
+/// Linking needs Apple's SDK, because the system's certificates come from its Security framework.
+pub(crate) const MACOS: Target = Target {
+    triple: "aarch64-apple-darwin",
+    os: "darwin",
+    arch: "arm64",
+    cross_compiler: None,
+};
 
 impl Target {
     /// Whether this machine can run the program.
     pub(super) fn is_host(&self) -> bool {
-        let arch = match std::env::consts::ARCH {
-            "aarch64" => "arm64",
-            _ => "amd64",
+        let os = match std::env::consts::OS {
+            "macos" => "darwin",
+            other => other,
         };
-        self.arch == arch
+        self.os == os && self.triple.starts_with(std::env::consts::ARCH)
+    }
+
+    pub(super) fn archive_name(&self) -> String {
+        format!(
+            "flyball-{}-{}-{}.tar.gz",
+            super::VERSION,
+            self.os,
+            self.arch
+        )
+    }
+
+    /// The program's place in `dist`. For Linux, that is where the Containerfile looks.
+    pub(super) fn binary(&self) -> PathBuf {
+        self.folder().join("flyball")
+    }
+
+    fn folder(&self) -> PathBuf {
+        match self.os {
+            "linux" => super::folder().join("image").join(self.arch),
+            other => super::folder().join(other),
+        }
+    }
+
+    /// Copies a built program to its place in `dist`.
+    pub(super) fn store(&self, built: &Path) -> Result<()> {
+        fs::create_dir_all(self.folder())?;
+        fs::copy(built, self.binary())
+            .with_context(|| format!("cannot copy {}", built.display()))?;
+        self.make_executable()
+    }
+
+    /// A file loses its mode on the way from one job of a workflow to the next.
+    pub(crate) fn make_executable(&self) -> Result<()> {
+        let binary = self.binary();
+        fs::set_permissions(&binary, fs::Permissions::from_mode(0o755))
+            .with_context(|| format!("cannot make {} executable", binary.display()))
     }
 
     /// Installs what the build needs and this machine does not have.
     pub(super) fn prepare(&self) -> Result<()> {
-        tools::rust_target(self.triple)?;
-        if !self.is_host() && tools::on_path(self.compiler).is_none() {
-            for package in self.packages {
+        if self.is_host() {
+            return tools::rust_target(self.triple);
+        }
+        let Some(compiler) = &self.cross_compiler else {
+            bail!(
+                "{} can't be cross-compiled: build it on such a machine",
+                self.triple
+            );
+        };
+
+        if tools::on_path(compiler.program).is_none() {
+            for package in compiler.packages {
                 tools::install_package(package)?;
             }
         }
-        Ok(())
+        tools::rust_target(self.triple)
     }
 
-    /// Builds the program, and returns where it is.
-    pub(super) fn build(&self) -> Result<PathBuf> {
+    /// Builds the program, and puts it into `dist`.
+    pub(super) fn build(&self) -> Result<()> {
         let target = project::root().join("target");
         let mut build =
             project::cargo(&["build", "--profile=dist", "--locked", "--package=flyball"]);
         build
             .args(["--target", self.triple, "--target-dir"])
             .arg(&target)
-            .env("CARGO_ENCODED_RUSTFLAGS", flags()?.join("\x1f"));
-        if !self.is_host() {
+            .env("CARGO_ENCODED_RUSTFLAGS", flags(self)?.join("\x1f"));
+        if !self.is_host()
+            && let Some(compiler) = &self.cross_compiler
+        {
             let triple = self.triple.replace('-', "_");
-            build.env(format!("CC_{triple}"), self.compiler).env(
+            build.env(format!("CC_{triple}"), compiler.program).env(
                 format!("CARGO_TARGET_{}_LINKER", triple.to_uppercase()),
-                self.compiler,
+                compiler.program,
             );
         }
         let status = build.status().context("cannot start cargo")?;
@@ -80,7 +149,7 @@ impl Target {
             "the program for {} does not build",
             self.arch
         );
-        Ok(target.join(self.triple).join("dist/flyball"))
+        self.store(&target.join(self.triple).join("dist/flyball"))
     }
 }
 
@@ -96,7 +165,7 @@ pub(super) fn check_size(program: &Path) -> Result<()> {
 }
 
 /// The compiler's flags. Messages of a program contain the paths of its sources: here they are the same on every machine.
-fn flags() -> Result<Vec<String>> {
+fn flags(target: &Target) -> Result<Vec<String>> {
     let of_user = || std::env::var_os("HOME").map(|home| Path::new(&home).join(".cargo"));
     let cargo = std::env::var_os("CARGO_HOME")
         .map(PathBuf::from)
@@ -118,7 +187,11 @@ fn flags() -> Result<Vec<String>> {
     ];
     let rename =
         |(from, to): &(PathBuf, String)| format!("--remap-path-prefix={}={to}", from.display());
-    let mut flags = vec!["-Ctarget-feature=+crt-static".to_owned()];
+
+    let mut flags = Vec::new();
+    if target.os == "linux" {
+        flags.push("-Ctarget-feature=+crt-static".to_owned());
+    }
     flags.extend(renamed.iter().map(rename));
     Ok(flags)
 }
