@@ -1,0 +1,33 @@
+name: Weekly
+
+on:
+  schedule:
+    - cron: 17 3 * * 1
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  long:
+    uses: ./.github/workflows/test.yaml
+    with:
+      flag: --long
+
+  advisories:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          repository: RustSec/advisory-db
+          path: target/advisory-db
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+          generate-run-shell: false
+      - run: cargo xtask advisories target/advisory-db
