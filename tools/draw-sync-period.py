@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Draws docs/sync-period.svg from a real run, which takes two minutes:
 
-    cargo build --release && cargo xtask tools
+    cargo build --release -p flyball && cargo xtask tools
     python3 tools/draw-sync-period.py > docs/sync-period.svg
 
 Three workloads follow one queue, which grows from 10 messages to 40, enough for four pods. Their autoscalers only differ in the

@@ -268,7 +268,7 @@ def write(files: dict[str, list[str]]) -> None:
 
 def failures() -> dict[tuple[str, int], str]:
     """The compiler's first error for each check that fails, by crate and index of the line."""
-    command = ["cargo", "clippy", "--quiet", "--package=flyball-released", "--all-targets", "--message-format=json"]
+    command = ["cargo", "clippy", "--quiet", "--workspace", "--example=released", "--message-format=json"]
     run = subprocess.run(command, cwd=ROOT, check=False, capture_output=True, text=True)
     found: dict[tuple[str, int], str] = {}
     errors = [m for line in run.stdout.splitlines() if (m := json.loads(line).get("message")) and m["level"] == "error"]
@@ -287,7 +287,7 @@ def failures() -> dict[tuple[str, int], str]:
 def main(commit: str) -> int:
     files = {file.stem: file.read_text().splitlines()[1:] for file in OUTPUT.glob("flyball*.rs")}
     if files and failures():
-        sys.exit("An earlier release is broken. Run `cargo clippy -p flyball-released --all-targets` and repair it.")
+        sys.exit("An earlier release is broken. Run `cargo clippy --example released` and repair it.")
     release = Release(documented(commit))
     present = {line for lines in files.values() for line in lines}
     for crate in release.crates:

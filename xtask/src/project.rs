@@ -39,11 +39,11 @@ pub(crate) fn cargo(args: &[&str]) -> Command {
     command
 }
 
-/// Builds the programs of the workspace, and returns the path of one. With the packages and the test in this selection, cargo
-/// uses the dependencies that it has built for the tests. Any other selection would build many of them again.
+/// Builds a program, and returns its path. With the whole workspace selected, cargo uses the dependencies that it has built for the
+/// tests. `--package` would build many of them again.
 pub(crate) fn program(name: &str) -> Result<PathBuf> {
     let target = root().join("target");
-    let mut build = cargo(&["build", "--quiet", "--workspace", "--bins", "--test", "e2e"]);
+    let mut build = cargo(&["build", "--quiet", "--workspace", "--bin", name]);
     let status = build.arg("--target-dir").arg(&target).status();
     let status = status.context("cannot start cargo")?;
     ensure!(status.success(), "{name} does not build");
@@ -76,13 +76,14 @@ pub(crate) fn metadata(flags: &[&str]) -> Result<serde_json::Value> {
     serde_json::from_str(&text).context("cannot read the output of cargo metadata")
 }
 
-/// The names of the programs in the `tests` folders of the workspace.
+/// The names of the programs in the `tests` folders of the workspace, except those that need a feature.
 pub(crate) fn test_programs() -> Result<Vec<String>> {
     let metadata = metadata(&["--no-deps"])?;
     let packages = metadata["packages"].as_array().into_iter().flatten();
     let targets = packages.filter_map(|package| package["targets"].as_array());
     let tests = targets.flatten().filter(|one| one["kind"][0] == "test");
     Ok(tests
+        .filter(|test| test["required-features"].is_null())
         .filter_map(|test| Some(test["name"].as_str()?.to_owned()))
         .collect())
 }

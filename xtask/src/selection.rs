@@ -7,11 +7,11 @@ use serde_json::Value;
 
 use crate::project;
 
-/// The tests of flyball-e2e. They are selected from the whole workspace, so that third-party crates
+/// The tests that need tools or servers. They are selected from the whole workspace, so that third-party crates
 /// are compiled only once for all tests.
-const WHOLE_PROCESSES: [&str; 4] = ["test", "--workspace", "--test", "e2e"];
+const WHOLE_PROCESSES: [&str; 4] = ["test", "--workspace", "--features=servers", "--test=e2e"];
 
-/// Like [`tests`], for the tests of flyball-e2e.
+/// Like [`tests`], for the tests that need tools or servers.
 pub(crate) fn e2e(arguments: &[&str]) -> Result<Command> {
     tests(&WHOLE_PROCESSES, arguments)
 }

@@ -2,6 +2,7 @@
 //! returns what breaks it.
 
 mod edges;
+mod features;
 mod folders;
 mod links;
 mod rows;
@@ -27,6 +28,7 @@ pub(crate) fn check() -> Result<()> {
     let mut findings = edges::check(&project::metadata(&[])?)?;
     findings.extend(edges::core_stands_alone()?);
     findings.extend(edges::simulator_is_small()?);
+    findings.extend(features::check()?);
     findings.extend(source::check(&files));
     findings.extend(folders::check(&files));
     findings.extend(rows::check(&files));

@@ -1,2 +1,16 @@
-//! Tests of the `flyball` binary as a whole, with stock kubectl. They are all in `tests`; this
-//! library is empty.
+//! What the tests of the `flyball` binary share. `tests/commands` needs only that binary, and `tests/e2e` needs tools and servers.
+#![expect(
+    clippy::unwrap_used,
+    clippy::panic,
+    clippy::missing_panics_doc,
+    reason = "a test that cannot go on fails by panicking"
+)]
+
+pub mod deadline;
+pub mod http;
+pub mod markdown;
+pub mod old_data;
+pub mod process;
+pub mod project;
+pub mod repository;
+pub mod words;

@@ -49,10 +49,7 @@ mod tests {
             env!("CARGO_MANIFEST_DIR"),
             "/../../docs/reference/lint-rules.md"
         );
-        if std::env::var_os("UPDATE_EXPECT").is_some() {
-            std::fs::write(path, page()).unwrap();
-        }
-        let golden = std::fs::read_to_string(path).unwrap_or_default();
-        assert_eq!(page(), golden, "`cargo xtask gen` writes it");
+
+        expect_test::expect_file![path].assert_eq(&page());
     }
 }

@@ -40,7 +40,7 @@ const OWN_REASONS: &str = "\
 | `FailedMarkIdlePods` | Warning | idle pods could not be marked; without `busy-above`, scaling goes on |
 | `FailedRestoreHistory` | Warning | the [stored history](../high-availability.md#keeping-the-history) can't be used |
 | `FailedStoreHistory` | Warning | it can't be written; scaling goes on |
-| `OtherControllerActive` | Warning | [another controller](../install.md#4-scale-all-replace) still writes the status, so Flyball leaves the autoscaler alone |
+| `OtherControllerActive` | Warning | [another controller](../install.md#replace-the-built-in-controller) still writes the status, so Flyball leaves the autoscaler alone |
 
 Options also [set conditions](../options.md#what-an-option-has-done), and so does the [handover to a twin](../twin.md#how-the-handover-works).
 ";
@@ -55,12 +55,7 @@ fn each_page_is_what_the_program_says() {
         ("reasons.md", page(&reasons())),
         ("scenario.schema.json", scenarios()),
     ] {
-        let path = folder.join(name);
-        if std::env::var_os("UPDATE_EXPECT").is_some() {
-            std::fs::write(&path, &text).unwrap();
-        }
-        let golden = std::fs::read_to_string(&path).unwrap_or_default();
-        assert_eq!(text, golden, "{name} differs; `cargo xtask gen` writes it");
+        expect_test::expect_file![folder.join(name)].assert_eq(&text);
     }
 }
 

@@ -240,6 +240,7 @@ const RULES: &[Rule] = &[
             "flyball-testkit",
             "flyball-trace",
             "flyball-wasm",
+            "flyball-world",
         ],
         never: &[],
     },

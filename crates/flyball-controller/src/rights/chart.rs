@@ -34,15 +34,8 @@ fn the_chart_gives_the_rights_of_the_table() {
         "flyball-controller",
         r#"{{ include "flyball.fullname" . }}"#,
     );
-    if std::env::var_os("UPDATE_EXPECT").is_some() {
-        std::fs::write(&file, &text).unwrap();
-    }
-    let golden = std::fs::read_to_string(&file).unwrap_or_default();
-    assert!(
-        text == golden,
-        "{} differs; `cargo xtask gen` writes it",
-        file.display()
-    );
+
+    expect_test::expect_file![file].assert_eq(&text);
 }
 
 fn is_scale(right: &Right) -> bool {

@@ -25,16 +25,8 @@ fn each_file_gives_the_rights_of_the_table() {
     for (path, objects) in files {
         let head = "# Written by `cargo xtask gen`; docs/rights.md says which file is for what.\n";
         let text = format!("{head}{}", objects.join("---\n"));
-        let file = root.join(&path);
-        if std::env::var_os("UPDATE_EXPECT").is_some() {
-            std::fs::create_dir_all(file.parent().unwrap()).unwrap();
-            std::fs::write(&file, &text).unwrap();
-        }
-        let golden = std::fs::read_to_string(&file).unwrap_or_default();
-        assert!(
-            text == golden,
-            "{path} differs; `cargo xtask gen` writes it"
-        );
+
+        expect_test::expect_file![root.join(path)].assert_eq(&text);
     }
 }
 

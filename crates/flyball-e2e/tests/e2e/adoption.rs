@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::process::Command;
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{Process, flyball, run};
 use serde_json::Value;
 
-use crate::deadline::until;
 use crate::kubectl::Cluster;
-use crate::process::{Process, flyball, run};
 use crate::sync_period::{ON, Place, workload_with};
 
 const SOON: Duration = Duration::from_mins(1);

@@ -3,11 +3,10 @@
 use std::fmt::Write as _;
 use std::fs;
 
+use flyball_e2e::process::{flyball, run, workspace};
+use flyball_e2e::words::words;
 use serde_json::Value;
 use tempfile::TempDir;
-
-use crate::kubectl::words;
-use crate::process::{flyball, run, workspace};
 
 const DEPLOYMENT: &str = "apiVersion: apps/v1
 kind: Deployment

@@ -5,12 +5,12 @@
 
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{Process, flyball, workspace};
 use serde_json::{Value, json};
 
-use crate::deadline::until;
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::process::{Process, flyball, workspace};
 use crate::sync_period::{OFF, Place};
 
 /// The time for a server to react to a change.

@@ -1,12 +1,12 @@
 //! What `explain`, `doctor`, `lint` and `simulate` say about `--assist`. The controller itself needs the upstream autoscaler:
-//! `conformance/assist` tests it.
+//! `conformance/suite/cases/assist` tests it.
 
 use std::fs;
 
+use flyball_e2e::process::{flyball, run, workspace};
 use serde_json::{Value, json};
 
 use crate::kubectl::Cluster;
-use crate::process::{flyball, run, workspace};
 
 const PERIOD: &str = "autoscaling.flyball.dev/sync-period-seconds";
 

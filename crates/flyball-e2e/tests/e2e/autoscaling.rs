@@ -3,11 +3,11 @@
 
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{Process, flyball, run};
 use serde_json::Value;
 
-use crate::deadline::until;
 use crate::kubectl::Cluster;
-use crate::process::{Process, flyball, run};
 
 /// Syncs are a second apart and windows last four; the rest is for a busy machine.
 const SOON: Duration = Duration::from_mins(1);

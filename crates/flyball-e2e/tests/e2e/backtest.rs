@@ -8,10 +8,10 @@ mod verdict;
 
 use std::fs;
 
+use flyball_e2e::process::{flyball, run, workspace};
 use serde_json::{Value, json};
 
 use crate::kubectl::Cluster;
-use crate::process::{flyball, run, workspace};
 use server::{Prometheus, history};
 
 /// The cases whose replays agree with the record.
@@ -280,10 +280,8 @@ fn the_manual_shows_the_real_table() {
     let page = workspace().join("docs/backtest.md");
     let text = fs::read_to_string(&page).unwrap();
     let (before, rest) = text.split_once("```text\n").unwrap();
-    let (shown, after) = rest.split_once("```\n").unwrap();
-    if std::env::var_os("UPDATE_EXPECT").is_some() {
-        fs::write(page, format!("{before}```text\n{out}```\n{after}")).unwrap();
-    } else {
-        assert_eq!(shown, out, "UPDATE_EXPECT=1 writes it\n{error}");
-    }
+    let (_, after) = rest.split_once("```\n").unwrap();
+
+    assert!(!out.is_empty(), "{error}");
+    expect_test::expect_file![page].assert_eq(&format!("{before}```text\n{out}```\n{after}"));
 }

@@ -1,9 +1,10 @@
 //! The flags of kubectl that choose cluster and namespace, in every command that reads a cluster.
 
+use flyball_e2e::process::{flyball, run};
+use flyball_e2e::words::words;
 use serde_json::Value;
 
-use crate::kubectl::{Cluster, words};
-use crate::process::{flyball, run};
+use crate::kubectl::Cluster;
 
 /// Each command, and what it prints about the autoscaler `shop/web`.
 const COMMANDS: [(&str, &str); 8] = [

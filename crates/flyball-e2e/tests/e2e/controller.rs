@@ -1,13 +1,13 @@
 //! `flyball controller` with an API server in another process, as in a cluster. `leadership` tests
 //! several controllers.
 
-use std::io::{Read as _, Write as _};
-use std::net::TcpStream;
 use std::time::Duration;
 
-use crate::deadline::until;
+use flyball_e2e::deadline::until;
+use flyball_e2e::http::get;
+use flyball_e2e::process::{Process, flyball, run, workspace};
+
 use crate::kubectl::Cluster;
-use crate::process::{Process, flyball, run, workspace};
 
 const SOON: Duration = Duration::from_mins(1);
 
@@ -37,15 +37,6 @@ pub(crate) fn admin_address(controller: &Process) -> Result<String, String> {
     address
         .map(str::to_owned)
         .ok_or_else(|| "no address yet".to_owned())
-}
-
-/// The whole response to an HTTP request; HTTP/1.0, because it has no chunks.
-pub(crate) fn get(address: &str, path: &str) -> String {
-    let mut stream = TcpStream::connect(address).unwrap();
-    write!(stream, "GET {path} HTTP/1.0\r\nhost: x\r\n\r\n").unwrap();
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).unwrap();
-    answer
 }
 
 #[test]

@@ -2,9 +2,10 @@
 
 use std::os::unix::fs::PermissionsExt as _;
 
-use crate::command_line::refused;
+use flyball_e2e::process::flyball;
+use flyball_e2e::process::refused;
+
 use crate::kubectl::Cluster;
-use crate::process::flyball;
 
 #[test]
 fn a_directory_in_use_is_refused_and_not_wiped() {

@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{flyball, run};
+use flyball_e2e::words::words;
 use serde_json::Value;
 
-use crate::deadline::until;
-use crate::kubectl::{Cluster, words};
-use crate::process::{flyball, run};
+use crate::kubectl::Cluster;
 
 /// The exit code, and what `flyball` prints for this cluster.
 fn asked(cluster: &Cluster, line: &str) -> (Option<i32>, Value) {

@@ -8,12 +8,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{Process, flyball};
 use serde_json::{Value, json};
 
-use crate::deadline::until;
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::process::{Process, flyball};
 
 /// Short, but long enough that no leader loses its Lease because the machine is busy.
 const TIMES: [&str; 3] = [

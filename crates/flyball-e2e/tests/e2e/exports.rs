@@ -4,8 +4,8 @@ mod bundles;
 
 use std::path::PathBuf;
 
-use crate::kubectl::words;
-use crate::process::{flyball, run, workspace};
+use flyball_e2e::process::{flyball, run, workspace};
+use flyball_e2e::words::words;
 
 fn folder() -> PathBuf {
     workspace().join("crates/flyball-e2e/tests/e2e/exports")

@@ -2,8 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::controller::get;
-use crate::process::{Process, flyball};
+use flyball_e2e::process::{Process, flyball};
 
 #[test]
 #[expect(clippy::disallowed_methods, reason = "the promise is in real time")]
@@ -39,28 +38,4 @@ fn the_sample_grows_within_40_seconds_and_is_back_within_4_minutes() {
     );
     up.signal("INT");
     assert_eq!(up.wait().code(), Some(0));
-}
-
-#[test]
-fn two_clusters_run_at_the_same_time_and_each_serves_the_metrics_of_its_controller() {
-    let directory = tempfile::tempdir().unwrap();
-    let start = |name: &str| {
-        let folder = directory.path().join(name);
-        let mut command = flyball();
-        command.args(["up", "--data-dir"]).arg(&folder);
-        Process::start(&mut command, &folder.with_extension("stderr"))
-    };
-    let addresses = ["one", "two"].map(start).map(|up| {
-        up.decision_that(|line| line.starts_with("web "));
-        let printed = up.stderr();
-        let mut lines = printed.lines();
-        let address = lines.find_map(|line| line.strip_prefix("metrics   http://"));
-        let address = address.and_then(|address| address.strip_suffix("/metrics"));
-        let address = address.unwrap().to_owned();
-        let metrics = get(&address, "/metrics");
-        let synced = "horizontal_pod_autoscaler_controller_reconciliations_total{";
-        assert!(metrics.contains(synced), "{metrics}");
-        (up, address)
-    });
-    assert_ne!(addresses[0].1, addresses[1].1);
 }

@@ -8,9 +8,8 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::Path;
 use std::process::Command;
 
+use flyball_e2e::process::{flyball, run};
 use serde_json::Value;
-
-use crate::process::{flyball, run};
 
 const WEB: &str = "\
 apiVersion: apps/v1

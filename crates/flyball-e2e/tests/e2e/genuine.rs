@@ -9,10 +9,9 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process;
 use serde_json::{Deserializer, Value, json};
-
-use crate::deadline::until;
-use crate::process;
 
 /// How long the controllers may take to fill a new namespace.
 const SOON: Duration = Duration::from_mins(1);

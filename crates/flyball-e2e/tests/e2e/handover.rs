@@ -4,11 +4,12 @@
 use std::path::PathBuf;
 use std::process::Command;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{run, workspace};
+use flyball_e2e::words::words;
 use serde_json::{Value, json};
 
-use crate::deadline::until;
-use crate::kubectl::{Cluster, words};
-use crate::process::{run, workspace};
+use crate::kubectl::Cluster;
 
 /// The size for which the autoscaler of these tests asks.
 const SIZE: i64 = 4;

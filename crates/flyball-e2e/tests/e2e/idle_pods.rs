@@ -8,12 +8,13 @@ mod rounds;
 
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::http::get;
+use flyball_e2e::process::Process;
 use serde_json::{Value, json};
 
-use crate::controller::{admin_address, get};
-use crate::deadline::until;
+use crate::controller::admin_address;
 use crate::genuine;
-use crate::process::Process;
 use release::Release;
 use rounds::Removed;
 

@@ -1,7 +1,9 @@
-//! The Helm chart on the real API server, and the commands of `docs/install.md` from the first to the last. `cargo xtask conform install`
+//! The Helm chart on the real API server, and the commands of `docs/install.md`. `cargo xtask conform install`
 //! starts the servers and runs this; without them it cannot run.
 
 mod adoption;
+mod goals;
+mod ignored_values;
 mod pod_metrics;
 
 use std::fs;
@@ -9,14 +11,13 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{run, workspace};
 use serde_json::json;
 
-use crate::deadline::until;
 use crate::genuine;
 use crate::kubectl::Cluster;
 use crate::node::{Node, Server};
-use crate::pages::blocks;
-use crate::process::{run, workspace};
 
 /// The image that the page names.
 const IMAGE: &str = "--set=image.repository=registry.example.com/flyball";
@@ -208,20 +209,6 @@ fn wrong_values_are_refused_with_their_path() {
         assert_eq!(code, Some(1), "{value}");
         assert!(error.contains(path), "{value}: {error}");
     }
-}
-
-#[test]
-fn the_page_leads_from_nothing_to_installed_seen_working_and_removed() {
-    let cluster = cluster();
-    let page = fs::read_to_string(workspace().join("docs/install.md")).unwrap();
-    // There is no kubelet that could forward a port, and the pod's port is one of this host already.
-    let commands: Vec<&str> = blocks(&page, "sh")
-        .flat_map(str::lines)
-        .filter(|line| !line.starts_with("kubectl port-forward"))
-        .collect();
-    typed(&cluster, &commands.join("\n"));
-    let (_, roles, _) = cluster.run("get clusterroles,clusterrolebindings -o name");
-    assert!(!roles.contains("flyball"), "{roles}");
 }
 
 #[test]

@@ -4,11 +4,12 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::OnceLock;
 
+use flyball_e2e::process::{self, Process, flyball, workspace};
+use flyball_e2e::words::words;
 use serde_json::Value;
 use tempfile::TempDir;
 
 use crate::genuine::{self, Genuine};
-use crate::process::{self, Process, flyball, workspace};
 
 /// The version with which the transcripts were recorded.
 const VERSION: &str = "v1.37.";
@@ -204,28 +205,4 @@ impl Cluster {
     pub(crate) fn object(&self, name: &str) -> Value {
         serde_json::from_str(&self.ok(&format!("get {name} -o json"))).unwrap()
     }
-}
-
-/// Splits a line like a shell, with single quotes only.
-pub(crate) fn words(line: &str) -> Vec<String> {
-    let mut words = Vec::new();
-    let mut word: Option<String> = None;
-    let mut quoted = false;
-    for c in line.chars() {
-        match c {
-            '\'' => {
-                quoted = !quoted;
-                word.get_or_insert_default();
-            }
-            ' ' if !quoted => words.extend(word.take()),
-            c => word.get_or_insert_default().push(c),
-        }
-    }
-    words.extend(word);
-    words
-}
-
-#[test]
-fn quotes_keep_words_together() {
-    assert_eq!(words("get  x -o 'a b' ''"), ["get", "x", "-o", "a b", ""]);
 }

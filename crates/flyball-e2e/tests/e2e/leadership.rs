@@ -3,12 +3,13 @@
 
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::http::get;
+use flyball_e2e::process::{self, Process, flyball};
 use serde_json::Value;
 
-use crate::controller::{admin_address, get};
-use crate::deadline::until;
+use crate::controller::admin_address;
 use crate::kubectl::Cluster;
-use crate::process::{self, Process, flyball};
 
 /// A lease lasts eight seconds here; the rest is for a busy machine.
 const SOON: Duration = Duration::from_mins(1);

@@ -1,7 +1,8 @@
 //! `flyball lint` on a running cluster.
 
+use flyball_e2e::process::{flyball, run};
+
 use crate::kubectl::Cluster;
-use crate::process::{flyball, run};
 
 #[test]
 fn the_autoscalers_of_a_cluster_are_checked_with_their_targets() {

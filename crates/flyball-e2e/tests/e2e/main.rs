@@ -1,6 +1,5 @@
-//! Tests the binary as users run it: processes, loopback sockets, files, signals, and stock
-//! kubectl. Every test has its own processes and directories. What a cheaper test can check does
-//! not belong here.
+//! Tests the binary with kubectl, Helm, Prometheus and real servers. They need the feature `servers`; `cargo xtask test --full`
+//! installs and starts the rest. What a cheaper test can check does not belong here.
 #![expect(
     clippy::unwrap_used,
     clippy::panic,
@@ -13,14 +12,11 @@ mod aggregator;
 mod assist;
 mod autoscaling;
 mod backtest;
-mod command_line;
 mod contexts;
 mod controller;
 mod credentials;
 mod custom;
 mod data_directory;
-mod deadline;
-mod diagnosis;
 mod doctor;
 mod elections;
 mod explain;
@@ -33,7 +29,6 @@ mod habits;
 mod handover;
 mod idle_pods;
 mod install;
-mod keda;
 mod kubectl;
 mod leadership;
 mod lint;
@@ -47,15 +42,10 @@ mod node;
 mod options;
 mod ordinary_files;
 mod outages;
-mod pages;
-mod pastes;
-mod process;
 mod redaction;
 mod referee;
-mod releases;
 mod repositories;
 mod rights;
-mod same_everywhere;
 mod scraping;
 mod servers;
 mod shadowing;
@@ -67,4 +57,3 @@ mod up;
 mod upgrade;
 mod walkthrough;
 mod watching;
-mod wrong_types;

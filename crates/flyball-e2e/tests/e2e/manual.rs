@@ -6,10 +6,11 @@ mod reader;
 use std::fs;
 use std::os::unix::fs::symlink;
 
+use flyball_e2e::markdown;
+use flyball_e2e::process::workspace;
+
 use crate::handover::{CHART, sizes_since};
 use crate::kubectl::Cluster;
-use crate::pages;
-use crate::process::workspace;
 use reader::{Reader, blocks};
 
 const WEB: &str = "kubectl create deployment web --image=example/web";
@@ -52,11 +53,18 @@ fn the_pages_about_the_controller_work_on_a_plane() {
         "operations",
         "options",
         "shadow",
-        "sync-period",
+        "reference/chart",
         "twin",
     ] {
         on_a_plane().follow(&format!("docs/{page}.md"));
     }
+}
+
+#[test]
+fn the_page_about_sync_periods_works_on_a_plane() {
+    let mut reader = on_a_plane();
+    reader.enter(&format!("{WEB} && {AUTOSCALE}").replace("web", "slow"), "");
+    reader.follow("docs/sync-period.md");
 }
 
 /// The other commands of the page need Helm and a node: `install` runs them.
@@ -127,7 +135,7 @@ fn each_way_of_the_migration_page_keeps_the_size_on_the_genuine_servers() {
         reader.link("chart", CHART);
         reader.write(
             "replicas.yaml",
-            pages::blocks(&page, "yaml").next().unwrap(),
+            markdown::blocks(&page, "yaml").next().unwrap(),
         );
         let manifests =
             "--replicas=3 --dry-run=client -o yaml | tee sized.yaml | grep -v replicas: > web.yaml";

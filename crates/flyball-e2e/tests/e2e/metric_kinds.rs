@@ -5,10 +5,11 @@
 use std::fs;
 use std::time::Duration;
 
-use crate::deadline::until;
+use flyball_e2e::deadline::until;
+use flyball_e2e::markdown::{blocks, commands};
+use flyball_e2e::process::{flyball, run, workspace};
+
 use crate::kubectl::Cluster;
-use crate::pages::{blocks, commands};
-use crate::process::{flyball, run, workspace};
 use crate::redaction::redact;
 
 const SCENARIO: &str = "scenarios/metric-kinds.yaml";

@@ -3,12 +3,12 @@
 use std::fs;
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::markdown::blocks;
+use flyball_e2e::process::{Process, flyball, run, workspace};
 use serde_json::json;
 
-use crate::deadline::until;
 use crate::kubectl::Cluster;
-use crate::pages::blocks;
-use crate::process::{Process, flyball, run, workspace};
 
 const SOON: Duration = Duration::from_mins(1);
 

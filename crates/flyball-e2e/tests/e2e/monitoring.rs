@@ -8,12 +8,13 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::http::get;
+use flyball_e2e::process::{Process, run, workspace};
 use serde_json::Value;
 
-use crate::controller::{admin_address, get};
-use crate::deadline::until;
+use crate::controller::admin_address;
 use crate::kubectl::Cluster;
-use crate::process::{Process, run, workspace};
 
 /// The shortest period of an HPA is three seconds, and a rate needs two of its samples; the rest is for a busy machine.
 const SOON: Duration = Duration::from_mins(1);

@@ -4,13 +4,13 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::http::get;
+use flyball_e2e::process::{Process, run, workspace};
 use serde_json::{Value, json};
 
-use crate::controller::get;
-use crate::deadline::until;
 use crate::kubectl::Cluster;
 use crate::monitoring::tool;
-use crate::process::{Process, run, workspace};
 use crate::sync_period::ON;
 
 /// kube-state-metrics looks for definitions every three seconds; the rest is for a busy machine.

@@ -11,10 +11,9 @@ use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
+use flyball_e2e::process::{self, flyball};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-
-use crate::process::{self, flyball};
 
 /// Between two looks at the pods.
 const PAUSE: Duration = Duration::from_millis(300);

@@ -6,11 +6,11 @@ mod evidence;
 use std::fs;
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::run;
 use serde_json::{Map, Value, json};
 
-use crate::deadline::until;
 use crate::kubectl::Cluster;
-use crate::process::run;
 
 const SOON: Duration = Duration::from_mins(2);
 

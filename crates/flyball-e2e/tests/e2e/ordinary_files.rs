@@ -2,10 +2,10 @@
 
 use std::fs;
 
+use flyball_e2e::process::{flyball, run};
 use tempfile::TempDir;
 
 use crate::kubectl::Cluster;
-use crate::process::{flyball, run};
 
 const SCENARIO: &str = "\
 duration: 10m

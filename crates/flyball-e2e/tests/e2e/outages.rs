@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use std::sync::{PoisonError, RwLock};
 use std::time::{Duration, Instant};
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{Process, flyball};
 use serde_json::Value;
 
 use crate::credentials::{Credentials, Identity, kubeconfig};
-use crate::deadline::until;
 use crate::faulty_proxy::{Asked, Fate, Proxy};
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::process::{Process, flyball};
 use crate::servers::Killed;
 
 /// A dead connection is noticed within 45 seconds; the rest is for a busy machine.

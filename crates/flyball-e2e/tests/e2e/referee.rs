@@ -3,10 +3,10 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 
+use flyball_e2e::process::{flyball, run, workspace};
 use serde_json::Value;
 
 use crate::kubectl::Cluster;
-use crate::process::{flyball, run, workspace};
 
 /// Whether the referee accepts the answers of `program`, and what it prints.
 fn judged(cluster: &Cluster, program: &str, flags: &str) -> (bool, String) {

@@ -6,13 +6,13 @@ use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{Process, flyball, workspace};
 use serde_json::{Value, json};
 
 use crate::aggregator::{available, serve};
-use crate::deadline::until;
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::process::{Process, flyball, workspace};
 use crate::sync_period::{Place, workload_with};
 
 /// Every permission is used within this time, even on a busy machine.

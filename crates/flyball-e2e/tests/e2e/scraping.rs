@@ -8,14 +8,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Once};
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::markdown::blocks;
+use flyball_e2e::process::{Process, workspace};
 use flyball_series::source::{API_VERSION, DEFINITION, KIND, MetricSource};
 use serde_json::{Value, json};
 
-use crate::deadline::until;
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::pages::blocks;
-use crate::process::{Process, workspace};
 use endpoints::{Endpoints, ok};
 
 const SOON: Duration = Duration::from_mins(1);

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use crate::deadline::until;
+use flyball_e2e::deadline::until;
 
 /// The kernel ends a killed process at once, but a busy machine may take a moment.
 const SOON: Duration = Duration::from_secs(10);

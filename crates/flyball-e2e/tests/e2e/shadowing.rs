@@ -6,14 +6,14 @@ mod pods;
 
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{self, Process, flyball};
 use serde_json::{Value, json};
 
 use crate::aggregator::{available, serve};
 use crate::controller::admin_address;
-use crate::deadline::until;
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::process::{self, Process, flyball};
 use pods::Pods;
 
 /// Number of HPAs, each with its own target.

@@ -4,9 +4,10 @@
 use std::path::Path;
 use std::time::Duration;
 
-use crate::deadline::until;
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{flyball, run};
+
 use crate::kubectl::Cluster;
-use crate::process::{flyball, run};
 
 const SOON: Duration = Duration::from_mins(1);
 

@@ -6,11 +6,11 @@ use std::ops::RangeInclusive;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
+use flyball_e2e::deadline::until_one;
+use flyball_e2e::process::{Process, flyball, workspace};
 use serde_json::{Value, json};
 
-use crate::deadline::until_one;
 use crate::kubectl::Cluster;
-use crate::process::{Process, flyball, workspace};
 
 /// The time for a new controller to sync every autoscaler.
 const SOON: Duration = Duration::from_mins(1);
@@ -126,7 +126,7 @@ impl Cluster {
         }
         self.ok("wait --for=condition=Available deploy --all");
         let controller = self.controller_of(kinds, "15s", gate);
-        controller.syncs_as_often_as(&expected, Duration::from_secs(30));
+        syncs_as_often_as(&controller, &expected, Duration::from_secs(30));
     }
 
     fn period_of(&self, autoscaler: &str) -> Value {
@@ -153,14 +153,12 @@ impl Cluster {
     }
 }
 
-impl Process {
-    /// Waits for a periodic sync of the autoscaler with this delay and this source of the period.
-    #[track_caller]
-    fn until_delay(&self, autoscaler: &str, seconds: u32, source: &str) {
-        let hpa = format!("hpa=default/{autoscaler} configured_ms={seconds}000 ");
-        let source = format!("source=\"{source}\"");
-        self.line_that(|line| line.contains(&hpa) && line.contains(&source));
-    }
+/// Waits for a periodic sync of the autoscaler with this delay and this source of the period.
+#[track_caller]
+fn until_delay(controller: &Process, autoscaler: &str, seconds: u32, source: &str) {
+    let hpa = format!("hpa=default/{autoscaler} configured_ms={seconds}000 ");
+    let source = format!("source=\"{source}\"");
+    controller.line_that(|line| line.contains(&hpa) && line.contains(&source));
 }
 
 #[test]
@@ -188,8 +186,8 @@ fn an_autoscaler_uses_its_own_period_beside_one_that_uses_the_global_period() {
     cluster.apply(&workload("own", Some(3)));
     cluster.apply(&workload("other", None));
     let controller = cluster.controller_with("2s", ON);
-    controller.until_delay("own", 3, "spec");
-    controller.until_delay("other", 2, "global");
+    until_delay(&controller, "own", 3, "spec");
+    until_delay(&controller, "other", 2, "global");
 }
 
 #[test]
@@ -197,8 +195,21 @@ fn the_global_period_is_used_while_the_gate_of_the_controller_is_off() {
     let cluster = Cluster::plane_with(ON);
     cluster.apply(&workload("web", Some(3)));
     let controller = cluster.controller_with("1s", OFF);
-    controller.until_delay("web", 1, "global");
+    until_delay(&controller, "web", 1, "global");
     assert_eq!(cluster.period_of("web"), 3);
+}
+
+#[test]
+fn a_new_period_is_dropped_if_the_gate_is_turned_off() {
+    for command in ["plane", "up"] {
+        let mut cluster = Cluster::empty();
+        cluster.start(&[command, OFF]);
+        cluster.process().line();
+
+        cluster.apply(&workload("mail", Some(3)));
+
+        assert_eq!(cluster.period_of("mail"), Value::Null, "{command}");
+    }
 }
 
 /// Switches the feature gates off and on again, once starting with the embedded API server and once with the
@@ -225,7 +236,7 @@ fn a_stored_period_is_used_ignored_and_used_again_whichever_process_restarts_fir
                 used = gate == ON;
             }
             let (seconds, source) = if used { (3, "spec") } else { (1, "global") };
-            controller.until_delay("web", seconds, source);
+            until_delay(&controller, "web", seconds, source);
             assert_eq!(cluster.period_of("web"), 3, "{part} {gate}");
         }
     }
@@ -237,7 +248,7 @@ fn with_an_older_api_server_the_global_period_is_used_until_the_object_is_applie
     let manifest = workload("web", Some(3));
     cluster.apply(&manifest);
     let controller = cluster.controller_with("2s", ON);
-    controller.until_delay("web", 3, "spec");
+    until_delay(&controller, "web", 3, "spec");
 
     cluster.serve_again_with("--emulate-version=1.37");
     let (code, _, refusal) = cluster.run(&format!(
@@ -250,14 +261,14 @@ fn with_an_older_api_server_the_global_period_is_used_until_the_object_is_applie
         "{refusal}"
     );
     cluster.ok("patch hpa web -p '{\"spec\":{\"maxReplicas\":6}}'");
-    controller.until_delay("web", 2, "global");
+    until_delay(&controller, "web", 2, "global");
 
     cluster.serve_again_with(ON);
     assert_eq!(cluster.period_of("web"), Value::Null, "the patch took it");
     controller.pass_over();
-    controller.until_delay("web", 2, "global");
+    until_delay(&controller, "web", 2, "global");
     cluster.apply(&manifest);
-    controller.until_delay("web", 3, "spec");
+    until_delay(&controller, "web", 3, "spec");
 }
 
 /// The scenario of the KEP's end-to-end test, once for each place where a period can be set.
@@ -284,43 +295,41 @@ fn three_workloads_are_synced_as_often_as_their_periods_fit_into_two_minutes() {
     // Once the replicas have settled, only the periods cause syncs.
     cluster.ok("wait --for=condition=Available deploy --all");
     let controller = cluster.controller_of("native,twin", "15s", ON);
-    controller.syncs_as_often_as(&expected, Duration::from_mins(2));
+    syncs_as_often_as(&controller, &expected, Duration::from_mins(2));
 }
 
-impl Process {
-    /// Counts the decisions about each autoscaler for a while, starting with the first one.
-    #[track_caller]
-    #[expect(clippy::disallowed_methods, reason = "the periods are in real time")]
-    pub(crate) fn syncs_as_often_as(
-        &self,
-        expected: &[(String, RangeInclusive<usize>)],
-        time: Duration,
-    ) {
-        let decided = |line: &str| {
-            let is_about = |(name, _): &(String, _)| {
-                line.contains(&format!("{name} stays at 1: ")) && line.contains("inside-tolerance")
-            };
-            expected.iter().position(is_about)
+/// Counts the decisions about each autoscaler for a while, starting with the first one.
+#[track_caller]
+#[expect(clippy::disallowed_methods, reason = "the periods are in real time")]
+pub(crate) fn syncs_as_often_as(
+    controller: &Process,
+    expected: &[(String, RangeInclusive<usize>)],
+    time: Duration,
+) {
+    let decided = |line: &str| {
+        let is_about = |(name, _): &(String, _)| {
+            line.contains(&format!("{name} stays at 1: ")) && line.contains("inside-tolerance")
         };
-        // The first sync of each is not periodic, because the controller has just found the autoscaler.
-        let mut found = BTreeSet::new();
-        until_one(SOON, || {
-            found.extend(decided(&self.line()));
-            let is_whole = found.len() == expected.len();
-            is_whole.then_some(()).ok_or_else(|| format!("{found:?}"))
-        });
-        let start = Instant::now();
-        let mut counts = vec![0; expected.len()];
-        while start.elapsed() < time {
-            if let Some(index) = decided(&self.line()) {
-                counts[index] += 1;
-            }
+        expected.iter().position(is_about)
+    };
+    // The first sync of each is not periodic, because the controller has just found the autoscaler.
+    let mut found = BTreeSet::new();
+    until_one(SOON, || {
+        found.extend(decided(&controller.line()));
+        let is_whole = found.len() == expected.len();
+        is_whole.then_some(()).ok_or_else(|| format!("{found:?}"))
+    });
+    let start = Instant::now();
+    let mut counts = vec![0; expected.len()];
+    while start.elapsed() < time {
+        if let Some(index) = decided(&controller.line()) {
+            counts[index] += 1;
         }
-        for (count, (name, expected)) in counts.iter().zip(expected) {
-            assert!(
-                expected.contains(count),
-                "{name} was synced {count} times: {counts:?}"
-            );
-        }
+    }
+    for (count, (name, expected)) in counts.iter().zip(expected) {
+        assert!(
+            expected.contains(count),
+            "{name} was synced {count} times: {counts:?}"
+        );
     }
 }

@@ -15,14 +15,15 @@
 //! | `#! plane from here: REASON` | so do all commands after this line |
 
 use std::fmt::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process;
+use flyball_e2e::words::words;
 use serde_json::Value;
 
-use crate::deadline::until;
-use crate::kubectl::{Cluster, words};
-use crate::process;
+use crate::kubectl::Cluster;
 use crate::redaction::redact;
 
 /// How long a cluster may take to apply a change, on a busy machine, too.
@@ -92,7 +93,8 @@ fn check(name: &str) {
             }
         }
     }
-    compare(&path, &golden, &taken);
+
+    expect_test::expect_file![path].assert_eq(&taken);
 }
 
 fn answer(cluster: &Cluster, line: &str) -> String {
@@ -178,31 +180,6 @@ fn forget_managers(value: &mut Value) {
     for item in value["items"].as_array_mut().into_iter().flatten() {
         forget_managers(item);
     }
-}
-
-#[track_caller]
-fn compare(path: &PathBuf, golden: &str, taken: &str) {
-    if std::env::var_os("UPDATE_EXPECT").is_some() {
-        std::fs::write(path, taken).unwrap();
-        return;
-    }
-    let pairs = golden.lines().zip(taken.lines());
-    let same = pairs.take_while(|(wanted, found)| wanted == found).count();
-    let after = |text: &str| {
-        text.lines()
-            .skip(same)
-            .take(8)
-            .collect::<Vec<_>>()
-            .join("\n")
-    };
-    assert!(
-        golden == taken,
-        "{} differs from line {} on; UPDATE_EXPECT=1 records it again\nexpected:\n{}\nfound:\n{}",
-        path.display(),
-        same + 1,
-        after(golden),
-        after(taken)
-    );
 }
 
 #[test]

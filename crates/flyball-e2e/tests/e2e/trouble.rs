@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{flyball, run};
 use serde_json::{Value, json};
 
-use crate::deadline::until;
 use crate::kubectl::Cluster;
-use crate::process::{flyball, run};
 
 const SOON: Duration = Duration::from_mins(1);
 /// The three ways to ask about the autoscaler `shop`.

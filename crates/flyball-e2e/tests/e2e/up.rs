@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
-use crate::deadline::until;
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{Process, flyball, run};
+
 use crate::kubectl::Cluster;
-use crate::process::{Process, flyball, run};
 
 const SOON: Duration = Duration::from_mins(1);
 

@@ -4,9 +4,9 @@
 
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
 use serde_json::json;
 
-use crate::deadline::until;
 use crate::kubectl::Cluster;
 
 /// Metrics show a change within seconds.

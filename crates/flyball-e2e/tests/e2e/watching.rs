@@ -1,7 +1,8 @@
 //! `kubectl get -w`: prints lines while it runs.
 
+use flyball_e2e::process::Process;
+
 use crate::kubectl::Cluster;
-use crate::process::Process;
 
 #[test]
 fn a_watch_shows_each_change_as_it_comes() {

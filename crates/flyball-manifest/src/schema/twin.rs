@@ -34,16 +34,8 @@ fn the_definition_is_the_built_in_kind_with_its_defaults_and_rules() {
     let path = folder.join(format!("{PLURAL}.{GROUP}.yaml"));
     let text = serde_saphyr::to_string(&definition()).unwrap();
     let text = format!("# Written by `cargo xtask gen`; see docs/twin.md.\n{text}");
-    if std::env::var_os("UPDATE_EXPECT").is_some() {
-        std::fs::create_dir_all(folder).unwrap();
-        std::fs::write(&path, &text).unwrap();
-    }
-    let golden = std::fs::read_to_string(&path).unwrap_or_default();
-    assert!(
-        text == golden,
-        "{} differs; `cargo xtask gen` writes it",
-        path.display()
-    );
+
+    expect_test::expect_file![path].assert_eq(&text);
 }
 
 fn definition() -> Value {

@@ -22,7 +22,7 @@ const [manifests = '', load = ''] = Object.entries(SERVICE).map(([name, text]) =
   return path.join(folder, name)
 })
 
-const pastes = path.join(root, 'crates/flyball-e2e/tests/e2e/pastes')
+const pastes = path.join(root, 'crates/flyball-e2e/tests/commands/pastes')
 const PASTES = fs
   .readdirSync(pastes)
   .filter((name) => name.endsWith('.txt'))

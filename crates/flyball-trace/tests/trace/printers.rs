@@ -66,14 +66,8 @@ fn check(name: &str, text: &str) {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR"))
         .join("tests/trace")
         .join(name);
-    if std::env::var_os("UPDATE_EXPECT").is_some() {
-        std::fs::write(&path, text).unwrap();
-    }
-    let golden = std::fs::read_to_string(&path).unwrap_or_default();
-    assert_eq!(
-        text, golden,
-        "{name} differs; UPDATE_EXPECT=1 writes the new text"
-    );
+
+    expect_test::expect_file![path].assert_eq(text);
 }
 
 #[test]

@@ -4,11 +4,11 @@ use std::fs;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use flyball_e2e::process::run;
 use serde_json::json;
 
 use super::server::{Prometheus, response};
 use super::{assert_fits, manifests, row};
-use crate::process::run;
 
 #[test]
 fn queries_shrink_until_a_small_prometheus_answers() {

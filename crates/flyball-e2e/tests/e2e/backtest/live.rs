@@ -5,15 +5,15 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::http::get;
+use flyball_e2e::process::{Process, run, workspace};
 use serde_json::{Value, json};
 
 use super::row;
 use super::server::{Prometheus, SOON};
-use crate::controller::get;
-use crate::deadline::until;
 use crate::kubectl::Cluster;
 use crate::monitoring::tool;
-use crate::process::{Process, run, workspace};
 use crate::sync_period::ON;
 
 /// Parts of the names of the series that a backtest reads.
@@ -104,9 +104,6 @@ fn compare_with_fixture(scraped: &str) {
         .filter(is_read);
     let recorded: String = lines.flat_map(|line| [line, "\n"]).collect();
     let file = workspace().join("fixtures/backtest/kube-state-metrics.txt");
-    if std::env::var_os("UPDATE_EXPECT").is_some() {
-        fs::write(&file, &recorded).unwrap();
-    }
     let without_values = |text: &str| -> BTreeSet<String> {
         text.lines()
             .map(|line| {
@@ -117,10 +114,10 @@ fn compare_with_fixture(scraped: &str) {
             })
             .collect()
     };
-    let kept = fs::read_to_string(file).unwrap();
-    assert_eq!(
-        without_values(&recorded),
-        without_values(&kept),
-        "UPDATE_EXPECT=1 writes it"
-    );
+    let kept = fs::read_to_string(&file).unwrap();
+
+    // The values differ in each run, so only other series or labels make the file outdated.
+    if without_values(&recorded) != without_values(&kept) {
+        expect_test::expect_file![file].assert_eq(&recorded);
+    }
 }

@@ -8,13 +8,13 @@ use std::process::Command;
 use std::sync::OnceLock;
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::http::get;
+use flyball_e2e::process::{Process, flyball, run, workspace};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::controller::get;
-use crate::deadline::until;
 use crate::monitoring::tool;
-use crate::process::{Process, flyball, run, workspace};
 
 pub(super) const SOON: Duration = Duration::from_mins(1);
 

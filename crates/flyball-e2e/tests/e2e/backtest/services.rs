@@ -3,13 +3,13 @@
 use std::net::TcpListener;
 use std::process::Command;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{Process, run};
 use serde_json::json;
 
 use super::server::{Prometheus, SOON, history, response};
 use super::{FITTING, assert_fits, number, row};
-use crate::deadline::until;
 use crate::monitoring::tool;
-use crate::process::{Process, run};
 
 #[test]
 fn victoria_metrics_gives_the_answers_of_prometheus() {

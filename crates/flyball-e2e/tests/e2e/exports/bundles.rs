@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
 use serde_json::Value;
 
 use super::{folder, ran, simulated};
-use crate::deadline::until;
 use crate::kubectl::Cluster;
 
 /// Writes the bundle of an autoscaler when its pods have metrics. Returns the path and the text.

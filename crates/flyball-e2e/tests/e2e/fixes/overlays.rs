@@ -2,8 +2,9 @@
 
 use std::fs;
 
+use flyball_e2e::process::{flyball, run, workspace};
+
 use super::{WEB, metric, web};
-use crate::process::{flyball, run, workspace};
 
 const BASE: &str = "base/web.yaml";
 

@@ -3,12 +3,12 @@
 use std::path::Path;
 use std::process::Command;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{flyball, run};
 use serde_json::{Value, json};
 
 use super::{SOON, fails, printed};
-use crate::deadline::until;
 use crate::kubectl::Cluster;
-use crate::process::{flyball, run};
 
 /// A decision in 1970 on the autoscaler `shop/NAME` of the Deployment `web`.
 pub(super) fn record(minute: i64, name: &str) -> String {

@@ -1,10 +1,10 @@
 //! Control characters in names reach no terminal and no log of a build server.
 
+use flyball_e2e::deadline::until;
 use serde_json::{Value, json};
 
 use super::records::record;
 use super::{HPA, REPORT, SOON, project, typed};
-use crate::deadline::until;
 use crate::kubectl::Cluster;
 
 /// A name with a colour, a line that GitHub Actions would obey, and a control character that JSON doesn't escape.

@@ -3,12 +3,12 @@
 use std::process::Command;
 use std::sync::Once;
 
+use flyball_e2e::process::{self, Process, flyball, workspace};
 use serde_json::{Value, json};
 
 use super::jobs;
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::process::{self, Process, flyball, workspace};
 
 pub(super) struct Release {
     pub(super) cluster: Cluster,

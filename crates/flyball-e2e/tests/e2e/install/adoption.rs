@@ -5,14 +5,14 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{Process, flyball, run};
 use serde_json::{Value, json};
 
 use crate::credentials::{Credentials, kubeconfig};
-use crate::deadline::until;
 use crate::faulty_proxy::{Fate, Proxy};
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::process::{Process, flyball, run};
 
 const SOON: Duration = Duration::from_mins(1);
 const NATIVE: &str = "autoscaling";

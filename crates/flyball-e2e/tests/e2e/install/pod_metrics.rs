@@ -7,14 +7,14 @@ use std::net::TcpListener;
 use std::os::unix::fs::symlink;
 use std::time::{Duration, Instant};
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::markdown::{blocks, commands};
+use flyball_e2e::process::{run, workspace};
 use serde_json::{Value, json};
 
 use super::{IMAGE, cluster, node, rendered};
-use crate::deadline::until;
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::pages::{blocks, commands};
-use crate::process::{run, workspace};
 
 const SOON: Duration = Duration::from_mins(2);
 const API: &str = "/apis/custom.metrics.k8s.io/v1beta2";

@@ -6,13 +6,14 @@ use std::os::unix::fs::symlink;
 use std::process::Command;
 use std::time::Duration;
 
-use crate::deadline::until;
+use flyball_e2e::deadline::until;
+use flyball_e2e::markdown::{OMITTED, commands};
+use flyball_e2e::process::{Process, run, workspace};
+
 use crate::kubectl::Cluster;
-use crate::pages::{OMITTED, commands};
-use crate::process::{Process, run, workspace};
 
 /// A command is repeated for so long, because a reader is slower than a test.
-const SOON: Duration = Duration::from_mins(1);
+const SOON: Duration = Duration::from_mins(2);
 
 /// Parts of the commands that are left out.
 const LEFT_OUT: [&str; 8] = [
@@ -94,6 +95,8 @@ impl Reader {
 
     pub(super) fn enter_all(&mut self, block: &Block) {
         for (line, shown) in block {
+            let line = line.replace("cargo run --locked --", "flyball");
+
             if !LEFT_OUT.iter().any(|part| line.contains(part)) {
                 let is_compared = !OF_ANOTHER_CLUSTER.contains(&line.as_str());
                 let line = line.replace(" NAME ", " web ");

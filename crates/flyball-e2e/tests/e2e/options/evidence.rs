@@ -2,11 +2,11 @@
 
 use std::fs;
 
+use flyball_e2e::process::workspace;
 use serde_json::{Value, json};
 
 use super::{SCHEDULE, deployment, hpa, json_of, shell};
 use crate::kubectl::Cluster;
-use crate::process::workspace;
 
 /// Explains `hpa`, whose two pods are at twice their target.
 fn explain(hpa: &Value) -> Value {

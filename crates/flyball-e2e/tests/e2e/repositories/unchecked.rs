@@ -5,8 +5,9 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::os::unix::process::ExitStatusExt as _;
 use std::process::Stdio;
 
+use flyball_e2e::process::flyball;
+
 use super::{Repository, WEB};
-use crate::process::flyball;
 
 /// The Deployment in a base, and the HPA in an overlay whose kustomization has this text.
 fn overlay(web: &str, kustomization: &str) -> Repository {

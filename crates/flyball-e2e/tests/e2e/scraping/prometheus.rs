@@ -3,6 +3,7 @@
 
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 
+use flyball_e2e::deadline::until;
 use flyball_series::{Format, History, Plan, Scrape};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
@@ -13,7 +14,6 @@ use serde_json::{Value, json};
 
 use super::endpoints::{Endpoints, ok};
 use super::{LOOPBACK, SOON, Scene, autoscaler, per_pod, source};
-use crate::deadline::until;
 use crate::monitoring::Prometheus;
 
 /// No window begins exactly at a scrape, where Prometheus 2 and 3 differ.

@@ -6,11 +6,11 @@ use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{Shutdown, TcpStream};
 use std::thread::JoinHandle;
 
+use flyball_e2e::process::Process;
 use serde_json::{Value, json};
 
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::process::Process;
 
 /// Replaces scheduler and kubelet for one namespace.
 pub(super) struct Pods {

@@ -2,10 +2,10 @@
 
 use std::fs;
 
+use flyball_e2e::process::workspace;
 use serde_json::{Value, json};
 
 use super::{lint, on_file, simulate, sizes, summary};
-use crate::process::workspace;
 
 fn recorded(name: &str) -> Vec<Value> {
     let file = workspace().join(format!("conformance/keda/recorded/{name}.jsonl"));

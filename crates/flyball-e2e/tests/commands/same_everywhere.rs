@@ -7,10 +7,9 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
+use flyball_e2e::deadline::until;
+use flyball_e2e::process::{Process, flyball, run};
 use serde_json::{Value, json};
-
-use crate::deadline::until;
-use crate::process::{Process, flyball, run};
 
 const ANNOTATION: &str = "autoscaling.flyball.dev/sync-period-seconds";
 

@@ -20,12 +20,12 @@ const SILENCE_MAX: Duration = Duration::from_mins(1);
 const PATIENCE: Duration = Duration::from_mins(4);
 
 /// The root of the workspace.
-pub(crate) fn workspace() -> PathBuf {
+pub fn workspace() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
 /// The binary that `FLYBALL_BINARY` names, such as that of a release; else one built from the sources as they are.
-pub(crate) fn flyball() -> Command {
+pub fn flyball() -> Command {
     static BINARY: OnceLock<PathBuf> = OnceLock::new();
     let named = || std::env::var_os("FLYBALL_BINARY").map(PathBuf::from);
     Command::new(BINARY.get_or_init(|| named().unwrap_or_else(build)))
@@ -43,12 +43,10 @@ fn build() -> PathBuf {
     }
     let built = cargo
         .args([
-            // The selection of `cargo xtask`, so that cargo builds the dependencies only once.
+            // With the whole workspace, cargo uses the dependencies that it has built for the tests.
             "build",
             "--workspace",
-            "--bins",
-            "--test",
-            "e2e",
+            "--bin=flyball",
             "--message-format",
             "json-render-diagnostics",
         ])
@@ -70,7 +68,7 @@ fn build() -> PathBuf {
 }
 
 /// A running process. Dropping it kills it.
-pub(crate) struct Process {
+pub struct Process {
     child: Child,
     lines: Receiver<String>,
     errors: PathBuf,
@@ -78,7 +76,7 @@ pub(crate) struct Process {
 
 impl Process {
     /// Starts `command`; its stderr is written to `log`.
-    pub(crate) fn start(command: &mut Command, log: &Path) -> Self {
+    pub fn start(command: &mut Command, log: &Path) -> Self {
         let file = std::fs::File::options()
             .create(true)
             .append(true)
@@ -108,7 +106,7 @@ impl Process {
 
     /// The next line on stdout.
     #[track_caller]
-    pub(crate) fn line(&self) -> String {
+    pub fn line(&self) -> String {
         match self.lines.recv_timeout(SILENCE_MAX) {
             Ok(line) => line,
             Err(error) => panic!("no line: {error}; stderr:\n{}", self.stderr()),
@@ -117,7 +115,7 @@ impl Process {
 
     /// The first line from now on that `fits`.
     #[track_caller]
-    pub(crate) fn line_that(&self, fits: impl Fn(&str) -> bool) -> String {
+    pub fn line_that(&self, fits: impl Fn(&str) -> bool) -> String {
         until_one(PATIENCE, || {
             let line = self.line();
             if fits(&line) { Ok(line) } else { Err(line) }
@@ -126,23 +124,23 @@ impl Process {
 
     /// The next decision of `flyball up` that `fits`, without the time at the start of its line.
     #[track_caller]
-    pub(crate) fn decision_that(&self, fits: impl Fn(&str) -> bool) -> String {
+    pub fn decision_that(&self, fits: impl Fn(&str) -> bool) -> String {
         let decision = |line: &str| line.split_once("  ").expect("a time").1.to_owned();
         decision(&self.line_that(|line| fits(&decision(line))))
     }
 
     /// Skips what it has printed on stdout so far.
-    pub(crate) fn pass_over(&self) {
+    pub fn pass_over(&self) {
         while self.lines.try_recv().is_ok() {}
     }
 
     /// Its stderr so far.
-    pub(crate) fn stderr(&self) -> String {
+    pub fn stderr(&self) -> String {
         std::fs::read_to_string(&self.errors).unwrap_or_default()
     }
 
     /// Sends a signal by name, such as `TERM`.
-    pub(crate) fn signal(&self, name: &str) {
+    pub fn signal(&self, name: &str) {
         let pid = self.child.id().to_string();
         let sent = Command::new("sh")
             // The shell's own command, because small systems have no program `kill`.
@@ -153,12 +151,12 @@ impl Process {
     }
 
     /// Waits for its end.
-    pub(crate) fn wait(mut self) -> ExitStatus {
+    pub fn wait(mut self) -> ExitStatus {
         self.child.wait().unwrap()
     }
 
     /// Kills it, like a power cut.
-    pub(crate) fn kill_9(mut self) {
+    pub fn kill_9(mut self) {
         self.child.kill().unwrap();
         self.child.wait().unwrap();
     }
@@ -173,7 +171,7 @@ impl Drop for Process {
 }
 
 /// Runs `command` to its end with `text` on its stdin; its output is ignored.
-pub(crate) fn feed(command: &mut Command, text: &str) {
+pub fn feed(command: &mut Command, text: &str) {
     let mut child = command
         .stdin(Stdio::piped())
         .stdout(Stdio::null())
@@ -186,7 +184,7 @@ pub(crate) fn feed(command: &mut Command, text: &str) {
 }
 
 /// Runs `command` to its end: exit code, stdout, stderr.
-pub(crate) fn run(command: &mut Command) -> (Option<i32>, String, String) {
+pub fn run(command: &mut Command) -> (Option<i32>, String, String) {
     let mut child = command
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
@@ -215,4 +213,13 @@ pub(crate) fn run(command: &mut Command) -> (Option<i32>, String, String) {
         "{command:?}: {status}\n{errors}"
     );
     (status.code(), text, errors)
+}
+
+/// Runs flyball, which must fail with this exit code, print `said` on stderr, and nothing on
+/// stdout.
+#[track_caller]
+pub fn refused(command: &mut Command, code: i32, said: &str) {
+    let (found, out, err) = run(command);
+    assert_eq!((found, out.as_str()), (Some(code), ""), "{err}");
+    assert!(err.contains(said), "{said:?} is not in:\n{err}");
 }

@@ -14,14 +14,12 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
-use crate::kubectl::words;
-use crate::process::{flyball, workspace};
+use expect_test::expect_file;
+use flyball_e2e::markdown::{END, OMITTED, commands};
+use flyball_e2e::process::{flyball, workspace};
+use flyball_e2e::words::words;
 
 const BEGIN: &str = "```console\n";
-const END: &str = "```";
-
-/// A line of an output that stands for any number of lines.
-pub(crate) const OMITTED: &str = "...";
 
 /// Commands that need no cluster.
 const OFFLINE: [&str; 7] = [
@@ -38,17 +36,8 @@ const OFFLINE: [&str; 7] = [
 fn every_command_that_needs_no_cluster_prints_what_is_shown() {
     for page in pages() {
         let text = fs::read_to_string(&page).unwrap();
-        let printed = printed(&text);
-        if std::env::var_os("UPDATE_EXPECT").is_some() {
-            fs::write(&page, &printed).unwrap();
-            continue;
-        }
-        assert_eq!(
-            text,
-            printed,
-            "{} differs; UPDATE_EXPECT=1 writes it",
-            page.display()
-        );
+
+        expect_file![page].assert_eq(&printed(&text));
     }
 }
 
@@ -87,26 +76,6 @@ fn printed(text: &str) -> String {
         page += rest;
     }
     page
-}
-
-/// The contents of the blocks of a language.
-pub(crate) fn blocks<'t>(text: &'t str, language: &str) -> impl Iterator<Item = &'t str> {
-    let begin = format!("```{language}\n");
-    let parts: Vec<&str> = text.split(&begin).skip(1).collect();
-    parts
-        .into_iter()
-        .filter_map(|part| Some(part.split_once(END)?.0))
-}
-
-/// The commands of a block, each with the output below it.
-pub(crate) fn commands(block: &str) -> Vec<(&str, &str)> {
-    let parts = block
-        .strip_prefix("$ ")
-        .into_iter()
-        .flat_map(|block| block.split("\n$ "));
-    parts
-        .map(|part| part.split_once('\n').unwrap_or((part, "")))
-        .collect()
 }
 
 fn run_all(folder: &Path, commands: &[(&str, &str)]) -> String {
@@ -159,16 +128,4 @@ fn an_excerpt_has_a_mark_and_only_lines_that_were_printed() {
     ] {
         assert_eq!(is_excerpt(shown, "a\nb\nc\n"), is_right, "{shown:?}");
     }
-}
-
-#[test]
-fn a_block_is_read_into_its_commands() {
-    assert_eq!(
-        commands("$ cat a\none\n\ntwo\n$ flyball validate a\n$ b\nx\n"),
-        [
-            ("cat a", "one\n\ntwo"),
-            ("flyball validate a", ""),
-            ("b", "x\n")
-        ]
-    );
 }

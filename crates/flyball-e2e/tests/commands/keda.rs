@@ -4,9 +4,8 @@ mod recorded;
 
 use std::fs;
 
+use flyball_e2e::process::{flyball, run};
 use serde_json::{Value, json};
-
-use crate::process::{flyball, run};
 
 const DEPLOYMENT: &str = "\
 apiVersion: apps/v1

@@ -8,7 +8,7 @@ const PAUSE: Duration = Duration::from_millis(100);
 /// Calls `look` until it succeeds. If that takes longer than `within`, the test fails with the last
 /// error.
 #[track_caller]
-pub(crate) fn until<T>(within: Duration, mut look: impl FnMut() -> Result<T, String>) -> T {
+pub fn until<T>(within: Duration, mut look: impl FnMut() -> Result<T, String>) -> T {
     until_one(within, || look().inspect_err(|_| std::thread::sleep(PAUSE)))
 }
 
@@ -18,7 +18,7 @@ pub(crate) fn until<T>(within: Duration, mut look: impl FnMut() -> Result<T, Str
     clippy::disallowed_methods,
     reason = "a deadline of a whole process is real time"
 )]
-pub(crate) fn until_one<T>(within: Duration, mut next: impl FnMut() -> Result<T, String>) -> T {
+pub fn until_one<T>(within: Duration, mut next: impl FnMut() -> Result<T, String>) -> T {
     let start = Instant::now();
     loop {
         match next() {

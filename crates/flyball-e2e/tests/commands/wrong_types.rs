@@ -5,9 +5,8 @@ use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use std::panic::catch_unwind;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use flyball_e2e::process::{flyball, run};
 use serde_json::{Value, json};
-
-use crate::process::{flyball, run};
 
 /// The API version and kind of each kind of target.
 const KINDS: [(&str, &str); 5] = [

@@ -5,15 +5,14 @@ mod evidence;
 
 use std::fs;
 
+use flyball_e2e::process::{flyball, run, workspace};
 use serde_json::Value;
 
-use crate::process::{flyball, run, workspace};
-
 /// A Deployment and its autoscaler, as manifests.
-const WEB: &str = include_str!("repositories/files/overlays/base/web.yaml");
+const WEB: &str = include_str!("../../files/repositories/overlays/base/web.yaml");
 
 fn paste(name: &str) -> String {
-    let path = format!("crates/flyball-e2e/tests/e2e/pastes/{name}.txt");
+    let path = format!("crates/flyball-e2e/tests/commands/pastes/{name}.txt");
     fs::read_to_string(workspace().join(path)).unwrap()
 }
 

@@ -72,6 +72,7 @@ fn a_field_of_v2_can_be_set_in_an_hpa_of_each_version() {
             window,
         ),
         ("up-window=300", window),
+        ("up-window=5m", window),
         (
             "spec.behavior.scaleUp.policies=10%/300s or 1/200s",
             "behavior: {scaleUp: {policies: [{type: Percent, value: 10, periodSeconds: 300}, {type: Pods, value: 1, periodSeconds: 200}]}}",
@@ -130,6 +131,9 @@ fn a_wrong_path_or_value_is_reported_for_its_flag() {
             ("window=60", "down-window"),
             ("spec.maxReplica=6", "write maxReplicas"),
             ("spec.maxReplicas=0", "help: "),
+            ("max=many", "the value has the wrong type"),
+            ("down-window=long", "such as 600 or 10m"),
+            ("tolerance=low", "such as 0.05 or 5%"),
         ] {
             let line = format!("{SIMULATE} {flag} {change}");
             fails(folder.path(), &line, 6, &format!("{flag} "));
@@ -221,4 +225,16 @@ fn a_swept_option_stays_a_number_in_json() {
     );
 
     assert!(lines.contains(r#""values":[3]"#), "{lines}");
+}
+
+#[test]
+fn the_advice_for_a_short_period_names_what_to_change() {
+    let folder = project_with(&HPA.replace("spec: {", "spec: {syncPeriodSeconds: 3, "));
+
+    let (_, findings, _) = super::typed(folder.path(), "lint k8s");
+
+    assert!(
+        findings.contains("set the sync period to 15 s"),
+        "{findings}"
+    );
 }

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use flyball_e2e::process::{flyball, run};
 use serde_json::{Value, json};
 
 use super::{files, written};
-use crate::process::{flyball, run};
 
 /// The autoscalers for which `c36b3652` decided by rules that were corrected later. `docs/records.md` lists them.
 const CORRECTED: [&str; 4] = ["busy-policy", "fallback-zero", "wrong-after", "wrong-until"];

@@ -7,10 +7,10 @@ use std::path::Path;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use flyball_e2e::process::{flyball, run};
 use serde_json::{Value, json};
 
 use super::{deployment, hpa};
-use crate::process::{flyball, run};
 
 /// Six cores at 60% need 5 pods of the right workload, which requests 2 cores, and all 30 of one that requests 100m.
 const LOAD: &str = "6";

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::fs;
 
+use flyball_e2e::process::workspace;
 use serde_json::Value;
 
 use super::{answers, explain, paste};
-use crate::process::workspace;
 
 /// Damaged texts for each paste.
 const CASES: u64 = 45;
@@ -102,7 +102,7 @@ fn claims_no_more(damaged: &Value, whole: &Value) -> bool {
 }
 
 fn names() -> BTreeSet<String> {
-    let files = fs::read_dir(workspace().join("crates/flyball-e2e/tests/e2e/pastes")).unwrap();
+    let files = fs::read_dir(workspace().join("crates/flyball-e2e/tests/commands/pastes")).unwrap();
     let files = files.map(|file| file.unwrap().file_name().into_string().unwrap());
     files
         .filter_map(|file| Some(file.strip_suffix(".txt")?.to_owned()))

@@ -1,18 +1,21 @@
 //! The command line: exit codes, stdout and stderr, the data directory, and how commands end.
 
 use std::net::TcpListener;
+use std::path::Path;
 use std::process::Command;
 
-use crate::kubectl::Cluster;
-use crate::process::{flyball, run};
+use flyball_e2e::process::{Process, flyball, refused, run};
 
-/// Runs flyball, which must fail with this exit code, print `said` on stderr, and nothing on
-/// stdout.
-#[track_caller]
-pub(crate) fn refused(command: &mut Command, code: i32, said: &str) {
-    let (found, out, err) = run(command);
-    assert_eq!((found, out.as_str()), (Some(code), ""), "{err}");
-    assert!(err.contains(said), "{said:?} is not in:\n{err}");
+/// Starts the embedded API server with the data directory `folder/data`, and waits until it listens.
+fn api_server(folder: &Path) -> Process {
+    let mut command = flyball();
+    command
+        .args(["plane", "--data-dir"])
+        .arg(folder.join("data"));
+
+    let server = Process::start(&mut command, &folder.join("stderr"));
+    server.line();
+    server
 }
 
 #[test]
@@ -98,20 +101,41 @@ fn an_unusable_kubeconfig_has_the_exit_code_for_the_cluster() {
             .arg(file);
         refused(&mut load, 5, "start `flyball up` first");
     }
-    let mut cluster = Cluster::plane();
-    cluster.take_process().kill_9();
+
+    let folder = tempfile::tempdir().unwrap();
+    api_server(folder.path()).kill_9();
     let mut load = flyball();
     load.args(["load", "deploy/web", "--cpu=6", "--data-dir"])
-        .arg(cluster.data());
+        .arg(folder.path().join("data"));
     refused(&mut load, 5, "the API server does not answer");
 }
 
 #[test]
+fn without_a_kubeconfig_each_command_names_that_of_flyball_up() {
+    let home = tempfile::tempdir().unwrap();
+    let all_advise = |advice: &str| {
+        for line in ["explain -A", "doctor", "lint --live", "bundle web"] {
+            let mut command = flyball();
+            command.env_clear().env("HOME", home.path());
+            refused(command.args(line.split(' ')), 5, advice);
+        }
+    };
+    all_advise("start `flyball up` first");
+
+    let data = home.path().join(".local/state/flyball");
+    std::fs::create_dir_all(&data).unwrap();
+    std::fs::write(data.join("kubeconfig"), "").unwrap();
+    all_advise(&format!("export KUBECONFIG={}/kubeconfig", data.display()));
+}
+
+#[test]
 fn a_load_needs_an_existing_object() {
-    let cluster = Cluster::plane();
+    let folder = tempfile::tempdir().unwrap();
+    let _server = api_server(folder.path());
+
     let mut load = flyball();
     load.args(["load", "deploy/web", "--cpu=6", "--data-dir"])
-        .arg(cluster.data());
+        .arg(folder.path().join("data"));
     refused(&mut load, 6, "deployments.apps \"web\" not found");
 }
 
@@ -120,7 +144,7 @@ fn a_plane_in_memory_leaves_nothing_behind() {
     let directory = tempfile::tempdir().unwrap();
     let mut command = flyball();
     command.args(["plane", "--in-memory"]);
-    let plane = crate::process::Process::start(&mut command, &directory.path().join("stderr"));
+    let plane = Process::start(&mut command, &directory.path().join("stderr"));
     let kubeconfig = std::path::PathBuf::from(plane.line());
     assert!(kubeconfig.exists());
     plane.signal("INT");
@@ -238,7 +262,10 @@ fn a_measured_load_may_have_more_values_than_a_yaml_document() {
     let directory = tempfile::tempdir().unwrap();
     let rows: Vec<_> = (0..170_000).map(|second| format!("{second},1")).collect();
     std::fs::write(directory.path().join("load.csv"), rows.join("\n")).unwrap();
-    let web = format!("{WEB}---\n{}", include_str!("manifests/measured.yaml"));
+    let web = format!(
+        "{WEB}---\n{}",
+        include_str!("../e2e/manifests/measured.yaml")
+    );
     std::fs::write(directory.path().join("web.yaml"), web).unwrap();
     let arguments = ["simulate", "web.yaml", "--load=load.csv", "--log=none"];
     let (_, out, error) = run(flyball().args(arguments).current_dir(&directory));
@@ -279,7 +306,7 @@ fn with_strict_nothing_may_be_lost() {
 fn validate_also_checks_scenarios() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("ramp.yaml");
-    let scenario = crate::process::workspace().join("scenarios/article-ramp.yaml");
+    let scenario = flyball_e2e::process::workspace().join("scenarios/article-ramp.yaml");
     let scenario = std::fs::read_to_string(scenario).unwrap();
     let most = "      maxReplicas: 100\n";
     for (text, code, said) in [
@@ -299,7 +326,7 @@ fn validate_also_checks_scenarios() {
 fn if_the_disk_is_full_the_file_that_is_tuned_stays_as_it_is() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("ramp.yaml");
-    let scenario = crate::process::workspace().join("scenarios/article-ramp.yaml");
+    let scenario = flyball_e2e::process::workspace().join("scenarios/article-ramp.yaml");
     let before = std::fs::read(scenario).unwrap();
     std::fs::write(&file, &before).unwrap();
     let script = "trap '' XFSZ; ulimit -f 0; exec \"$0\" tune \"$1\" --runs 2000 --point 1 --write";

@@ -2,9 +2,8 @@
 
 use std::fs;
 
+use flyball_e2e::project::typed;
 use serde_json::{Value, json};
-
-use crate::kubectl::Cluster;
 
 fn hpa(spec: &Value) -> Value {
     let target = json!({"type": "Utilization", "averageUtilization": 80});
@@ -71,12 +70,12 @@ fn bundle(minor: u8, last: &str, cpu: &str) -> Vec<Value> {
 
 /// The exit code of a command, whose word FILE is a file with these objects, and all that it prints.
 fn ran(command: &str, objects: &[Value]) -> (Option<i32>, String) {
-    let cluster = Cluster::empty();
-    let file = cluster.path("objects.json");
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("objects.json");
     let list = json!({"apiVersion": "v1", "kind": "List", "items": objects});
     fs::write(&file, format!("{list:#}")).unwrap();
     let command = command.replace("FILE", &file.to_string_lossy());
-    let (code, out, error) = crate::process::run(&mut cluster.shell(&format!("flyball {command}")));
+    let (code, out, error) = typed(folder.path(), &command);
     (code, out + &error)
 }
 

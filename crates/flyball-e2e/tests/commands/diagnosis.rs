@@ -3,9 +3,8 @@
 
 use std::fs;
 
+use flyball_e2e::process::{flyball, run, workspace};
 use serde_json::{Value, json};
-
-use crate::process::{flyball, run, workspace};
 
 const UNDONE: &str = include_str!("diagnosis/undone.txt");
 const COOLDOWN: &str = include_str!("diagnosis/cooldown.yaml");

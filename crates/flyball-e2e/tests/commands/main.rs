@@ -1,0 +1,19 @@
+//! Tests the binary as users run it, without any other server or tool. Every test has its own processes and directories.
+#![expect(
+    clippy::unwrap_used,
+    clippy::panic,
+    reason = "a test that cannot go on fails by panicking"
+)]
+
+mod command_line;
+mod diagnosis;
+mod habits;
+mod keda;
+mod pages;
+mod pastes;
+mod releases;
+mod repositories;
+mod same_everywhere;
+mod up;
+mod upgrade;
+mod wrong_types;

@@ -1,0 +1,6 @@
+//! Repositories that Flyball reads without kubectl and Helm.
+
+mod plain;
+mod untidy;
+
+use flyball_e2e::repository::{Repository, WEB};

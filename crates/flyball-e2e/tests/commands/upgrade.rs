@@ -1,0 +1,102 @@
+//! Today's program reads the files that earlier releases have written.
+
+mod replay;
+
+use std::fs;
+
+use flyball_e2e::old_data::unpack;
+use flyball_e2e::process::{flyball, run};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+fn files() -> TempDir {
+    let folder = tempfile::tempdir().unwrap();
+    unpack(folder.path());
+    folder
+}
+
+/// Runs the program in `folder` and returns the values that it prints, one for each line.
+#[track_caller]
+fn values(folder: &TempDir, arguments: &[&str]) -> Vec<Value> {
+    let (code, out, err) = run(flyball().args(arguments).current_dir(folder));
+    assert_eq!(code, Some(0), "{arguments:?}: {err}");
+    lines(&out)
+}
+
+fn lines(text: &str) -> Vec<Value> {
+    let value = |line| serde_json::from_str(line).unwrap();
+    text.lines().map(value).collect()
+}
+
+fn written(folder: &TempDir, name: &str) -> Vec<Value> {
+    lines(&fs::read_to_string(folder.path().join(name)).unwrap())
+}
+
+/// Fails unless `now` has every value of `before` in its place. Fields may be added.
+#[track_caller]
+fn assert_keeps(place: &str, before: &Value, now: &Value) {
+    match (before, now) {
+        (Value::Object(before), Value::Object(now)) => {
+            for (name, value) in before {
+                let place = format!("{place}.{name}");
+                assert_keeps(&place, value, now.get(name).unwrap_or(&Value::Null));
+            }
+        }
+        (Value::Array(before), Value::Array(now)) if before.len() == now.len() => {
+            for (index, (before, now)) in before.iter().zip(now).enumerate() {
+                assert_keeps(&format!("{place}[{index}]"), before, now);
+            }
+        }
+        _ => assert_eq!(before, now, "{place}"),
+    }
+}
+
+#[test]
+fn scenarios_of_an_earlier_version_give_the_same_results() {
+    let files = files();
+    for name in [
+        "flapping",
+        "nodes-full",
+        "retry-storm",
+        "rollout-under-load",
+    ] {
+        let [scenario, results] = ["yaml", "json"].map(|end| format!("scenarios/{name}.{end}"));
+        let now = values(&files, &["simulate", &scenario, "--output=json"]);
+        assert_keeps(name, &written(&files, &results).into(), &now.into());
+    }
+}
+
+#[test]
+fn decision_records_of_an_earlier_version_are_read_whole() {
+    let files = files();
+    let now = values(&files, &["timeline", "records.jsonl", "--output=json"]);
+    assert_keeps("", &written(&files, "records.jsonl").into(), &now.into());
+}
+
+#[test]
+fn parts_of_searches_and_sweeps_of_an_earlier_version_are_combined() {
+    let files = files();
+    for kind in ["sweep", "tune"] {
+        let [one, other] = [0, 1].map(|part| format!("parts/{kind}-{part}.json"));
+        let (code, out, err) = run(flyball().args(["merge", &other, &one]).current_dir(&files));
+        assert_eq!(code, Some(0), "{err}");
+        let before = written(&files, &format!("parts/{kind}.json"));
+        assert_keeps(kind, &before.into(), &lines(&out).into());
+        assert!(
+            err.contains("a file that was cut off is not noticed"),
+            "{err}"
+        );
+    }
+}
+
+#[test]
+fn a_bundle_of_an_earlier_version_gets_the_same_answer() {
+    let files = files();
+    let arguments = ["explain", "-f", "6cb816d3/bundle.json", "-o", "json"];
+
+    let (code, out, err) = run(flyball().args(arguments).current_dir(&files));
+
+    assert_eq!(code, Some(0), "{err}");
+    let before = json!([{"autoscaler": "default/at-min", "from": 6, "to": 6, "hold": "bound-min"}]);
+    assert_keeps("", &before, &serde_json::from_str(&out).unwrap());
+}
