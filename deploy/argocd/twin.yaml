@@ -1,4 +1,4 @@
-# Makes Argo CD show the health of twins as it does for the built-in HPA; see docs/twin.md.
+# Makes Argo CD show the health of twins as it does for the built-in HPA; see docs/argo-cd.md.
 data:
   resource.customizations.health.autoscaling.flyball.dev_HorizontalPodAutoscaler: |
     local degraded = {

@@ -110,7 +110,7 @@ checkDependents: null
 
 # The Jobs for these two.
 hooks:
-  # An account that has their permissions, for rbac.create=false (docs/install.md).
+  # An account that has their permissions, for rbac.create=false (docs/reference/chart.md).
   serviceAccountName: ""
   podLabels: {}
   podAnnotations: {}
@@ -132,13 +132,14 @@ rbac:
       kind: replicationcontrollers
 
 # For autoscalers with the annotation autoscaling.flyball.dev/scale-down-order: a scale-down removes the pods with the least load.
-# Flyball gets the permission to patch pods. Not for a shadow.
+# Flyball gets the permission to patch pods. Only for the modes assist, twin and replace.
 idlePodsFirst:
   enabled: false
   # A ValidatingAdmissionPolicy lets Flyball change two annotations of a pod, and nothing else. It belongs to no namespace.
   admissionPolicy: true
 
-# Windows and rate policies go on after a restart or a change of leader. Their history is stored in 16 ConfigMaps. Not for a shadow.
+# Windows and rate policies go on after a restart or a change of leader. Their history is stored in 16 ConfigMaps.
+# Only for the modes twin and replace.
 history:
   enabled: false
 

@@ -1,5 +1,9 @@
 {{- $namespaces := include "flyball.namespaces" . | fromJsonArray }}
 {{- $servingPort := include "flyball.servingPort" . }}
+{{- /* `helm template` prints no notes, but it keeps comments. */}}
+{{- range include "flyball.ignoredValues" . | fromJsonArray }}
+# {{ . }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -73,9 +73,17 @@ fn no_values_file_gets_a_warning() {
 }
 
 #[test]
-fn values_that_an_earlier_chart_lacks_get_no_warning() {
-    let paths = ignored("--set=assist=null,idlePodsFirst=null,history=null,podMetrics=null");
-    assert!(paths.is_empty(), "{paths:?}");
+fn missing_values_get_no_warning() {
+    for name in [
+        "assist",
+        "idlePodsFirst",
+        "history",
+        "podMetrics",
+        "podDisruptionBudget",
+    ] {
+        let paths = ignored(&format!("--set={name}=null"));
+        assert!(paths.is_empty(), "{name}: {paths:?}");
+    }
 }
 
 /// The paths of the values that get a warning. The notes must name the same ones as the manifests.

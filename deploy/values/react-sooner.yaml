@@ -1,0 +1,3 @@
+# HPAs and ScaledObjects with a short sync period scale up sooner: docs/assist.md.
+# This needs Kubernetes 1.37 or later. On an earlier release, use keep-busy-workers.yaml.
+mode: assist
