@@ -25,6 +25,8 @@ jobs:
         with:
           persist-credentials: false
       - run: cargo xtask release check "$GITHUB_REF_NAME"
+      - name: Check that the repository has the variable REGISTRY
+        run: test -n "$REGISTRY"
       - name: Find the site's address (GitHub Pages must be turned on)
         id: pages
         run: gh api "repos/$GITHUB_REPOSITORY/pages" --jq '"site=" + .html_url' >> "$GITHUB_OUTPUT"
