@@ -8,14 +8,12 @@ use crate::step::{Log, Steps};
 use crate::{project, tools};
 
 /// The folders with Python files.
-const FOLDERS: [&str; 7] = [
+const FOLDERS: [&str; 5] = [
     "tools",
-    "conformance/adapter",
-    "conformance/assist",
     "conformance/backtest",
-    "conformance/diagnosis",
     "conformance/faults",
     "conformance/node",
+    "conformance/suite",
 ];
 
 pub(crate) fn run() -> Result<ExitCode> {

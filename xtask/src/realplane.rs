@@ -7,21 +7,25 @@ mod servers;
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
+use std::process::{Command, ExitCode};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 
-use crate::{golang, project};
+use crate::{golang, project, tools};
 pub(crate) use processes::Processes;
 pub(crate) use servers::free_ports;
 
 pub(crate) const KUBERNETES_VERSION: &str = "v1.37.2";
+/// The older releases of Kubernetes that conda-forge has, and its etcd.
+const OLDER: [&str; 4] = ["1.31.4", "1.32.3", "1.33.4", "1.34.3"];
+const RELEASED_ETCD: &str = "etcd=3.4.16";
 /// The programs of the Go module.
 const PROGRAMS: [&str; 4] = ["etcd", "key", "kube-apiserver", "kube-controller-manager"];
 
-pub(crate) const NO_AUDIT_LOG: &str = "--audit-log-path=";
+const NO_AUDIT_LOG: &str = "--audit-log-path=";
 
-const USAGE: &str = "usage: cargo xtask realplane build | up [CONTROLLER,...] | down";
+const USAGE: &str = "usage: cargo xtask realplane build | up [CONTROLLER,...] | down
+       cargo xtask realplane run RELEASE CONTROLLER,... [FLAG...] -- COMMAND...";
 
 pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
     match args {
@@ -29,6 +33,7 @@ pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
         ["up"] => println!("{}", up("")?.display()),
         ["up", controllers] => println!("{}", up(controllers)?.display()),
         ["down"] => down()?,
+        ["run", release, controllers, rest @ ..] => run_command(release, controllers, rest)?,
         _ => bail!(USAGE),
     }
     Ok(ExitCode::SUCCESS)
@@ -77,41 +82,69 @@ pub(crate) fn build() -> Result<PathBuf> {
     }
     let etcd = modules().join("etcd");
     golang::build(&etcd, ".", "-s -w", &bin.join("etcd"))?;
-    golang::build(&etcd, "./key", "-s -w", &bin.join("key"))?;
+    build_key(&bin)?;
     fs::write(stamp, pins)?;
     Ok(bin)
+}
+
+/// The folder with the programs of a release, such as `1.34`. Only the servers of the newest one have to be built.
+pub(crate) fn of_release(release: &str) -> Result<PathBuf> {
+    let is_wanted = |version: &str| format!("{version}.").starts_with(&format!("{release}."));
+    let newest = KUBERNETES_VERSION.trim_start_matches('v');
+    if is_wanted(newest) {
+        return build();
+    }
+    let Some(version) = OLDER.into_iter().find(|version| is_wanted(version)) else {
+        bail!(
+            "there are no servers of {release}; use {} or {newest}",
+            OLDER.join(", ")
+        );
+    };
+
+    let servers = format!("kubernetes-server={version}");
+    let bin = tools::from_conda_forge(&[&servers, RELEASED_ETCD], "kube-apiserver")?;
+    if !bin.join("key").exists() {
+        build_key(&bin)?;
+    }
+    Ok(bin)
+}
+
+/// Builds the program that makes the servers' keys. It needs only Go's standard library.
+fn build_key(bin: &Path) -> Result<()> {
+    golang::build(&modules().join("etcd"), "./key", "-s -w", &bin.join("key"))
 }
 
 /// Runs `work` while the real servers are running; with `controllers` (names, separated by
 /// commas) also kube-controller-manager. `work` gets the state file with the servers' addresses. If
 /// it fails, the servers' logs are kept.
 pub(crate) fn with<T>(controllers: &str, work: impl FnOnce(&Path) -> Result<T>) -> Result<T> {
-    with_programs(&build()?, controllers, work)
-}
-
-/// The same with the servers in the folder `bin`, such as those of another release.
-pub(crate) fn with_programs<T>(
-    bin: &Path,
-    controllers: &str,
-    work: impl FnOnce(&Path) -> Result<T>,
-) -> Result<T> {
-    serve(bin, controllers, &[], |_, run| {
+    serve(&build()?, controllers, &[], |_, run| {
         work(&run.join("state.json"))
     })
 }
 
-/// The same as [`with`], with further flags of the API server.
-pub(crate) fn with_flags<T>(
-    controllers: &str,
-    flags: &[&str],
-    work: impl FnOnce(&Path) -> Result<T>,
-) -> Result<T> {
-    serve(&build()?, controllers, flags, |_, run| {
-        work(&run.join("state.json"))
+/// Runs a command while the servers of a release are running. `args` are flags of the API server, `--`, and the command, which
+/// finds the state file in `FLYBALL_GENUINE`.
+fn run_command(release: &str, controllers: &str, args: &[&str]) -> Result<()> {
+    let mut parts = args.splitn(2, |word| *word == "--");
+    let flags = parts.next().unwrap_or_default();
+    let Some([program, words @ ..]) = parts.next() else {
+        bail!(USAGE);
+    };
+
+    serve(&of_release(release)?, controllers, flags, |_, run| {
+        let status = Command::new(program)
+            .args(words)
+            .env("FLYBALL_GENUINE", run.join("state.json"))
+            .status()
+            .with_context(|| format!("cannot start {program}"))?;
+
+        ensure!(status.success(), "{program} ended with {status}");
+        Ok(())
     })
 }
 
-/// The same for a measurement: without an audit log, which would take the API server's time. `work`
+/// The same as [`with`] for a measurement: without an audit log, which would take the API server's time. `work`
 /// gets the folder of the run, and can start more processes there.
 pub(crate) fn measured<T>(work: impl FnOnce(&mut Processes, &Path) -> Result<T>) -> Result<T> {
     serve(&build()?, "", &[NO_AUDIT_LOG], work)

@@ -26,20 +26,6 @@ const RANDOM_SCRIPTS: [&str; 4] = ["--seed", "1", "--random", "20"];
 /// The number and the seed of the scenarios for both engines of the simulator. Each takes almost a second of one processor.
 const RANDOM_WORLDS: [&str; 2] = ["60", "1"];
 
-/// The tests of `flyball-e2e` that need only the program.
-const WITHOUT_TOOLS: [&str; 10] = [
-    "command_line::",
-    "first_minute::two_clusters",
-    "pages::",
-    "releases::",
-    "repositories::plain::",
-    "repositories::untidy::",
-    "same_everywhere::",
-    "upgrade::files::",
-    "upgrade::replay::",
-    "habits::fields::",
-];
-
 /// The test programs that compute for a minute or more, in virtual time.
 const VIRTUAL_TIME: [&str; 3] = ["changes", "days", "oracle"];
 
@@ -117,7 +103,13 @@ fn full_steps(steps: &mut Steps) -> Result<()> {
     // Before the others, because two of them must not install something at the same time.
     steps.step("tools", |_| tools::all().map(drop))?;
     let first = |steps: &mut Steps| {
-        let clippy = ["clippy", "--workspace", "--all-targets", "--", "-Dwarnings"];
+        let clippy = [
+            "clippy",
+            "--all-features",
+            "--all-targets",
+            "--",
+            "-Dwarnings",
+        ];
         steps.cargo("clippy", &clippy)?;
         with_rust_alone(steps)?;
         with_tools(steps)
@@ -140,7 +132,8 @@ fn full_steps(steps: &mut Steps) -> Result<()> {
 
 /// Large clusters, and the recorded timelines with each way to save requests.
 fn long_steps(steps: &mut Steps) -> Result<()> {
-    steps.step("large", |log| log.run(&mut tests(&LARGE)))?;
+    steps.step("suite-long", crate::suite::check_long)?;
+    steps.step("large", |log| log.run(tests(&LARGE).arg("--features=long")))?;
     steps.step("oracle", |log| log.run(&mut conform::all_timelines()?))
 }
 
@@ -163,7 +156,7 @@ fn with_rust_alone(steps: &mut Steps) -> Result<()> {
     steps.cargo("build", &build)?;
     steps.step("unit", |log| {
         let mut names = project::test_programs()?;
-        let others = [&["e2e"][..], &VIRTUAL_TIME, &LARGE].concat();
+        let others = [&["commands"][..], &VIRTUAL_TIME].concat();
         names.retain(|name| !others.contains(&name.as_str()));
         log.run(tests(&names).args(["--lib", "--bins"]))
     })?;
@@ -174,16 +167,12 @@ fn with_rust_alone(steps: &mut Steps) -> Result<()> {
         log.run(&mut conform::vectors(&["lint"])?)?;
         log.run(&mut conform::vectors(&["panel"])?)
     })?;
-    steps.step("commands", |log| {
-        log.run(&mut selection::e2e(&WITHOUT_TOOLS)?)
-    })
+    steps.step("commands", |log| log.run(&mut tests(&["commands"])))
 }
 
 /// Runs the test programs with these names.
 fn tests(names: &[impl AsRef<str>]) -> Command {
-    let all = ["test", "--workspace", "--exclude=flyball-e2e"];
-    let mut command = project::cargo(&all);
-    command.arg("--no-fail-fast");
+    let mut command = project::cargo(&["test", "--workspace", "--no-fail-fast"]);
     command.args(names.iter().map(|name| format!("--test={}", name.as_ref())));
     command
 }
@@ -193,6 +182,7 @@ fn with_tools(steps: &mut Steps) -> Result<()> {
     steps.step("generated", generated)?;
     steps.step("python", python::check)?;
     steps.step("dependencies", dependencies::check)?;
+    steps.step("workflows", crate::workflows::check)?;
     steps.step("chart", |_| chart::check())?;
     steps.step("faults", |log| faults::check(&[], &mut log.file()?))?;
     steps.step("neighbours", |_| tools::argocd_health())?;
@@ -213,10 +203,7 @@ fn with_tools(steps: &mut Steps) -> Result<()> {
         "--skip=neighbours::kube_state_metrics",
         "--test-threads=4",
     ];
-    steps.step("e2e", |log| {
-        let mut command = selection::e2e(&without_genuine)?;
-        log.run(command.args(WITHOUT_TOOLS.map(|done| format!("--skip={done}"))))
-    })
+    steps.step("e2e", |log| log.run(&mut selection::e2e(&without_genuine)?))
 }
 
 /// The steps that build Kubernetes' programs, which later steps need.
@@ -245,12 +232,7 @@ fn with_real_servers(steps: &mut Steps) -> Result<()> {
     ] {
         steps.step(name, |log| referee.compare(&[], |command| log.run(command)))?;
     }
-    steps.step("oldest", |log| {
-        crate::assist::check_oldest(|command| log.run(command))
-    })?;
-    steps.step("assist", |log| {
-        crate::assist::check(|command| log.run(command))
-    })
+    steps.step("suite", crate::suite::check)
 }
 
 fn computations(steps: &mut Steps) -> Result<()> {
@@ -282,14 +264,7 @@ fn backtest(log: &Log) -> Result<()> {
 
 /// Writes the reference manual and the definition of the twin, which tests compare with the program.
 pub(crate) fn write_reference() -> Result<ExitCode> {
-    let programs = [
-        "test",
-        "--quiet",
-        "--workspace",
-        "--exclude=flyball-e2e",
-        "--lib",
-        "--bins",
-    ];
+    let programs = ["test", "--quiet", "--workspace", "--lib", "--bins"];
     let filters = [
         "reference::",
         "schema::twin::",

@@ -104,7 +104,7 @@ pub(super) fn run(args: &[&str]) -> Result<()> {
     write(&file, &result)?;
     if options.usual > 0 {
         let prometheus = tools::prometheus()?;
-        let adapter = crate::adapter::program()?;
+        let adapter = tools::prometheus_adapter()?;
         result["usual"] = realplane::measured(|processes, run| {
             let mut cluster = Cluster::fill(processes, run, &bin, options.usual)?;
             let ids = cluster.with_adapter(&prometheus, &adapter)?;

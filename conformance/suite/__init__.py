@@ -1,0 +1,1 @@
+"""Tests Flyball with the real Kubernetes servers and its real neighbours. README.md shows how to add a case."""

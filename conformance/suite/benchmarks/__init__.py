@@ -1,0 +1,1 @@
+"""Measurements, which need a quiet machine and only run when they are named."""

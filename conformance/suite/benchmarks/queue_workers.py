@@ -1,0 +1,122 @@
+"""Interrupted jobs, waiting time and cost of queue workers: with KEDA alone, with a long grace period, and with Flyball.
+All three get the same jobs at the same time, and scale on the same metric."""
+
+import os
+import random
+import statistics
+import time
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+
+from suite.case import Setup, case
+from suite.cluster import Cluster
+from suite.neighbours.keda import KEDA
+from suite.neighbours.redis import REDIS
+from suite.reactions import percentile_95
+from suite.timing import sleep_until
+from suite.workloads.queue_guide import Guide, Workers
+
+WORKLOADS = 6
+BURSTS = 4
+BURST_JOBS = (20, 40)
+BURST_SECONDS = 10
+SINGLE_JOBS = 60
+"""They arrive at any time, so that an idle pod can take one just before it is removed."""
+SHORT_SECONDS = (5, 25)
+LONG_SECONDS = (70, 150)
+LONG_SHARE = 0.15
+ARRIVAL_SECONDS = 540
+RUN_SECONDS = 810
+
+
+@dataclass(frozen=True)
+class Variant:
+    name: str
+    grace_seconds: int
+    has_flyball: bool
+
+
+VARIANTS = [
+    Variant("keda", grace_seconds=30, has_flyball=False),
+    Variant("long-grace", grace_seconds=600, has_flyball=False),
+    Variant("flyball", grace_seconds=30, has_flyball=True),
+]
+
+
+@dataclass(order=True)
+class Arrival:
+    at: float
+    workload: int
+    seconds: float
+
+
+def arrivals(workload: int, chance: random.Random) -> list[Arrival]:
+    times = [chance.uniform(0, ARRIVAL_SECONDS) for _ in range(SINGLE_JOBS)]
+    slot = ARRIVAL_SECONDS / BURSTS
+    for burst in range(BURSTS):
+        start = burst * slot + chance.uniform(0, slot - BURST_SECONDS)
+        times += [start + chance.uniform(0, BURST_SECONDS) for _ in range(chance.randint(*BURST_JOBS))]
+
+    def duration() -> float:
+        return chance.uniform(*(LONG_SECONDS if chance.random() < LONG_SHARE else SHORT_SECONDS))
+
+    return [Arrival(at, workload, duration()) for at in times]
+
+
+def deploy(guide: Guide, variant: Variant, number: int, metric: str) -> Workers:
+    workers = Workers(guide, f"{variant.name}-{number}")
+    if not variant.has_flyball:
+        workers.leave_to_keda()
+    if metric == "waiting":
+        workers.count_only_waiting_jobs()
+
+    workers.deploy(grace_seconds=variant.grace_seconds)
+    return workers
+
+
+def report(variant: Variant, workloads: list[Workers], start: float) -> None:
+    queues = [workers.queue for workers in workloads]
+    jobs = [job for queue in queues for job in queue.jobs.values()]
+    waits = [min(job.starts, default=time.time()) - job.arrived for job in jobs]
+    ages = [pod.job_age_at_sigterm for queue in queues for pod in queue.pods if pod.job_age_at_sigterm is not None]
+
+    print(f"{variant.name}: {len(jobs)} jobs, {sum(queue.unfinished() for queue in queues)} unfinished")
+    print(f"  interrupted jobs: {sum(queue.interrupted() for queue in queues)}")
+    print(f"  busy pods that got SIGTERM: {len(ages)}, at most {max(ages, default=0):.1f} s after the start of the job")
+    print(f"  wait for the first start: mean {statistics.mean(waits):.1f} s, 95% {percentile_95(waits):.1f} s")
+    print(f"  pod-hours: {sum(queue.pod_seconds(start) for queue in queues) / 3600:.2f}")
+
+    for workers in workloads:
+        print(f"  {workers.name}: {workers.queue}", *workers.events("type=Warning"), sep="\n    ")
+
+
+@case(Setup(), "named", neighbours=[REDIS, KEDA])
+def interrupted_jobs(cluster: Cluster, *, metric: str = "all", seed: int = 1) -> None:
+    """`metric` says which jobs the metric counts."""
+    assert metric in ("all", "waiting"), "--metric is all or waiting"
+
+    chance = random.Random(seed)
+    plan = sorted(arrival for workload in range(WORKLOADS) for arrival in arrivals(workload, chance))
+    print(f"{len(plan)} jobs with {sum(one.seconds for one in plan) / 3600:.2f} hours of work, in {RUN_SECONDS} s")
+
+    with ThreadPoolExecutor(len(VARIANTS) * WORKLOADS) as pool:
+        guide = Guide(cluster)
+        starting = {
+            variant: [pool.submit(deploy, guide, variant, number, metric) for number in range(WORKLOADS)]
+            for variant in VARIANTS
+        }
+        workloads = {variant: [one.result() for one in starting[variant]] for variant in VARIANTS}
+
+        start = time.time()
+        loads = []
+        for arrival in plan:
+            sleep_until(start + arrival.at)
+            loads.append(os.getloadavg()[0])
+            for variant in VARIANTS:
+                workloads[variant][arrival.workload].queue.add(arrival.seconds)
+        sleep_until(start + RUN_SECONDS)
+
+        for variant in VARIANTS:
+            report(variant, workloads[variant], start)
+        print(f"load average: {statistics.mean(loads):.1f} on {os.cpu_count()} cores")
+        assert not guide.release.refusals(), guide.release.refusals()

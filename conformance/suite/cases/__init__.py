@@ -1,0 +1,1 @@
+"""The cases, with one folder for each feature."""

@@ -1,0 +1,1 @@
+"""Flyball replaces prometheus-adapter."""

@@ -1,0 +1,1 @@
+"""Workloads that Argo CD applies."""

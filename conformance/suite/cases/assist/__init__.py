@@ -1,0 +1,1 @@
+"""Assist mode makes scale-ups come sooner."""

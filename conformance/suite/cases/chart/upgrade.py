@@ -1,0 +1,143 @@
+"""`helm upgrade` from the last release, `helm rollback` to it, and an upgrade with `--reuse-values`, in one mode of the
+chart, while the load moves."""
+
+import contextlib
+import itertools
+import json
+import time
+import urllib.error
+
+from suite.case import Setup, case
+from suite.chart import CHART, LEASE_SECONDS, RELEASED_TAG, Release
+from suite.cluster import Cluster
+from suite.neighbours.last_release import LAST_RELEASE
+from suite.objects import HPAS, PERIOD, PODS, PREFIX, SOURCES, TWINS, Object
+from suite.timing import until
+from suite.workloads.fleet import Fleet
+
+BUILT_IN_SECONDS = 10
+VALUES = "podMetrics.enabled=true,podMetrics.hostNetwork=true,history.enabled=true,idlePodsFirst.enabled=true"
+VALUES += f",extraArgs={{--horizontal-pod-autoscaler-sync-period={BUILT_IN_SECONDS}s}}"
+ONE_POD_IN_HALF_AN_HOUR = {
+    "stabilizationWindowSeconds": 0,
+    "policies": [{"type": "Pods", "value": 1, "periodSeconds": 1800}],
+}
+ROLLBACK = ("rollback", 1)
+MARKS = ("6003", "flyball-assist", "LentToFlyball", "deletion-cost")
+
+
+def populate(fleet: Fleet, mode: str) -> None:
+    """Every mode gets all kinds of objects. A workload that no controller of this mode can scale keeps its two pods."""
+    own = TWINS if mode == "twin" else HPAS
+    acts = mode in ("twin", "replace")
+    for number in range(3):
+        fleet.add(f"queue-{number}", "queue", own)
+        fleet.add(f"cpu-{number}", "cpu", own, {f"{PREFIX}scale-down-order": "least-loaded"})
+        fleet.add(f"source-{number}", "source", own).fixed = None if acts else 2
+
+    fleet.add("other-kind", "queue", HPAS if mode == "twin" else TWINS).fixed = None if mode == "twin" else 2
+    # In assist mode, an HPA that Argo CD tracks gets another mark.
+    tracking = {"argocd.argoproj.io/tracking-id": "shop:autoscaling/HorizontalPodAutoscaler:default/tracked"}
+    fleet.add("tracked", "queue", own, tracking)
+    if acts:
+        paused = fleet.add("paused", "queue", own, {f"{PREFIX}paused": "all"})
+        fleet.set_load(paused, 6)
+        paused.fixed = 2
+
+    # Without the stored history, each new leader would remove another pod.
+    slow = fleet.add("slow", "queue", own, behavior={"scaleDown": ONE_POD_IN_HALF_AN_HOUR})
+    fleet.cluster.tool("kubectl", "scale", "deployment/slow", "--replicas=6")
+    fleet.await_replicas(slow, 5)
+    slow.fixed = 5
+
+
+def listed(cluster: Cluster, path: str) -> list[Object]:
+    """After a change of its CRD, the server responds to the first lists of a resource with 429."""
+    lists: list[list[Object]] = []
+
+    def is_read() -> bool:
+        with contextlib.suppress(urllib.error.HTTPError):
+            lists.append(cluster.api("GET", path)["items"])
+        return bool(lists)
+
+    until(f"a list of {path}", is_read)
+    return lists[0]
+
+
+def objects(cluster: Cluster) -> Object:
+    """What users have written, and the ConfigMaps of the history."""
+    paths = (HPAS, TWINS, SOURCES, "/api/v1/namespaces/flyball/configmaps")
+    items = [item for path in paths for item in listed(cluster, path)]
+    return {item["metadata"]["uid"]: (item["metadata"]["name"], item.get("spec")) for item in items}
+
+
+def marked(cluster: Cluster) -> list[str]:
+    """The names of the HPAs and pods with something that Flyball should only add for a short time."""
+
+    def is_marked(item: Object) -> bool:
+        metadata = item["metadata"]
+        managers = [entry["manager"] for entry in metadata["managedFields"]]
+        text = json.dumps([item["spec"].get(part) for part in ("metrics", "behavior")])
+        return any(mark in text + json.dumps([metadata.get("annotations"), managers]) for mark in MARKS)
+
+    items = cluster.api("GET", HPAS)["items"] + cluster.api("GET", PODS)["items"]
+    return [item["metadata"]["name"] for item in items if is_marked(item)]
+
+
+def longest_delay(fleet: Fleet, user: str, since: float, period: int) -> float:
+    """The most seconds by which a read of a queue came later than one period after the last."""
+    delays = []
+    for name in ("queue-0", "queue-1", "queue-2"):
+        reads = zip(fleet.queues.reads, fleet.queues.read_times, strict=False)
+        times = [since, *(at for read, at in reads if read == (name, user) and at > since), time.time()]
+        delays += [later - earlier - period for earlier, later in itertools.pairwise(times)]
+    return max(delays)
+
+
+@case(
+    Setup(release="1.37", sharing="never"),
+    "long",
+    neighbours=[LAST_RELEASE],
+    mode=["shadow", "assist", "twin", "replace"],
+)
+def upgrade_and_go_back(cluster: Cluster, mode: str) -> None:
+    fleet = Fleet(cluster, load_seconds=40)
+    release = Release(cluster)
+    fleet.kubelet.run(release.run_hook, release.namespace)
+    if mode != "replace":
+        cluster.start_built_in(f"{BUILT_IN_SECONDS}s")
+
+    values = f"mode={mode},{VALUES}"
+    release.install(f"{values},image.tag={RELEASED_TAG}", chart=cluster.programs["released-chart"])
+    release.roll_out()
+    populate(fleet, mode)
+
+    before = objects(cluster)
+    began = time.time()
+    fleet.move()
+    for words in (
+        ("upgrade", CHART, f"--set=image.repository=flyball,{values},image.tag=new"),
+        ROLLBACK,
+        ("upgrade", CHART, "--reuse-values", "--set=image.tag=new"),
+        ROLLBACK,
+    ):
+        time.sleep(25)
+        # The replicas are replaced in the middle of a scale-up.
+        tracked = fleet.members["tracked"]
+        fleet.set_load(tracked, min(tracked.replicas + 2, 16))
+        fleet.await_replicas(tracked, tracked.loads[-1][1])
+        release.helm(*words)
+        release.roll_out()
+        fleet.check()
+
+    time.sleep(25)
+    fleet.settle()
+    period = BUILT_IN_SECONDS if mode == "shadow" else PERIOD
+    delay = longest_delay(fleet, release.user, began, period)
+    print(f"{mode}: {fleet.scalings} scaling actions; the latest sync was {delay:.1f} s late")
+    assert delay <= LEASE_SECONDS + period and fleet.scalings > 20
+    until(f"no marks; there were {marked(cluster)}", lambda: not marked(cluster))
+
+    after = objects(cluster)
+    assert after == before, [(one, after.get(uid)) for uid, one in before.items() if after.get(uid) != one]
+    assert not release.refusals(), release.refusals()[:3]

@@ -1,0 +1,1 @@
+"""`flyball explain` and `flyball doctor` find causes."""

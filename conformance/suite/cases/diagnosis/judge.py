@@ -1,0 +1,158 @@
+"""Judges the whole answer of `flyball explain` and `flyball doctor`. It plants causes on a real control plane, runs the
+commands as a user would, applies the printed step if that is a change, and checks that the trouble ends."""
+
+import json
+import os
+import random
+import re
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from suite.case import Setup, case
+from suite.cluster import Cluster
+from suite.neighbours.keda import KEDA
+from suite.workloads.causes import CAUSES, Truth
+from suite.workloads.services import Scene, Service
+
+LAST = "another-adapter-displaces-keda"
+CHANGE = re.compile(r"kubectl (-n \S+ )?(patch|set|scale|annotate) ")
+NEW_SEED = random.randrange(10**6)
+NAMED_MIN = 0.9
+NO_PROBLEM = ["Healthy", "Not known", "With warnings", "Scale-up is delayed"]
+
+
+def unwrapped(text: str) -> str:
+    return " ".join(text.split())
+
+
+class Planted:
+    """A planted cause, and what was wrong with the answers."""
+
+    def __init__(self, scene: Scene, name: str, seed: int) -> None:
+        self.name = name
+        self.service = Service(scene, f"{seed} {name}")
+        self.errors: list[str] = []
+        self.first_paragraph = ""
+        self.has_applied = False
+        try:
+            self.truth = CAUSES[name](self.service)
+        except (AssertionError, OSError) as error:
+            self.truth = Truth("fault", name)
+            self.errors.append(f"it could not be planted: {error}")
+
+        self.subject = f"{'scaledobject' if 'keda' in name else 'hpa'}/{self.service.name}"
+
+    def flyball(self, words: str) -> tuple[int, str]:
+        done = self.service.scene.shell(f"flyball {words} -n {self.service.namespace}")
+        return done.returncode, done.stdout
+
+    def is_named(self) -> bool:
+        return any(words in unwrapped(self.first_paragraph) for words in self.truth.words.split("|"))
+
+    def heading(self, overview: str) -> str:
+        """The heading under which an overview lists the workload; empty if it doesn't."""
+        sections = [part for part in overview.split("\n\n") if f"- {self.service.namespace}/" in part]
+        return sections[0].splitlines()[0] if sections else ""
+
+    def judge(self, overview: str, bundles: Path | None) -> None:
+        self.first_paragraph = self.flyball(f"explain {self.subject}")[1].split("\n\n")[0]
+        self.judge_summaries(overview)
+        if bundles:
+            self.record(bundles)
+
+        if self.truth.change:
+            self.truth.change()
+            # After some minutes, a pod that is still starting would rightly be a problem.
+            end = time.monotonic() + 45
+            while time.monotonic() < end:
+                time.sleep(3)
+                self.judge_summaries(self.flyball("explain")[1], is_changing=True)
+        else:
+            self.follow_step()
+
+    def judge_summaries(self, overview: str, is_changing: bool = False) -> None:
+        level = self.truth.level
+        heading = self.heading(overview)
+        code, doctor = self.flyball("doctor")
+
+        calm = ["Healthy", "Not known", "Scale-up is delayed"] if is_changing else ["Healthy"]
+        if not heading or (heading in calm) != (level == "healthy"):
+            self.errors.append(f"the overview lists it under {heading!r}" + (f":\n{overview}" if is_changing else ""))
+
+        codes = {"fault": [5], "warning": [0, 5], "delay": [0], "healthy": [0]}[level]
+        if code not in codes:
+            self.errors.append(f"doctor exits with {code}: " + unwrapped(doctor.split("\n\n")[0]))
+        if not is_changing and ("without problems" in unwrapped(doctor)) != (level == "healthy"):
+            self.errors.append("doctor is wrong about whether it is without problems")
+        if not is_changing and (code == 5) != (heading not in NO_PROBLEM):
+            self.errors.append(f"doctor exits with {code}, but the overview lists it under {heading!r}")
+        if "another writer" in unwrapped(doctor) and "Nothing else changes" in unwrapped(doctor):
+            self.errors.append("doctor contradicts itself")
+
+    def follow_step(self) -> None:
+        step = [*self.first_paragraph.split("Next:"), ""][1]
+        commands = [line.strip() for line in step.splitlines() if CHANGE.match(line.strip())]
+        cured = self.truth.cured
+        if not step and self.truth.level != "healthy":
+            self.errors.append("there is no next step")
+        if not commands:
+            return
+
+        self.has_applied = True
+        done = self.service.scene.shell(commands[0])
+        try:
+            assert done.returncode == 0, done.stderr
+            assert cured, "no change of the cluster's objects can end this trouble"
+            promised = re.search(r"gives (\d+) replica", unwrapped(step))
+            if promised and "waits for that window" not in unwrapped(step):
+                self.service.wait("the promised replicas", self.service.has(int(promised[1])))
+            self.service.wait("the end of the trouble", cured)
+            self.service.wait("doctor finds no problem", lambda: self.flyball("doctor")[0] == 0)
+        except AssertionError as error:
+            self.errors.append(f"the step doesn't help: {error}")
+
+    def record(self, folder: Path) -> None:
+        bundle = self.flyball(f"bundle {self.subject} -o json")[1]
+        items = [json.dumps(item, separators=(",", ":")) for item in json.loads(bundle)["items"]]
+        text = f"# {self.truth.level}: {self.truth.in_bundle or self.truth.words}\n" + "\n---\n".join(items) + "\n"
+        (folder / f"{self.name}.yaml").write_text(text)
+
+    def __str__(self) -> str:
+        verdict = "FAILED" if self.errors else "ok" if self.is_named() else "thin"
+        return "\n".join(
+            [f"{verdict:7}{self.name}", self.first_paragraph.rstrip(), *(f"  ! {one}" for one in self.errors), ""]
+        )
+
+
+def play(scene: Scene, names: list[str], plant: Callable[[str], Planted], bundles: Path | None) -> list[Planted]:
+    """The cases mostly wait, so they run side by side."""
+    with ThreadPoolExecutor(len(names)) as pool:
+        cases = list(pool.map(plant, names))
+        overview = scene.shell("flyball explain -A").stdout
+        list(pool.map(lambda case: case.judge(overview, bundles), cases))
+
+    print(*cases, sep="\n")
+    return cases
+
+
+@case(Setup(release="1.37"), "long", neighbours=[KEDA])
+def planted_causes_are_found(cluster: Cluster, *, causes: str = "", seed: int = NEW_SEED, record: str = "") -> None:
+    """`causes` has parts of their names, with commas between them. `record` is a folder for the bundles."""
+    names = [name for name in CAUSES if any(part in name for part in causes.split(","))]
+    assert names, "the causes are:\n" + "\n".join(CAUSES)
+
+    print(f"seed {seed}")
+
+    scene = Scene(cluster)
+    bundles = Path(os.environ["XTASK_STARTED_IN"], record) if record else None
+    cases = []
+    for part in filter(None, [[name for name in names if name != LAST], [name for name in names if name == LAST]]):
+        cases += play(scene, part, lambda name: Planted(scene, name, seed), bundles)
+
+    failed = sum(bool(case.errors) for case in cases)
+    named = sum(case.is_named() for case in cases)
+    applied = sum(case.has_applied for case in cases)
+    print(f"{len(cases)} cases, {failed} failed, {named} named in the first paragraph, {applied} steps applied")
+    assert not failed and named >= NAMED_MIN * len(cases)

@@ -1,0 +1,115 @@
+"""Flyball on an API server whose seats for workloads are all taken, as the chart's ServiceAccount. With the chart's
+FlowSchema it keeps its Lease, and it waits as long as each 429 asks it to. Without the FlowSchema it loses the Lease."""
+
+import contextlib
+import itertools
+import json
+import threading
+import time
+from collections import defaultdict
+from collections.abc import Iterator
+from datetime import datetime
+from pathlib import Path
+
+from suite.case import Setup, case
+from suite.chart import Release
+from suite.cluster import Cluster
+from suite.metrics import Queues
+from suite.objects import EXTERNAL, Object
+from suite.timing import until
+from suite.workloads.plain import Workload
+
+SECONDS = 45
+QUEUE_SECONDS = 4.9
+"""How long the server lets a request wait for a seat."""
+CLIENTS = 40
+"""More than the server has seats for workloads."""
+FEW_SEATS = ["--max-requests-inflight=20", "--max-mutating-requests-inflight=10"]
+
+
+@contextlib.contextmanager
+def saturated(cluster: Cluster, queues: Queues) -> Iterator[None]:
+    """Another ServiceAccount reads a metric whose adapter takes very long. Each such request keeps its seat."""
+    queues["stuck"] = 0
+    queues.slow["stuck"] = SECONDS + 10
+    token = cluster.token("default", "default")
+    over = threading.Event()
+
+    def read() -> None:
+        while not over.is_set():
+            with contextlib.suppress(OSError):
+                path = f"/apis/{EXTERNAL}/v1beta1/namespaces/default/stuck"
+                cluster.api("GET", path, token=token)
+
+    for _ in range(CLIENTS):
+        threading.Thread(target=read, daemon=True).start()
+    yield
+    over.set()
+
+
+def requests_of(cluster: Cluster, user: str, since: float) -> list[Object]:
+    """From the server's audit log, with the times `begin` and `end` in seconds."""
+
+    def seconds(text: str) -> float:
+        return datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp()
+
+    lines = Path(cluster.state["audit_log"]).read_text().splitlines()[:-1]
+    own = [one for one in map(json.loads, lines) if one["user"].get("username") == user and one["verb"] != "watch"]
+    own = [
+        one | {"begin": seconds(one["requestReceivedTimestamp"]), "end": seconds(one["stageTimestamp"])} for one in own
+    ]
+    return sorted((one for one in own if one["begin"] > since), key=lambda one: one["begin"])
+
+
+def was_refused(request: Object) -> bool:
+    """The server also logs a 429 if Flyball cancels a queued request, which it does to give another sync its worker."""
+    return bool(request["responseStatus"]["code"] == 429 and request["end"] - request["begin"] > QUEUE_SECONDS)
+
+
+@case(Setup(release="1.37", server_flags=FEW_SEATS), "long")
+def keeps_its_lease_and_backs_off(cluster: Cluster) -> None:
+    queues = Queues(cluster)
+    release = Release(cluster)
+    cluster.tool("kubectl", "create", "clusterrole", "reader", "--verb=list", f"--resource=*.{EXTERNAL}")
+    binding = ("clusterrolebinding", "reader", "--clusterrole=reader", "--serviceaccount=default:default")
+    cluster.tool("kubectl", "create", *binding)
+
+    workloads = [Workload(cluster, f"web-{number}") for number in range(30)]
+    for workload in workloads:
+        queues[workload.name] = 20
+        workload.create(workload.manifest())
+
+    release.install("mode=replace,replicaCount=1").roll_out()
+    leader = release.replicas[0].process
+    queues.await_reads(workloads[-1].name, 2)
+    with saturated(cluster, queues):
+        began = time.time() + 5
+        time.sleep(SECONDS)
+        requests = requests_of(cluster, release.user, began)
+        lasted = time.time() - began
+    assert leader.poll() is None, "it has lost its Lease"
+
+    leases = [one for one in requests if "/leases/" in one["requestURI"]]
+    renewals = [one["end"] for one in leases if one["verb"] == "update" and one["responseStatus"]["code"] == 200]
+    longest = max(later - earlier for earlier, later in itertools.pairwise([began, *renewals, began + lasted]))
+    by_path = defaultdict(list)
+    for one in requests:
+        # Only one sync at a time uses the paths with the name of an autoscaler.
+        if "/web-" in one["requestURI"]:
+            by_path[one["verb"], one["requestURI"]].append(one)
+
+    pairs = [pair for same in by_path.values() for pair in itertools.pairwise(same)]
+    pauses = [later["begin"] - earlier["end"] for earlier, later in pairs if was_refused(earlier)]
+    others = len(requests) - len(leases)
+    print(f"the Lease was renewed at least every {longest:.1f} s; {others / lasted:.1f} other requests a second")
+    print(f"{len(pauses)} requests were repeated after a 429, at the earliest after {min(pauses, default=0):.1f} s")
+    # Without the flood, each of the autoscalers sends two requests every three seconds.
+    assert longest < 5 and others / lasted < len(workloads) / 3
+    # A busy server logs the end of a request a little after it has sent the response.
+    assert min(pauses) > 0.5, "the server asks for a pause of at least a second"
+
+    queues["web-0"] = 40
+    workloads[0].await_size(4)
+    cluster.tool("kubectl", "delete", "flowschema", "flyball-lease")
+    with saturated(cluster, queues):
+        until("the loss of the Lease without the FlowSchema", lambda: leader.poll() is not None)

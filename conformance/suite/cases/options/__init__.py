@@ -1,0 +1,1 @@
+"""Schedule, pause, fallback and idle pods first."""

@@ -1,0 +1,1 @@
+"""Assist mode manages scale-down."""

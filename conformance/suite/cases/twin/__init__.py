@@ -1,0 +1,1 @@
+"""Twins and `flyball adopt`."""

@@ -1,0 +1,216 @@
+"""Installs the chart with Helm, and runs its pods as processes with their arguments, Secrets and ServiceAccounts."""
+
+import base64
+import contextlib
+import json
+import re
+import urllib.error
+import urllib.request
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+from suite.cluster import ROOT, Cluster
+from suite.kubelet import Pod, new_address, running
+from suite.objects import Object
+from suite.timing import until
+
+CHART = ROOT / "deploy/chart"
+LEASE_SECONDS = 15
+RELEASED_TAG = "released"
+"""An image with this tag has the last release. Any other has the program under test."""
+
+
+def sync_period(period: str) -> str:
+    """The chart value that tells Flyball the period of the built-in controller."""
+    return f"extraArgs={{--horizontal-pod-autoscaler-sync-period={period}}}"
+
+
+class Container:
+    """The process of one of the chart's pods."""
+
+    def __init__(self, release: "Release", name: str, pod: Object, flags: Sequence[str] = (), server: str = "") -> None:
+        """`pod` is the pod's spec. `server` is a proxy to use in place of the API server."""
+        self.cluster = release.cluster
+        self.namespace = release.namespace
+        self.address = new_address()
+        self.name = f"{name}@{self.address}"
+        self.folder = self.cluster.folder / self.name
+        self.folder.mkdir()
+
+        container = pod["containers"][0]
+        arguments = [word.replace("0.0.0.0", self.address) for word in container["args"]]
+        for path, copy in self.copy_secrets(pod).items():
+            arguments = [word.replace(path, str(copy)) for word in arguments]
+
+        arguments += [f"--kubeconfig={self.write_kubeconfig(pod, server)}", *flags]
+
+        program = "released-flyball" if container["image"].endswith(f":{RELEASED_TAG}") else "flyball"
+        self.process = self.cluster.start(self.name, self.cluster.programs[program], *arguments)
+        release.containers.append(self)
+
+    def copy_secrets(self, pod: Object) -> dict[str, Path]:
+        """Returns the folder that takes the place of each mount path."""
+        secrets = {one["name"]: one["secret"]["secretName"] for one in pod.get("volumes", []) if "secret" in one}
+        mounts = [one for one in pod["containers"][0].get("volumeMounts", []) if one["name"] in secrets]
+
+        for volume, name in secrets.items():
+            secret = self.cluster.api("GET", f"/api/v1/namespaces/{self.namespace}/secrets/{name}")
+            (self.folder / volume).mkdir()
+            for file, data in secret["data"].items():
+                (self.folder / volume / file).write_bytes(base64.b64decode(data))
+
+        return {mount["mountPath"]: self.folder / mount["name"] for mount in mounts}
+
+    def write_kubeconfig(self, pod: Object, server: str) -> Path:
+        config = json.loads(Path(self.cluster.state["kubeconfig"]).read_text())
+        config["users"][0]["user"] = {"token": self.cluster.token(self.namespace, pod["serviceAccountName"])}
+        if server:
+            config["clusters"][0]["cluster"] = {"server": server}
+
+        file = self.folder / "kubeconfig"
+        file.write_text(json.dumps(config))
+        return file
+
+    def log(self) -> str:
+        return self.cluster.log(self.name)
+
+    def await_log(self, text: str) -> None:
+        until(f"{text!r} in the log of {self.name}", lambda: text in self.log())
+
+    def refusals(self) -> list[str]:
+        """The lines of its log about requests that a role or an admission policy did not allow."""
+        return [line for line in self.log().splitlines() if re.search("forbidden|denied", line.lower())]
+
+    def page(self, path: str) -> str:
+        """A page of its admin endpoint; empty while it has no address yet."""
+        for address in re.findall(r"probes on (\S+)", self.log())[:1]:
+            with urllib.request.urlopen(address + path, timeout=30) as response:
+                return str(response.read().decode())
+        return ""
+
+    def is_ready(self) -> bool:
+        try:
+            return bool(self.page("/readyz"))
+        except OSError:
+            return False
+
+    def total(self, pattern: str) -> float:
+        """The sum of its metrics whose name and labels match."""
+        lines = self.page("/metrics").splitlines()
+        return sum(float(line.split()[-1]) for line in lines if re.match(pattern, line))
+
+    def assist_total(self, start: str) -> float:
+        """The sum of the metrics of assist mode whose name and labels begin like this."""
+        return self.total(re.escape(f"horizontal_pod_autoscaler_controller_assist_{start}"))
+
+
+class Release:
+    """A Helm release. A case starts its controllers when it wants them, or gives `run_pod` to the kubelet."""
+
+    def __init__(self, cluster: Cluster, name: str = "flyball", namespace: str = "") -> None:
+        self.cluster = cluster
+        self.name = name
+        self.namespace = namespace or name
+        self.user = f"system:serviceaccount:{self.namespace}:{name}"
+        self.containers: list[Container] = []
+        """Each container so far."""
+        self.replicas: list[Container] = []
+        """The running controllers that `roll_out` and `add_replica` have started."""
+
+    def helm(self, command: str, *words: object, code: int | None = 0) -> str:
+        return self.cluster.run("helm", command, self.name, *words, f"--namespace={self.namespace}", code=code)
+
+    def install(self, values: str, *flags: str, chart: Path = CHART) -> "Release":
+        self.helm("install", chart, "--create-namespace", f"--set=image.repository=flyball,{values}", *flags)
+        return self
+
+    def deployment(self) -> Object:
+        return self.cluster.api("GET", f"/apis/apps/v1/namespaces/{self.namespace}/deployments/{self.name}")
+
+    def token(self) -> str:
+        return self.cluster.token(self.namespace, self.name)
+
+    def start(self, *flags: str, only: str = "", server: str = "") -> Container:
+        """Starts a controller. One that is `only` for a namespace needs no Lease, so each case can have its own."""
+        if only:
+            flags += (f"--namespaces={only}", "--leader-elect=false")
+        return Container(self, only or self.name, self.deployment()["spec"]["template"]["spec"], flags, server)
+
+    @contextlib.contextmanager
+    def controller(self, *flags: str, only: str = "") -> Iterator[Container]:
+        """Runs a controller during a block. It must keep running, and none of its requests may be refused."""
+        container = self.start(*flags, only=only)
+        try:
+            container.await_log("Starting HPA controller")
+            yield container
+            assert container.process.poll() is None, container.log()
+        finally:
+            container.process.kill()
+            # A refusal also explains why the block has failed.
+            assert not container.refusals(), container.refusals()[:3]
+
+    def add_replica(self) -> None:
+        replica = self.start()
+        self.replicas.append(replica)
+        until(f"{replica.name} to be ready", replica.is_ready)
+
+    def roll_out(self) -> None:
+        """Replaces the replicas one by one, as a rolling update does."""
+        old = self.replicas
+        self.replicas = []
+
+        for _ in range(self.deployment()["spec"]["replicas"]):
+            self.add_replica()
+            if old:
+                stopping = old.pop().process
+                assert stopping.poll() is None, f"a replica of {self.name} has ended by itself"
+                stopping.terminate()
+                assert stopping.wait(30) == 0, f"a replica of {self.name} has not stopped properly"
+
+    def leader(self) -> Container:
+        """A shadow has no election, and only one replica."""
+
+        def leaders() -> list[Container]:
+            return [one for one in self.replicas if len(self.replicas) == 1 or one.total("leader_election_master")]
+
+        until(f"a leader of {self.name}", leaders)
+        return leaders()[0]
+
+    def refusals(self) -> list[str]:
+        return [line for container in self.containers for line in container.refusals()]
+
+    def run_hook(self, pod: Pod) -> None:
+        """The kubelet's runtime for only the pods of Jobs."""
+        if job := pod.manifest["metadata"]["labels"].get("job-name"):
+            code = Container(self, job, pod.manifest["spec"]).process.wait()
+            pod.report({"phase": "Failed" if code else "Succeeded"})
+
+    def hook_log(self, job: str) -> str:
+        """That of the last pod of a Job."""
+        return [one for one in self.containers if one.name.startswith(f"{job}@")][-1].log()
+
+    def run_pod(self, pod: Pod) -> None:
+        """The kubelet's runtime for all pods of the release."""
+        if "job-name" in pod.manifest["metadata"]["labels"]:
+            self.run_hook(pod)
+            return
+
+        container = None
+        while not pod.deleted.wait(1):
+            # Helm may not have created the pod's Secret yet, or may have deleted it already.
+            with contextlib.suppress(urllib.error.HTTPError):
+                container = container or Container(self, pod.name, pod.manifest["spec"])
+
+            if container and container.is_ready():
+                self.route_to(container)
+                pod.report(running(age=0))
+                pod.deleted.wait()
+
+        if container:
+            container.process.terminate()
+
+    def route_to(self, container: Container) -> None:
+        """Stands in for kube-proxy. Only a release that serves metrics has this Service."""
+        service = f"/api/v1/namespaces/{self.namespace}/services/{self.name}-metrics"
+        with contextlib.suppress(urllib.error.HTTPError):
+            self.cluster.api("PATCH", service, {"spec": {"type": "ExternalName", "externalName": container.address}})

@@ -1,0 +1,80 @@
+"""Stand-ins for the metrics APIs, behind the real aggregator."""
+
+import json
+import ssl
+import time
+from collections.abc import Callable
+
+from suite.cluster import Cluster, Quiet, Server
+from suite.objects import EXTERNAL, FLYBALL, Object
+from suite.timing import until
+
+
+def serve_metrics(cluster: Cluster, group: str, version: str, answer: Callable[[str, str], Object]) -> None:
+    """Puts a metrics API behind the aggregator. `answer` gets the path and the user of each request for values."""
+
+    class Adapter(Quiet):
+        protocol_version = "HTTP/1.1"
+
+        def do_GET(self) -> None:
+            resource = {"name": "metrics", "namespaced": True, "kind": "MetricValueList", "verbs": ["get"]}
+            found: Object = {"kind": "APIResourceList", "apiVersion": "v1", "groupVersion": f"{group}/{version}"}
+            found["resources"] = [resource]
+            if self.path.partition("?")[0].strip("/").count("/") > 2:
+                found = answer(self.path, self.headers.get("X-Remote-User", ""))
+
+            body = json.dumps(found).encode()
+            self.send_response(found.get("code", 200) if group in self.path else 404)
+            self.send_header("Content-Type", "application/json")
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(cluster.folder / "front-proxy/client.crt", cluster.folder / "front-proxy/client.key")
+    server = Server(("127.0.0.1", 0), Adapter)
+    server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+    register_metrics(cluster, group, version, cluster.serve(server))
+
+
+def register_metrics(cluster: Cluster, group: str, version: str, port: int) -> None:
+    name = {"name": group.split(".")[0], "namespace": "default"}
+    service = {"metadata": name, "spec": {"type": "ExternalName", "externalName": "localhost"}}
+    cluster.api("POST", "/api/v1/namespaces/default/services", service)
+    spec: Object = {"group": group, "version": version, "groupPriorityMinimum": 100, "versionPriority": 100}
+    spec |= {"insecureSkipTLSVerify": True, "service": {**name, "port": port}}
+    registration = {"metadata": {"name": f"{version}.{group}"}, "spec": spec}
+    cluster.api("POST", "/apis/apiregistration.k8s.io/v1/apiservices", registration)
+    until(f"the API {group}", lambda: cluster.api("GET", f"/apis/{group}/{version}"))
+
+
+def failure(code: int, message: str) -> Object:
+    return {"kind": "Status", "apiVersion": "v1", "status": "Failure", "code": code, "message": message}
+
+
+class Queues(dict[str, int]):
+    """External metrics by their names. It records who has read which."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        super().__init__()
+        self.reads: list[tuple[str, str]] = []
+        self.read_times: list[float] = []
+        self.slow: dict[str, float] = {}
+        """Seconds that a read of a queue takes."""
+        serve_metrics(cluster, EXTERNAL, "v1beta1", self.answer)
+
+    def answer(self, path: str, user: str) -> Object:
+        version = f"{EXTERNAL}/v1beta1"
+        kind = "ExternalMetricValueList"
+        name = path.split("?")[0].rsplit("/", 1)[-1]
+        time.sleep(self.slow.get(name, 0))
+        item: Object = {"metricName": name, "metricLabels": {}, "timestamp": None, "value": str(self[name])}
+        self.reads.append((name, user))
+        self.read_times.append(time.time())
+        return {"kind": kind, "apiVersion": version, "items": [item]}
+
+    def await_reads(self, name: str, count: int = 1) -> None:
+        """Waits until Flyball has read a queue this many more times."""
+        read = (name, FLYBALL)
+        enough = self.reads.count(read) + count
+        until(f"reads of {name}", lambda: self.reads.count(read) >= enough)

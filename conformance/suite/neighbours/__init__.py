@@ -1,0 +1,15 @@
+"""The real programs that Flyball works with, in one module for each."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from suite.cluster import Cluster
+
+
+@dataclass(frozen=True)
+class Neighbour:
+    name: str
+    """xtask/src/suite/programs.rs installs it by this name, and `Cluster.programs` then has its path."""
+    start: Callable[[Cluster], None] | None = None
+    """Starts it before the setup. It is None if the case does that, with a configuration of its own."""
+    needs: tuple["Neighbour", ...] = ()

@@ -1,0 +1,1 @@
+"""Finds the cases, and runs them on their clusters."""

@@ -1,0 +1,30 @@
+"""Queues in the namespace `default`, which the built-in controller and one Flyball in assist mode read."""
+
+from suite.case import Setup, Subjects
+from suite.chart import Release, sync_period
+from suite.cluster import Cluster
+from suite.metrics import Queues
+
+# On a busy machine the API server can pause for longer than the usual Lease lasts.
+LONG_LEASE = ("--leader-elect-lease-duration=5m", "--leader-elect-renew-deadline=4m")
+
+
+class Assist:
+    def __init__(self, cluster: Cluster, built_in_period: str, way: str) -> None:
+        self.cluster = cluster
+        self.queues = Queues(cluster)
+        cluster.start_built_in(built_in_period)
+
+        values = f"mode=assist,assist.way={way},crds.install=false,{sync_period(built_in_period)}"
+        self.release = Release(cluster).install(values)
+        self.token = self.release.token()
+        self.flyball = self.release.start("--namespaces=default", *LONG_LEASE)
+
+
+def prepare_waking(cluster: Cluster, built_in_period: str = "1h") -> Subjects[Assist]:
+    assist = Assist(cluster, built_in_period, way="wake")
+    yield lambda: assist
+
+
+WAKING = Setup(prepare_waking, release="1.37")
+"""The built-in controller syncs only once an hour, so every scale-up is the result of a wake."""

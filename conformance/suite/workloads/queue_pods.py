@@ -1,0 +1,121 @@
+"""Runs one `queue_worker.py` for each pod, and records what becomes of the jobs."""
+
+import subprocess
+import sys
+import time
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from suite.kubelet import Pod, new_address, running
+from suite.neighbours.redis import redis
+from suite.timing import in_background
+
+WORKER = Path(__file__).with_name("queue_worker.py")
+START_SECONDS = 4
+
+
+@dataclass
+class Job:
+    arrived: float
+    starts: list[float] = field(default_factory=list)
+    interruptions: int = 0
+    is_finished: bool = False
+
+
+@dataclass
+class Queue:
+    """A list in Redis, and the Deployment of the same name that works on it."""
+
+    name: str
+    jobs: dict[str, Job] = field(default_factory=dict)
+    pods: list["WorkerPod"] = field(default_factory=list)
+    """Each pod so far."""
+    replicas: list[int] = field(default_factory=list)
+    """Each replica count so far."""
+
+    def __str__(self) -> str:
+        return (
+            f"replicas {self.replicas}, {self.busy_pods_removed()} busy pods removed, "
+            f"{self.interrupted()} jobs interrupted, {self.unfinished()} unfinished"
+        )
+
+    def add(self, *durations: float) -> None:
+        new = {f"{number}:{seconds:.1f}": Job(time.time()) for number, seconds in enumerate(durations, len(self.jobs))}
+        self.jobs.update(new)
+        redis(f"RPUSH {self.name} {' '.join(new)}")
+
+    def give_back(self, job: str) -> None:
+        """An interrupted job is the next one, and starts from its beginning."""
+        self.jobs[job].interruptions += 1
+        redis(f"LREM {self.name}-running 1 {job}", f"LPUSH {self.name} {job}")
+
+    def running(self) -> int:
+        return sum(bool(pod.job) for pod in self.pods)
+
+    def unfinished(self) -> int:
+        return sum(not job.is_finished for job in self.jobs.values())
+
+    def interrupted(self) -> int:
+        return sum(job.interruptions > 0 for job in self.jobs.values())
+
+    def busy_pods_removed(self) -> int:
+        return sum(pod.job_age_at_sigterm is not None for pod in self.pods)
+
+    def pod_seconds(self, since: float) -> float:
+        """A pod counts from its creation until its process has ended."""
+        return sum(max(0, (pod.ended or time.time()) - max(pod.created, since)) for pod in self.pods)
+
+
+class WorkerPod:
+    def __init__(self, queue: Queue, pod: Pod) -> None:
+        self.queue = queue
+        self.pod = pod
+        self.grace_seconds: int = pod.manifest["spec"]["terminationGracePeriodSeconds"]
+        self.address = new_address()
+
+        self.created = time.time()
+        self.ended: float | None = None
+        self.job = ""
+        self.job_age_at_sigterm: float | None = None
+
+    def live(self) -> None:
+        self.queue.pods.append(self)
+        self.pod.bind("node")
+        if not self.pod.deleted.wait(START_SECONDS):
+            self.run_worker()
+
+        self.ended = time.time()
+        self.pod.remove()
+
+    def run_worker(self) -> None:
+        command = [sys.executable, "-IS", str(WORKER), self.queue.name, self.address]
+        process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
+        self.pod.cluster.callback(process.kill)
+        in_background(self.stop_when_deleted, process)
+
+        with process:
+            for line in process.stdout or []:
+                self.record(*line.split())
+
+        if self.job and self.pod.deleted.is_set():
+            self.queue.give_back(self.job)
+        self.job = ""
+
+    def record(self, what: str, job: str = "") -> None:
+        if what == "ready":
+            in_background(self.pod.report, running(age=0) | {"podIP": self.address})
+        elif what == "started":
+            self.queue.jobs[job].starts.append(time.time())
+            self.job = job
+        else:
+            self.queue.jobs[job].is_finished = True
+            self.job = ""
+
+    def stop_when_deleted(self, process: "subprocess.Popen[str]") -> None:
+        self.pod.deleted.wait()
+        if job := self.job:
+            self.job_age_at_sigterm = time.time() - self.queue.jobs[job].starts[-1]
+
+        process.terminate()
+        time.sleep(self.grace_seconds)
+        process.kill()
