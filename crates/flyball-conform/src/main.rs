@@ -9,13 +9,14 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use anyhow::Result;
+use flyball_conform::days::options::outcomes;
 use flyball_conform::report::Tally;
 use flyball_conform::{
     browser, cases, days, explained, genuine, linted, panel, timeline, vectors, worlds,
 };
 use flyball_core::release::Release;
 
-const USAGE: &str = "give one folder of vectors, or none for the project's own; `oracle` and files of timelines; `timelines-of`, a release of Kubernetes such as 1.34 or `default`, and its files of timelines; `validate`, `lint` or `cases` and a folder of cases, or none; `panel` and a file of figures, or none; `worlds`, how many random ones, and a seed; `days`, how many, the first seed, and how many autoscalers; `option-days`, how many, and the first seed; `genuine`, the program of `conformance/oracle`, and the same two; or `browser`, the program node, the built flyball-wasm, and the same two";
+const USAGE: &str = "give one folder of vectors, or none for the project's own; `oracle` and files of timelines; `timelines-of`, a release of Kubernetes such as 1.34 or `default`, and its files of timelines; `validate`, `lint` or `cases` and a folder of cases, or none; `panel` and a file of figures, or none; `worlds`, how many random ones, and a seed; `days`, how many, the first seed, and how many autoscalers; `option-days`, how many, and the first seed; `outcomes`, how many seeds, the first one, and a part of the cases' names; `genuine`, the program of `conformance/oracle`, and the same two; or `browser`, the program node, the built flyball-wasm, and the same two";
 
 /// The project's own copy of the vectors.
 const OWN_VECTORS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../fixtures/vectors");
@@ -94,6 +95,9 @@ fn run(args: &[PathBuf]) -> Result<Tally> {
         [first, rest @ ..] if first.as_os_str() == "option-days" && rest.len() < 3 => {
             days::options::run(&seeds(rest, 500)?, &mut out)?
         }
+        [first, rest @ ..] if first.as_os_str() == "outcomes" && rest.len() < 4 => {
+            compare_outcomes(rest, &mut out)?
+        }
         [first, rest @ ..] if first.as_os_str() == "days" && rest.len() < 4 => {
             bad_days(rest, &mut out)?
         }
@@ -122,6 +126,16 @@ fn bad_days(args: &[PathBuf], out: &mut dyn Write) -> Result<Tally> {
     let size = days::Size::default();
     let hpas = parsed(args.get(2), size.hpas as u64)? as usize;
     days::run(&seeds(args, 10)?, days::Size { hpas, ..size }, out)
+}
+
+/// Without arguments, runs the whole comparison. Otherwise, two arguments give the seeds, and the third selects cases by name.
+fn compare_outcomes(args: &[PathBuf], out: &mut dyn Write) -> Result<Tally> {
+    if args.is_empty() {
+        return outcomes::run_all(out);
+    }
+
+    let name = args.get(2).map(|name| name.to_string_lossy());
+    outcomes::run_selected(&seeds(args, 1)?, &name.unwrap_or_default(), out)
 }
 
 /// As many seeds as the first argument says, or else `count`, from that in the second one on.

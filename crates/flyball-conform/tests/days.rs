@@ -1,6 +1,7 @@
 //! Some bad days, the same on every run, and days with a planted bug that the checks must find.
 //! `cargo xtask conform days` runs longer and other ones.
 
+use flyball_conform::days::options::outcomes;
 use flyball_conform::days::{Bug, Size, day, options, run};
 use flyball_testkit::cases_of;
 
@@ -28,6 +29,13 @@ fn bad_days_of_the_options_end_well() {
     let seeds: Vec<u64> = cases_of(0..200).chain(in_rollouts).collect();
     let mut report = Vec::new();
     let tally = options::run(&seeds, &mut report).unwrap();
+    assert_eq!(tally.failed, 0, "{}", String::from_utf8_lossy(&report));
+}
+
+#[test]
+fn outcomes_are_worse_exactly_where_an_exception_or_a_known_fault_says_so() {
+    let mut report = Vec::new();
+    let tally = outcomes::run_sample(&mut report).unwrap();
     assert_eq!(tally.failed, 0, "{}", String::from_utf8_lossy(&report));
 }
 

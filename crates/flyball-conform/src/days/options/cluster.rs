@@ -11,6 +11,8 @@ use crate::days::checks::clock_time;
 
 /// The field manager of the built-in controller.
 pub(super) const BUILT_IN: &str = "kube-controller-manager";
+/// The field manager of the controller under test.
+pub(super) const FLYBALL: &str = "flyball";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Resource {

@@ -13,7 +13,7 @@ use http::Method;
 use serde_json::{Value, json};
 
 use super::Bug;
-use super::cluster::{BUILT_IN, Cluster, Resource};
+use super::cluster::{BUILT_IN, Cluster, FLYBALL, Resource};
 use crate::days::hash;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -311,7 +311,7 @@ impl Cluster {
             "the built-in controller"
         };
         self.note(&format!("{who} scales from {from} to {to}"));
-        self.manager = if seen.is_some() { "flyball" } else { BUILT_IN };
+        self.manager = if seen.is_some() { FLYBALL } else { BUILT_IN };
         let were_pods_listed = self.rules.is_list_current();
         let removed: BTreeSet<_> = self
             .scale(to)

@@ -13,24 +13,42 @@ use flyball_sim::world::START;
 use flyball_testkit::Dice;
 use serde_json::{Value, json};
 
-use super::{Mode, Outcome, Story};
-use crate::days::options::cluster::{BUILT_IN, Cluster, Resource};
+use super::case::{Mode, Story};
+use crate::days::options::cluster::{Cluster, FLYBALL, Resource};
 use crate::days::options::demand::{Demand, Metric};
 use crate::days::options::server::{Client, Faults, Server, merge};
 use crate::days::options::workload::{Rollout, Workload};
 use crate::days::options::{Process, built_in};
 
-/// Long enough for a scale-down after the default window.
-const LONG_SECONDS: usize = 480;
-/// Long enough for a rise, and for the recovery from a fault.
-const SHORT_SECONDS: usize = 150;
-/// Long enough for a rise and a scale-down, with a window of a minute.
-const FALL_SECONDS: usize = 270;
+const DEFAULT_WINDOW_SECONDS: usize = 300;
+/// How long a day goes on after its last scale-down window: enough for a job to end, and for a sync of each controller.
+const SETTLE_SECONDS: usize = 75;
+/// How long the load is high in most stories, and how long it stays the same in those that are about a fall.
+const RISE_SECONDS: usize = 150;
+const STEP_SECONDS: usize = 60;
+const SLOW_DATABASE_SECONDS: usize = 45;
+const BURST_SECONDS: usize = 10;
 const BURST_EVERY: usize = 127;
 /// The replica count in the manifest that a tool applies.
 const IN_GIT: usize = 2;
+/// Argo CD's field manager.
+pub(super) const ARGO_CD: &str = "argocd-controller";
 
-#[derive(Clone, Copy)]
+/// What became of the workload on one day.
+#[derive(Clone, Default)]
+pub(super) struct Outcome {
+    pub(super) interrupted: usize,
+    pub(super) waited_seconds: usize,
+    pub(super) pod_seconds: usize,
+    /// The highest replica count.
+    pub(super) peak: usize,
+    /// How often Argo CD has reset the replica count.
+    pub(super) resets: usize,
+    pub(super) warnings: Vec<String>,
+    pub(super) log: Vec<String>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Day {
     pub(super) metric: Metric,
     pub(super) story: Story,
@@ -41,42 +59,34 @@ pub(super) struct Day {
 }
 
 impl Day {
-    /// Runs the day, and adds what became of the workload to `sum`.
-    pub(super) fn add_to(self, sum: &mut Outcome) -> Result<()> {
+    pub(super) fn run(self) -> Result<Outcome> {
         let mut runtime = tokio::runtime::Builder::new_current_thread();
         let runtime = runtime.enable_time().start_paused(true).build()?;
-        runtime.block_on(self.live(sum));
-        Ok(())
+        Ok(runtime.block_on(self.live()))
     }
 
-    async fn live(self, sum: &mut Outcome) {
+    async fn live(self) -> Outcome {
         let clock = Clock::starting_at(START.0);
         let server = Server::new(self.seed, self.cluster(), clock.clone());
-        let is_replaced = matches!(self.mode, Some(Mode::Twin | Mode::Replace));
+        let is_replaced = self.mode.is_some_and(Mode::replaces_built_in);
         let _built_in = (!is_replaced)
             .then(|| Process::start(&server, Client::BuiltIn, built_in(self.release), None));
-        let start = |mode| {
-            let client = server.cluster().next_client();
-            Process::start(&server, client, self.flyball(mode), None)
-        };
-        let mut flyball = self.mode.map(start);
 
-        // Consecutive seeds meet different parts of the built-in controller's period.
-        let begin = 32 + (4 * self.seed as usize) % 15;
-        let mut peak = 0;
+        let mut flyball = None;
+        let mut outcome = Outcome::default();
 
         for second in 1..=self.seconds() {
-            if self.story == Story::Restart
-                && second == begin + 20
-                && let Some(killed) = &flyball
+            if let Some(mode) = self.mode
+                && self.starts_flyball(second)
             {
-                killed.stop.cancel();
-                flyball = self.mode.map(start);
+                let client = server.cluster().next_client();
+                let started = Process::start(&server, client, self.flyball(mode), None);
+                if let Some(killed) = flyball.replace(started) {
+                    killed.stop.cancel();
+                }
             }
 
-            let replicas = self.pass(&mut server.cluster(), second, begin);
-            sum.pod_seconds += server.cluster().workload.pods.len();
-            peak = peak.max(replicas);
+            self.pass(&mut server.cluster(), second, &mut outcome);
 
             // Half a second after the syncs, so that the few milliseconds of a request decide nothing.
             let next = Duration::from_millis(1000 * second as u64 - 500);
@@ -84,27 +94,70 @@ impl Day {
         }
 
         let mut cluster = server.cluster();
-        sum.days += 1;
-        sum.peak += peak;
-        sum.warnings.append(&mut cluster.warnings);
+        outcome.warnings.append(&mut cluster.warnings);
+        outcome.log.append(&mut cluster.log);
         if let Some(demand) = &cluster.demand {
-            sum.interrupted += demand.interrupted;
-            sum.waited_seconds += demand.waited_ms / 1000;
+            outcome.interrupted = demand.interrupted;
+            outcome.waited_seconds = demand.waited_ms / 1000;
+        }
+        outcome
+    }
+
+    /// The second at which the story begins. Consecutive seeds meet different parts of the built-in controller's period.
+    fn begin(self) -> usize {
+        32 + (4 * self.seed as usize) % 15
+    }
+
+    /// The length of the day, which includes the scale-down after the last change of the load.
+    fn seconds(self) -> usize {
+        let window = self.story.window().unwrap_or(DEFAULT_WINDOW_SECONDS);
+        self.begin() + self.story_seconds() + window + SETTLE_SECONDS
+    }
+
+    /// How long the story takes. After that, the load stays as it is.
+    fn story_seconds(self) -> usize {
+        match self.story {
+            Story::StuckRollout => 0,
+            Story::Bursts if self.metric.is_latency() => SLOW_DATABASE_SECONDS,
+            // The built-in controller misses some of these bursts, so it takes more of them to see what Flyball does then.
+            story if story.has_bursts() && self.metric == Metric::WaitingJobs => {
+                3 * BURST_EVERY + BURST_SECONDS
+            }
+            story if story.has_bursts() => BURST_EVERY + BURST_SECONDS,
+            Story::Rise | Story::RiseWithSlowPods => STEP_SECONDS,
+            _ => RISE_SECONDS,
         }
     }
 
-    /// Lets one second pass, and returns the replica count. The story starts at the second `begin`.
-    fn pass(self, cluster: &mut Cluster, second: usize, begin: usize) -> usize {
-        if let Some(time) = second.checked_sub(begin) {
+    fn starts_flyball(self, second: usize) -> bool {
+        // If both controllers have the same period, the start decides for the whole day which of them sees a change first.
+        let first = if self.mode == Some(Mode::Managed) {
+            1 + Dice::new(self.seed, 3).below(15)
+        } else {
+            1
+        };
+
+        second == first || (self.story == Story::Restart && second == self.begin() + 20)
+    }
+
+    fn manages_scale_down(self) -> bool {
+        self.mode.is_some_and(Mode::manages_scale_down)
+    }
+
+    /// Lets one second pass.
+    fn pass(self, cluster: &mut Cluster, second: usize, outcome: &mut Outcome) {
+        if let Some(time) = second.checked_sub(self.begin()) {
             self.change_load(cluster, time);
-            self.disturb(cluster, time);
+            self.disturb(cluster, time, outcome);
         }
 
         cluster.start_pods();
         if let Some(demand) = &mut cluster.demand {
             demand.pass(&cluster.workload, second);
         }
-        cluster.workload.replicas
+
+        outcome.pod_seconds += cluster.workload.pods.len();
+        outcome.peak = outcome.peak.max(cluster.workload.replicas);
     }
 
     fn change_load(self, cluster: &mut Cluster, time: usize) {
@@ -115,38 +168,42 @@ impl Day {
         let usual = self.usual_load();
 
         match self.story {
+            _ if time > self.story_seconds() => {}
             Story::StuckRollout => {}
-            Story::Bursts if self.metric.is_latency() => demand.is_database_slow = time < 45,
+            Story::SelfHealInFall => demand.load = usual - 2 - time / STEP_SECONDS,
+            Story::Bursts if self.metric.is_latency() => {
+                demand.is_database_slow = time < SLOW_DATABASE_SECONDS;
+            }
             story if story.has_bursts() => match time % BURST_EVERY {
                 0 if self.metric.is_queue() => demand.waiting_jobs += 4 + dice.below(2),
                 0 => demand.load = 2 * usual,
-                10 => demand.load = usual,
+                BURST_SECONDS => demand.load = usual,
                 _ => {}
             },
             _ if time == 0 => demand.load = 10 + dice.below(6),
-            story if time == 60 && story.is_fall() => demand.load = usual,
-            story if time == 150 && !story.is_lasting_rise() => demand.load = usual,
+            story if time == STEP_SECONDS && story.is_fall() => demand.load = usual,
+            _ if time == RISE_SECONDS => demand.load = usual,
             _ => {}
         }
     }
 
-    fn disturb(self, cluster: &mut Cluster, time: usize) {
+    fn disturb(self, cluster: &mut Cluster, time: usize, outcome: &mut Outcome) {
         match self.story {
             Story::StuckRollout if time == 0 => cluster
                 .workload
                 .begin_rollout(Rollout::Stalled, cluster.now_ms),
-            Story::FallWithEdits
-                if self.mode == Some(Mode::ScaleDown) && time.is_multiple_of(13) =>
-            {
+            Story::FallWithEdits if self.manages_scale_down() && time.is_multiple_of(13) => {
                 cluster.change_a_line(&mut Dice::new(self.seed, time as u64));
             }
-            Story::Redeploy if time == 60 => {
-                cluster.manager = "helm";
-                cluster.scale(IN_GIT);
-            }
-            Story::SelfHeal if time.is_multiple_of(5) && cluster.manager != BUILT_IN => {
-                cluster.manager = "argocd-controller";
-                cluster.scale(IN_GIT);
+            Story::Redeploy if time == 60 => reset(cluster, "helm"),
+            story
+                if story.has_argo_cd()
+                    && time.is_multiple_of(5)
+                    && cluster.manager == FLYBALL
+                    && cluster.workload.replicas != IN_GIT =>
+            {
+                reset(cluster, ARGO_CD);
+                outcome.resets += 1;
             }
             Story::HangingMetric if time == 20 => {
                 cluster.faults = Faults {
@@ -160,24 +217,11 @@ impl Day {
         }
     }
 
-    /// The days that depend most on the scale-down window are long. The others are short to save time.
-    fn seconds(self) -> usize {
-        if self.story.is_fall() {
-            FALL_SECONDS
-        } else if matches!(
-            (self.metric, self.story),
-            (Metric::WaitingJobs, _) | (Metric::InFlight, Story::Bursts)
-        ) {
-            LONG_SECONDS
-        } else {
-            SHORT_SECONDS
-        }
-    }
-
     fn usual_load(self) -> usize {
         match self.story {
             story if story.has_bursts() && self.metric.is_queue() => 0,
             Story::StuckRollout => 10,
+            Story::SelfHealInFall => 8,
             _ => 4,
         }
     }
@@ -198,10 +242,10 @@ impl Day {
         cluster.quiet_until_ms = u64::MAX;
         cluster.store(Resource::Hpas);
 
-        if matches!(self.mode, Some(Mode::Wake | Mode::Write | Mode::ScaleDown)) {
+        if self.mode.is_some_and(Mode::has_short_period) {
             cluster.annotate(&json!({"sync-period-seconds": "3"}));
         }
-        if self.mode == Some(Mode::ScaleDown) {
+        if self.manages_scale_down() {
             cluster.set_annotation_line(true);
             cluster.set_policy_line(true);
             if self.metric.is_queue() {
@@ -222,17 +266,16 @@ impl Day {
             },
         });
 
-        let scale_down = match self.story {
-            Story::BurstsWithPolicy => {
-                json!({"policies": [{"type": "Pods", "value": 1, "periodSeconds": 15}]})
-            }
-            Story::BurstsWithoutWindow => json!({"stabilizationWindowSeconds": 0}),
-            story if story.is_fall() => json!({"stabilizationWindowSeconds": 60}),
-            _ => json!({}),
-        };
+        let mut scale_down = json!({});
+        if self.story == Story::BurstsWithPolicy {
+            scale_down["policies"] = json!([{"type": "Pods", "value": 1, "periodSeconds": 15}]);
+        }
+        if let Some(window) = self.story.window() {
+            scale_down["stabilizationWindowSeconds"] = window.into();
+        }
 
         // What the API server makes of an empty `behavior`.
-        if self.seed % 2 == 1 || scale_down != json!({}) || self.mode == Some(Mode::ScaleDown) {
+        if self.seed % 2 == 1 || scale_down != json!({}) || self.manages_scale_down() {
             let pods = json!({"type": "Pods", "value": 4, "periodSeconds": 15});
             let percent = json!({"type": "Percent", "value": 100, "periodSeconds": 15});
             hpa["spec"]["behavior"] = json!({
@@ -256,7 +299,7 @@ impl Day {
             Mode::Shadow => setup.config.mode = config::Mode::Shadow,
             Mode::Wake => setup.assist = Some(Way::Wake),
             Mode::Write => setup.assist = Some(Way::Write),
-            Mode::ScaleDown => {
+            Mode::Managed | Mode::ManagedWake | Mode::ManagedWrite => {
                 setup.assist = Some(Way::Wake);
                 setup.manage_scale_down = true;
             }
@@ -265,6 +308,13 @@ impl Day {
         }
         setup
     }
+}
+
+/// Applies the manifest from Git as this field manager.
+fn reset(cluster: &mut Cluster, manager: &'static str) {
+    cluster.note(&format!("{manager} scales to {IN_GIT}"));
+    cluster.manager = manager;
+    cluster.scale(IN_GIT);
 }
 
 #[cfg(test)]

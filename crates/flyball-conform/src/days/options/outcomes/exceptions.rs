@@ -1,96 +1,102 @@
-//! Where Flyball may be more than 20% worse, and by how much. "What it can cost" in docs/reference/modes.md has the same limits.
+//! The problems that are part of Flyball's design. "What it can cost" in docs/reference/modes.md has the same limits.
+//!
+//! Harm is excused by the setup and by what has happened in the cluster, never by a warning. A new problem is a known fault.
 
-use super::{Comparison, Measure, Metric, Mode, Story};
+use super::case::{Mode, Story};
+use super::comparison::Comparison;
+use super::comparison::Limit::{self, Any, MorePerDay, Percent};
+use super::comparison::Measure::{Interrupted, Peak, PodTime, Waiting};
+use super::comparison::Problem::{NeedlessWarning, NoGain, Worse};
+use crate::days::options::demand::Metric;
 
-impl Comparison {
-    pub(super) fn is_excepted(&self, measure: Measure) -> bool {
-        self.is_price_of_less_waiting(measure)
-            || self.is_first_undone_write(measure)
-            || self.is_scale_down_given_back(measure)
-            || self.is_queue_without_running_jobs(measure)
-            || self.is_first_step_of_value_target(measure)
-            || self.is_argo_cd_without_the_setting(measure)
-    }
-
-    /// Whether this warning is right even on a day with a lasting rise.
-    pub(super) fn expects_warning(&self, text: &str) -> bool {
-        match self.metric {
-            // This is about the spec, and comes on any day.
-            Metric::Cpu => text.contains("metrics-server measures"),
-            // The new pods take jobs, so the metric falls although the load lasts.
-            Metric::WaitingJobs => self.mode == Mode::Write && text.contains("undone"),
-            Metric::AllJobs | Metric::InFlight | Metric::Latency | Metric::PodLatency => false,
-        }
-    }
-
-    /// Assist mode adds the pods before the metric hangs. The built-in controller alone adds them afterwards.
-    fn is_price_of_less_waiting(&self, measure: Measure) -> bool {
-        self.assists()
-            && self.story == Story::HangingMetric
-            && self.with_flyball.waited_seconds < self.alone.waited_seconds
-            && measure == Measure::PodTime
-            && self.is_within(measure, 50)
-    }
-
-    /// Flyball learns only from the first scale-down that the built-in controller doesn't keep the early pods.
-    fn is_first_undone_write(&self, measure: Measure) -> bool {
-        let is_small = match measure {
-            Measure::Interrupted => self.interrupts_at_most(3),
-            Measure::Waiting => self.is_within(measure, 30),
-            Measure::PodTime | Measure::Peak => false,
-        };
-
-        self.has_warned("kube-controller-manager has undone") && is_small
-    }
-
-    /// Without `Disabled`, the built-in controller removes the pods that Flyball has kept, and one of them may be busy.
-    fn is_scale_down_given_back(&self, measure: Measure) -> bool {
-        self.mode == Mode::ScaleDown
-            && self.story == Story::FallWithEdits
-            && measure == Measure::Interrupted
-            && self.interrupts_at_most(1)
-    }
-
-    /// Whether assist mode must shorten the waiting time in a lasting rise. CPU is measured no more often than the built-in controller
-    /// syncs, so it only gains from several steps in one period, which `behavior` forbids.
-    pub(super) fn expects_gain(&self) -> bool {
-        !(self.metric == Metric::Cpu && self.mode == Mode::ScaleDown)
-    }
-
-    /// With such a metric, every controller removes busy pods. More reads find higher values, so there are more pods to remove.
-    fn is_queue_without_running_jobs(&self, measure: Measure) -> bool {
-        let is_small = match measure {
-            Measure::Interrupted => self.interrupts_at_most(2),
-            Measure::Peak => self.is_within(measure, 30),
-            Measure::Waiting | Measure::PodTime => false,
-        };
-
-        self.metric == Metric::WaitingJobs && self.assists() && is_small
-    }
-
-    /// If the early pods are ready before the next sync and don't lower the value, the ratio of 1.5 applies once more.
-    fn is_first_step_of_value_target(&self, measure: Measure) -> bool {
-        self.metric.is_latency()
-            && self.story == Story::Bursts
-            && self.assists()
-            && matches!(measure, Measure::PodTime | Measure::Peak)
-            && self.is_within(measure, 50)
-    }
-
-    /// Argo CD resets what Flyball writes, until the user follows the warning. Assist mode stops after one reset. The only
-    /// controller of a workload can't stop, so there is no limit for it.
-    fn is_argo_cd_without_the_setting(&self, measure: Measure) -> bool {
-        let is_one_reset = match measure {
-            Measure::Interrupted => self.interrupts_at_most(5),
-            Measure::Waiting => self.is_within(measure, 150),
-            Measure::PodTime | Measure::Peak => self.is_within(measure, 30),
-        };
-
-        self.has_warned("argocd-controller has undone") && (is_one_reset || !self.assists())
-    }
-
-    /// Whether Flyball interrupts at most so many `more` jobs on an average day.
-    fn interrupts_at_most(&self, more: usize) -> bool {
-        self.with_flyball.interrupted <= self.alone.interrupted + more * self.alone.days
-    }
+pub(super) struct Exception {
+    pub(super) name: &'static str,
+    pub(super) applies: fn(&Comparison) -> bool,
+    pub(super) limits: &'static [Limit],
+    /// A case that needs each of the limits. The comparison fails if it doesn't.
+    pub(super) needed_by: &'static str,
 }
+
+pub(super) const EXCEPTIONS: &[Exception] = &[
+    // Flyball learns only from the first scale-down that the built-in controller doesn't keep the early pods.
+    Exception {
+        name: "first-undone-write",
+        applies: |days| {
+            days.case.mode == Mode::Write
+                && days.case.story.has_bursts()
+                && days.case.metric == Metric::WaitingJobs
+        },
+        limits: &[MorePerDay(Interrupted, 3), Percent(Waiting, 30)],
+        needed_by: "WaitingJobs/BurstsWithPolicy/Write",
+    },
+    // With such a metric, every controller removes busy pods. More reads find higher values, so there are more pods to remove.
+    Exception {
+        name: "queue-without-running-jobs",
+        applies: |days| {
+            days.case.metric == Metric::WaitingJobs
+                && days.case.mode.has_short_period()
+                && !days.case.story.has_bursts()
+        },
+        limits: &[MorePerDay(Interrupted, 2)],
+        needed_by: "WaitingJobs/Restart/Write",
+    },
+    // If the early pods are ready before the next sync and don't lower the value, the ratio of 1.5 applies once more.
+    Exception {
+        name: "first-step-of-value-target",
+        applies: |days| {
+            days.case.metric.is_latency()
+                && days.case.story == Story::Bursts
+                && days.case.mode.has_short_period()
+        },
+        limits: &[Percent(PodTime, 50), Percent(Peak, 50)],
+        needed_by: "Latency/Bursts/Write",
+    },
+    // Assist mode learns only from the first reset that Argo CD doesn't ignore its writes.
+    Exception {
+        name: "first-reset",
+        applies: |days| days.was_reset() && days.case.mode.assists(),
+        limits: &[
+            MorePerDay(Interrupted, 5),
+            Percent(Waiting, 150),
+            Percent(Peak, 30),
+        ],
+        needed_by: "AllJobs/SelfHeal/Write",
+    },
+    // The only controller of a workload can't stop writing, so Argo CD resets each scale-up.
+    Exception {
+        name: "resets-of-the-only-controller",
+        applies: |days| days.was_reset() && days.case.mode.replaces_built_in(),
+        limits: &[Any(Worse(Interrupted)), Any(Worse(Waiting))],
+        needed_by: "AllJobs/SelfHeal/Twin",
+    },
+    // CPU is measured no more often than the built-in controller syncs. So a short period only gains from several steps in one
+    // period, which `behavior` forbids.
+    Exception {
+        name: "no-gain-with-cpu",
+        applies: |days| days.case.metric == Metric::Cpu && days.case.mode.manages_scale_down(),
+        limits: &[Any(NoGain)],
+        needed_by: "Cpu/Rise/ManagedWake",
+    },
+    // This warning is about the spec, and comes on any day.
+    Exception {
+        name: "warning-about-cpu",
+        applies: |days| {
+            days.case.metric == Metric::Cpu
+                && days.case.mode.has_short_period()
+                && days.warns_only_of("metrics-server measures")
+        },
+        limits: &[Any(NeedlessWarning)],
+        needed_by: "Cpu/Rise/Wake",
+    },
+    // The new pods take jobs, so the metric falls although the load lasts, and the built-in controller does undo a write.
+    Exception {
+        name: "warning-about-undone-write",
+        applies: |days| {
+            days.case.metric == Metric::WaitingJobs
+                && days.case.mode == Mode::Write
+                && days.warns_only_of("undone")
+        },
+        limits: &[Any(NeedlessWarning)],
+        needed_by: "WaitingJobs/Rise/Write",
+    },
+];
