@@ -130,10 +130,13 @@ fn full_steps(steps: &mut Steps) -> Result<()> {
     panel::steps(steps)
 }
 
-/// Large clusters, and the recorded timelines with each way to save requests.
+/// The rest of the suite and of the outcomes, large clusters, and the recorded timelines with each way to save requests.
 fn long_steps(steps: &mut Steps) -> Result<()> {
     steps.step("suite-long", crate::suite::check_long)?;
     steps.step("large", |log| log.run(tests(&LARGE).arg("--features=long")))?;
+    steps.step("outcomes", |log| {
+        log.run(&mut conform::vectors(&["outcomes"])?)
+    })?;
     steps.step("oracle", |log| log.run(&mut conform::all_timelines()?))
 }
 
