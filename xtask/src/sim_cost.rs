@@ -1,5 +1,5 @@
 //! `cargo xtask sim-cost`: limits the cost of simulated runs. It counts instructions, which do not
-//! depend on the load of the machine. Core and simulator are optimised in this build.
+//! depend on the load of the machine. The limits are for the optimization levels of the profile `dev`.
 
 use std::ffi::OsStr;
 use std::process::ExitCode;
@@ -21,17 +21,17 @@ const LIMITS: [Limit; 4] = [
     Limit {
         what: "ten minutes of the reference scenario",
         arguments: &["scenarios/article-ramp.yaml", "sizes"],
-        most: Some(205_000),
+        most: Some(320_000),
     },
     Limit {
         what: "the same with the steps of each decision",
         arguments: &["scenarios/article-ramp.yaml", "log"],
-        most: Some(335_000),
+        most: Some(505_000),
     },
     Limit {
         what: "a week at 15 s with some fifty pods",
         arguments: &["scenarios/diurnal-week.yaml", "sizes"],
-        most: Some(290_000_000),
+        most: Some(585_000_000),
     },
     Limit {
         what: "ten minutes at 3 s with a hundred pods",
