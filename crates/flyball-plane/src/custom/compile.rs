@@ -205,7 +205,7 @@ mod tests {
         let vectors: Value = serde_json::from_str(VECTORS).unwrap();
         let mut taken = 0;
         for case in vectors["cases"].as_array().unwrap() {
-            for spec in mutations(&case["manifest"]["spec"]) {
+            for spec in flyball_testkit::cases_of(mutations(&case["manifest"]["spec"])) {
                 let mut object = json!({
                     "apiVersion": TWIN,
                     "kind": "HorizontalPodAutoscaler",
@@ -223,6 +223,6 @@ mod tests {
                 }
             }
         }
-        assert!(taken > 300, "{taken}");
+        assert!(taken > flyball_testkit::cases(300), "{taken}");
     }
 }

@@ -5,7 +5,7 @@
 
 mod cluster;
 
-use flyball_testkit::Fault;
+use flyball_testkit::{Fault, cases};
 
 use super::*;
 use crate::sync::report::Unobserved;
@@ -116,7 +116,7 @@ fn happen(state: &mut cluster::State, dice: &mut Dice) {
 async fn shared_reads_change_no_size_and_delay_none() {
     let mut scale_reads = [0; 2];
     let mut metric_reads = [0; 2];
-    for seed in 0..SEEDS {
+    for seed in 0..cases(SEEDS) {
         let alone = Day::live(seed, 0).await;
         let shared = Day::live(seed, 20).await;
         let both = [alone.state(), shared.state()];

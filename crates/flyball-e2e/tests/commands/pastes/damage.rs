@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use flyball_e2e::process::workspace;
+use flyball_testkit::cases;
 use serde_json::Value;
 
 use super::{answers, explain, paste};
@@ -128,7 +129,7 @@ fn a_damaged_paste_gets_the_same_answer_or_a_less_certain_one() {
     for name in names().iter().filter(|name| !name.starts_with("watched")) {
         let text = paste(name);
         let whole = answers(&text);
-        for seed in 0..CASES {
+        for seed in 0..cases(CASES) {
             let mut random = Random(seed << 32 | text.len() as u64);
             let mut lines: Vec<_> = text.lines().map(str::to_owned).collect();
             for _ in 0..=random.below(3) {
@@ -157,7 +158,7 @@ fn a_damaged_paste_gets_the_same_answer_or_a_less_certain_one() {
 fn negative_and_huge_values_overflow_nothing() {
     for name in names() {
         let text = paste(&name);
-        for seed in 0..CASES / 3 {
+        for seed in 0..cases(CASES / 3) {
             let mut random = Random(seed << 32 | text.len() as u64);
             let lines = text.lines().map(|line| match random.below(3) {
                 0 => with_number(line, &EXTREME, &mut random),
