@@ -30,6 +30,8 @@ class Setup:
     neighbours: Sequence[Neighbour] = ()
     server_flags: Sequence[str] = ()
     sharing: Literal["side by side", "in turn", "never"] = "side by side"
+    starts_last: bool = False
+    """For cases that need quick responses, which the start of another cluster would delay."""
 
 
 @dataclass

@@ -85,4 +85,14 @@ def start_argo_cd(cluster: Cluster) -> None:
     start("argocd-application-controller", f"--repo-server=127.0.0.1:{REPO_SERVER_PORT}", "-n=argocd")
 
 
-ARGO_CD = Neighbour("argo-cd", start_argo_cd, needs=(REDIS,))
+def await_first_comparison(cluster: Cluster) -> None:
+    """For its first application, Argo CD reads the whole cluster. If that times out because many cases are starting, it
+    only tries again after minutes."""
+    repository = Repository(cluster.folder / "empty-application")
+    repository.commit({"README": "There are no manifests."})
+    repository.deploy(cluster, "argocd")
+
+    until("Argo CD's first comparison", lambda: "Synced" in str(cluster.api("GET", f"{APPLICATIONS}/argocd")), 300)
+
+
+ARGO_CD = Neighbour("argo-cd", start_argo_cd, await_first_comparison, needs=(REDIS,))

@@ -17,6 +17,8 @@ from suite.cluster import ROOT, Cluster
 from suite.objects import Object
 from suite.runner.selection import all_cases, neighbours_of, on_releases
 
+START_GAP_SECONDS = 1.5
+"""A case needs most of its CPU time at its start."""
 PREPARED = "prepared "
 PASSED = "ok     "
 
@@ -67,11 +69,19 @@ def all_pass(cluster: Cluster, batch: Batch) -> bool:
             neighbour.start(cluster)
 
     with contextlib.contextmanager(setup.prepare)(cluster) as new_subject, ThreadPoolExecutor(threads) as pool:
+        for neighbour in neighbours_of(cases):
+            if neighbour.await_ready:
+                neighbour.await_ready(cluster)
+
         files = sorted({name.rpartition("/")[0] for name in batch.names})
         say(f"{PREPARED}{batch.release} for {', '.join(files)}")
-        results = list(pool.map(lambda case: passes(case, new_subject, batch.flags), cases))
 
-    return all(results)
+        results = []
+        for case in cases:
+            results.append(pool.submit(passes, case, new_subject, batch.flags))
+            time.sleep(START_GAP_SECONDS)
+
+    return all(one.result() for one in results)
 
 
 def keep_logs(folder: Path) -> None:

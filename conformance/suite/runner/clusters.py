@@ -27,7 +27,7 @@ def by_cluster(cases: Sequence[Case]) -> list[list[Case]]:
     clusters = defaultdict(list)
     for one in cases:
         clusters[one.setup, one.release, one.name if one.setup.sharing == "never" else ""].append(one)
-    return sorted(clusters.values(), key=len, reverse=True)
+    return sorted(clusters.values(), key=lambda cases: (cases[0].setup.starts_last, -len(cases)))
 
 
 class Runner:

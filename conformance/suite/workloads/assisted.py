@@ -19,6 +19,7 @@ class Assist:
         self.release = Release(cluster).install(values)
         self.token = self.release.token()
         self.flyball = self.release.start("--namespaces=default", *LONG_LEASE)
+        self.flyball.await_log("Assisting")
 
 
 def prepare_waking(cluster: Cluster, built_in_period: str = "1h") -> Subjects[Assist]:
@@ -26,5 +27,5 @@ def prepare_waking(cluster: Cluster, built_in_period: str = "1h") -> Subjects[As
     yield lambda: assist
 
 
-WAKING = Setup(prepare_waking, release="1.37")
+WAKING = Setup(prepare_waking, release="1.37", starts_last=True)
 """The built-in controller syncs only once an hour, so every scale-up is the result of a wake."""

@@ -19,6 +19,7 @@ from suite.workloads.plain import Workload
 
 WINDOW = 30
 """The stabilization window of all autoscalers, in seconds."""
+START_SECONDS = 4
 UP_SECONDS = 35
 """A scale-up may take a Lease duration, a scrape and three syncs."""
 DOWN_SECONDS = WINDOW + 60
@@ -204,8 +205,8 @@ class Fleet:
 
     def run_pod(self, member: Member, pod: Pod) -> None:
         member.ready.append(pod.name)
-        # All pods of a scale-up share the load before the first is ready.
-        if not pod.deleted.wait(0.5):
+        # The other pods must first be scraped with their lower share, or the sum would be above the load.
+        if not pod.deleted.wait(START_SECONDS):
             pod.report(running() | {"podIP": "127.0.0.1"})
 
         pod.deleted.wait()
