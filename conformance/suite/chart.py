@@ -16,6 +16,8 @@ from suite.timing import until
 
 CHART = ROOT / "deploy/chart"
 LEASE_SECONDS = 15
+# On a busy machine the API server can pause for longer than the usual Lease lasts.
+LONG_LEASE = ("--leader-elect-lease-duration=5m", "--leader-elect-renew-deadline=4m")
 RELEASED_TAG = "released"
 """An image with this tag has the last release. Any other has the program under test."""
 

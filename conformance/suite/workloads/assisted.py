@@ -1,12 +1,9 @@
 """Queues in the namespace `default`, which the built-in controller and one Flyball in assist mode read."""
 
 from suite.case import Setup, Subjects
-from suite.chart import Release, sync_period
+from suite.chart import LONG_LEASE, Release, sync_period
 from suite.cluster import Cluster
 from suite.metrics import Queues
-
-# On a busy machine the API server can pause for longer than the usual Lease lasts.
-LONG_LEASE = ("--leader-elect-lease-duration=5m", "--leader-elect-renew-deadline=4m")
 
 
 class Assist:

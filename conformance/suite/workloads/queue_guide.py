@@ -3,7 +3,7 @@
 import json
 import re
 
-from suite.chart import Release
+from suite.chart import LONG_LEASE, Release
 from suite.cluster import ROOT, Cluster
 from suite.kubelet import Kubelet
 from suite.neighbours.redis import REDIS_ADDRESS
@@ -26,7 +26,7 @@ class Guide:
         flags = [f"{flag}={value}" for flag, value in re.findall(r"(--set|--values) (\S+)", page)]
         # The pods have loopback addresses.
         self.release = Release(cluster).install("podMetrics.hostNetwork=true", *flags)
-        self.release.start().await_log("Assisting")
+        self.release.start(*LONG_LEASE).await_log("Assisting")
 
         self.files = {
             name: cluster.tool("kubectl", "create", "--dry-run=client", "-o=json", "-f=-", text=text)

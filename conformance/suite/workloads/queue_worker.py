@@ -2,8 +2,10 @@
 `jobs_running`. After SIGTERM it finishes its job, and takes no other. Hundreds run at once, so it imports little."""
 
 import contextlib
+import signal
 import socket
 import sys
+import threading
 import time
 
 REDIS = ("127.0.0.1", 6379)
@@ -58,3 +60,18 @@ class Worker:
                 self.redis.ask(f"LREM {self.queue}-running 1 {job}")
                 print("finished", job, flush=True)
                 self.running = 0
+
+
+def main() -> None:
+    queue, address = sys.argv[1:]
+    worker = Worker(queue)
+    signal.signal(signal.SIGTERM, worker.stop)
+
+    server = socket.create_server((address, METRICS_PORT))
+    threading.Thread(target=worker.export, args=(server,), daemon=True).start()
+    print("ready", flush=True)
+    worker.work()
+
+
+if __name__ == "__main__":
+    main()
