@@ -118,7 +118,9 @@ class Service:
         self.start: Callable[[Object], Object] = lambda _: running()
 
         scene.services[self.namespace] = self
-        scene.cluster.create_namespace(self.namespace)
+        scene.cluster.api("POST", "/api/v1/namespaces", {"metadata": {"name": self.namespace}})
+        # Sixty services start at once, so they must ask less often than `create_namespace` does.
+        self.wait("the default account", lambda: self.api("GET", "v1", "serviceaccounts/default"))
         scene.kubelet.run(lambda pod: pod.report(self.start(pod.manifest)), self.namespace)
 
     def word(self) -> str:
