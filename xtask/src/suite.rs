@@ -33,10 +33,13 @@ pub(crate) fn check_long(log: &Log) -> Result<()> {
 }
 
 fn command(args: &[impl AsRef<OsStr>]) -> Result<Command> {
+    // `current_exe` names a deleted file if cargo has built xtask again during a long run.
+    let xtask = std::env::args_os().next().context("xtask has no path")?;
+
     let mut python = Command::new("python3");
     python
         .current_dir(project::root().join("conformance"))
-        .env("XTASK", std::env::current_exe()?)
+        .env("XTASK", std::path::absolute(xtask)?)
         .env("XTASK_STARTED_IN", std::env::current_dir()?)
         .args(["-B", "-u", "-m", "suite"])
         .args(args);
