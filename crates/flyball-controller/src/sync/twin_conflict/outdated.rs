@@ -43,7 +43,7 @@ pub(crate) fn marked(
     // A twin that was written later is meant to replace the HPA, as after `flyball convert`. But a new label is an edit, too,
     // so the times can't clear the condition.
     let is_now = acting.map_or(was_outdated, |hpa| {
-        has_other_spec(hpa, twin) && (was_outdated || last_edit(hpa) > last_edit(twin))
+        has_other_spec(hpa, twin) && (was_outdated || !is_newer(twin, hpa))
     });
     let has_condition = twin
         .status
@@ -95,6 +95,12 @@ fn has_other_spec(hpa: &HorizontalPodAutoscaler, twin: &HorizontalPodAutoscaler)
     comparable(&hpa.spec) != comparable(&twin.spec)
 }
 
+/// The times have whole seconds. If neither the edits nor the creation show the order, it is safer that the twin waits.
+fn is_newer(twin: &HorizontalPodAutoscaler, hpa: &HorizontalPodAutoscaler) -> bool {
+    let times = |one: &HorizontalPodAutoscaler| (last_edit(one), one.metadata.creation_timestamp);
+    times(twin) > times(hpa)
+}
+
 fn last_edit(hpa: &HorizontalPodAutoscaler) -> Option<Time> {
     let writes = hpa.metadata.managed_fields.iter();
     let edits = writes
@@ -112,6 +118,18 @@ mod tests {
     fn edited_at(second: i64, spec: &Value) -> Arc<HorizontalPodAutoscaler> {
         let metadata = json!({"managedFields": [{"time": Time::from_millis(second * 1000)}]});
         Arc::new(serde_json::from_value(json!({"metadata": metadata, "spec": spec})).unwrap())
+    }
+
+    #[test]
+    fn an_hpa_from_the_same_second_makes_a_twin_outdated() {
+        let hpa = edited_at(1, &json!({"maxReplicas": 20}));
+        let twin = edited_at(1, &json!({"maxReplicas": 9}));
+
+        assert!(is_outdated(&marked(
+            &twin,
+            Some(&hpa),
+            Time::from_millis(9000)
+        )));
     }
 
     #[test]
