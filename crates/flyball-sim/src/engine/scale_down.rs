@@ -23,7 +23,7 @@ pub(crate) fn effective_options(hpa: &HorizontalPodAutoscaler) -> Annotated {
         return ManagedScaleDown::refuse(
             options,
             why,
-            "remove the annotation and selectPolicy: Disabled",
+            "remove the annotation, and set selectPolicy: Max",
         );
     }
     if Setup::of(hpa).keda.is_some_and(|plan| plan.has_one_reader) {

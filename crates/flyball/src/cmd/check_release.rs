@@ -49,7 +49,7 @@ enum Needed {
     )]
     Metrics(Vec<String>),
     #[error(
-        "these autoscalers would never scale down again: {}. First remove `selectPolicy: Disabled` from their scaleDown. To go on \
+        "these autoscalers would never scale down again: {}. First set `selectPolicy: Max` in their scaleDown. To go on \
          anyway, give Helm --no-hooks", .0.join(", ")
     )]
     ScaleDown(Vec<String>),

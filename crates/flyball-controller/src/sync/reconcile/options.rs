@@ -39,7 +39,7 @@ impl Reconciler {
         let mut options = ManagedScaleDown::refuse(
             options.at(self.clock.now_ms()),
             "it is for assist mode, and here Flyball is the only controller",
-            "to scale down, remove the annotation and behavior.scaleDown.selectPolicy",
+            "to scale down, remove the annotation, and set behavior.scaleDown.selectPolicy to Max",
         );
         if self.marker.is_none() {
             options = options.without_marks();
