@@ -2,4 +2,5 @@
 
 pub use crate::command_line::CommandLine;
 pub use crate::gates::proposed::{has_sync_period_field, with_sync_period_field};
+pub use crate::keda::pauses::{KedaPauses, is_true_for_keda};
 pub use crate::options::scale_down::{MANAGE_SCALE_DOWN, ManagedScaleDown, disables_scale_down};

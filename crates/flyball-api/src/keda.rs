@@ -1,5 +1,7 @@
 //! Whether a HorizontalPodAutoscaler belongs to a KEDA ScaledObject. How KEDA builds it is in `flyball-manifest`.
 
+pub(crate) mod pauses;
+
 use serde_json::Value;
 
 use crate::meta::ObjectMeta;

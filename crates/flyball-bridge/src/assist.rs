@@ -4,8 +4,8 @@
 
 pub mod mark;
 pub(crate) mod period;
-pub(crate) mod restraint;
 pub(crate) mod scale_down;
+pub(crate) mod scale_up;
 pub(crate) mod triggers;
 
 use std::fmt;
@@ -212,7 +212,7 @@ impl fmt::Display for Limit {
             ),
             Self::Undone(pause) => write!(
                 f,
-                "--assist makes no early scale-up for {} minutes, because the last one \
+                "--assist makes no early scale-up for {} minutes, because its last change \
                  was undone",
                 pause.whole_seconds() / 60
             ),

@@ -6,6 +6,8 @@ use flyball_api::autoscaling::v2::{
 };
 use flyball_api::options::BusyPods;
 
+use crate::pod_load::{PodLoad, ProtectedPods};
+
 /// The metric that measures the load of a pod: the one that the option names, or else the
 /// autoscaler's first metric with a value for each pod. If the autoscaler has a metric with that
 /// name, its container or selector is used. The target of the result has no meaning.
@@ -44,12 +46,11 @@ pub fn load_metric(spec: &HorizontalPodAutoscalerSpec, named: Option<&str>) -> M
 
 /// Whether a ready pod with this load, in thousandths, is busy. One without a load is not idle.
 pub fn is_busy(busy: BusyPods, load: Option<i64>) -> bool {
-    load.is_none_or(|load| load > busy.above_milli)
+    PodLoad::of_fresh(load, Some(busy)).is_protected()
 }
 
 /// How many of the ready pods with these loads, in thousandths, are busy. Pods that are not ready go first whatever their load,
 /// so more replicas would not save them.
 pub fn busy_pods(busy: BusyPods, loads: impl Iterator<Item = Option<i64>>) -> i32 {
-    let count = loads.filter(|load| is_busy(busy, *load));
-    i32::try_from(count.count()).unwrap_or(i32::MAX)
+    ProtectedPods::count(loads.map(|load| PodLoad::of_fresh(load, Some(busy)))).total()
 }

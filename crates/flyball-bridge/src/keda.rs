@@ -3,18 +3,16 @@
 //! KEDA copies annotations to the autoscaler only when the spec changes, so those of the ScaledObject count. How KEDA builds the
 //! autoscaler is in `flyball-manifest`.
 
-pub(crate) mod pauses;
 mod problems;
 
 use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::internal::KedaPauses;
 use flyball_api::options::names::is_for_flyball;
 use flyball_api::wire::nullable;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
-
-use pauses::KedaPauses;
 
 /// The API group of ScaledObjects.
 pub const GROUP: &str = flyball_api::keda::GROUP;
@@ -66,7 +64,7 @@ pub struct Owner {
     pub scales_to_zero: bool,
     /// Set if any trigger has `excludePersistentLag`.
     pub(crate) persistent_lag: Option<PersistentLag>,
-    pauses: KedaPauses,
+    pub(crate) pauses: KedaPauses,
 }
 
 /// How a Kafka trigger with `excludePersistentLag` is read. It reports no lag for a partition whose offset is that of the previous
@@ -94,9 +92,9 @@ impl From<Written> for Owner {
         let is_cached = !external.is_empty() && external.iter().all(|one| one.use_cached_metrics);
 
         let mut options = metadata.annotations;
-        let pauses = KedaPauses::read(&options);
+        let pauses = KedaPauses::read(|name| options.get(name));
         // KEDA also sets the condition if only scaling down is paused.
-        let is_paused = !options.contains_key("autoscaling.keda.sh/paused-scale-in")
+        let is_paused = !pauses.scale_in
             && (status.conditions.iter()).any(|one| one.r#type == "Paused" && one.status == "True");
 
         let is_zero_allowed =

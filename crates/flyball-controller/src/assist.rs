@@ -32,7 +32,7 @@ use flyball_bridge::assist::{Way, mark};
 use flyball_bridge::internal::assisted_period;
 use flyball_bridge::settings::Controller;
 use flyball_clock::Clock;
-use flyball_core::time::{Instant, Span};
+use flyball_core::time::Instant;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -42,7 +42,6 @@ use crate::client::api_client::ApiClient;
 use crate::config::Kind;
 use crate::events::sink::EventRecorder;
 use crate::key::ObjectKey;
-use crate::sync::act::regarding;
 use crate::sync::gather::Gatherer;
 use crate::sync::idle::Marker;
 use crate::sync::reconcile::Reconciler;
@@ -116,13 +115,6 @@ impl Assistant {
         let mut names = hpa.metadata.annotations.keys();
         names.any(|name| is_for_flyball(name))
             || owner.is_some_and(|owner| !owner.options.is_empty())
-    }
-
-    /// Waits until the rate limit allows reading the metrics of `hpa`.
-    async fn wait_for_turn(&self, hpa: &HorizontalPodAutoscaler, period: Span) {
-        if let Some(late) = self.turns.wait(hpa, period).await {
-            self.recorder.record(&regarding(hpa), late);
-        }
     }
 
     fn now(&self) -> Instant {

@@ -4,5 +4,6 @@
 //! Nothing here decides a replica count.
 
 pub mod client;
-pub(crate) mod undone;
 pub(crate) mod watched;
+pub(crate) mod write_records;
+pub(crate) mod writers;

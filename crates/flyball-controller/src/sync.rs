@@ -7,6 +7,7 @@ pub mod gather;
 pub(crate) mod history;
 pub(crate) mod idle;
 pub mod other_controller;
+pub(crate) mod own_changes;
 pub(crate) mod reconcile;
 pub mod remembered;
 pub mod report;

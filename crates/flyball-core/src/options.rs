@@ -12,7 +12,7 @@
 //! **Invariant:** no option writes a replica count outside `minReplicas` and `maxReplicas`, or
 //! changes a target that a user has set to zero.
 
-mod busy;
+pub(crate) mod busy;
 mod conditions;
 mod fallback;
 mod minimum;

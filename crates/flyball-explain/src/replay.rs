@@ -10,12 +10,16 @@ use flyball_bridge::lower;
 use flyball_bridge::options::{in_force, with_safe_replicas};
 use flyball_bridge::reading::Gathered;
 use flyball_core::groups::{GroupRule, Groups, Sums};
+use flyball_core::internal::with_unknown_pods;
 use flyball_core::metric::{Metric, Named};
+use flyball_core::options::PODS_BUSY;
 use flyball_core::outcome::WriteResult;
+use flyball_core::snapshot::Previous;
 use flyball_core::step::Steps;
 use flyball_core::time::Instant;
 use flyball_core::{History, Policy};
 use flyball_trace::inputs::Summed;
+use flyball_trace::internal::unknown_pods;
 use flyball_trace::{DecisionRecord, convert};
 use serde::Deserialize as _;
 use thiserror::Error;
@@ -124,7 +128,7 @@ fn verdict(
         .collect::<Result<_, _>>()?;
     let inputs = Inputs {
         now: Instant(record.at_ms),
-        previous: lower::previous(&autoscaler.status),
+        previous: previous_status(record, autoscaler),
         generation: autoscaler.metadata.generation,
         scale: then.scale.clone(),
         selection: then.selection.clone(),
@@ -140,8 +144,25 @@ fn verdict(
     // The settings of a record have the autoscaler's safer rules already.
     let options = in_force(&Annotated::of(autoscaler), inputs.now, then.busy_pods());
     let options = with_safe_replicas(options, then.safe_replicas());
+    let options = with_unknown_pods(options, unknown_pods(then));
     let verdict = inputs.verdict(Some(&options), &written, then.written_at);
     Ok((inputs, verdict))
+}
+
+/// Before 0.3.0, a failed read ended the wait for busy pods. Such a record must still give the same conditions.
+fn previous_status(record: &DecisionRecord, autoscaler: &HorizontalPodAutoscaler) -> Previous {
+    let mut previous = lower::previous(&autoscaler.status);
+
+    let has_not_counted = record
+        .inputs
+        .as_ref()
+        .is_some_and(|then| then.busy_pods().is_none());
+    if has_not_counted && record.conditions.iter().all(|one| one.kind != PODS_BUSY) {
+        previous
+            .conditions
+            .retain(|one| one.kind.name() != PODS_BUSY);
+    }
+    previous
 }
 
 /// The reading of a metric, found by what it measures.

@@ -96,7 +96,7 @@ impl Inputs {
         self.with_count(SAFE_REPLICAS, replicas)
     }
 
-    fn with_count(mut self, key: &str, count: Option<i32>) -> Self {
+    pub(crate) fn with_count(mut self, key: &str, count: Option<i32>) -> Self {
         if let Some((hpa, count)) = self.hpa.as_object_mut().zip(count) {
             hpa.insert(key.to_owned(), count.into());
         }

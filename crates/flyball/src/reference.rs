@@ -34,7 +34,9 @@ const OWN_REASONS: &str = "\
 | `BusyPodsRemoved` | Warning | a scale-down removes [busy pods](../options.md#idle-pods-first), because of `busy-timeout` or `maxReplicas` |
 | `InvalidOption` | Warning | an [option](../options.md) is misspelled, has a wrong value, or has no effect where it is set |
 | `FailedGetScaledObject` | Warning | the [options of a ScaledObject](../options.md#with-keda) are unknown, because it can't be read |
-| `FailedGetPodLoad` | Warning | the metric that shows [which pods are busy](../options.md#idle-pods-first) can't be read |
+| `FailedGetPodLoad` | Warning | the [load of some pods is unknown](options.md#idle-pods-first), and why |
+| `ScaleDownHeldByBusyPods` | Warning | busy pods [hold a workload far above its recommendation](options.md#idle-pods-first) |
+| `ScaleChangesStored` | Normal | keeps the recent changes of a managed scale-down for a restart of Flyball |
 | `ScaleDownManaged` | Normal | the last decision about a [managed scale-down](modes.md#managed-scale-down) |
 | `ScaleDownNotManaged` | Warning | why Flyball can't make one |
 | `FailedMarkIdlePods` | Warning | idle pods could not be marked; without `busy-above`, scaling goes on |

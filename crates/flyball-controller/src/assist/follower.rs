@@ -14,7 +14,7 @@ use flyball_api::internal::ManagedScaleDown;
 use flyball_api::options::Annotated;
 use flyball_bridge::assist::{ASSISTED, FAILED, Limit, Way, mark};
 use flyball_bridge::internal::{
-    KedaPauses, ScaleWrite, Writer, assisted_period, limit_of_reads, limit_of_values,
+    ScaleWrite, WriteKind, assisted_period, keda_pauses, limit_of_reads, limit_of_values,
 };
 use flyball_bridge::keda::Owner;
 use flyball_bridge::lower;
@@ -36,8 +36,9 @@ use crate::client::api_error::ApiError;
 use crate::events::event::{Event, EventType};
 use crate::events::reminders::Reminders;
 use crate::key::ObjectKey;
-use crate::scale::undone;
+use crate::schedule::limit::Throttled;
 use crate::sync::act::regarding;
+use crate::sync::idle::LoadReader;
 
 /// How long a sync of the built-in controller may take, apart from its metrics.
 const SYNC_MAX: Duration = Duration::from_secs(3);
@@ -111,6 +112,7 @@ impl Follower {
         }
         self.shared.metrics.moved(self.state, None);
         self.shared.turns.forget(&self.key);
+        self.shared.reconciler.writes().forget(&self.key);
     }
 
     async fn follow(&mut self) {
@@ -157,11 +159,11 @@ impl Follower {
         self.is_waking && can_reach_zero(hpa)
     }
 
-    async fn turn(&mut self, hpa: &HorizontalPodAutoscaler, period: Span) {
+    async fn turn(&mut self, hpa: &Arc<HorizontalPodAutoscaler>, period: Span) {
         let options = self.shared.options(hpa);
-        self.start_or_end_scale_down(&options);
-
         let policy = lower::policy(hpa, &self.shared.built_in.settings);
+        self.start_or_end_scale_down(&options, &policy);
+
         let owner = self.shared.hpas.scaled_objects.owner(hpa);
         let is_paused = owner.as_deref().is_some_and(pauses_scale_up);
         // KEDA disables scale-ups in the spec for its pause, which is no reason for a warning.
@@ -181,20 +183,17 @@ impl Follower {
                 && !is_paused
                 && !self.shared.hpas.scaled_objects.may_hide_lag(hpa)
                 && self.pace.may_read(&hpa.status, self.shared.now());
-        let look = if self.scale_down.is_some() {
-            Box::pin(self.manage_scale_down(hpa, &policy, period))
-                .await
-                .filter(|_| is_read)
-        } else if is_read {
-            self.shared.wait_for_turn(hpa, period).await;
-            self.look(hpa, &policy).await
-        } else {
-            None
-        };
+        let look = self.read(hpa, &policy, period, is_read).await;
         self.zero
             .read(look.as_ref().is_some_and(|look| look.has_load));
 
-        if self.pause_if_undone(hpa, &policy).await {
+        // A sync has already passed on the count that it has read.
+        let replicas = self.past.size.filter(|_| self.scale_down.is_none());
+        self.shared
+            .reconciler
+            .check_for_reset(&self.key, replicas)
+            .await;
+        if is_assisted && self.backoff_after_reset().is_some() {
             return;
         }
 
@@ -212,21 +211,85 @@ impl Follower {
             (&self.shared.marker, options.least_loaded, look)
             && let Some(selector) = look.selector
         {
-            let metric = order.metric.as_deref();
+            let reader = LoadReader {
+                marker: marker.clone(),
+                gatherer: self.shared.gatherer.clone(),
+                hpa: hpa.clone(),
+                selector,
+                order,
+            };
             let scale_down = look.floor.map(|floor| (look.size, floor));
-            let marking =
-                marker.mark_ahead(&self.shared.gatherer, hpa, metric, selector, scale_down);
+            let marking = marker.mark_ahead(&reader, scale_down);
             if let Some(warning) = Box::pin(marking).await {
                 self.emit(hpa, warning);
             }
         }
     }
 
-    fn start_or_end_scale_down(&mut self, options: &Annotated) {
+    /// Manages scale-down if that is turned on. Returns an estimate if one `is_wanted` and the metrics can be read.
+    async fn read(
+        &mut self,
+        hpa: &HorizontalPodAutoscaler,
+        policy: &Policy,
+        period: Span,
+        is_wanted: bool,
+    ) -> Option<Estimate> {
+        let began = self.shared.now();
+        let sends_requests = self
+            .scale_down
+            .as_ref()
+            .map_or(is_wanted, |one| one.can_sync(hpa));
+        let throttled = if sends_requests {
+            self.wait_for_rate_limit(hpa).await
+        } else {
+            None
+        };
+
+        let look = if self.scale_down.is_some() {
+            Box::pin(self.manage_scale_down(hpa, policy, period)).await
+        } else if is_wanted {
+            self.look(hpa, policy).await
+        } else {
+            None
+        };
+
+        if let Some(throttled) = throttled
+            && let Some(late) = self.shared.turns.ended(hpa, period, began, throttled)
+        {
+            self.emit(hpa, late);
+        }
+        look.filter(|_| is_wanted)
+    }
+
+    /// Takes a share of a rate limit only for the requests that will be sent. Returns `None` if no metric will be read.
+    async fn wait_for_rate_limit(&self, hpa: &HorizontalPodAutoscaler) -> Option<Throttled> {
+        let scales = self.shared.gatherer.scales.watched();
+        let watched = scales.get(&hpa.metadata.namespace, &hpa.spec.scale_target_ref);
+        let watched = watched.map(|scale| scale.replicas.spec);
+
+        let is_at_zero = watched.or(self.past.size) == Some(0);
+        if !is_at_zero && self.pace.may_read(&hpa.status, self.shared.now()) {
+            return Some(self.shared.turns.wait(hpa).await);
+        }
+
+        if watched != Some(0) {
+            self.shared.turns.wait_for_api_server().await;
+        }
+        None
+    }
+
+    fn start_or_end_scale_down(&mut self, options: &Annotated, policy: &Policy) {
         if ManagedScaleDown::of(options).is_none() {
             self.scale_down = None;
         } else if self.scale_down.is_none() {
-            self.scale_down = Some(ScaleDown::new(self.shared.clone(), self.key.clone()));
+            let mut scale_down = ScaleDown::new(self.shared.clone(), self.key.clone());
+            if let Some((history, replicas)) =
+                self.past
+                    .for_scale_down(policy, self.built_in(), self.shared.now())
+            {
+                scale_down.take_over(history, replicas);
+            }
+            self.scale_down = Some(scale_down);
         }
     }
 
@@ -238,7 +301,7 @@ impl Follower {
         period: Span,
     ) -> Option<Estimate> {
         let scale_down = self.scale_down.as_mut()?;
-        let sync = scale_down.turn(hpa, period, &mut self.pace).await?;
+        let sync = scale_down.turn(hpa, policy, period, &mut self.pace).await?;
 
         let mut estimate = self
             .shared
@@ -261,43 +324,11 @@ impl Follower {
         }
     }
 
-    /// If the last early scale-up was undone, warns and begins a pause. Returns whether it did.
-    async fn pause_if_undone(&mut self, hpa: &HorizontalPodAutoscaler, policy: &Policy) -> bool {
-        let shared = &self.shared;
-        let now = shared.now();
-        let is_reversed = |replicas| self.past.restraint.is_reversed(replicas, policy, now);
-        if !self.past.size.is_some_and(is_reversed) {
-            return false;
-        }
-
-        // A watch may not show the scale-up yet.
-        let current = shared.gatherer.scale(hpa).await.ok();
-        let replicas = current.map(|found| found.scale.spec.replicas);
-        let Some(replicas) = replicas.filter(|replicas| is_reversed(*replicas)) else {
-            return false;
-        };
-
-        let manager = shared
-            .gatherer
-            .scales
-            .manager_of_replicas(hpa, &shared.clock)
-            .await;
-        let writer = Writer::of(manager.as_deref());
-
-        // Without scale-downs of its own, the built-in controller has only repeated an older scale-up after a conflict.
-        if self.scale_down.is_some() && writer == Writer::BuiltIn {
-            self.past.restraint.forget_early();
-            return false;
-        }
-
-        let is_undone = self
-            .past
-            .restraint
-            .reversed_by(writer, replicas, shared.way, policy, now);
-        if is_undone {
-            self.emit(hpa, undone::warning(manager.as_deref()));
-        }
-        is_undone
+    fn backoff_after_reset(&self) -> Option<Span> {
+        self.shared
+            .reconciler
+            .writes()
+            .backoff(&self.key, self.shared.now())
     }
 
     /// Makes the one change of this turn, if any is due.
@@ -333,12 +364,11 @@ impl Follower {
         let way = self.way(hpa);
         let period = assisted_period(hpa)?;
         let owner = self.shared.hpas.scaled_objects.owner(hpa);
-        let pause = self.past.restraint.pause(self.shared.now());
 
         let limit = owner
             .and_then(|owner| limit_of_reads(&owner))
             .or_else(|| Limit::of_spec(policy, period, self.built_in(), way))
-            .or_else(|| pause.map(Limit::Undone));
+            .or_else(|| self.backoff_after_reset().map(Limit::Undone));
         if limit.is_some() || way != Way::Wake {
             return limit;
         }
@@ -386,9 +416,20 @@ impl Follower {
             Ok(WakeResult::Postponed) => return,
             Ok(WakeResult::Synced(to)) if to > from => {
                 self.past.saw(to, policy, now);
-                self.past.restraint.scaled_early(
-                    ScaleWrite { from, to, at },
-                    self.shared.built_in.sync_period,
+                self.past.series.grown(at);
+
+                let kind = WriteKind::EarlyScaleUp {
+                    way: self.way(hpa),
+                    built_in: self.built_in(),
+                };
+                self.shared.reconciler.follow_write(
+                    hpa,
+                    ScaleWrite {
+                        from,
+                        to,
+                        at: now,
+                        kind,
+                    },
                 );
                 self.report(hpa, from, to, gained);
                 Attempt::Scaled
@@ -530,7 +571,7 @@ impl Follower {
 
 /// The annotation counts at once, before KEDA has set the condition.
 fn pauses_scale_up(owner: &Owner) -> bool {
-    owner.is_paused || KedaPauses::of(owner).up
+    owner.is_paused || keda_pauses(owner).up()
 }
 
 fn can_reach_zero(hpa: &HorizontalPodAutoscaler) -> bool {

@@ -9,11 +9,11 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
-use flyball_bridge::internal::{Restraint, due_scale_up};
+use flyball_bridge::internal::{ScaleUpSeries, due_scale_up, keep_scale_up};
 use flyball_bridge::lower;
 use flyball_core::behavior::rate::Rate;
 use flyball_core::history::store_event;
-use flyball_core::time::Instant;
+use flyball_core::time::{Instant, Span};
 use flyball_core::{
     History, Needs, Policy, ScaleView, Snapshot, WriteResult, conclude, decide, needs,
 };
@@ -32,7 +32,7 @@ pub(super) struct Estimate {
     pub(super) size: i32,
     /// The replica count to scale up to, if a scale-up is due.
     pub(super) due: Option<i32>,
-    /// Whether that scale-up must be left to the built-in controller; see [`Restraint::would_compound`].
+    /// Whether that scale-up must be left to the built-in controller; see [`ScaleUpSeries::would_compound`].
     pub(super) would_compound: bool,
     /// Whether another client has scaled it up since the last read.
     pub(super) has_grown: bool,
@@ -61,12 +61,38 @@ pub(super) enum NoMetrics {
 pub(super) struct Past {
     history: History,
     pub(super) size: Option<i32>,
-    pub(super) restraint: Restraint,
+    pub(super) series: ScaleUpSeries,
+    last_read: Instant,
+    /// The last scale-up, or the end of the last gap between reads. A scale-down window begins no earlier.
+    complete_since: Instant,
 }
 
 impl Past {
+    /// The recommendations that a managed scale-down can begin with, and the replica count that goes with them. `None` unless the
+    /// metrics were read until `now`.
+    pub(super) fn for_scale_down(
+        &self,
+        policy: &Policy,
+        built_in: Span,
+        now: Instant,
+    ) -> Option<(History, i32)> {
+        let replicas = self.size.filter(|_| !self.has_gap(built_in, now))?;
+
+        let mut history = self.history.clone();
+        keep_scale_up(&mut history, policy, replicas, self.complete_since);
+        Some((history, replicas))
+    }
+
+    fn has_gap(&self, built_in: Span, now: Instant) -> bool {
+        now.since(self.last_read) > Span(2 * built_in.0)
+    }
+
     /// Records the replica count of the workload. Returns whether a running workload was scaled up.
     pub(super) fn saw(&mut self, size: i32, policy: &Policy, now: Instant) -> bool {
+        if Some(size) > self.size {
+            self.complete_since = now;
+        }
+
         // KEDA scales from and to zero, and the built-in controller does not count that.
         let Some(before) = self
             .size
@@ -125,7 +151,7 @@ impl Assistant {
     ) -> Result<Estimate, NoMetrics> {
         let has_grown = past.saw(scale.spec, policy, self.now());
         if has_grown {
-            past.restraint.grown(self.now());
+            past.series.grown(self.now());
         }
 
         if readings.is_empty() {
@@ -155,8 +181,13 @@ impl Assistant {
         let due = best.and_then(|best| due_scale_up(scale.spec, decision.scale_to?, best));
         let built_in = self.built_in.sync_period;
         let would_compound =
-            best.is_some_and(|best| past.restraint.would_compound(best, built_in, snapshot.now));
+            best.is_some_and(|best| past.series.would_compound(best, built_in, snapshot.now));
         past.history = conclude(decision, &WriteResult::NotAsked, snapshot.now).history;
+
+        if past.has_gap(built_in, snapshot.now) {
+            past.complete_since = snapshot.now;
+        }
+        past.last_read = snapshot.now;
 
         Ok(Estimate {
             size: scale.spec,

@@ -3,26 +3,27 @@
 
 mod report;
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, OnceLock};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::internal::{KedaPauses, Restraint, Writer};
+use flyball_bridge::internal::KedaPauses;
 use flyball_core::condition::Condition;
 use flyball_core::options::is_memory;
-use flyball_core::time::{Instant, Span};
+use flyball_core::time::Span;
+use flyball_core::{History, Policy};
 
 use super::Assistant;
 use super::pace::{Pace, is_working};
 use crate::key::ObjectKey;
+use crate::sync::own_changes::{OwnChanges, has_long_scale_up_policy};
 use crate::sync::reconcile::ManagedSync;
+use crate::sync::remembered::Remembered;
 use crate::sync::report::SyncReport;
 use report::{Obstacle, Reporter};
 
 /// After so many failed syncs in a row, while those of the built-in controller work, the HPA counts as not managed.
 const FAILURES_MAX: u32 = 3;
-/// A tool that undoes two writes within this time will probably undo the next one, too.
-const UNDONE_AGAIN: Span = Span::seconds(3600);
 
 /// It exists while the HPA has both lines.
 pub(super) struct ScaleDown {
@@ -32,9 +33,8 @@ pub(super) struct ScaleDown {
     last_replicas: Option<i32>,
     failures: u32,
     last_error: String,
-    /// When a tool has last undone a write, and the pause that follows from that.
-    undone_at: Option<Instant>,
-    restraint: Restraint,
+    /// `None` until the first change, or until those of an earlier process are read.
+    changes: Option<OwnChanges>,
     reporter: Reporter,
 }
 
@@ -48,15 +48,33 @@ impl ScaleDown {
             last_replicas: None,
             failures: 0,
             last_error: String::new(),
-            undone_at: None,
-            restraint: Restraint::default(),
+            changes: None,
         }
+    }
+
+    /// Begins with the recommendations for a workload with these `replicas`, instead of waiting for a whole new window.
+    pub(super) fn take_over(&mut self, history: History, replicas: i32) {
+        let remembered = Remembered {
+            history,
+            last: None,
+        };
+        self.shared
+            .reconciler
+            .remembered()
+            .insert(self.key.clone(), remembered);
+        self.last_replicas = Some(replicas);
+    }
+
+    /// Whether the next turn would sync the HPA.
+    pub(super) fn can_sync(&self, hpa: &HorizontalPodAutoscaler) -> bool {
+        self.check(hpa).is_ok()
     }
 
     /// Syncs the HPA if that is allowed, and reports the result. Returns the sync if its metrics can be used for a scale-up.
     pub(super) async fn turn(
         &mut self,
         hpa: &HorizontalPodAutoscaler,
+        policy: &Policy,
         period: Span,
         pace: &mut Pace,
     ) -> Option<SyncReport> {
@@ -73,10 +91,8 @@ impl ScaleDown {
 
         let shared = self.shared.clone();
         let may_read = pace.may_read(&hpa.status, shared.now());
-        if may_read {
-            shared.wait_for_turn(hpa, period).await;
-        } else {
-            shared.turns.wait_for_api_server().await;
+        if self.changes.is_none() && has_long_scale_up_policy(policy, shared.built_in.sync_period) {
+            self.restore_changes(hpa).await;
         }
 
         let managed = Arc::new(ManagedSync {
@@ -87,7 +103,7 @@ impl ScaleDown {
             last_replicas: self.last_replicas,
             may_read: may_read.into(),
             built_in_fails: !is_working(&hpa.status),
-            undone_by: OnceLock::new(),
+            changes: self.changes.clone().unwrap_or_default(),
         });
         let report = self.sync(managed.clone()).await?;
 
@@ -96,8 +112,12 @@ impl ScaleDown {
             pace.read_failed(shared.built_in.sync_period, shared.now());
         }
 
-        if let Some(tool) = managed.undone_by.get() {
-            self.note_undone(tool);
+        if let Some((from, to)) = report.replicas_before.zip(report.replicas_after)
+            && from != to
+        {
+            self.changes
+                .get_or_insert_default()
+                .add(to - from, shared.now());
         }
 
         if let Some(outcome) = &report.outcome {
@@ -109,7 +129,9 @@ impl ScaleDown {
         if may_read {
             self.count_failure(report.errors.last());
         }
-        if self.failures >= FAILURES_MAX {
+        if let Some(backoff) = shared.reconciler.writes().backoff(&self.key, shared.now()) {
+            self.reporter.stopped(hpa, Obstacle::Undone(backoff));
+        } else if self.failures >= FAILURES_MAX {
             self.reporter
                 .stopped(hpa, Obstacle::Failing(&self.last_error));
         } else {
@@ -125,14 +147,11 @@ impl ScaleDown {
             .pauses(hpa)
             .ok_or(Obstacle::UnknownScaledObject)?;
 
-        if pauses.up && pauses.down {
+        if pauses.up() && pauses.down() {
             return Err(Obstacle::Paused);
         }
         if scaled_objects.may_hide_lag(hpa) {
             return Err(Obstacle::ReadsHideLag);
-        }
-        if let Some(pause) = self.restraint.pause(self.shared.now()) {
-            return Err(Obstacle::Undone(pause));
         }
         if hpa.status.conditions.is_empty() {
             return Err(Obstacle::NeverSynced);
@@ -158,17 +177,15 @@ impl ScaleDown {
         self.shared.tasks.spawn(sync).await.ok()
     }
 
-    /// Argo CD's self-heal resets each write, possibly to far too few pods. Another tool may just have deployed once.
-    fn note_undone(&mut self, tool: &str) {
-        let now = self.shared.now();
-        let is_again = self
-            .undone_at
-            .replace(now)
-            .is_some_and(|at| now.since(at) < UNDONE_AGAIN);
-
-        if is_again || Writer::of(Some(tool)) == Writer::ArgoCd {
-            self.restraint.begin_pause(Span(0), now);
-        }
+    /// After a passing failure, the next turn tries again.
+    async fn restore_changes(&mut self, hpa: &HorizontalPodAutoscaler) {
+        self.changes = match OwnChanges::restore(&self.shared.reconciler.actor, hpa).await {
+            Ok(changes) => Some(changes),
+            Err(error) => {
+                tracing::warn!(hpa = %self.key, %error, "the changes from before the start can't be read");
+                (error.code() == Some(403)).then(OwnChanges::default)
+            }
+        };
     }
 
     fn count_failure(&mut self, error: Option<&String>) {
@@ -183,7 +200,7 @@ impl ScaleDown {
 
 impl Drop for ScaleDown {
     fn drop(&mut self) {
-        self.shared.reconciler.forget(&self.key);
+        self.shared.reconciler.remembered().remove(&self.key);
         self.shared
             .reconciler
             .monitor

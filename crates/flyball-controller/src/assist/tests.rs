@@ -12,6 +12,7 @@ use flyball_clock::Clock;
 use prometheus::Registry;
 use serde_json::{Value, json};
 
+use crate::client::api_client::Rate;
 use crate::client::scripted::{Answer, Scripted, failure};
 use crate::run::setup::Setup;
 use crate::run::{Controller, Surroundings};
@@ -20,6 +21,7 @@ use crate::sync::report::Unobserved;
 const HPAS: &str = "/apis/autoscaling/v2/horizontalpodautoscalers";
 const HPA: &str = "/apis/autoscaling/v2/namespaces/shop/horizontalpodautoscalers/web";
 const SCALED_OBJECTS: &str = "/apis/keda.sh/v1alpha1/scaledobjects";
+const DEPLOYMENTS: &str = "/apis/apps/v1/namespaces/shop/deployments";
 const SCALE: &str = "/apis/apps/v1/namespaces/shop/deployments/web/scale";
 const QUEUE: &str = "GET /apis/external.metrics.k8s.io/v1beta1/namespaces/shop/queue";
 
@@ -253,5 +255,25 @@ async fn an_hpa_with_the_field_for_the_period_is_left_to_its_controller() {
 
         assert_eq!(world.count(QUEUE, 60).await, 0);
         assert_eq!(world.server.bodies(), [Value::Null; 0]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_period_that_the_rate_limit_does_not_allow_is_reported_unless_the_workload_is_at_zero() {
+    for (replicas, reasons) in [(2, vec!["SyncsLate"]), (0, Vec::new())] {
+        let setup = Setup {
+            assist: Some(Way::Wake),
+            adapter_rate: Some(Rate {
+                per_second: 0.26,
+                burst: 1,
+            }),
+            ..Setup::default()
+        };
+        let world = World::with_setup(setup, hpa("True")).await;
+
+        world.set(replicas, 20);
+        world.count(QUEUE, 120).await;
+
+        assert_eq!(world.sent("/reason"), reasons);
     }
 }

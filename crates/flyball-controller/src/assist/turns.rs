@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_clock::Clock;
-use flyball_core::time::Span;
+use flyball_core::time::{Instant, Span};
 
 use crate::cache::hpa_cache::key_of;
 use crate::client::token_bucket::TokenBucket;
@@ -34,10 +34,9 @@ impl Turns {
         }
     }
 
-    /// Waits until the metrics of an HPA may be read. Returns an event if the waits keep it from its period.
-    pub(super) async fn wait(&self, hpa: &HorizontalPodAutoscaler, period: Span) -> Option<Event> {
+    /// Waits until the metrics of an HPA may be read. Returns which limit it has waited for.
+    pub(super) async fn wait(&self, hpa: &HorizontalPodAutoscaler) -> Throttled {
         let apis = (hpa.spec.metrics.iter()).map(|metric| MetricsApi::of_type(&metric.r#type));
-        let asked_ms = self.clock.now_ms();
         // Without a limit of their own, the reads of one HPA count as one.
         let of_adapters =
             apis.filter(|api| *api != MetricsApi::Resource && self.rates.adapter.is_some());
@@ -49,9 +48,20 @@ impl Turns {
         }
         let mut throttled = Throttled::default();
         throttled.add(limit, wait.as_millis() as i64);
-        // A wait that is shorter than the period only shifts the reads. A longer one is the time between two of them.
+        throttled
+    }
+
+    /// Counts a read that has waited and run since the time `began`. Returns an event if the HPA can't keep its period.
+    pub(super) fn ended(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        period: Span,
+        began: Instant,
+        throttled: Throttled,
+    ) -> Option<Event> {
+        // A time that is shorter than the period only shifts the reads. A longer one is the time between two of them.
         let due = Due {
-            at_ms: asked_ms + period.0,
+            at_ms: began.0 + period.0,
             period_ms: period.0,
         };
         (self.lateness).ended(&key_of(hpa), due, throttled, self.clock.now_ms())

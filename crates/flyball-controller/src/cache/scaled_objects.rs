@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::internal::{KedaPauses, limit_of_reads};
+use flyball_bridge::internal::{KedaPauses, keda_pauses, limit_of_reads};
 use flyball_bridge::keda::{self, Owner};
 use flyball_clock::Clock;
 use tokio::sync::watch;
@@ -72,7 +72,7 @@ impl ScaledObjects {
     /// KEDA's pauses of `hpa`; `None` if it has a ScaledObject that is unknown.
     pub(crate) fn pauses(&self, hpa: &HorizontalPodAutoscaler) -> Option<KedaPauses> {
         match keda::owner(hpa) {
-            Some(_) => self.owner(hpa).as_deref().map(KedaPauses::of),
+            Some(_) => self.owner(hpa).as_deref().map(keda_pauses).cloned(),
             None => Some(KedaPauses::default()),
         }
     }

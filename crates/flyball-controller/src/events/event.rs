@@ -54,6 +54,16 @@ pub struct Event {
     pub message: String,
 }
 
+impl Event {
+    pub(crate) fn warning(reason: &str, message: String) -> Self {
+        Self {
+            event_type: EventType::Warning,
+            reason: reason.to_owned(),
+            message,
+        }
+    }
+}
+
 /// An event as it is stored: one object for `count` occurrences.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredEvent {

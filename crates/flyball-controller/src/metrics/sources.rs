@@ -20,6 +20,7 @@ mod http;
 mod log;
 mod overlap;
 mod pace;
+mod pod_loads;
 mod queries;
 mod rounds;
 mod status;
@@ -51,6 +52,7 @@ use crate::metrics::prometheus::Prometheus;
 use crate::schedule::lanes;
 use catalog::{Catalog, CatalogSink, Entry, Offer};
 use extension::{SourcesExt as _, not_ready_gauge};
+pub(crate) use pod_loads::{Freshness, LoadValues};
 use targets::{TargetSink, Targets};
 use trouble::Trouble;
 

@@ -25,6 +25,13 @@ pub(super) const SWITCHED: &[Right] = &[
         ..SWITCHED_ROW
     },
     Right {
+        resources: &["events"],
+        verbs: &["get"],
+        purpose: "--manage-scale-down reads which pods it had removed before a restart.",
+        without: "after a restart, a scale-up policy can delay the return of removed pods",
+        ..SWITCHED_ROW
+    },
+    Right {
         resources: &["configmaps"],
         verbs: &["get", "patch"],
         purpose: "--keep-history stores the history of autoscalers.",

@@ -11,8 +11,8 @@ use crate::client::api_client::{ApiClient, Call};
 use crate::client::api_error::{ApiError, Asked};
 use crate::client::path;
 use crate::client::rest_mapper::Mapping;
-use crate::scale::undone::LastWrites;
 use crate::scale::watched::WatchedScales;
+use crate::scale::write_records::WriteRecords;
 use forms::AnyForm;
 
 /// The object whose scale to read or write.
@@ -44,7 +44,7 @@ impl ScaleTarget<'_> {
 pub struct ScaleClient {
     pub(super) client: ApiClient,
     watched: WatchedScales,
-    pub(crate) last_writes: LastWrites,
+    pub(crate) writes: WriteRecords,
 }
 
 impl ScaleClient {
@@ -53,7 +53,7 @@ impl ScaleClient {
         Self {
             client,
             watched: WatchedScales::default(),
-            last_writes: LastWrites::default(),
+            writes: WriteRecords::default(),
         }
     }
 

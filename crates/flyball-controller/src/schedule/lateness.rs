@@ -12,7 +12,8 @@ use crate::schedule::limit::{RateLimit, Throttled};
 use crate::schedule::overdue::Due;
 use crate::schedule::queue_metrics::QueueMetrics;
 
-/// A sync is late if it is behind by both this share of its period and this time.
+/// A sync is late if it is behind by both this share of its period and this time. A rate limit is no jitter, so behind
+/// one the share is enough.
 const LATE_SHARE: f64 = 0.25;
 const LATE_MS: i64 = 1_000;
 /// So many late syncs in a row cause an event. Fewer are usual after a start.
@@ -50,12 +51,13 @@ impl Lateness {
         let share = due.lateness(now_ms);
         let late_ms = now_ms - due.at_ms;
         self.metrics.interval_ratio.observe(1.0 + share);
-        if share < LATE_SHARE || late_ms < LATE_MS {
+
+        let limit = throttled.cause_of(late_ms);
+        if share < LATE_SHARE || (late_ms < LATE_MS && limit.is_none()) {
             self.forget(hpa);
             return None;
         }
 
-        let limit = throttled.cause_of(late_ms);
         self.metrics.late_syncs(limit).inc();
 
         let mut all = self.streaks.lock().unwrap_or_else(PoisonError::into_inner);

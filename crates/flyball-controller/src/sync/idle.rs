@@ -10,19 +10,19 @@
 mod choice;
 mod listed;
 mod load;
+mod memory;
 mod pods;
 mod scale_down;
 mod sets;
 mod sweep;
 mod unmark;
+mod warnings;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::options::BusyPods;
-use flyball_api::selector::Selector;
 use flyball_clock::Clock;
 use futures::future::try_join_all;
 use tokio_util::sync::CancellationToken;
@@ -30,13 +30,13 @@ use tokio_util::sync::CancellationToken;
 use crate::cache::hpa_cache::key_of;
 use crate::client::api_client::ApiClient;
 use crate::client::api_error::ApiError;
-use crate::events::event::{Event, EventType};
+use crate::events::event::Event;
 use crate::key::ObjectKey;
 use crate::schedule::lanes;
-use crate::sync::gather::Gatherer;
 use choice::Choice;
 use listed::ListedPods;
-pub(crate) use load::Loads;
+pub(crate) use load::{LoadReader, Loads};
+use memory::LoadMemory;
 use pods::Pods;
 pub(crate) use scale_down::TargetPods;
 use sets::Set;
@@ -71,6 +71,7 @@ struct State {
     marked: BTreeMap<(String, String), Mark>,
     /// When [`Marker::mark_ahead`] may act again.
     ahead: BTreeMap<ObjectKey, Duration>,
+    loads: BTreeMap<ObjectKey, LoadMemory>,
 }
 
 #[derive(Debug)]
@@ -92,15 +93,11 @@ impl Marker {
     }
 
     /// Lists the pods of a target that has this replica count.
-    async fn list(
-        &self,
-        hpa: &HorizontalPodAutoscaler,
-        loads: &Loads,
-        replicas: i32,
-    ) -> ListedPods {
+    async fn list(&self, reader: &LoadReader, replicas: i32) -> ListedPods {
+        let hpa = &reader.hpa;
         let client = self.client.with_time_limit(TIME_LIMIT);
         let api = Pods::new(&client, &hpa.metadata.namespace);
-        let pods = lanes::without_seat(api.of_target(hpa, loads.selector())).await;
+        let pods = lanes::without_seat(api.of_target(hpa, &reader.selector)).await;
         let pods = pods.map_err(|error| format!("they can't be listed: {error}"));
         ListedPods { pods, replicas }
     }
@@ -108,18 +105,16 @@ impl Marker {
     /// Marks the pods that should go if the target is scaled down `to` this replica count. Returns a warning if others may go.
     async fn mark(
         &self,
-        gatherer: &Gatherer,
-        hpa: &HorizontalPodAutoscaler,
+        reader: &LoadReader,
         listed: &ListedPods,
         loads: &Loads,
-        busy: Option<BusyPods>,
         to: i32,
     ) -> Option<Event> {
         let marked = lanes::without_seat(async {
             tokio::select! {
                 biased;
                 () = self.stop.cancelled() => Ok(()),
-                marked = self.try_mark(gatherer, hpa, listed, loads, busy, to) => marked,
+                marked = self.try_mark(reader, listed, loads, to) => marked,
                 () = self.clock.sleep(TIME_LIMIT) => {
                     self.clock.sleep(HEAD_START).await;
                     Err(format!("they were not all marked within {} s", TIME_LIMIT.as_secs()))
@@ -127,11 +122,7 @@ impl Marker {
             }
         });
 
-        marked.await.err().map(|why| Event {
-            event_type: EventType::Warning,
-            reason: "FailedMarkIdlePods".to_owned(),
-            message: format!("the pods with the least load may not go first: {why}"),
-        })
+        marked.await.err().as_deref().map(not_marked)
     }
 
     /// Marks pods while another controller waits for the end of its window. `scale_down` has the
@@ -140,13 +131,10 @@ impl Marker {
     /// It can be called at any rate. Marks are removed when no call has renewed them for a while.
     pub(crate) async fn mark_ahead(
         &self,
-        gatherer: &Gatherer,
-        hpa: &HorizontalPodAutoscaler,
-        metric: Option<&str>,
-        selector: Selector,
+        reader: &LoadReader,
         scale_down: Option<(i32, i32)>,
     ) -> Option<Event> {
-        let key = key_of(hpa);
+        let key = key_of(&reader.hpa);
         let now = self.clock.elapsed();
         let Some((from, to)) = scale_down else {
             self.state().ahead.remove(&key);
@@ -156,23 +144,26 @@ impl Marker {
             return None;
         }
         self.state().ahead.insert(key, now + AHEAD_EVERY);
-        let loads = Loads::read(gatherer, hpa, selector, metric).await;
-        let listed = self.list(hpa, &loads, from).await;
+
+        let loads = reader.read_fresh().await;
+        let listed = self.list(reader, from).await;
         // It may not remove all pods at once, so even then their order matters.
-        self.mark(gatherer, hpa, &listed, &loads, None, to.max(1))
-            .await
+        let warning = self.mark(reader, &listed, &loads, to.max(1)).await;
+        warning.or_else(|| loads.warning().filter(|one| reader.is_due(one)))
     }
 
     async fn try_mark(
         &self,
-        gatherer: &Gatherer,
-        hpa: &HorizontalPodAutoscaler,
+        reader: &LoadReader,
         listed: &ListedPods,
         loads: &Loads,
-        busy: Option<BusyPods>,
         to: i32,
     ) -> Result<(), String> {
-        loads.samples()?;
+        if let Some(why) = loads.failure() {
+            return Err(format!("their load is unknown: {why}"));
+        }
+
+        let LoadReader { gatherer, hpa, .. } = reader;
         let pods = listed.pods.as_ref()?;
         let namespace = &hpa.metadata.namespace;
 
@@ -185,8 +176,8 @@ impl Marker {
             return Ok(());
         }
 
-        let choice = Choice::new(pods, |pod| loads.of(&pod.name), busy, listed.replicas, to);
-        let target = Arc::new(Target::new(hpa, loads.selector(), pods, listed.replicas));
+        let choice = Choice::new(pods, |pod| loads.of(&pod.name), listed.replicas, to);
+        let target = Arc::new(Target::new(hpa, &reader.selector, pods, listed.replicas));
         let until = self.clock.elapsed() + MARK_LIFE;
         // Note the marks first: a write without a response may still set one.
         for (pod, _) in choice.costs.iter().filter(|(_, cost)| cost.is_some()) {
@@ -211,9 +202,27 @@ impl Marker {
         result
     }
 
+    /// Uses what is remembered of the loads of a target, with the elapsed time of the clock.
+    fn with_memory<T>(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        action: impl FnOnce(&mut LoadMemory, Duration) -> T,
+    ) -> T {
+        let mut state = self.state();
+        action(
+            state.loads.entry(key_of(hpa)).or_default(),
+            self.clock.elapsed(),
+        )
+    }
+
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+fn not_marked(why: &str) -> Event {
+    let message = format!("the pods with the least load may not go first: {why}");
+    Event::warning("FailedMarkIdlePods", message)
 }
 
 /// Why a pod was not marked, and what to do.

@@ -4,7 +4,6 @@
 //! Source: pkg/controller/podautoscaler/horizontal.go (reconcileKey, reconcileAutoscaler), v1.37.2.
 
 mod attempt;
-mod consequences;
 mod decide;
 mod finish;
 mod managed;
@@ -12,6 +11,7 @@ mod options;
 mod preconditions;
 mod read;
 mod readings;
+mod resets;
 mod trial;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -213,7 +213,7 @@ impl Reconciler {
 
     /// Drops what earlier syncs of an HPA have left.
     pub(crate) fn forget(&self, key: &ObjectKey) {
-        self.actor.scales.last_writes.forget(key);
+        self.writes().forget(key);
         self.remembered().remove(key);
         if let Some(keeper) = &self.keeper {
             keeper.forget(key);

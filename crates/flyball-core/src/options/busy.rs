@@ -2,9 +2,10 @@
 //! one.
 
 use super::conditions::{self, PODS_BUSY, duration};
-use super::{Override, Size};
+use super::{InForce, Override, Size};
 use crate::condition::ConditionState;
 use crate::decide::Decision;
+use crate::outcome::Fault;
 use crate::policy::Policy;
 use crate::step::Hold;
 use crate::time::{Instant, Span};
@@ -14,6 +15,8 @@ use crate::time::{Instant, Span};
 pub struct Busy {
     /// `None` if they were not counted.
     pods: Option<i32>,
+    /// How many of `pods` are kept only because their load is unknown.
+    unknown: i32,
     /// With fewer replicas, a busy pod may be removed.
     safe_replicas: i32,
     timeout: Span,
@@ -24,6 +27,7 @@ impl Busy {
     pub const fn new(pods: i32, timeout: Span) -> Self {
         Self {
             pods: Some(pods),
+            unknown: 0,
             safe_replicas: pods,
             timeout,
         }
@@ -33,6 +37,7 @@ impl Busy {
     pub const fn uncounted(timeout: Span) -> Self {
         Self {
             pods: None,
+            unknown: 0,
             safe_replicas: 0,
             timeout,
         }
@@ -45,6 +50,25 @@ impl Busy {
         self.safe_replicas = self.safe_replicas.max(replicas);
         self
     }
+}
+
+/// The same options if the load of so many of the pods that a scale-down waits for is `unknown`.
+pub fn with_unknown_pods(mut options: InForce, unknown: i32) -> InForce {
+    if let Some(busy) = &mut options.busy {
+        busy.unknown = unknown;
+    }
+    options
+}
+
+/// For how long a scale-down has waited for busy pods, if one does.
+pub fn waited_for_busy_pods(decision: &Decision, now: Instant) -> Option<Span> {
+    conditions::age(&decision.status.conditions, PODS_BUSY, now)
+}
+
+/// Whether the message of a condition or an event says that a scale-down waits for pods with an unknown load.
+pub fn mentions_unknown_load(message: &str) -> bool {
+    let count = message.split_once("the load of ");
+    count.is_some_and(|(_, rest)| rest.contains(" is unknown"))
 }
 
 pub(super) fn apply(
@@ -61,6 +85,12 @@ pub(super) fn apply(
 
     let least = busy.safe_replicas.min(size.from).min(policy.replicas_max);
     let Some(pods) = busy.pods.filter(|_| least > size.to) else {
+        // A failed read doesn't show that the scale-down is no longer due, so the time goes on.
+        let mut computations = decision.computations.iter();
+        if size.to == size.from && computations.any(|one| one.fault != Fault::None) {
+            return;
+        }
+
         // A scaling policy can split a scale-down over several syncs. The condition stays during
         // those, so that they don't wait again after the timeout.
         let is_over = conditions::age(conditions, PODS_BUSY, now) >= Some(busy.timeout);
@@ -88,13 +118,31 @@ pub(super) fn apply(
     );
 
     if waited < busy.timeout {
-        let are = if pods == 1 { "pod is" } else { "pods are" };
-        let risk = if least > pods {
-            format!(" and might be removed with fewer than {least} replicas")
-        } else {
-            String::new()
-        };
-        let text = format!("{pods} {are} busy{risk}, and a scale-down waits for at most {wait}");
+        let kept = describe(pods.saturating_sub(busy.unknown), busy.unknown, least);
+        let text = format!("{kept}, and a scale-down waits for at most {wait}");
         size.raise(least, policy, Override::Busy, text);
     }
+}
+
+/// The pods for which a scale-down keeps these `replicas`, in words.
+fn describe(busy: i32, unknown: i32, replicas: i32) -> String {
+    let are_busy = match busy {
+        1 => "1 pod is busy".to_owned(),
+        _ => format!("{busy} pods are busy"),
+    };
+    let are_unknown = match unknown {
+        1 => "the load of 1 pod is unknown".to_owned(),
+        _ => format!("the load of {unknown} pods is unknown"),
+    };
+    let pods = match (busy, unknown) {
+        (_, 0) => are_busy,
+        (0, _) => are_unknown,
+        _ => format!("{are_busy} and {are_unknown}"),
+    };
+
+    if replicas <= busy.saturating_add(unknown) {
+        return pods;
+    }
+    let subject = if unknown == 0 { " and" } else { "; such a pod" };
+    format!("{pods}{subject} might be removed with fewer than {replicas} replicas")
 }

@@ -173,6 +173,19 @@ fn busy_pods_delay_a_scale_down_until_the_timeout() {
     assert_eq!(steps(&mut world), [5, 5, 2, 2]);
 }
 
+#[test]
+fn a_failed_read_does_not_restart_the_wait_for_busy_pods() {
+    let mut world = world(8, Some(2));
+    world.options.busy = Some(Busy::new(5, Span::seconds(120)));
+
+    let sizes = [Some(2), None, Some(2)].map(|asked| {
+        world.answers = vec![answer(asked)];
+        step(&mut world)
+    });
+
+    assert_eq!(sizes, [5, 5, 2]);
+}
+
 /// Scales down by at most `pods` in two minutes, after this window.
 fn slow_down(world: &mut World, pods: i32, window: Span) {
     let mut down = Rules::default_down();

@@ -1,6 +1,7 @@
 //! The settings of what KEDA does beside the autoscaler: when it scales to zero and back, and what it reports while a trigger
 //! fails. They are only read and checked here; the simulator acts on them.
 
+use flyball_api::internal::{KedaPauses, is_true_for_keda};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -138,24 +139,21 @@ impl Operator {
     /// Reads everything but the triggers and the formula.
     pub(super) fn read(object: &Value, remarks: &mut Remarks) -> Self {
         let spec = &object["spec"];
-        let annotation =
-            |name: &str| &object["metadata"]["annotations"][format!("{ANNOTATION_PREFIX}{name}")];
-        // Any text that Go does not read as false counts as true.
-        let is_set = |name: &str| {
-            let written = text(annotation(name)).unwrap_or_default();
-            let is_false = ["0", "f", "F", "false", "False", "FALSE"].contains(&written.as_str());
-            !annotation(name).is_null() && !is_false
+        let annotation = |name: &str| {
+            let value = &object["metadata"]["annotations"][name];
+            (!value.is_null()).then(|| text(value).unwrap_or_default())
         };
+        let forced = annotation(&format!("{ANNOTATION_PREFIX}force-activation"));
 
-        let replicas = text(annotation("paused-replicas")).and_then(|written| {
-            let replicas = written.parse().ok().filter(|count: &i32| *count >= 0);
-            if replicas.is_none() {
-                let field = format!("metadata.annotations.{ANNOTATION_PREFIX}paused-replicas");
-                remarks.unusable(&field, &written, "write a number of pods");
-            }
-            replicas
-        });
-        let is_paused = replicas.is_some() || is_set("paused");
+        let pauses = KedaPauses::read(annotation);
+        if let Some(Err(written)) = &pauses.replicas
+            && !written.is_empty()
+        {
+            let field = format!("metadata.annotations.{ANNOTATION_PREFIX}paused-replicas");
+            remarks.unusable(&field, written, "write a number of pods");
+        }
+        let replicas = pauses.replicas.and_then(Result::ok);
+        let is_paused = replicas.is_some() || pauses.all;
 
         let mut count = |name: &str| count(spec, name, remarks);
         Self {
@@ -165,9 +163,9 @@ impl Operator {
             cooldown: count("cooldownPeriod").unwrap_or(300),
             initial_cooldown: count("initialCooldownPeriod").unwrap_or(0),
             pause: is_paused.then_some(Pause { replicas }),
-            is_scale_out_paused: is_set("paused-scale-out"),
-            is_scale_in_paused: is_set("paused-scale-in"),
-            is_forced: is_set("force-activation"),
+            is_scale_out_paused: pauses.scale_out,
+            is_scale_in_paused: pauses.scale_in,
+            is_forced: forced.as_deref().is_some_and(is_true_for_keda),
             fallback: Fallback::deserialize(&spec["fallback"])
                 .ok()
                 .filter(|_| !has_fractional_target(spec)),

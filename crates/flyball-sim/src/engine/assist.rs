@@ -9,7 +9,9 @@ use std::collections::BTreeMap;
 
 use flyball_api::options::Options;
 use flyball_bridge::assist::{Limit, Way};
-use flyball_bridge::internal::{Restraint, ScaleWrite, Writer, assisted_period, due_scale_up};
+use flyball_bridge::internal::{
+    ScaleUpSeries, ScaleWrite, WriteKind, WriteRecord, Writer, assisted_period, due_scale_up,
+};
 use flyball_core::behavior::rate::Rate;
 use flyball_core::history::store_event;
 use flyball_core::outcome::{Action, Outcome};
@@ -34,7 +36,8 @@ pub(crate) enum Turn {
 /// The state of assist mode for one autoscaler.
 pub(crate) struct Assist {
     way: Way,
-    restraint: Restraint,
+    series: ScaleUpSeries,
+    writes: WriteRecord,
     /// The scale-ups of both controllers. The autoscaler's history lacks Flyball's writes.
     history: History,
     built_in: Second,
@@ -66,7 +69,8 @@ impl Assist {
 
         Some(Self {
             way: if is_managed { Way::Wake } else { way },
-            restraint: Restraint::default(),
+            series: ScaleUpSeries::default(),
+            writes: WriteRecord::default(),
             history: History::default(),
             built_in,
             period,
@@ -96,10 +100,10 @@ impl Assist {
         let best = outcome.recommendation.as_ref();
         let built_in = Span::seconds(self.built_in.into());
         let due = best
-            .filter(|_| grows(outcome) && !is_periodic && self.restraint.pause(now).is_none())
+            .filter(|_| grows(outcome) && !is_periodic && self.writes.backoff(now).is_none())
             .and_then(|best| due_scale_up(from, outcome.status.desired, best));
         let would_compound =
-            best.is_some_and(|best| self.restraint.would_compound(best, built_in, now));
+            best.is_some_and(|best| self.series.would_compound(best, built_in, now));
         if due.is_some() && would_compound {
             return Turn::Look;
         }
@@ -108,8 +112,7 @@ impl Assist {
             && let Some(to) = due.map(|due| due.min(self.up_limit(from, policy, now)))
             && to > from
         {
-            self.restraint
-                .scaled_early(ScaleWrite { from, to, at: now }, built_in);
+            self.scaled_early(from, to, now);
             self.count_scale_up(to - from, policy, now);
             return Turn::Write(to);
         }
@@ -122,8 +125,7 @@ impl Assist {
 
         self.observe_sync(outcome, policy, now);
         if let Some(to) = due {
-            self.restraint
-                .scaled_early(ScaleWrite { from, to, at: now }, built_in);
+            self.scaled_early(from, to, now);
         }
         Turn::Sync
     }
@@ -153,13 +155,21 @@ impl Assist {
         let to = outcome.status.desired;
 
         if grows(outcome) {
-            self.restraint.grown(now);
+            self.series.grown(now);
             self.count_scale_up(to - outcome.status.current, policy, now);
-        } else if outcome.action == Action::ScaleDown && self.restraint.is_reversed(to, policy, now)
-        {
-            self.restraint
-                .reversed_by(Writer::BuiltIn, to, self.way, policy, now);
+        } else if outcome.action == Action::ScaleDown {
+            self.writes.saw(to, Writer::BuiltIn, policy, now);
         }
+    }
+
+    fn scaled_early(&mut self, from: i32, to: i32, at: Instant) {
+        let kind = WriteKind::EarlyScaleUp {
+            way: self.way,
+            built_in: Span::seconds(self.built_in.into()),
+        };
+
+        self.series.grown(at);
+        self.writes.wrote(ScaleWrite { from, to, at, kind });
     }
 
     fn count_scale_up(&mut self, added: i32, policy: &Policy, now: Instant) {

@@ -160,11 +160,11 @@ impl<'w> Scaler<'w> {
             match &mut self.options {
                 None => decide_with(decider, voice, policy, &snapshot, history),
                 Some(options) => {
-                    let busy_pods = self
+                    let protected_pods = self
                         .idle
                         .as_ref()
-                        .and_then(|idle| idle.busy_pods(fleets, now));
-                    options.decide(decider, voice, &snapshot, history, busy_pods)
+                        .and_then(|idle| idle.protected_pods(fleets, now));
+                    options.decide(decider, voice, &snapshot, history, protected_pods)
                 }
             }
         };

@@ -1,7 +1,7 @@
 //! The objects of a day, their versions, and the watches that follow them.
 
 use flyball_testkit::{Changes, Dice};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::demand::Demand;
 use super::rules::Rules;
@@ -166,7 +166,17 @@ impl Cluster {
     pub(super) fn scale(&mut self, replicas: usize) -> Vec<usize> {
         self.scale_version += 1;
         self.workload.scale(replicas, self.now_ms);
+
+        let deployment = self.deployment(self.changes.next_version());
+        self.changes.publish("deployments", "MODIFIED", deployment);
         self.store_workload()
+    }
+
+    /// The replica count with its field manager.
+    pub(super) fn deployment(&self, version: usize) -> Value {
+        let entry = json!({"manager": self.manager, "fieldsV1": {"f:spec": {"f:replicas": {}}}});
+        let metadata = json!({"resourceVersion": version.to_string(), "managedFields": [entry]});
+        json!({"metadata": metadata, "spec": {"replicas": self.workload.replicas}})
     }
 
     pub(super) fn start_pods(&mut self) {

@@ -228,14 +228,10 @@ impl Cluster {
 
         match request.segments()[..] {
             _ if self.has_none(request) => Reply::list(self.changes.version(), [""; 0]),
-            [.., "deployments"] => {
-                let entry =
-                    json!({"manager": self.manager, "fieldsV1": {"f:spec": {"f:replicas": {}}}});
-                Reply::list(
-                    self.scale_version,
-                    [json!({"metadata": {"managedFields": [entry]}})],
-                )
-            }
+            [.., "deployments"] => Reply::list(
+                self.changes.version(),
+                [self.deployment(self.changes.version())],
+            ),
             ["external.metrics.k8s.io", ..] => {
                 Reply::ok(json!({"items": [{"value": self.load.to_string()}]}))
             }

@@ -69,7 +69,7 @@ impl Reporter {
                 "its reads would hide the lag of a Kafka trigger with excludePersistentLag; set useCachedMetrics on that trigger",
             ),
             Obstacle::Undone(pause) => not_managed(&format!(
-                "a tool resets its writes, so it makes none for {} minutes; remove spec.replicas from the workload's manifest",
+                "a tool resets its writes, so it makes none for {} minutes; follow the advice in the event ScaleUndone",
                 pause.whole_seconds() / 60
             )),
             Obstacle::BuiltInFails(why) => {

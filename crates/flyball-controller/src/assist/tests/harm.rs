@@ -4,24 +4,27 @@ use super::*;
 use crate::config::Mode;
 
 impl World {
-    pub(super) fn set_manager(&self, manager: Option<&str>) {
+    pub(super) fn set_manager(&self, manager: Option<&str>, replicas: i32) -> Value {
         let entries = json!([
             {"manager": manager, "fieldsV1": {"f:spec": {"f:replicas": {}}}},
             {"manager": "other", "fieldsV1": {"f:status": {"f:replicas": {}}}},
         ]);
-        let list = json!({"items": [{"metadata": {"managedFields": entries}}]});
-        self.server
-            .serve("GET /apis/apps/v1/namespaces/shop/deployments", list);
+        let workload = json!({"metadata": {"resourceVersion": "20", "managedFields": entries}, "spec": {"replicas": replicas}});
+        let list = json!({"metadata": {"resourceVersion": "20"}, "items": [workload]});
+
+        self.server.serve(&format!("GET {DEPLOYMENTS}"), list);
+        workload
     }
 
     /// Lets Flyball scale from 2 to 4. After `seconds`, `manager` sets `replicas`.
     pub(super) async fn reverse(&self, manager: Option<&str>, seconds: u64, replicas: i32) {
         self.set(2, 40);
+        self.set_manager(Some("flyball"), 4);
         assert_eq!(self.count("PUT", 3).await, 1);
         self.set(4, 40);
         self.count("PUT", seconds).await;
 
-        self.set_manager(manager);
+        self.set_manager(manager, replicas);
         self.set(replicas, 20);
         self.count("PUT", 6).await;
     }

@@ -2,6 +2,7 @@
 
 use flyball_api::internal::MANAGE_SCALE_DOWN;
 use flyball_api::options::names::{FALLBACK_AFTER, FALLBACK_REPLICAS, PAUSED, SCHEDULE};
+use flyball_api::time::Time;
 
 use super::*;
 
@@ -18,6 +19,13 @@ fn disabled() -> Value {
         .as_array_mut()
         .unwrap()
         .push(limited);
+    hpa
+}
+
+fn with_slow_scale_up() -> Value {
+    let mut hpa = disabled();
+    hpa["spec"]["behavior"]["scaleUp"] =
+        json!({"policies": [{"type": "Pods", "value": 1, "periodSeconds": 300}]});
     hpa
 }
 
@@ -158,10 +166,7 @@ async fn it_waits_until_the_built_in_controller_would_scale_down_too() {
 
 #[tokio::test(start_paused = true)]
 async fn within_the_period_of_a_scale_up_policy_it_gives_back_what_it_has_removed() {
-    let mut strict = disabled();
-    strict["spec"]["behavior"]["scaleUp"] =
-        json!({"policies": [{"type": "Pods", "value": 1, "periodSeconds": 300}]});
-    let world = World::managed(strict, &[]).await;
+    let world = World::managed(with_slow_scale_up(), &[]).await;
     world.scale_down().await;
 
     world.set(2, 200);
@@ -177,7 +182,7 @@ async fn it_stops_writing_if_argo_cd_resets_a_scale_down() {
         let world = World::managed(disabled(), &[]).await;
         world.scale_down().await;
 
-        world.set_manager(Some("argocd-controller"));
+        world.set_manager(Some("argocd-controller"), in_git);
         world.set(in_git, 20);
         world.annotate(&[(SCHEDULE, NINE_FOR_AN_HOUR)]);
 
@@ -283,7 +288,7 @@ async fn a_metric_that_it_must_not_read_is_reported() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn before_1_37_it_writes_a_scale_up_and_holding_back_does_not_stop_scale_down() {
+async fn before_1_37_it_writes_a_scale_up_and_a_reset_of_that_also_stops_scale_downs() {
     for (manager, again) in [("kube-controller-manager", Some(4)), ("helm", None)] {
         let mut older = disabled();
         older["status"]["observedGeneration"].take();
@@ -295,6 +300,84 @@ async fn before_1_37_it_writes_a_scale_up_and_holding_back_does_not_stop_scale_d
         assert_eq!(world.written(6).await, again, "{manager}");
 
         world.set(4, 10);
-        assert_eq!(world.written(70).await, Some(1), "{manager}");
+        assert_eq!(world.written(70).await, again.and(Some(1)), "{manager}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn it_gives_back_the_pods_of_several_steps() {
+    let world = World::managed(with_slow_scale_up(), &[]).await;
+    world.scale_down().await;
+    world.set(2, 10);
+    assert_eq!(world.written(61).await, Some(1));
+
+    world.set(1, 200);
+
+    assert_eq!(world.written(3).await, Some(6));
+}
+
+#[tokio::test(start_paused = true)]
+async fn it_gives_back_what_an_earlier_process_has_stored() {
+    let world = World::with_setup(managing(), with_slow_scale_up()).await;
+    let stored = json!({"autoscaling.flyball.dev/scale-changes-v1": r#"[{"added":-5,"unixMs":946684700000}]"#});
+    let request = "GET /api/v1/namespaces/shop/events/flyball-changes-";
+    world
+        .server
+        .serve(request, json!({"metadata": {"annotations": stored}}));
+
+    world.annotate(&[]);
+    world.set(2, 200);
+
+    assert_eq!(world.written(6).await, Some(7));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_watch_shows_a_reset_that_the_built_in_controller_has_overwritten() {
+    let world = World::managed(disabled(), &[]).await;
+    world.set_manager(Some("flyball"), 2);
+    world.scale_down().await;
+    world.set(2, 20);
+    world.written(1).await;
+
+    for (manager, replicas) in [("argocd-controller", 1), ("kube-controller-manager", 2)] {
+        let workload = world.set_manager(Some(manager), replicas);
+        world.server.send(DEPLOYMENTS, "MODIFIED", &workload);
+    }
+
+    world
+        .assert_reports("argocd-controller has undone", 3)
+        .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn without_a_watch_the_status_tells_a_reset_from_a_scale_up() {
+    for (found, replicas, is_reset) in [(1, 2, true), (2, 6, false)] {
+        let world = World::managed(disabled(), &[]).await;
+        world.scale_down().await;
+
+        let mut scaled = disabled();
+        scaled["status"]["currentReplicas"] = found.into();
+        scaled["status"]["desiredReplicas"] = replicas.into();
+        scaled["status"]["lastScaleTime"] = json!(Time::from_millis(world.clock.now_ms()));
+        world.server.send(HPAS, "MODIFIED", &scaled);
+        world.set(replicas, 10 * replicas);
+        world.count("PUT", 6).await;
+
+        assert_eq!(
+            world.sent("/reason").contains(&json!("ScaleUndone")),
+            is_reset
+        );
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_window_goes_on_if_the_metrics_were_read_before_the_handover() {
+    let world = World::with_setup(managing(), disabled()).await;
+    world.set(6, 20);
+    world.written(40).await;
+
+    world.annotate(&[]);
+
+    assert_eq!(world.written(19).await, None);
+    assert_eq!(world.written(7).await, Some(2));
 }

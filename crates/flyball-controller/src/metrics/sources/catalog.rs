@@ -157,6 +157,8 @@ impl Entry {
 pub(super) struct Offer {
     pub(super) entry: Arc<Entry>,
     index: usize,
+    /// If set, only results from this time on count, instead of all that are kept.
+    pub(super) since_ms: Option<UnixMs>,
 }
 
 impl Offer {
@@ -174,7 +176,8 @@ impl Offer {
             return Err(self.unavailable(trouble));
         }
 
-        let reading = self.entry.reading(self.index, now_ms);
+        let since_ms = self.since_ms.unwrap_or_else(|| self.entry.since_ms(now_ms));
+        let reading = Reading::new(&self.entry.source, self.index, since_ms);
         read(&lock(&self.entry.findings), reading).map_err(|why| self.unavailable(&why))
     }
 
@@ -220,6 +223,7 @@ impl Catalog {
             Some(Offer {
                 index: request.position(&entry.source)?,
                 entry: entry.clone(),
+                since_ms: None,
             })
         };
         let mut offers: Vec<_> = entries.filter_map(offer).collect();

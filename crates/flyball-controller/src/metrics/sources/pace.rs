@@ -14,6 +14,8 @@ use super::lock;
 const FRESH_MS: i64 = 300;
 /// Readers wait for a round until it is this old. Pods that are slower count with their last value.
 const WAIT_MS: i64 = 250;
+/// A scale-down waits longer, because a pod without a fresh value delays it.
+const REFRESH_WAIT_MS: i64 = 2000;
 /// **Bound:** one early round in this many periods, however many readers there are.
 const EARLY_EVERY: i64 = 4;
 
@@ -28,6 +30,8 @@ struct Pace {
     rounds: u64,
     /// The requests of the last round that have not ended.
     pending: usize,
+    /// Whether a scale-down waits for the next round.
+    is_forced: bool,
 }
 
 impl Pace {
@@ -47,10 +51,18 @@ impl Pace {
         Some((self.rounds + 1, now_ms + WAIT_MS))
     }
 
+    /// Makes the next round due, and returns its number.
+    fn force(&mut self, now_ms: UnixMs) -> u64 {
+        self.due_ms = self.due_ms.min(now_ms);
+        self.is_forced = true;
+        self.rounds + 1
+    }
+
     const fn begin(&mut self, now_ms: UnixMs, requests: usize) -> u64 {
         self.begun_ms = now_ms;
         self.due_ms = now_ms + self.period_ms;
         self.pending = requests;
+        self.is_forced = false;
         self.rounds += 1;
         self.rounds
     }
@@ -77,6 +89,7 @@ impl Pacer {
             early_ms: UnixMs::MIN,
             rounds: 0,
             pending: 0,
+            is_forced: false,
         };
         Self {
             pace: Mutex::new(pace),
@@ -89,19 +102,39 @@ impl Pacer {
     pub(super) fn ask<'a>(&'a self, clock: &'a Clock) -> Option<impl Future<Output = ()> + 'a> {
         let (round, until_ms) = lock(&self.pace).ask(clock.now_ms())?;
         self.moved.notify_one();
-        Some(async move {
-            loop {
-                let ended = self.ended.notified();
-                if lock(&self.pace).has_ended(round) {
-                    return;
-                }
-                tokio::select! {
-                    biased;
-                    () = ended => {}
-                    () = clock.sleep_until(until_ms) => return,
-                }
+        Some(self.wait_for(round, until_ms, clock))
+    }
+
+    /// Begins a round at once, in which no pod rests, and waits for it. Only a scale-down may cause so much work.
+    pub(super) async fn refresh(&self, clock: &Clock) {
+        // A pod with a request in progress would be left out of the new round.
+        let last = *lock(&self.pace);
+        self.wait_for(last.rounds, last.begun_ms + REFRESH_WAIT_MS, clock)
+            .await;
+
+        let now_ms = clock.now_ms();
+        let round = lock(&self.pace).force(now_ms);
+        self.moved.notify_one();
+        self.wait_for(round, now_ms + REFRESH_WAIT_MS, clock).await;
+    }
+
+    /// Whether [`Self::refresh`] has asked for the next round.
+    pub(super) fn is_forced(&self) -> bool {
+        lock(&self.pace).is_forced
+    }
+
+    async fn wait_for(&self, round: u64, until_ms: UnixMs, clock: &Clock) {
+        loop {
+            let ended = self.ended.notified();
+            if lock(&self.pace).has_ended(round) {
+                return;
             }
-        })
+            tokio::select! {
+                biased;
+                () = ended => {}
+                () = clock.sleep_until(until_ms) => return,
+            }
+        }
     }
 
     /// Waits until the next round is due.

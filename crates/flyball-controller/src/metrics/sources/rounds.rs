@@ -98,7 +98,11 @@ fn select(
         found.begin_round(running, &entry.source, entry.since_ms(now_ms), now_ms);
 
         // The next response must arrive while the last value is still kept.
-        let rest_max_ms = shared.settings.keep.as_millis() as i64 / 2;
+        let rest_max_ms = if entry.pacer.is_forced() {
+            0
+        } else {
+            shared.settings.keep.as_millis() as i64 / 2
+        };
         let resting = due.extract_if(.., |((name, _), ..)| !found.is_due(name, rest_max_ms));
         links.extend(resting.map(|(pod, link, _)| (pod, Some(link))));
     }

@@ -105,7 +105,7 @@ async fn the_marks_get_a_head_start() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn if_the_load_is_unknown_all_pods_are_busy_until_the_timeout() {
+async fn if_the_load_is_unknown_all_pods_stay_until_the_timeout() {
     let options = [
         ("scale-down-metric", "jobs"),
         ("busy-above", "0"),
@@ -138,7 +138,6 @@ async fn a_failure_to_mark_is_a_warning_and_the_size_is_written() {
             "idlePodsFirst.enabled",
         ),
         (None, Answer::Silent, "not all marked within 10 s"),
-        (Some("jobs"), Answer::Silent, "their load is unknown"),
     ] {
         let server = cluster(metric);
         server.first(&request, [answer]);
@@ -209,5 +208,38 @@ async fn marks_of_an_earlier_leader_are_removed_without_an_autoscaler_but_not_th
         let world = start(server).await;
         world.pass(300 * SECOND).await;
         assert_eq!(world.annotations(), removals);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn without_busy_above_an_unknown_load_only_causes_warnings() {
+    let report = start(cluster(Some("jobs")))
+        .await
+        .pass(SECOND)
+        .await
+        .remove(0);
+
+    assert_eq!(
+        reasons(&report),
+        [
+            "FailedGetPodLoad",
+            "FailedMarkIdlePods",
+            "SuccessfulRescale"
+        ]
+    );
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_pod_that_takes_a_job_after_its_mark_stays() {
+    for (percent, writes) in [(1, vec!["web-2", "scale"]), (50, vec!["web-2"])] {
+        let world = start(cluster_with(&[("busy-above", "20m")])).await;
+        world.pass(Duration::from_millis(400)).await;
+
+        world
+            .server
+            .serve(&format!("GET {METRICS}"), usage(percent));
+        world.pass(SECOND).await;
+
+        assert_eq!(world.writes(), writes);
     }
 }

@@ -8,10 +8,9 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use flyball_api::options::BusyPods;
-use flyball_bridge::idle::is_busy;
+use flyball_bridge::internal::PodLoad;
 
-use super::pods::{Cost, Pod};
+use super::pods::{COST, Cost, Pod};
 use super::sets::Set;
 
 /// Loads that differ by at most this share are nearly equal.
@@ -36,13 +35,7 @@ pub(super) enum Obstacle<'p> {
 
 impl<'p> Choice<'p> {
     /// The choice among the active pods of a workload that is scaled down `from` one replica count `to` another.
-    pub(super) fn new(
-        pods: &'p [Pod],
-        load: impl Fn(&Pod) -> Option<i64>,
-        busy: Option<BusyPods>,
-        from: i32,
-        to: i32,
-    ) -> Self {
+    pub(super) fn new(pods: &'p [Pod], load: impl Fn(&Pod) -> PodLoad, from: i32, to: i32) -> Self {
         let mut choice = Self::default();
         for set in Set::all(pods, from).into_iter().filter(|_| to > 0) {
             if set.kind == "StatefulSet" {
@@ -53,7 +46,7 @@ impl<'p> Choice<'p> {
             let (ready, unready): (Vec<_>, Vec<_>) =
                 set.pods.iter().copied().partition(|pod| pod.is_ready);
             let going = set.loss_at(to).saturating_sub(unready.len());
-            let own = Self::among(&ready, &load, busy, going.min(ready.len()));
+            let own = Self::among(&ready, &load, going.min(ready.len()));
             choice.costs.extend(own.costs);
             choice.obstacle = choice.obstacle.or(own.obstacle);
         }
@@ -66,39 +59,33 @@ impl<'p> Choice<'p> {
         choice
     }
 
-    fn among(
-        ready: &[&'p Pod],
-        load: &impl Fn(&Pod) -> Option<i64>,
-        busy: Option<BusyPods>,
-        going: usize,
-    ) -> Self {
+    fn among(ready: &[&'p Pod], load: &impl Fn(&Pod) -> PodLoad, going: usize) -> Self {
         let is_foreign = |pod: &Pod| matches!(pod.cost, Cost::Foreign(_));
         let mut forced = ready.to_vec();
         forced.retain(|pod| is_foreign(pod) && pod.cost.value() < 0);
         forced.sort_by_key(|pod| pod.cost.value());
         forced.truncate(going);
 
-        // A pod without a metric is not idle. Of equal pods, those that are marked already need no write.
-        let mut measured = ready.to_vec();
-        measured.retain(|pod| load(pod).is_some());
-        measured.sort_by_key(|pod| (load(pod), pod.cost.value()));
-        let free: Vec<_> = measured
+        // Of equal pods, those that are marked already need no write.
+        let mut by_load = ready.to_vec();
+        by_load.sort_by_key(|pod| (load(pod), pod.cost.value()));
+        let free: Vec<_> = by_load
             .iter()
             .copied()
             .filter(|pod| !is_foreign(pod))
             .collect();
         let count = free.len().min(going - forced.len());
 
-        let rank = |pod: &&Pod| load(pod).unwrap_or(i64::MAX);
+        let rank = |pod: &&Pod| load(pod);
         let mut real: Vec<_> = forced.iter().chain(&free[..count]).map(rank).collect();
         real.sort_unstable();
-        real.resize(going, i64::MAX);
-        let best = &measured[..going.min(measured.len())];
+        real.resize(going, PodLoad::Busy(i64::MAX));
+        let best = &by_load[..going.min(by_load.len())];
         let is_worse = best.iter().zip(real).any(|(pod, real)| rank(pod) < real);
         let culprit = forced.iter().chain(best).find(|pod| is_foreign(pod));
         let culprit = culprit.filter(|_| is_worse);
 
-        let is_alike = |least: &Pod, other: &Pod| is_nearly_equal(rank(&least), rank(&other), busy);
+        let is_alike = |least: &Pod, other: &Pod| is_nearly_equal(load(least), load(other));
         let chosen: Vec<_> = crowded_first(free, ready, is_alike).take(count).collect();
 
         Self {
@@ -109,10 +96,15 @@ impl<'p> Choice<'p> {
 }
 
 /// A busy pod is never like an idle one, however close their loads are.
-fn is_nearly_equal(lower: i64, higher: i64, busy: Option<BusyPods>) -> bool {
-    higher.saturating_sub(lower)
-        <= lower.saturating_abs().saturating_mul(NEARLY_EQUAL_PERCENT) / 100
-        && busy.is_none_or(|busy| is_busy(busy, Some(lower)) == is_busy(busy, Some(higher)))
+fn is_nearly_equal(lower: PodLoad, higher: PodLoad) -> bool {
+    match (lower, higher) {
+        (PodLoad::Idle(lower), PodLoad::Idle(higher))
+        | (PodLoad::Busy(lower), PodLoad::Busy(higher)) => {
+            higher.saturating_sub(lower)
+                <= lower.saturating_abs().saturating_mul(NEARLY_EQUAL_PERCENT) / 100
+        }
+        _ => lower == higher,
+    }
 }
 
 /// The order in which pods should go. Of the pods that are like the least loaded one, the next is on the node that has the most
@@ -164,7 +156,8 @@ impl fmt::Display for Obstacle<'_> {
             ),
             Self::ForeignCosts(pod) => write!(
                 f,
-                "a user or another controller has set the deletion cost of pods such as {pod}, so Flyball leaves it alone"
+                "a user or another controller has set the deletion cost of pods such as {pod}, so Flyball leaves it alone; \
+                 remove the annotation {COST} from the pods and their template"
             ),
         }
     }
@@ -205,7 +198,12 @@ pub(super) mod tests {
     fn chosen(text: &str, size: i32) -> String {
         let (pods, loads): (Vec<_>, Vec<_>) = pods(text).into_iter().unzip();
         let load = |pod: &Pod| loads[pods.iter().position(|one| one.name == pod.name)?];
-        let choice = Choice::new(&pods, load, None, pods.len() as i32, size);
+        let choice = Choice::new(
+            &pods,
+            |pod| PodLoad::of_fresh(load(pod), None),
+            pods.len() as i32,
+            size,
+        );
         let costs = choice.costs.iter().map(|(pod, cost)| match cost {
             Some(cost) => format!("{}={cost}", pod.name),
             None => format!("{}=none", pod.name),
@@ -216,16 +214,25 @@ pub(super) mod tests {
 
     #[test]
     fn loads_on_both_sides_of_busy_above_are_not_nearly_equal() {
-        let hpa = serde_json::json!({"metadata": {"annotations": {
-            "autoscaling.flyball.dev/scale-down-order": "least-loaded",
-            "autoscaling.flyball.dev/scale-down-metric": "jobs",
-            "autoscaling.flyball.dev/busy-above": "100m",
-        }}});
-        let options = flyball_api::options::Annotated::of(&serde_json::from_value(hpa).unwrap());
-        let busy = options.least_loaded.unwrap().busy;
+        assert!(is_nearly_equal(PodLoad::Idle(98), PodLoad::Idle(100)));
+        assert!(!is_nearly_equal(PodLoad::Idle(100), PodLoad::Busy(102)));
+    }
 
-        assert!(is_nearly_equal(98, 100, busy));
-        assert!(!is_nearly_equal(100, 102, busy));
+    #[test]
+    fn unknown_pods_go_between_idle_and_busy_ones_unless_they_have_been_unknown_for_long() {
+        let (pods, _): (Vec<_>, Vec<_>) =
+            pods("busy:? unknown:? idle:? hung:?").into_iter().unzip();
+        let load = |pod: &Pod| match pod.name.as_str() {
+            "busy" => PodLoad::Busy(1),
+            "idle" => PodLoad::Idle(0),
+            "hung" => PodLoad::LongUnknown,
+            _ => PodLoad::Unknown,
+        };
+
+        let choice = Choice::new(&pods, load, 4, 1);
+
+        let order: Vec<_> = choice.costs.iter().map(|(pod, _)| &pod.name).collect();
+        assert_eq!(order, ["hung", "idle", "unknown"]);
     }
 
     #[test]
@@ -267,7 +274,7 @@ pub(super) mod tests {
     #[test]
     fn a_pod_without_a_metric_is_not_idle() {
         assert_eq!(chosen("a:? b:7 c:8", 2), "b=-2");
-        assert_eq!(chosen("a:? b:? c:8", 1), "c=-2");
+        assert_eq!(chosen("a:? b:? c:8", 1), "c=-2 a=-1");
     }
 
     #[test]

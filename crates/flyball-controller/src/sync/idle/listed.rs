@@ -1,8 +1,5 @@
 //! The pods of a target as the API server has them now, and what they say about its busy pods.
 
-use flyball_api::options::BusyPods;
-use flyball_bridge::idle::is_busy;
-
 use super::Loads;
 use super::pods::{Cost, Pod};
 use super::sets::Set;
@@ -15,19 +12,15 @@ pub(crate) struct ListedPods {
 }
 
 impl ListedPods {
-    pub(crate) fn has_failed(&self) -> bool {
-        self.pods.is_err()
-    }
-
     /// The smallest replica count that is sure to keep the busy pods, with the deletion costs that the pods have.
-    pub(crate) fn safe_replicas(&self, loads: &Loads, busy: BusyPods) -> i32 {
-        let is_busy = |pod: &Pod| is_busy(busy, loads.of(&pod.name));
+    pub(crate) fn safe_replicas(&self, loads: &Loads) -> i32 {
+        let is_busy = |pod: &Pod| loads.of(&pod.name).is_protected();
         self.safe_with(is_busy, |pod| pod.cost.value())
     }
 
     /// Like [`Self::safe_replicas`], assuming that the idle pods get their marks.
-    pub(crate) fn safe_replicas_with_marks(&self, loads: &Loads, busy: BusyPods) -> i32 {
-        let is_busy = |pod: &Pod| is_busy(busy, loads.of(&pod.name));
+    pub(crate) fn safe_replicas_with_marks(&self, loads: &Loads) -> i32 {
+        let is_busy = |pod: &Pod| loads.of(&pod.name).is_protected();
         self.safe_with(is_busy, |pod| match pod.cost {
             Cost::Foreign(cost) => cost,
             _ if is_busy(pod) => 0,

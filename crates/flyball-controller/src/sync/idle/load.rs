@@ -1,118 +1,259 @@
-//! Reads the load of each pod of a target. Only a sync that would scale down does that.
+//! Reads the load of each pod of a target.
 
-use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, MetricSpec};
-use flyball_api::options::BusyPods;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::options::{BusyPods, LeastLoaded};
 use flyball_api::selector::{LabelSelector, Selector};
-use flyball_bridge::idle::{busy_pods, load_metric};
+use flyball_bridge::idle::load_metric;
+use flyball_bridge::internal::{PodLoad, ProtectedPods};
+use flyball_core::pod::Sample;
+use flyball_core::time::{Instant, Span};
+use flyball_series::internal::{Request, Subject};
 
+use super::Marker;
+use super::memory::LoadMemory;
 use super::pods::is_active_in;
-use crate::events::event::{Event, EventType};
+use crate::events::event::Event;
+use crate::events::sink::EventRecorder;
 use crate::metrics::apis::{Query, Samples};
+use crate::metrics::sources::{Freshness, LoadValues};
 use crate::schedule::lanes::{self, Backend, MetricsApi};
+use crate::sync::act::regarding;
 use crate::sync::gather::Gatherer;
+
+/// A metrics API can't be made to measure again. Its values are fresh up to this age, which is twice the usual longest resolution.
+const FRESH_FROM_API: Span = Span::seconds(120);
+/// The time between two surveys, unless `busy-timeout` is very short. A MetricSource keeps a value a little longer.
+const SURVEY_EVERY: Duration = Duration::from_secs(30);
+/// A new pod can take this long to get its first value, so a survey warns no sooner.
+const FIRST_VALUE_MAX: Duration = Duration::from_mins(2);
+
+/// Everything that a read of the loads needs.
+pub(crate) struct LoadReader {
+    pub(crate) marker: Marker,
+    pub(crate) gatherer: Gatherer,
+    pub(crate) hpa: Arc<HorizontalPodAutoscaler>,
+    pub(crate) selector: Selector,
+    pub(crate) order: LeastLoaded,
+}
 
 /// The load of the pods of one target.
 #[derive(Debug)]
 pub(crate) struct Loads {
-    selector: Selector,
-    samples: Result<Samples, String>,
+    values: LoadValues,
+    busy: Option<BusyPods>,
+    /// Other pods go first whatever their load.
+    ready: Vec<Arc<str>>,
+    long_unknown: BTreeSet<Arc<str>>,
 }
 
 impl Loads {
-    pub(crate) async fn read(
-        gatherer: &Gatherer,
-        hpa: &HorizontalPodAutoscaler,
-        selector: Selector,
-        name: Option<&str>,
-    ) -> Self {
-        let metric = load_metric(&hpa.spec, name);
-        let samples = samples(gatherer, &hpa.metadata.namespace, &selector, &metric).await;
-        Self { selector, samples }
+    pub(super) fn of(&self, pod: &str) -> PodLoad {
+        if self.long_unknown.contains(pod) {
+            return PodLoad::LongUnknown;
+        }
+
+        let last = self.values.last.get(pod).copied();
+        match last {
+            Some(old) if !self.values.fresh.contains(pod) => PodLoad::of_old(old, self.busy),
+            _ => PodLoad::of_fresh(last, self.busy),
+        }
     }
 
-    /// The number of busy pods. If the load can't be read, all ready pods are.
-    pub(crate) fn busy(
-        &self,
-        gatherer: &Gatherer,
-        hpa: &HorizontalPodAutoscaler,
-        busy: BusyPods,
-    ) -> i32 {
-        let index = gatherer.pods.lock();
-        let is_active = is_active_in(hpa);
-        let pods = index.select(&hpa.metadata.namespace, &self.selector);
-        let ready = pods.filter(|pod| is_active(pod) && pod.facts.is_running_and_ready());
-        busy_pods(busy, ready.map(|pod| self.of(&pod.facts.name)))
+    /// The pods that a scale-down waits for; `None` without `busy-above`.
+    pub(super) fn protected(&self) -> Option<ProtectedPods> {
+        self.busy?;
+        Some(ProtectedPods::count(self.of_ready_pods()))
     }
 
-    /// The load of a pod in thousandths, if it is known.
-    pub(super) fn of(&self, pod: &str) -> Option<i64> {
-        Some(self.samples.as_ref().ok()?.get(pod)?.value)
+    /// Why the pods can't be put in any order, if none has a value.
+    pub(super) fn failure(&self) -> Option<&str> {
+        self.values.last.is_empty().then_some(&self.values.cause)
     }
 
-    /// The warning that goes with [`Self::busy`] if the load can't be read.
-    pub(crate) fn warning(&self) -> Option<Event> {
-        Some(Event {
-            event_type: EventType::Warning,
-            reason: "FailedGetPodLoad".to_owned(),
-            message: format!(
-                "all ready pods count as busy, because {}",
-                self.samples().err()?
-            ),
-        })
+    /// The warning if the load of a pod is unknown.
+    pub(super) fn warning(&self) -> Option<Event> {
+        let unknown = self
+            .of_ready_pods()
+            .filter(|load| load.is_unknown())
+            .count();
+        let example = self.ready.iter().find(|pod| self.of(pod).is_unknown())?;
+        let ready = self.ready.len();
+        let cause = &self.values.cause;
+
+        let mut message = format!("the load of {unknown} of {ready} pods is unknown: {cause}");
+        if unknown < ready && !cause.contains(&**example) {
+            message = format!("{message}; check the pod {example}");
+        }
+        Some(Event::warning("FailedGetPodLoad", message))
     }
 
-    pub(super) fn selector(&self) -> &Selector {
-        &self.selector
-    }
-
-    pub(super) fn samples(&self) -> Result<&Samples, String> {
-        let samples = self.samples.as_ref();
-        samples.map_err(|why| format!("their load is unknown: {why}"))
+    fn of_ready_pods(&self) -> impl Iterator<Item = PodLoad> {
+        self.ready.iter().map(|pod| self.of(pod))
     }
 }
 
-/// The values of a metric of the type Pods, Resource or ContainerResource.
-async fn samples(
-    gatherer: &Gatherer,
-    namespace: &str,
-    pods: &Selector,
-    metric: &MetricSpec,
-) -> Result<Samples, String> {
-    let lowered = flyball_bridge::lower::metric(metric);
-    let resource = lowered.resource();
-    let custom = metric.pods.as_ref().filter(|_| resource.is_none());
-    let (name, series) = match custom {
-        Some(custom) => (&*custom.metric.name, custom.metric.selector.as_ref()),
-        None => (resource.map_or("", AsRef::as_ref), None),
-    };
-    let series = series.map_or_else(
-        || Ok(Selector::everything()),
-        |own| LabelSelector::compile(Some(own)),
-    );
-    let series = series.map_err(|error| error.to_string())?;
-
-    if let Some(sources) = gatherer.metrics.sources().filter(|_| custom.is_some())
-        && let Some(samples) = sources.samples(namespace, name, pods, &series).await
-    {
-        return samples.map_err(|why| why.to_string());
+impl LoadReader {
+    /// Reads the loads for a scale-down.
+    pub(crate) async fn read_fresh(&self) -> Loads {
+        self.read(Freshness::ReadNow).await
     }
 
-    let query = Query {
-        namespace,
-        name,
-        pods: &pods.to_string(),
-        metric: &series.to_string(),
-    };
-    let container = lowered.container().map(AsRef::as_ref);
-    let request = || async move {
-        match custom {
-            Some(_) => gatherer.metrics.pods(query).await,
-            None => gatherer.metrics.resource(query, container).await,
+    /// With `busy-above`, reads the loads from time to time while no scale-down does. That finds a broken metric early, and shows
+    /// for how long a pod has had no value. It runs in the background, so that it delays no scale-up.
+    pub(crate) fn survey(self, recorder: &EventRecorder) {
+        let Some(timeout) = self.busy_timeout() else {
+            return;
+        };
+        let every = SURVEY_EVERY.min(timeout / 4);
+        if !self
+            .marker
+            .with_memory(&self.hpa, |memory, now| memory.begin_survey(every, now))
+        {
+            return;
         }
-    };
 
-    let lane = Backend::Metrics(MetricsApi::of_type(&metric.r#type)).lane(namespace);
-    let answer = lanes::ask(lane, request).await;
-    let samples = answer.map_err(|unanswered| unanswered.to_string())?;
-    samples.map_err(|error| error.to_string())
+        let recorder = recorder.clone();
+        let stop = self.marker.stop.clone();
+        tokio::spawn(stop.run_until_cancelled_owned(async move {
+            let loads = self.read(Freshness::Kept).await;
+            let longest = self.marker.with_memory(&self.hpa, LoadMemory::end_survey);
+
+            if longest >= FIRST_VALUE_MAX.min(timeout)
+                && let Some(warning) = loads.warning().filter(|one| self.is_due(one))
+            {
+                recorder.record(&regarding(&self.hpa), warning);
+            }
+        }));
+    }
+
+    /// Whether a warning that could come with each sync should be sent now.
+    pub(super) fn is_due(&self, warning: &Event) -> bool {
+        self.marker.with_memory(&self.hpa, |memory, now| {
+            memory.may_warn(&warning.reason, now)
+        })
+    }
+
+    async fn read(&self, freshness: Freshness) -> Loads {
+        let values = self
+            .values(freshness)
+            .await
+            .unwrap_or_else(|cause| LoadValues {
+                cause,
+                ..LoadValues::default()
+            });
+        let ready = self.ready_pods();
+
+        let long_unknown = self.busy_timeout().map(|timeout| {
+            self.marker.with_memory(&self.hpa, |memory, now| {
+                memory.add_read(&ready, |pod| values.last.contains_key(pod), now);
+                memory.long_unknown(timeout)
+            })
+        });
+
+        Loads {
+            values,
+            busy: self.order.busy,
+            ready,
+            long_unknown: long_unknown.unwrap_or_default(),
+        }
+    }
+
+    fn busy_timeout(&self) -> Option<Duration> {
+        Some(Duration::from_millis(
+            self.order.busy?.timeout_ms.unsigned_abs(),
+        ))
+    }
+
+    fn ready_pods(&self) -> Vec<Arc<str>> {
+        let index = self.gatherer.pods.lock();
+        let is_active = is_active_in(&self.hpa);
+        let pods = index.select(&self.hpa.metadata.namespace, &self.selector);
+
+        let ready = pods.filter(|pod| is_active(pod) && pod.facts.is_running_and_ready());
+        ready.map(|pod| pod.facts.name.clone()).collect()
+    }
+
+    /// The values of a metric of the type Pods, Resource or ContainerResource.
+    async fn values(&self, freshness: Freshness) -> Result<LoadValues, String> {
+        let metrics = &self.gatherer.metrics;
+        let namespace = &self.hpa.metadata.namespace;
+        let metric = load_metric(&self.hpa.spec, self.order.metric.as_deref());
+        let lowered = flyball_bridge::lower::metric(&metric);
+        let resource = lowered.resource();
+        let custom = metric.pods.as_ref().filter(|_| resource.is_none());
+        let (name, series) = match custom {
+            Some(custom) => (&*custom.metric.name, custom.metric.selector.as_ref()),
+            None => (resource.map_or("", AsRef::as_ref), None),
+        };
+        let series = series.map_or_else(
+            || Ok(Selector::everything()),
+            |own| LabelSelector::compile(Some(own)),
+        );
+        let request = Request {
+            namespace,
+            subject: Subject::Pods,
+            metric: name,
+            series: series.map_err(|error| error.to_string())?,
+        };
+
+        if let Some(sources) = metrics.sources().filter(|_| custom.is_some())
+            && let Some(values) = sources.pod_loads(&request, &self.selector, freshness).await
+        {
+            return Ok(values);
+        }
+
+        let query = Query {
+            namespace,
+            name,
+            pods: &self.selector.to_string(),
+            metric: &request.series.to_string(),
+        };
+        let container = lowered.container().map(AsRef::as_ref);
+        let read = || async move {
+            match custom {
+                Some(_) => metrics.pods(query).await,
+                None => metrics.resource(query, container).await,
+            }
+        };
+
+        let lane = Backend::Metrics(MetricsApi::of_type(&metric.r#type)).lane(namespace);
+        let answer = lanes::ask(lane, read)
+            .await
+            .map_err(|unanswered| unanswered.to_string())?;
+        let samples = answer.map_err(|error| match (custom, metrics.sources()) {
+            (None, _) => error.to_string(),
+            (Some(_), Some(_)) => format!("no MetricSource has {name} for these pods, and the metrics API fails: {error}"),
+            (Some(_), None) => format!("MetricSources are turned off (chart: podMetrics.enabled), and the metrics API fails: {error}"),
+        })?;
+        Ok(values_of_api(
+            &samples,
+            name,
+            Instant(self.gatherer.clock.now_ms()),
+        ))
+    }
+}
+
+fn values_of_api(samples: &Samples, metric: &str, now: Instant) -> LoadValues {
+    // An adapter that measures for each request may give no time.
+    let is_fresh = |sample: &Sample| {
+        sample.timestamp == Instant::GO_ZERO || now.since(sample.timestamp) <= FRESH_FROM_API
+    };
+    let value = |(pod, sample): (&Arc<str>, &Sample)| (pod.clone(), sample.value);
+
+    LoadValues {
+        fresh: samples
+            .iter()
+            .filter(|(_, sample)| is_fresh(sample))
+            .map(|(pod, _)| pod.clone())
+            .collect(),
+        last: samples.iter().map(value).collect(),
+        cause: format!(
+            "the metrics API has no value for {metric} from the last {} seconds",
+            FRESH_FROM_API.whole_seconds()
+        ),
+    }
 }

@@ -18,7 +18,7 @@ use crate::client::api_client::{ApiClient, Call};
 use crate::client::api_error::{ApiError, Asked};
 use crate::client::path;
 
-const COST: &str = "controller.kubernetes.io/pod-deletion-cost";
+pub(super) const COST: &str = "controller.kubernetes.io/pod-deletion-cost";
 /// Has the cost that Flyball has set. Others set negative costs, too, and may replace ours.
 pub(super) const MARK: &str = "autoscaling.flyball.dev/deletion-cost";
 /// A part of the message of the chart's admission policy.

@@ -39,6 +39,7 @@ impl Marker {
                 self.clock.sleep(EVERY).await;
                 let now = self.clock.elapsed();
                 self.state().ahead.retain(|_, next| now < *next);
+                self.state().loads.retain(|_, memory| memory.is_needed(now));
                 self.unmark(&client, &gatherer, now).await;
             }
         };

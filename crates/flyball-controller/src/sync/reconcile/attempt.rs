@@ -11,6 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_bridge::internal::{ScaleWrite, WriteKind};
 use flyball_bridge::lower;
 use flyball_bridge::options::add_rules;
 use flyball_core::Policy;
@@ -23,7 +24,9 @@ use super::managed::ManagedSync;
 use super::options::EffectiveOptions;
 use super::preconditions::{Outdated, PendingWrite};
 use super::read::TargetScale;
+use crate::config::Mode;
 use crate::sync::history::StoredHistory;
+use crate::sync::idle::TargetPods;
 use crate::sync::remembered::Remembered;
 use crate::sync::report::SyncReport;
 
@@ -103,21 +106,22 @@ impl<'a> Attempt<'a> {
         report: &mut SyncReport,
     ) -> Result<Conclusion, Outdated> {
         let mut facts = self.read(remembered, &report.hpa).await;
-        if self.finds_reversal(&facts.target, &report.hpa) {
-            Box::pin(self.warn_about_reversal()).await;
-        }
+        self.check_for_reset(&facts, report).await;
 
         let mut draft = self.decide(&facts);
 
         // A watch can be late, and a write must follow from the current scale.
         if draft.decision.scale_to.is_some() && facts.target.is_from_watch() {
             facts.target = Box::pin(self.read_again(facts.target)).await;
+            self.check_for_reset(&facts, report).await;
             draft = self.decide(&facts);
         }
         facts.target.add_to(report);
 
         if draft.scale_down_to().is_some() {
             draft = Box::pin(self.prepare_scale_down(draft, &mut facts, report)).await?;
+        } else {
+            self.survey_pods(&facts.target);
         }
 
         let mut written = WriteResult::NotAsked;
@@ -126,6 +130,10 @@ impl<'a> Attempt<'a> {
         {
             if let Some(stored) = self.stored_history() {
                 Box::pin(stored.announce(&draft.decision, report)).await;
+            }
+            let from = scale.scale.spec.replicas;
+            if let Some(managed) = self.managed {
+                Box::pin(managed.announce(self, replicas - from)).await;
             }
             Box::pin(self.check_stored_options()).await?;
 
@@ -138,11 +146,34 @@ impl<'a> Attempt<'a> {
             };
             written = Box::pin(write.send(*scale, report)).await?;
             if written == WriteResult::Written {
-                self.note_write(replicas, facts.busy.count, report);
+                self.record_write(from, replicas, report);
+                if let Some(pods) = &facts.busy.pods {
+                    pods.warn_if_removed(replicas, &self.policy, report);
+                }
             }
         }
 
         Ok(draft.conclude(written, self.reconciler.now(), facts.target.readings))
+    }
+
+    async fn check_for_reset(&self, facts: &Facts<'_>, report: &SyncReport) {
+        let replicas = facts.target.view().ok().map(|scale| scale.spec);
+        self.reconciler.check_for_reset(&report.hpa, replicas).await;
+    }
+
+    fn record_write(&self, from: i32, to: i32, report: &SyncReport) {
+        let write = ScaleWrite {
+            from,
+            to,
+            at: self.reconciler.now(),
+            kind: WriteKind::Sync,
+        };
+
+        if self.managed.is_some() {
+            self.reconciler.follow_write(self.hpa, write);
+        } else if self.reconciler.actor.mode == Mode::Act {
+            self.reconciler.writes().wrote(&report.hpa, write, None);
+        }
     }
 
     /// Reads what only a scale-down needs, and marks the idle pods. Returns the decision to write:
@@ -158,7 +189,7 @@ impl<'a> Attempt<'a> {
             .stored_history()
             .and_then(|stored| stored.for_scale_down(&report.hpa, &facts.history));
         let pods = self.read_pod_loads(&facts.target).await;
-        facts.busy.count = pods.as_ref().and_then(|pods| pods.count_busy(report));
+        facts.busy.count = pods.as_ref().and_then(TargetPods::protected);
         let has_new_facts = inherited.is_some() || facts.busy.count.is_some();
         if let Some(history) = inherited {
             facts.history = Cow::Owned(history);
@@ -166,7 +197,12 @@ impl<'a> Attempt<'a> {
         if has_new_facts {
             draft = self.decide(facts);
         }
-        let Some(pods) = pods.filter(|_| draft.scale_down_to().is_some()) else {
+        let Some(mut pods) = pods else {
+            return Ok(draft);
+        };
+
+        pods.warn_about_loads(&draft.decision, &self.policy, report);
+        let Some(wanted) = draft.scale_down_to() else {
             return Ok(draft);
         };
 
@@ -176,22 +212,27 @@ impl<'a> Attempt<'a> {
             facts.busy.safe_replicas = Some(safe);
             draft = self.decide(facts);
         }
+        let Some(to) = draft.scale_down_to() else {
+            pods.warn_about_obstacle(&listed, wanted, report);
+            return Ok(draft);
+        };
 
-        pods.mark(&listed, draft.scale_down_to(), report).await;
+        pods.mark(&listed, to, report).await;
         if self.reconciler.stop.is_cancelled() {
             return Err(Outdated::default());
         }
 
-        // A mark may have been refused, or the pods may have changed in the meantime.
-        if let Some(to) = draft.scale_down_to()
-            && let Some(safe) = pods.safe_replicas_now().await
-            && safe > to
-        {
-            facts.busy.safe_replicas = Some(safe);
-            draft = self.decide(facts);
+        // A mark may have been refused, pods may have come and gone, and a marked one may have taken a job.
+        if let Some((safe, loads)) = pods.read_again().await {
+            pods.loads = loads;
+            if safe > to {
+                facts.busy.count = pods.protected();
+                facts.busy.safe_replicas = Some(safe);
+                draft = self.decide(facts);
+            }
         }
 
-        facts.busy.pods = Some(pods);
+        facts.busy.pods = Some(Box::new(pods));
         Ok(draft)
     }
 

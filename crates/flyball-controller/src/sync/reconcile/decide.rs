@@ -4,13 +4,16 @@
 
 use std::borrow::Cow;
 
+use flyball_bridge::internal::ProtectedPods;
 use flyball_bridge::options::{in_force, with_safe_replicas};
+use flyball_core::internal::with_unknown_pods;
 use flyball_core::options::{apply, conclude};
 use flyball_core::outcome::{Outcome, WriteResult};
 use flyball_core::step::Steps;
 use flyball_core::time::Instant;
 use flyball_core::{Decider, Decision, History, Snapshot};
 use flyball_trace::Inputs;
+use flyball_trace::internal::record_unknown_pods;
 
 use super::attempt::Attempt;
 use super::read::TargetState;
@@ -31,11 +34,11 @@ pub(super) struct Facts<'a> {
 /// What is known about busy pods. It is only read once a decision scales down.
 #[derive(Default)]
 pub(super) struct BusyPodFacts<'a> {
-    pub(super) count: Option<i32>,
+    pub(super) count: Option<ProtectedPods>,
     /// The smallest replica count that is sure to keep them.
     pub(super) safe_replicas: Option<i32>,
     /// For checking `safe_replicas` again after a conflict.
-    pub(super) pods: Option<TargetPods<'a>>,
+    pub(super) pods: Option<Box<TargetPods<'a>>>,
 }
 
 /// A decision that is not written yet.
@@ -68,7 +71,7 @@ impl Attempt<'_> {
             target, last, busy, ..
         } = facts;
         let with_scale_up = self.managed.map(|managed| managed.history(self, facts));
-        let history = with_scale_up.as_deref().unwrap_or(&facts.history);
+        let history = with_scale_up.as_ref().unwrap_or(&facts.history);
         let policy = &self.policy;
         let detail = self.reconciler.detail;
 
@@ -85,7 +88,11 @@ impl Attempt<'_> {
             selection: target.selection.clone(),
             readings: &readings,
         };
-        let options = in_force(&self.options.values, snapshot.now, busy.count);
+
+        let protected = busy.count.map(ProtectedPods::total);
+        let unknown = busy.count.unwrap_or_default().unknown;
+        let options = in_force(&self.options.values, snapshot.now, protected);
+        let options = with_unknown_pods(options, unknown);
         let mut options = with_safe_replicas(options, busy.safe_replicas);
         if let Some(managed) = self.managed {
             managed.add_pauses(self, &mut options);
@@ -108,8 +115,9 @@ impl Attempt<'_> {
             flyball_core::decide_with(&mut decider, &mut steps, policy, &snapshot, history);
         let inputs = (detail == Detail::Inputs).then(|| {
             let hpa = self.options.recorded(&self.after_trial);
-            Inputs::new(hpa, &policy.settings, &snapshot, history)
-                .with_busy_pods(busy.count)
+            let inputs = Inputs::new(hpa, &policy.settings, &snapshot, history);
+            record_unknown_pods(inputs, unknown)
+                .with_busy_pods(protected)
                 .with_safe_replicas(busy.safe_replicas)
         });
         let trace = Trace { steps, inputs };

@@ -1,9 +1,8 @@
 //! How a sync differs if assist mode manages scale-down. The built-in controller owns the status and scales up for the metrics, so
 //! this sync only scales down and applies the options. `assist/scale_down.rs` decides when it runs.
 
-use std::borrow::Cow;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::internal::ManagedScaleDown;
@@ -26,8 +25,10 @@ use super::attempt::Attempt;
 use super::decide::Facts;
 use super::readings::unavailable;
 use super::{ATTEMPTS, KEEPS_CHANGING, Reconciler};
+use crate::cache::hpa_cache::key_of;
 use crate::key::ObjectKey;
 use crate::sync::gather::{TimedReading, first_failure};
+use crate::sync::own_changes::{OwnChanges, has_long_scale_up_policy};
 use crate::sync::report::{Course, SyncReport};
 
 /// What such a sync needs from assist mode.
@@ -44,8 +45,7 @@ pub(crate) struct ManagedSync {
     pub(crate) may_read: AtomicBool,
     /// Without that, there is no reason for a fallback, even if Flyball's own reads fail.
     pub(crate) built_in_fails: bool,
-    /// The sync sets this to the field manager that has undone the last write, and then writes nothing.
-    pub(crate) undone_by: OnceLock<String>,
+    pub(crate) changes: OwnChanges,
 }
 
 impl Reconciler {
@@ -95,8 +95,12 @@ impl<'a> Attempt<'a> {
         enable_scale_down(&mut policy, ManagedScaleDown::of(&options.values)?);
         lengthen_short_window(&mut policy, managed.period, managed.built_in_period);
 
+        let gives_back = has_long_scale_up_policy(&policy, managed.built_in_period);
         let behavior = policy.behavior.as_mut()?;
-        only_give_back(&mut behavior.up, managed.built_in_period);
+        only_give_back(&mut behavior.up);
+        if !gives_back {
+            behavior.up.select = SelectPolicy::Disabled;
+        }
         if !built_in_would_scale_down(hpa) {
             behavior.down.select = SelectPolicy::Disabled;
         }
@@ -130,11 +134,8 @@ fn built_in_would_scale_down(hpa: &HorizontalPodAutoscaler) -> bool {
 ///
 /// A policy counts from the replica count at the start of its period, so Kubernetes alone would add those pods again at once. But
 /// the built-in controller doesn't know of Flyball's scale-downs.
-fn only_give_back(up: &mut Rules, built_in_period: Span) {
+fn only_give_back(up: &mut Rules) {
     let period = up.longest_period();
-    if period <= built_in_period {
-        up.select = SelectPolicy::Disabled;
-    }
 
     up.policies = vec![ScalingPolicy {
         kind: PolicyKind::Pods,
@@ -144,13 +145,12 @@ fn only_give_back(up: &mut Rules, built_in_period: Span) {
 }
 
 impl ManagedSync {
-    /// False once the controller stops, KEDA's pauses have changed, or a write was undone.
+    /// False once the controller stops, or KEDA's pauses have changed.
     pub(super) fn is_wanted(&self, attempt: &Attempt<'_>) -> bool {
         let reconciler = attempt.reconciler;
 
         !reconciler.stop.is_cancelled()
-            && self.undone_by.get().is_none()
-            && reconciler.cache.scaled_objects.pauses(attempt.hpa) == Some(self.pauses)
+            && reconciler.cache.scaled_objects.pauses(attempt.hpa).as_ref() == Some(&self.pauses)
     }
 
     /// Reads the metrics from the same APIs as the built-in controller, which has also checked that the selector is not ambiguous.
@@ -187,19 +187,25 @@ impl ManagedSync {
         (Ok(()), unread.collect())
     }
 
-    /// The history, with the scale-up that another client has made since the last sync.
-    pub(super) fn history<'f>(
-        &self,
-        attempt: &Attempt<'_>,
-        facts: &'f Facts<'_>,
-    ) -> Cow<'f, History> {
-        let mut history = Cow::Borrowed(&*facts.history);
+    /// Stores the number of pods that are about to be `added` or removed, if a later process may have to give them back.
+    pub(super) async fn announce(&self, attempt: &Attempt<'_>, added: i32) {
+        if has_long_scale_up_policy(&attempt.policy, self.built_in_period) {
+            let mut changes = self.changes.clone();
+            changes.add(added, attempt.reconciler.now());
+            changes.store(&attempt.reconciler.actor, attempt.hpa).await;
+        }
+    }
+
+    /// The history, with all changes of Flyball and the scale-up that another client has made since the last sync.
+    pub(super) fn history(&self, attempt: &Attempt<'_>, facts: &Facts<'_>) -> History {
+        let mut history = History::clone(&facts.history);
+        self.changes.copy_to(&mut history);
 
         if let Ok(scale) = facts.target.view()
             && Some(scale.spec) > self.last_replicas
         {
             keep_scale_up(
-                history.to_mut(),
+                &mut history,
                 &attempt.policy,
                 scale.spec,
                 attempt.reconciler.now(),
@@ -208,9 +214,14 @@ impl ManagedSync {
         history
     }
 
-    /// Adds KEDA's pauses to the autoscaler's own.
+    /// Adds KEDA's pauses, and the backoff after a reset, to the autoscaler's own pause.
     pub(super) fn add_pauses(&self, attempt: &Attempt<'_>, options: &mut InForce) {
-        let KedaPauses { up, down } = self.pauses;
+        let reconciler = attempt.reconciler;
+        let backoff = reconciler
+            .writes()
+            .backoff(&key_of(attempt.hpa), reconciler.now());
+        let up = self.pauses.up() || backoff.is_some();
+        let down = self.pauses.down() || backoff.is_some();
 
         if up || down {
             let own = attempt.options.values.pause;

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, KIND};
 use flyball_api::options::names::OPTIONS;
-use flyball_bridge::internal::KedaPauses;
+use flyball_bridge::internal::keda_pauses;
 use flyball_bridge::keda::{self, Owner};
 use flyball_core::outcome::WriteResult;
 use flyball_core::release::Change;
@@ -67,7 +67,7 @@ impl Attempt<'_> {
         let newer = hpa.filter(|hpa| !self.is_same(hpa));
         let cached_owner = self.reconciler.cache.scaled_objects.owner(self.hpa);
         let has_owner_changed = owner.zip(cached_owner).is_some_and(|(stored, cached)| {
-            stored.options != cached.options || KedaPauses::of(&stored) != KedaPauses::of(&cached)
+            stored.options != cached.options || keda_pauses(&stored) != keda_pauses(&cached)
         });
 
         if newer.is_some() || has_owner_changed {
@@ -194,8 +194,10 @@ impl Preconditions for PendingWrite<'_> {
         let Some((before, pods)) = self.busy.safe_replicas.zip(self.busy.pods.as_ref()) else {
             return true;
         };
+        let safe = pods.read_again().await.map(|(safe, _)| safe);
+
         // After `busy-timeout`, the decision is below the safe count already.
-        pods.safe_replicas_now().await <= Some(before.max(self.replicas))
+        safe <= Some(before.max(self.replicas))
     }
 }
 

@@ -21,7 +21,7 @@ use crate::key::ObjectKey;
 use crate::scale::watched::WatchedScale;
 use crate::schedule::lanes::{self, Backend};
 use crate::sync::gather::{FoundScale, TimedReading};
-use crate::sync::idle::{Loads, TargetPods};
+use crate::sync::idle::{LoadReader, TargetPods};
 use crate::sync::remembered::{Gist, Remembered};
 use crate::sync::report::SyncReport;
 use crate::sync::twin_conflict::{first_of_other_kind, outdated};
@@ -152,31 +152,40 @@ impl Attempt<'_> {
 
     /// Reads the load of each pod. Returns `None` unless idle pods are to be removed first.
     pub(super) async fn read_pod_loads(&self, target: &TargetState) -> Option<TargetPods<'_>> {
-        let Reconciler {
-            marker,
-            gatherer,
-            actor,
-            ..
-        } = self.reconciler;
-        let marker = marker.as_ref()?;
+        let replicas = target.view().ok()?.spec;
+        let reader = self.load_reader(target)?;
+
+        Some(TargetPods {
+            loads: Box::pin(reader.read_fresh()).await,
+            reader,
+            actor: &self.reconciler.actor,
+            replicas,
+        })
+    }
+
+    /// Looks for pods without a value in the background, if that is due.
+    pub(super) fn survey_pods(&self, target: &TargetState) {
+        if let Some(reader) = self.load_reader(target) {
+            reader.survey(&self.reconciler.actor.recorder);
+        }
+    }
+
+    fn load_reader(&self, target: &TargetState) -> Option<LoadReader> {
+        let marker = self.reconciler.marker.as_ref()?;
         let order = self.options.values.least_loaded.as_ref()?;
         let scale = target.scale.as_ref().ok()?;
 
         // An empty selector would match all pods of the namespace.
-        if scale.selector().is_empty() {
+        if scale.selector().is_empty() || scale.view().spec == 0 {
             return None;
         }
-        let selector = Selector::parse(scale.selector()).ok()?;
-        let loads = Loads::read(gatherer, self.hpa, selector, order.metric.as_deref());
 
-        Some(TargetPods {
-            loads: Box::pin(loads).await,
-            marker,
-            gatherer,
-            actor,
-            hpa: self.hpa,
-            replicas: scale.view().spec,
-            busy: order.busy,
+        Some(LoadReader {
+            marker: marker.clone(),
+            gatherer: self.reconciler.gatherer.clone(),
+            hpa: self.hpa.clone(),
+            selector: Selector::parse(scale.selector()).ok()?,
+            order: order.clone(),
         })
     }
 

@@ -4,7 +4,8 @@
 use std::cmp::Reverse;
 
 use flyball_api::options::BusyPods;
-use flyball_bridge::idle::{busy_pods, load_metric};
+use flyball_bridge::idle::load_metric;
+use flyball_bridge::internal::{PodLoad, ProtectedPods};
 
 use crate::Second;
 use crate::engine::fleet::Fleet;
@@ -31,37 +32,35 @@ impl<'w> Idle<'w> {
         }))
     }
 
-    /// The number of busy pods, if a scale-down waits for them.
-    pub(super) fn busy_pods(&self, fleets: &[Fleet<'w>], now: Second) -> Option<i32> {
-        let busy = self.busy?;
-        Some(busy_pods(
-            busy,
+    /// The pods that a scale-down waits for; `None` without `busy-above`.
+    pub(super) fn protected_pods(
+        &self,
+        fleets: &[Fleet<'w>],
+        now: Second,
+    ) -> Option<ProtectedPods> {
+        self.busy?;
+        Some(ProtectedPods::count(
             self.loads(fleets, now).map(|(_, load)| load),
         ))
     }
 
-    /// The numbers of the ready pods that have a load, the least loaded first; of equal ones the
-    /// newest.
+    /// The numbers of the ready pods in the order in which they should go; of equal ones the newest first.
     pub(super) fn order(&self, fleets: &[Fleet<'w>], now: Second) -> Vec<u32> {
-        let loads = self.loads(fleets, now);
-        let loads = loads.filter_map(|(number, load)| Some((load?, Reverse(number))));
-        let mut loads: Vec<_> = loads.collect();
-        loads.sort_unstable();
-        loads
-            .into_iter()
-            .map(|(_, Reverse(number))| number)
-            .collect()
+        let mut loads: Vec<_> = self.loads(fleets, now).collect();
+        loads.sort_unstable_by_key(|&(number, load)| (load, Reverse(number)));
+        loads.into_iter().map(|(number, _)| number).collect()
     }
 
     /// The number and the load of each ready pod.
-    fn loads(&self, fleets: &[Fleet<'w>], now: Second) -> impl Iterator<Item = (u32, Option<i64>)> {
+    fn loads(&self, fleets: &[Fleet<'w>], now: Second) -> impl Iterator<Item = (u32, PodLoad)> {
         // They have the order of the fleet. There are none if the workload doesn't have the metric.
         let seen = self.input.pods(fleets, now);
         let pods = fleets[self.target].pods().iter().enumerate();
         let ready = pods.filter(move |(_, pod)| pod.ready <= now);
         ready.map(move |(index, pod)| {
             let sample = seen.get(index).and_then(|seen| seen.sample);
-            (pod.number, sample.map(|sample| sample.value))
+            let value = sample.map(|sample| sample.value);
+            (pod.number, PodLoad::of_fresh(value, self.busy))
         })
     }
 }

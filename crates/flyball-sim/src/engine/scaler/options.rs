@@ -2,7 +2,9 @@
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::Annotated;
+use flyball_bridge::internal::ProtectedPods;
 use flyball_bridge::options::{add_rules, in_force, same_until};
+use flyball_core::internal::with_unknown_pods;
 use flyball_core::metric::Metric;
 use flyball_core::options::{InForce, apply};
 use flyball_core::safer::{SaferRule, SaferRules, container_present};
@@ -75,11 +77,12 @@ impl Options {
         voice: &mut R,
         snapshot: &Snapshot<'_>,
         history: &History,
-        busy_pods: Option<i32>,
+        protected: Option<ProtectedPods>,
     ) -> Decision {
         let now = snapshot.now.plus(self.shift);
-        if now >= self.until || busy_pods.is_some() {
-            self.in_force = in_force(&self.annotated, now, busy_pods);
+        if now >= self.until || protected.is_some() {
+            let options = in_force(&self.annotated, now, protected.map(ProtectedPods::total));
+            self.in_force = with_unknown_pods(options, protected.unwrap_or_default().unknown);
             self.until = same_until(&self.annotated, now);
             if !R::STATUS {
                 self.in_force.safer = SaferRules::default();

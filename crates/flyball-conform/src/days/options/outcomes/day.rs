@@ -345,8 +345,15 @@ mod tests {
             ..Setup::default()
         };
         let _flyball = Process::start(&server, client, setup, None);
-        server.clock().sleep(Duration::from_mins(6)).await;
+        server.clock().sleep(Duration::from_secs(320)).await;
         assert_eq!(server.cluster().warnings, [""; 0]);
+
+        server.clock().sleep(Duration::from_mins(1)).await;
+        let warnings = server.cluster().warnings.concat();
+        assert!(
+            warnings.contains("6 pods are busy, but the metrics recommend"),
+            "{warnings}"
+        );
 
         server.clock().sleep(Duration::from_mins(2)).await;
         let warnings = server.cluster().warnings.concat();

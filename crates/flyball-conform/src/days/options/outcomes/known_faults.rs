@@ -3,8 +3,8 @@
 //! `cargo xtask conform outcomes 1 SEED CASE` prints the day of an example.
 
 use super::comparison::Limit::{self, Any, MorePerDay, Percent};
-use super::comparison::Measure::{Interrupted, PodTime, Waiting};
-use super::comparison::Problem::{NoGain, RepeatedReset, SilentReset};
+use super::comparison::Measure::{PodTime, Waiting};
+use super::comparison::Problem::NoGain;
 
 pub(super) struct KnownFault {
     pub(super) name: &'static str,
@@ -13,68 +13,6 @@ pub(super) struct KnownFault {
 }
 
 pub(super) const KNOWN_FAULTS: &[KnownFault] = &[
-    // Flyball looks for a reset only at its next sync. If the built-in controller has scaled up by then, Flyball misses the reset
-    // and keeps writing, or it blames that controller. With the default period, that is the usual order.
-    //
-    // InFlight/SelfHealInFall/Managed, seed 104: the replicas are 8 6 2 6 5 2 6 4 2 6, without a warning.
-    // Latency/SelfHeal/Write, seed 111: the warning names kube-controller-manager.
-    KnownFault {
-        name: "missed-reset",
-        cases: &[
-            ("AllJobs/SelfHeal/Managed", &[Any(SilentReset)]),
-            ("InFlight/SelfHeal/Managed", &[Any(SilentReset)]),
-            ("Latency/SelfHeal/Managed", &[Any(SilentReset)]),
-            ("Latency/SelfHeal/Write", &[Any(SilentReset)]),
-            ("Cpu/SelfHeal/Managed", &[Any(SilentReset)]),
-            ("Cpu/SelfHeal/ManagedWake", &[Any(SilentReset)]),
-            ("Cpu/SelfHeal/ManagedWrite", &[Any(SilentReset)]),
-            (
-                "AllJobs/SelfHealInFall/Managed",
-                &[
-                    Any(SilentReset),
-                    Any(RepeatedReset),
-                    MorePerDay(Interrupted, 6),
-                    MorePerDay(Waiting, 150),
-                ],
-            ),
-            (
-                "InFlight/SelfHealInFall/Managed",
-                &[
-                    Any(SilentReset),
-                    Any(RepeatedReset),
-                    MorePerDay(Interrupted, 11),
-                    MorePerDay(Waiting, 60),
-                ],
-            ),
-        ],
-    },
-    // Early scale-ups and managed scale-down each have their own `Restraint`. After a reset, one holds back and the other writes.
-    //
-    // InFlight/SelfHealInFall/ManagedWrite, seed 104: the replicas are 8 6 2 8 2 6, with five seconds between the resets.
-    KnownFault {
-        name: "write-while-holding-back",
-        cases: &[
-            ("WaitingJobs/SelfHeal/ManagedWrite", &[Any(RepeatedReset)]),
-            ("InFlight/SelfHeal/ManagedWrite", &[Any(RepeatedReset)]),
-            ("Latency/SelfHeal/ManagedWrite", &[Any(RepeatedReset)]),
-            (
-                "AllJobs/SelfHeal/ManagedWrite",
-                &[Any(RepeatedReset), MorePerDay(Interrupted, 6)],
-            ),
-            (
-                "AllJobs/SelfHealInFall/ManagedWrite",
-                &[
-                    Any(RepeatedReset),
-                    MorePerDay(Interrupted, 7),
-                    MorePerDay(Waiting, 160),
-                ],
-            ),
-            (
-                "InFlight/SelfHealInFall/ManagedWrite",
-                &[Any(RepeatedReset), MorePerDay(Waiting, 60)],
-            ),
-        ],
-    },
     // While the load falls, hardly anything waits without Flyball. So a single reset adds far more than the manual's 150%.
     //
     // AllJobs/SelfHealInFall/ManagedWake, seed 117: jobs wait for 105 seconds in all, instead of 0.

@@ -1,39 +1,17 @@
-//! Whether another client has undone a change of the replica count, and what the user can do about it.
+//! Who has set the replica count of a workload, and what the user can do if that undoes the work of the autoscaler.
 
 use flyball_api::autoscaling::BUILT_IN_MANAGERS;
-use flyball_core::Policy;
-use flyball_core::behavior::stabilize::Windows;
-use flyball_core::time::{Instant, Span};
+use flyball_api::keda;
+use flyball_api::meta::ObjectMeta;
+use serde_json::Value;
 
-/// A change after this time, and after the scale-down window, is not taken for a reaction to a write.
-const REACTION_MAX: Span = Span::seconds(300);
-
-/// A change of the replica count that Flyball has made or caused.
-#[derive(Clone, Copy, Debug)]
-pub struct ScaleWrite {
-    /// The replica count before.
-    pub from: i32,
-    /// The replica count after.
-    pub to: i32,
-    /// Its time.
-    pub at: Instant,
-}
-
-impl ScaleWrite {
-    /// Whether `replicas` takes back all or part of this change, soon after it.
-    ///
-    /// Zero doesn't count: that is how KEDA and users turn a workload off. Nor does a count that new bounds require.
-    pub fn is_reversed(self, replicas: i32, policy: &Policy, now: Instant) -> bool {
-        let has_moved_back = if self.to > self.from {
-            replicas < self.to.min(policy.replicas_max)
-        } else {
-            replicas > self.to.max(policy.min())
-        };
-
-        has_moved_back
-            && replicas > 0
-            && now.since(self.at) < Windows::of_policy(policy).down.max(REACTION_MAX)
-    }
+/// The newest entry in the `managedFields` of a workload that has `spec.replicas`.
+pub fn replicas_entry(target: &Value) -> Option<&Value> {
+    let entries = target["metadata"]["managedFields"].as_array()?;
+    entries
+        .iter()
+        .filter(|entry| entry["fieldsV1"]["f:spec"]["f:replicas"].is_object())
+        .max_by_key(|entry| entry["time"].as_str())
 }
 
 /// The kind of client that has set a replica count.
@@ -47,7 +25,9 @@ pub enum Writer {
     Flyball,
     /// Argo CD.
     ArgoCd,
-    /// Another tool, or a user.
+    /// A user with kubectl.
+    User,
+    /// Another tool.
     Other,
     /// The field manager can't be read.
     Unknown,
@@ -60,11 +40,33 @@ impl Writer {
             None => Self::Unknown,
             // k3s runs all controllers in one program, whose name is their field manager.
             Some(name) if BUILT_IN_MANAGERS.contains(&name) || name == "k3s" => Self::BuiltIn,
-            Some("flyball") => Self::Flyball,
+            Some(name) if name.starts_with("flyball") => Self::Flyball,
             Some(name) if name.starts_with("keda") => Self::Keda,
             Some(name) if name.starts_with("argocd") => Self::ArgoCd,
+            Some(name) if name.starts_with("kubectl") => Self::User,
             Some(_) => Self::Other,
         }
+    }
+
+    /// The client of a [`replicas_entry`]. The metadata of the autoscaler shows its controller and KEDA under any name.
+    pub fn of_entry(entry: &Value, hpa: &ObjectMeta) -> Self {
+        let manager = entry["manager"].as_str();
+        let has_written = |subresource: &str| {
+            let mut entries = hpa.managed_fields.iter();
+            entries.any(|one| manager == Some(&one.manager) && one.subresource == subresource)
+        };
+        let may_be_keda = keda::owner(hpa).is_some() && entry["subresource"] == "scale";
+
+        match Self::of(manager) {
+            Self::Other if has_written("status") => Self::BuiltIn,
+            Self::Other if may_be_keda && has_written("") => Self::Keda,
+            writer => writer,
+        }
+    }
+
+    /// Whether it is a part of the autoscaler. Any other client counts as another writer.
+    pub fn is_autoscaler(self) -> bool {
+        matches!(self, Self::BuiltIn | Self::Keda | Self::Flyball)
     }
 
     /// What to do if it undoes Flyball's changes, as one sentence without its full stop.
@@ -80,7 +82,7 @@ impl Writer {
             Self::Unknown => {
                 "find the client with kubectl get -o yaml --show-managed-fields, and make it leave the replica count alone"
             }
-            Self::Keda | Self::Flyball | Self::Other => {
+            Self::Keda | Self::Flyball | Self::User | Self::Other => {
                 "unless that was intended, remove spec.replicas from the manifest, or make that client ignore the field"
             }
         }
@@ -96,6 +98,6 @@ mod tests {
         for name in ["kube-controller-manager", "vpa-recommender", "k3s"] {
             assert_eq!(Writer::of(Some(name)), Writer::BuiltIn);
         }
-        assert_eq!(Writer::of(Some("kubectl")), Writer::Other);
+        assert_eq!(Writer::of(Some("helm")), Writer::Other);
     }
 }

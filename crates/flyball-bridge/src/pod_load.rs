@@ -1,0 +1,71 @@
+//! Whether a pod is idle, busy or unknown. The order of a scale-down and the number of pods that it keeps both follow from that.
+
+use flyball_api::options::BusyPods;
+
+/// What is known about the work of a ready pod. A scale-down removes the smallest first. Values are in thousandths.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum PodLoad {
+    /// It has had no value for `busy-timeout`, while other pods had one. It probably hangs.
+    LongUnknown,
+    /// A fresh value is at most `busy-above`. Without that option, any fresh value is.
+    Idle(i64),
+    /// It has no value, or only an old one that is not above `busy-above`.
+    Unknown,
+    /// Its last value is above `busy-above`.
+    Busy(i64),
+}
+
+impl PodLoad {
+    /// The load of a pod that has this fresh value, or none.
+    pub fn of_fresh(value: Option<i64>, busy: Option<BusyPods>) -> Self {
+        match value {
+            None => Self::Unknown,
+            Some(value) if busy.is_some_and(|busy| value > busy.above_milli) => Self::Busy(value),
+            Some(value) => Self::Idle(value),
+        }
+    }
+
+    /// The load of a pod whose last value is old. It may have taken a job since, so it is never idle.
+    pub fn of_old(value: i64, busy: Option<BusyPods>) -> Self {
+        Self::of_fresh(Some(value), busy).max(Self::Unknown)
+    }
+
+    /// Whether a scale-down with `busy-above` waits for this pod.
+    pub fn is_protected(self) -> bool {
+        self >= Self::Unknown
+    }
+
+    /// Whether it is neither idle nor busy.
+    pub fn is_unknown(self) -> bool {
+        matches!(self, Self::Unknown | Self::LongUnknown)
+    }
+}
+
+/// The numbers of ready pods that a scale-down with `busy-above` waits for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ProtectedPods {
+    /// Those that are busy.
+    pub busy: i32,
+    /// Those that may be.
+    pub unknown: i32,
+}
+
+impl ProtectedPods {
+    /// Counts them among pods with these loads.
+    pub fn count(loads: impl Iterator<Item = PodLoad>) -> Self {
+        let mut count = Self::default();
+        for load in loads {
+            match load {
+                PodLoad::Busy(_) => count.busy += 1,
+                PodLoad::Unknown => count.unknown += 1,
+                PodLoad::Idle(_) | PodLoad::LongUnknown => {}
+            }
+        }
+        count
+    }
+
+    /// Both kinds together.
+    pub fn total(self) -> i32 {
+        self.busy + self.unknown
+    }
+}
