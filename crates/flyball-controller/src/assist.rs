@@ -2,21 +2,22 @@
 //! annotated HPAs at their period, and acts only when a scale-up is due.
 //!
 //! The built-in controller stays in charge. Nothing here writes a status, and only `scale_down` lowers a replica count.
-//! This file starts one [`follower`] for each HPA; `flyball_bridge::assist` has the rules that
+//! This file starts one loop for each HPA; `flyball_bridge::assist` has the rules that
 //! other commands share.
 //!
-//! `follower` and `pace` decide when to read and act. `wake` and `managers` write, and `zero` says when that is safe. The permissions
+//! `assisted_hpa` and `backoff` decide when to read and act. `wake` and `managers` write, and `zero` says when that is safe. The permissions
 //! are in `deploy/chart/templates/assist.yaml`.
 //!
 //! **Bound:** one task for each HPA with an option, and one change of the HPA's spec in each period.
 
-mod follower;
-mod look;
+mod assisted_hpa;
+mod backoff;
+mod built_in_syncs;
+mod estimate;
 mod managers;
 mod metrics;
-mod pace;
+mod read_limit;
 mod scale_down;
-mod turns;
 mod wake;
 mod warnings;
 mod zero;
@@ -45,16 +46,16 @@ use crate::key::ObjectKey;
 use crate::sync::gather::Gatherer;
 use crate::sync::idle::Marker;
 use crate::sync::reconcile::Reconciler;
-use follower::Follower;
+use assisted_hpa::AssistedHpa;
 pub use metrics::AssistMetrics;
-pub(crate) use turns::Turns;
+pub(crate) use read_limit::ReadRateLimit;
 
 /// How soon a new or changed annotation is noticed.
 const NOTICE: Duration = Duration::from_millis(500);
 /// How often HPAs without an option are searched for what an earlier process has left. That needs a copy of their metrics.
 const SEARCH: Duration = Duration::from_mins(1);
 
-/// What the followers of all HPAs share.
+/// What the loops of all HPAs share.
 pub(crate) struct Assistant {
     pub(crate) way: Way,
     /// `--manage-scale-down`, and what runs its syncs.
@@ -65,7 +66,7 @@ pub(crate) struct Assistant {
     pub(crate) built_in: Controller,
     pub(crate) hpas: HpaCache,
     pub(crate) gatherer: Gatherer,
-    pub(crate) turns: Turns,
+    pub(crate) read_limit: ReadRateLimit,
     /// Reads and patches HPAs.
     pub(crate) client: ApiClient,
     pub(crate) recorder: EventRecorder,
@@ -76,27 +77,27 @@ pub(crate) struct Assistant {
 }
 
 impl Assistant {
-    /// Keeps a follower running for each HPA that needs one. After `stop` it waits until they have removed their marks.
+    /// Keeps a loop running for each HPA that needs one. After `stop` it waits until they have removed their marks.
     pub(crate) async fn run(self: Arc<Self>, stop: CancellationToken) {
         tracing::info!(way = ?self.way, "Assisting the built-in controller");
-        let mut followers: BTreeMap<ObjectKey, JoinHandle<()>> = BTreeMap::new();
+        let mut loops: BTreeMap<ObjectKey, JoinHandle<()>> = BTreeMap::new();
         let mut next_search = Duration::ZERO;
         while !stop.is_cancelled() {
             let is_search = self.clock.elapsed() >= next_search;
             if is_search {
                 next_search = self.clock.elapsed() + SEARCH;
             }
-            followers.retain(|_, follower| !follower.is_finished());
+            loops.retain(|_, task| !task.is_finished());
             for hpa in self.hpas.all(Kind::Native) {
                 if self.has_options(&hpa) || (is_search && mark::is_waking(&hpa)) {
-                    followers.entry(key_of(&hpa)).or_insert_with(|| {
-                        tokio::spawn(Follower::new(self.clone(), &hpa).run(stop.clone()))
+                    loops.entry(key_of(&hpa)).or_insert_with(|| {
+                        tokio::spawn(AssistedHpa::new(self.clone(), &hpa).run(stop.clone()))
                     });
                 }
             }
             stop.run_until_cancelled(self.clock.sleep(NOTICE)).await;
         }
-        futures::future::join_all(followers.into_values()).await;
+        futures::future::join_all(loops.into_values()).await;
     }
 
     /// The HPAs whose metrics it is asked to read.

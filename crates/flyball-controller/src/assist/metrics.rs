@@ -8,7 +8,7 @@ const PREFIX: &str = "horizontal_pod_autoscaler_controller_assist";
 
 /// What is done for an HPA with a period of its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum State {
+pub(super) enum AssistState {
     /// Its metrics are read at that period.
     Assisted,
     /// It is left alone for now: it is at zero or paused, or a metric fails.
@@ -19,7 +19,7 @@ pub(super) enum State {
 
 /// What came of a scale-up that was due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Attempt {
+pub(super) enum EarlyScaleUpResult {
     /// The workload was scaled up.
     Scaled,
     /// It has not, although nothing failed.
@@ -30,7 +30,7 @@ pub(super) enum Attempt {
     Failed,
 }
 
-impl State {
+impl AssistState {
     const ALL: [Self; 3] = [Self::Assisted, Self::Waiting, Self::LeftOut];
 
     fn label(self) -> &'static str {
@@ -42,7 +42,7 @@ impl State {
     }
 }
 
-impl Attempt {
+impl EarlyScaleUpResult {
     const ALL: [Self; 4] = [Self::Scaled, Self::Useless, Self::Unanswered, Self::Failed];
 
     fn label(self) -> &'static str {
@@ -93,10 +93,10 @@ impl AssistMetrics {
             registry.register(collector)?;
         }
 
-        for state in State::ALL {
+        for state in AssistState::ALL {
             metrics.in_state(state);
         }
-        for attempt in Attempt::ALL {
+        for attempt in EarlyScaleUpResult::ALL {
             metrics.attempts.with_label_values(&[attempt.label()]);
         }
         Ok(metrics)
@@ -112,7 +112,7 @@ impl AssistMetrics {
     }
 
     /// An HPA has another state; `None` if it has no period of its own.
-    pub(super) fn moved(&self, from: Option<State>, to: Option<State>) {
+    pub(super) fn moved(&self, from: Option<AssistState>, to: Option<AssistState>) {
         for (state, change) in [(from, -1), (to, 1)] {
             if let Some(state) = state.filter(|_| from != to) {
                 self.in_state(state).add(change);
@@ -120,7 +120,7 @@ impl AssistMetrics {
         }
     }
 
-    pub(super) fn attempted(&self, attempt: Attempt) {
+    pub(super) fn attempted(&self, attempt: EarlyScaleUpResult) {
         self.attempts.with_label_values(&[attempt.label()]).inc();
     }
 
@@ -128,7 +128,7 @@ impl AssistMetrics {
         self.gained.observe(time.0 as f64 / 1000.0);
     }
 
-    fn in_state(&self, state: State) -> IntGauge {
+    fn in_state(&self, state: AssistState) -> IntGauge {
         self.autoscalers.with_label_values(&[state.label()])
     }
 }

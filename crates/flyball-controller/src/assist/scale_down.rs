@@ -14,19 +14,19 @@ use flyball_core::time::Span;
 use flyball_core::{History, Policy};
 
 use super::Assistant;
-use super::pace::{Pace, is_working};
+use super::backoff::{RetryBackoff, is_working};
 use crate::key::ObjectKey;
 use crate::sync::own_changes::{OwnChanges, has_long_scale_up_policy};
 use crate::sync::reconcile::ManagedSync;
 use crate::sync::remembered::Remembered;
 use crate::sync::report::SyncReport;
-use report::{Obstacle, Reporter};
+use report::{ScaleDownObstacle, ScaleDownReporter};
 
 /// After so many failed syncs in a row, while those of the built-in controller work, the HPA counts as not managed.
 const FAILURES_MAX: u32 = 3;
 
 /// It exists while the HPA has both lines.
-pub(super) struct ScaleDown {
+pub(super) struct ScaleDownManager {
     shared: Arc<Assistant>,
     key: ObjectKey,
     timers: Vec<Condition>,
@@ -35,13 +35,13 @@ pub(super) struct ScaleDown {
     last_error: String,
     /// `None` until the first change, or until those of an earlier process are read.
     changes: Option<OwnChanges>,
-    reporter: Reporter,
+    reporter: ScaleDownReporter,
 }
 
-impl ScaleDown {
+impl ScaleDownManager {
     pub(super) fn new(shared: Arc<Assistant>, key: ObjectKey) -> Self {
         Self {
-            reporter: Reporter::new(shared.clone()),
+            reporter: ScaleDownReporter::new(shared.clone()),
             shared,
             key,
             timers: Vec::new(),
@@ -76,7 +76,7 @@ impl ScaleDown {
         hpa: &HorizontalPodAutoscaler,
         policy: &Policy,
         period: Span,
-        pace: &mut Pace,
+        backoff: &mut RetryBackoff,
     ) -> Option<SyncReport> {
         let pauses = match self.check(hpa) {
             Ok(pauses) => pauses,
@@ -90,7 +90,7 @@ impl ScaleDown {
         };
 
         let shared = self.shared.clone();
-        let may_read = pace.may_read(&hpa.status, shared.now());
+        let may_read = backoff.may_read(&hpa.status, shared.now());
         if self.changes.is_none() && has_long_scale_up_policy(policy, shared.built_in.sync_period) {
             self.restore_changes(hpa).await;
         }
@@ -109,7 +109,7 @@ impl ScaleDown {
 
         let has_metrics = managed.may_read.load(Ordering::Relaxed);
         if may_read && !has_metrics {
-            pace.read_failed(shared.built_in.sync_period, shared.now());
+            backoff.read_failed(shared.built_in.sync_period, shared.now());
         }
 
         if let Some((from, to)) = report.replicas_before.zip(report.replicas_after)
@@ -130,10 +130,11 @@ impl ScaleDown {
             self.count_failure(report.errors.last());
         }
         if let Some(backoff) = shared.reconciler.writes().backoff(&self.key, shared.now()) {
-            self.reporter.stopped(hpa, Obstacle::Undone(backoff));
+            self.reporter
+                .stopped(hpa, ScaleDownObstacle::Undone(backoff));
         } else if self.failures >= FAILURES_MAX {
             self.reporter
-                .stopped(hpa, Obstacle::Failing(&self.last_error));
+                .stopped(hpa, ScaleDownObstacle::Failing(&self.last_error));
         } else {
             self.reporter.decided(hpa, report.outcome.as_ref()?);
         }
@@ -141,20 +142,23 @@ impl ScaleDown {
     }
 
     /// Returns KEDA's pauses, or why there must be no sync.
-    fn check<'h>(&self, hpa: &'h HorizontalPodAutoscaler) -> Result<KedaPauses, Obstacle<'h>> {
+    fn check<'h>(
+        &self,
+        hpa: &'h HorizontalPodAutoscaler,
+    ) -> Result<KedaPauses, ScaleDownObstacle<'h>> {
         let scaled_objects = &self.shared.hpas.scaled_objects;
         let pauses = scaled_objects
             .pauses(hpa)
-            .ok_or(Obstacle::UnknownScaledObject)?;
+            .ok_or(ScaleDownObstacle::UnknownScaledObject)?;
 
         if pauses.up() && pauses.down() {
-            return Err(Obstacle::Paused);
+            return Err(ScaleDownObstacle::Paused);
         }
         if scaled_objects.may_hide_lag(hpa) {
-            return Err(Obstacle::ReadsHideLag);
+            return Err(ScaleDownObstacle::ReadsHideLag);
         }
         if hpa.status.conditions.is_empty() {
-            return Err(Obstacle::NeverSynced);
+            return Err(ScaleDownObstacle::NeverSynced);
         }
 
         // Schedules and fallbacks go on while a metric fails, but not if another HPA may own the pods.
@@ -163,7 +167,7 @@ impl ScaleDown {
             ["AmbiguousSelector", "InvalidSelector", "FailedGetScale"]
                 .contains(&one.reason.as_str())
         }) {
-            Some(condition) => Err(Obstacle::BuiltInFails(&condition.message)),
+            Some(condition) => Err(ScaleDownObstacle::BuiltInFails(&condition.message)),
             None => Ok(pauses),
         }
     }
@@ -198,7 +202,7 @@ impl ScaleDown {
     }
 }
 
-impl Drop for ScaleDown {
+impl Drop for ScaleDownManager {
     fn drop(&mut self) {
         self.shared.reconciler.remembered().remove(&self.key);
         self.shared

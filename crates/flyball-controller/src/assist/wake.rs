@@ -23,7 +23,7 @@ const ANSWER_POLL: Duration = Duration::from_millis(20);
 
 /// What to do with the mark.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Change {
+pub(super) enum MarkChange {
     /// Set it, or remove it if it is there. Both make the built-in controller sync.
     Toggle,
     Remove,
@@ -41,20 +41,20 @@ pub(super) enum PatchResult {
 }
 
 /// Says whether the HPA, as the API server has it now, may be written.
-pub(super) type IsSafe<'f> = &'f (dyn Fn(&HorizontalPodAutoscaler) -> bool + Sync);
+pub(super) type IsSafeToPatch<'f> = &'f (dyn Fn(&HorizontalPodAutoscaler) -> bool + Sync);
 
 impl Assistant {
     pub(super) async fn change_mark(
         &self,
         key: &ObjectKey,
-        change: Change,
-        is_safe: IsSafe<'_>,
+        change: MarkChange,
+        is_safe: IsSafeToPatch<'_>,
     ) -> Result<PatchResult, ApiError> {
         let own_tolerance = self.built_in.settings.tolerance;
         self.patch(key, is_safe, |mut hpa| {
             let before = hpa.spec.clone();
             let was_marked = mark::remove(&mut hpa.spec.metrics) | tolerance::remove(&mut hpa.spec);
-            if change == Change::Toggle && !was_marked {
+            if change == MarkChange::Toggle && !was_marked {
                 if tolerance::is_needed(&hpa) {
                     tolerance::set(&mut hpa.spec, own_tolerance);
                 } else {
@@ -90,7 +90,7 @@ impl Assistant {
     pub(super) async fn restore_managers(
         &self,
         key: &ObjectKey,
-        is_safe: IsSafe<'_>,
+        is_safe: IsSafeToPatch<'_>,
     ) -> Result<PatchResult, ApiError> {
         self.patch(key, is_safe, |mut hpa| {
             managers::give_back(&mut hpa.metadata.managed_fields)
@@ -122,7 +122,7 @@ impl Assistant {
     async fn patch(
         &self,
         key: &ObjectKey,
-        is_safe: IsSafe<'_>,
+        is_safe: IsSafeToPatch<'_>,
         make: impl Fn(HorizontalPodAutoscaler) -> Option<Value>,
     ) -> Result<PatchResult, ApiError> {
         let all = path::collection(

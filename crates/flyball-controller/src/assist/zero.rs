@@ -14,7 +14,7 @@ use flyball_core::time::{Instant, Span};
 
 /// The evidence that no running sync can scale a workload to zero.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct ZeroGuard {
+pub(super) struct ScaleToZeroGuard {
     /// How many reads of the metrics in a row have recommended pods.
     reads_with_load: u32,
     /// Whether one of them came after the last change of the spec.
@@ -23,7 +23,7 @@ pub(super) struct ZeroGuard {
     scaled_up: Option<Instant>,
 }
 
-impl ZeroGuard {
+impl ScaleToZeroGuard {
     /// Notes the result of a turn. It has no load if the metrics were not read.
     pub(super) fn read(&mut self, has_load: bool) {
         self.reads_with_load = if has_load {
@@ -80,7 +80,7 @@ mod tests {
 
     use super::*;
 
-    fn allows(guard: ZeroGuard, (min, status): (i32, Value), second: i64) -> bool {
+    fn allows(guard: ScaleToZeroGuard, (min, status): (i32, Value), second: i64) -> bool {
         let hpa =
             json!({"metadata": {"generation": 2}, "spec": {"minReplicas": min}, "status": status});
         let hpa = serde_json::from_value(hpa).unwrap();
@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn a_write_needs_load_in_two_reads_and_the_status_of_the_last_change() {
-        let mut guard = ZeroGuard::default();
+        let mut guard = ScaleToZeroGuard::default();
         let synced = json!({"observedGeneration": 2});
         assert!(allows(guard, (1, json!({})), 0));
         let allowed = [true, true, false, true, true].map(|has_load| {
@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn without_load_a_write_is_safe_within_the_window_and_at_zero() {
-        let mut guard = ZeroGuard::default();
+        let mut guard = ScaleToZeroGuard::default();
         guard.scaled_up(Instant(0));
         assert_eq!(
             [299, 300].map(|second| allows(guard, (0, json!({})), second)),

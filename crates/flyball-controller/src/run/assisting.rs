@@ -6,7 +6,7 @@ use flyball_bridge::assist::Way;
 use prometheus::Registry;
 
 use super::{Loops, Parts, Setup};
-use crate::assist::{AssistMetrics, Assistant, Turns};
+use crate::assist::{AssistMetrics, Assistant, ReadRateLimit};
 use crate::client::api_client::ApiClient;
 use crate::schedule::lateness::Lateness;
 
@@ -55,7 +55,7 @@ impl Parts {
             built_in: self.config.controller(),
             hpas: self.handler.cache.clone(),
             gatherer: self.reconciler.gatherer.clone(),
-            turns: Turns::new(self.rates(), lateness, self.clock.clone()),
+            read_limit: ReadRateLimit::new(self.rates(), lateness, self.clock.clone()),
             client: ApiClient::new(transport, self.clock.clone(), self.config.rate, requests),
             recorder: self.reconciler.actor.recorder.clone(),
             marker: self.reconciler.marker.clone(),

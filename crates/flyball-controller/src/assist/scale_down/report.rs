@@ -20,7 +20,7 @@ const RENEW_AFTER: Span = Span::seconds(120);
 
 /// Why Flyball makes no decision.
 #[derive(Clone, Copy)]
-pub(super) enum Obstacle<'a> {
+pub(super) enum ScaleDownObstacle<'a> {
     Paused,
     NeverSynced,
     UnknownScaledObject,
@@ -33,12 +33,12 @@ pub(super) enum Obstacle<'a> {
     Failing(&'a str),
 }
 
-pub(super) struct Reporter {
+pub(super) struct ScaleDownReporter {
     shared: Arc<Assistant>,
     last: Option<(Event, Instant)>,
 }
 
-impl Reporter {
+impl ScaleDownReporter {
     pub(super) fn new(shared: Arc<Assistant>) -> Self {
         Self { shared, last: None }
     }
@@ -55,27 +55,31 @@ impl Reporter {
         self.send(hpa, managed(&what, &reason(outcome)));
     }
 
-    pub(super) fn stopped(&mut self, hpa: &HorizontalPodAutoscaler, obstacle: Obstacle<'_>) {
+    pub(super) fn stopped(
+        &mut self,
+        hpa: &HorizontalPodAutoscaler,
+        obstacle: ScaleDownObstacle<'_>,
+    ) {
         let event = match obstacle {
-            Obstacle::Paused => managed("does not scale", "the ScaledObject is paused"),
-            Obstacle::NeverSynced => managed(
+            ScaleDownObstacle::Paused => managed("does not scale", "the ScaledObject is paused"),
+            ScaleDownObstacle::NeverSynced => managed(
                 "does not scale",
                 "it waits for the first sync of the built-in controller",
             ),
-            Obstacle::UnknownScaledObject => not_managed(
+            ScaleDownObstacle::UnknownScaledObject => not_managed(
                 "the ScaledObject can't be read, and may be paused; check that Flyball may list scaledobjects.keda.sh",
             ),
-            Obstacle::ReadsHideLag => not_managed(
+            ScaleDownObstacle::ReadsHideLag => not_managed(
                 "its reads would hide the lag of a Kafka trigger with excludePersistentLag; set useCachedMetrics on that trigger",
             ),
-            Obstacle::Undone(pause) => not_managed(&format!(
+            ScaleDownObstacle::Undone(pause) => not_managed(&format!(
                 "a tool resets its writes, so it makes none for {} minutes; follow the advice in the event ScaleUndone",
                 pause.whole_seconds() / 60
             )),
-            Obstacle::BuiltInFails(why) => {
+            ScaleDownObstacle::BuiltInFails(why) => {
                 not_managed(&format!("the built-in controller fails: {why}"))
             }
-            Obstacle::Failing(why) => not_managed(&format!("its syncs fail: {why}")),
+            ScaleDownObstacle::Failing(why) => not_managed(&format!("its syncs fail: {why}")),
         };
 
         self.send(hpa, event);

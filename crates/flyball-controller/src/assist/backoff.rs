@@ -1,8 +1,7 @@
-//! When to hold back, as pure state machines: after a failed read, after a useless wake, and if wakes cause no sync. Also when the
-//! built-in controller will sync by itself.
+//! When to hold back, as pure state machines: after a failed read, after a useless wake, and if wakes cause no sync.
 
 use flyball_api::autoscaling::is_scaling_disabled;
-use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus};
+use flyball_api::autoscaling::v2::HorizontalPodAutoscalerStatus;
 use flyball_core::time::{Instant, Span};
 
 /// How much later than its period the built-in controller may sync.
@@ -12,19 +11,17 @@ const REST_MAX: Span = Span::seconds(300);
 /// After this number of wakes in a row without a sync, there is none for [`GIVEN_UP`].
 const MISSES_MAX: u32 = 3;
 const GIVEN_UP: Span = Span::seconds(3600);
-/// How long a sync of the built-in controller says when the next ones are. Each of them adds its own duration to the period.
-const BEAT_AGE_MAX: Span = Span::seconds(300);
 
 /// The pauses of one HPA.
 #[derive(Debug, Default)]
-pub(super) struct Pace {
+pub(super) struct RetryBackoff {
     no_read_until: Instant,
     no_wake_until: Instant,
     /// The last wait after a useless wake; zero if there was none lately.
     rest: Span,
 }
 
-impl Pace {
+impl RetryBackoff {
     /// Whether the metrics may be read. KEDA counts each failed read towards its fallback, also those of Flyball.
     pub(super) fn may_read(&self, status: &HorizontalPodAutoscalerStatus, now: Instant) -> bool {
         !self.has_just_failed(now) && is_working(status)
@@ -79,13 +76,13 @@ pub(super) fn is_working(status: &HorizontalPodAutoscalerStatus) -> bool {
 
 /// Whether wakes cause syncs of one HPA. Others may be fine, as when only this one has a slow metric.
 #[derive(Debug, Default)]
-pub(super) struct Answers {
+pub(super) struct UnansweredWakes {
     misses: u32,
     last_miss: Instant,
 }
 
-impl Answers {
-    pub(super) fn are_expected(&self, now: Instant) -> bool {
+impl UnansweredWakes {
+    pub(super) fn allow_more(&self, now: Instant) -> bool {
         self.misses < MISSES_MAX || now >= self.last_miss.plus(GIVEN_UP)
     }
 
@@ -102,43 +99,8 @@ impl Answers {
     }
 }
 
-/// The periodic syncs of the built-in controller for one HPA. A wake does not move them.
-#[derive(Debug, Default)]
-pub(super) struct Beat {
-    /// `status.observedGeneration` at the last read, and the time at which that status was written.
-    seen: Option<(Option<i64>, Instant)>,
-    /// The last sync that was seen and that no change of the spec has caused.
-    last: Option<Instant>,
-}
-
-impl Beat {
-    /// Only a sync that changes the status can be seen.
-    pub(super) fn observe(&mut self, hpa: &HorizontalPodAutoscaler) {
-        let entries = hpa.metadata.managed_fields.iter();
-        let times = entries.filter(|entry| entry.subresource == "status");
-        let Some(time) = times.filter_map(|entry| Some(entry.time?.millis())).max() else {
-            return;
-        };
-        // The time is in whole seconds.
-        let generation = hpa.status.observed_generation;
-        let time = Instant(time + 500);
-        let before = self.seen.replace((generation, time));
-        let is_periodic = before.is_some_and(|(was, then)| was == generation && then < time);
-        if is_periodic || generation <= Some(1) {
-            self.last = Some(time);
-        }
-    }
-
-    /// The time until the next one; `None` if none was seen lately.
-    pub(super) fn next_in(&self, built_in: Span, now: Instant) -> Option<Span> {
-        let age = Some(now.since(self.last?)).filter(|age| *age <= BEAT_AGE_MAX)?;
-        Some(Span(built_in.0 - age.0.checked_rem_euclid(built_in.0)?))
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use flyball_api::time::Time;
     use serde_json::{from_value, json};
 
     use super::*;
@@ -173,53 +135,39 @@ mod tests {
                 true,
             ),
         ] {
-            let may_read = Pace::default().may_read(&from_value(status.clone()).unwrap(), at(0));
+            let may_read =
+                RetryBackoff::default().may_read(&from_value(status.clone()).unwrap(), at(0));
             assert_eq!(may_read, expected, "{status}");
         }
     }
 
     #[test]
     fn useless_wakes_become_rarer_even_if_the_load_comes_and_goes() {
-        let mut pace = Pace::default();
+        let mut backoff = RetryBackoff::default();
         let mut wakes = Vec::new();
         for second in (0..1000).step_by(3) {
             if second % 2 == 1 {
-                pace.calm(at(second));
-            } else if pace.may_wake(at(second)) {
+                backoff.calm(at(second));
+            } else if backoff.may_wake(at(second)) {
                 wakes.push(second);
-                pace.useless(Span::seconds(3), at(second));
+                backoff.useless(Span::seconds(3), at(second));
             }
         }
         assert_eq!(wakes, [0, 6, 18, 42, 90, 186, 378, 678, 978]);
-        pace.grown();
-        assert!(pace.may_wake(at(1000)));
+        backoff.grown();
+        assert!(backoff.may_wake(at(1000)));
     }
 
     #[test]
     fn wakes_stop_for_an_hour_after_three_periods_without_a_sync() {
-        let mut answers = Answers::default();
+        let mut unanswered = UnansweredWakes::default();
         for second in 0..30 {
-            answers.missed(BUILT_IN, at(second));
+            unanswered.missed(BUILT_IN, at(second));
         }
-        assert!(answers.are_expected(at(30)));
-        answers.missed(BUILT_IN, at(30));
-        assert!(!answers.are_expected(at(3629)) && answers.are_expected(at(3630)));
-        answers.missed(BUILT_IN, at(3630));
-        assert!(!answers.are_expected(at(3631)));
-    }
-
-    #[test]
-    fn only_syncs_without_a_change_of_the_spec_say_when_the_next_one_is() {
-        let mut beat = Beat::default();
-        let mut next = |generation: i64, written: i64, now| {
-            let entry = json!({"subresource": "status", "time": Time::from_millis(written * 1000)});
-            let hpa = json!({"metadata": {"managedFields": [entry]}, "status": {"observedGeneration": generation}});
-            beat.observe(&from_value(hpa).unwrap());
-            beat.next_in(BUILT_IN, at(now)).map(|span| span.0)
-        };
-        assert_eq!(next(4, 90, 91), None);
-        assert_eq!(next(4, 100, 102), Some(13_500));
-        assert_eq!(next(5, 104, 120), Some(10_500));
-        assert_eq!(next(5, 104, 500), None);
+        assert!(unanswered.allow_more(at(30)));
+        unanswered.missed(BUILT_IN, at(30));
+        assert!(!unanswered.allow_more(at(3629)) && unanswered.allow_more(at(3630)));
+        unanswered.missed(BUILT_IN, at(3630));
+        assert!(!unanswered.allow_more(at(3631)));
     }
 }

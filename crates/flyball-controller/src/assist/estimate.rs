@@ -27,7 +27,7 @@ use crate::sync::gather::{FoundScale, TimedReading, first_failure};
 const SCALE_ATTEMPTS: u32 = 5;
 
 /// What the built-in controller would probably do now.
-pub(super) struct Estimate {
+pub(super) struct EstimatedSync {
     /// `spec.replicas` of the workload.
     pub(super) size: i32,
     /// The replica count to scale up to, if a scale-up is due.
@@ -48,7 +48,7 @@ pub(super) struct Estimate {
 }
 
 /// Why there is no estimate.
-pub(super) enum NoMetrics {
+pub(super) enum NoEstimate {
     /// No metric was read: the scale can't be read, or the replica count is zero or outside the
     /// bounds.
     NotRead,
@@ -58,7 +58,7 @@ pub(super) enum NoMetrics {
 
 /// What earlier reads have found.
 #[derive(Default)]
-pub(super) struct Past {
+pub(super) struct EstimatedHistory {
     history: History,
     pub(super) size: Option<i32>,
     pub(super) series: ScaleUpSeries,
@@ -67,7 +67,7 @@ pub(super) struct Past {
     complete_since: Instant,
 }
 
-impl Past {
+impl EstimatedHistory {
     /// The recommendations that a managed scale-down can begin with, and the replica count that goes with them. `None` unless the
     /// metrics were read until `now`.
     pub(super) fn for_scale_down(
@@ -121,13 +121,13 @@ fn can_scale_down(policy: &Policy, replicas: i32) -> bool {
 }
 
 impl Assistant {
-    pub(super) async fn look(
+    pub(super) async fn read_and_estimate(
         &self,
         hpa: &HorizontalPodAutoscaler,
         policy: &Policy,
-        past: &mut Past,
-    ) -> Result<Estimate, NoMetrics> {
-        let (scale, selector) = self.scale(hpa).await.ok_or(NoMetrics::NotRead)?;
+        estimated: &mut EstimatedHistory,
+    ) -> Result<EstimatedSync, NoEstimate> {
+        let (scale, selector) = self.scale(hpa).await.ok_or(NoEstimate::NotRead)?;
         let needs = needs(policy, &scale, &lower::previous(&hpa.status));
         let readings = if scale.spec > 0 && needs == Needs::Metrics {
             self.gatherer.readings(hpa, policy, &selector).await
@@ -135,7 +135,7 @@ impl Assistant {
             Vec::new()
         };
 
-        let mut estimate = self.estimate(hpa, policy, scale, &readings, past)?;
+        let mut estimate = self.estimate(hpa, policy, scale, &readings, estimated)?;
         estimate.selector = Some(selector);
         Ok(estimate)
     }
@@ -147,18 +147,18 @@ impl Assistant {
         policy: &Policy,
         scale: ScaleView,
         readings: &[TimedReading],
-        past: &mut Past,
-    ) -> Result<Estimate, NoMetrics> {
-        let has_grown = past.saw(scale.spec, policy, self.now());
+        estimated: &mut EstimatedHistory,
+    ) -> Result<EstimatedSync, NoEstimate> {
+        let has_grown = estimated.saw(scale.spec, policy, self.now());
         if has_grown {
-            past.series.grown(self.now());
+            estimated.series.grown(self.now());
         }
 
         if readings.is_empty() {
-            return Err(NoMetrics::NotRead);
+            return Err(NoEstimate::NotRead);
         }
         if let Some(why) = first_failure(readings) {
-            return Err(NoMetrics::Failed(why.to_string()));
+            return Err(NoEstimate::Failed(why.to_string()));
         }
 
         let took = readings.iter().map(|timed| timed.took).sum();
@@ -175,21 +175,24 @@ impl Assistant {
             readings: &readings,
         };
 
-        let decision = decide(policy, &snapshot, &past.history);
+        let decision = decide(policy, &snapshot, &estimated.history);
         let best = decision.recommendation.as_ref();
         let recommended = best.map(|best| best.replicas);
         let due = best.and_then(|best| due_scale_up(scale.spec, decision.scale_to?, best));
         let built_in = self.built_in.sync_period;
-        let would_compound =
-            best.is_some_and(|best| past.series.would_compound(best, built_in, snapshot.now));
-        past.history = conclude(decision, &WriteResult::NotAsked, snapshot.now).history;
+        let would_compound = best.is_some_and(|best| {
+            estimated
+                .series
+                .would_compound(best, built_in, snapshot.now)
+        });
+        estimated.history = conclude(decision, &WriteResult::NotAsked, snapshot.now).history;
 
-        if past.has_gap(built_in, snapshot.now) {
-            past.complete_since = snapshot.now;
+        if estimated.has_gap(built_in, snapshot.now) {
+            estimated.complete_since = snapshot.now;
         }
-        past.last_read = snapshot.now;
+        estimated.last_read = snapshot.now;
 
-        Ok(Estimate {
+        Ok(EstimatedSync {
             size: scale.spec,
             due,
             would_compound,

@@ -23,13 +23,14 @@ use flyball_core::time::{Instant, Span};
 use siphasher::sip::SipHasher13;
 use tokio_util::sync::CancellationToken;
 
-use super::look::{Estimate, NoMetrics, Past};
-use super::metrics::{Attempt, State};
-use super::pace::{Answers, Beat, Pace};
-use super::scale_down::ScaleDown;
-use super::wake::{Change, PatchResult};
+use super::backoff::{RetryBackoff, UnansweredWakes};
+use super::built_in_syncs::BuiltInSyncTimes;
+use super::estimate::{EstimatedHistory, EstimatedSync, NoEstimate};
+use super::metrics::{AssistState, EarlyScaleUpResult};
+use super::scale_down::ScaleDownManager;
+use super::wake::{MarkChange, PatchResult};
 use super::warnings::warnings;
-use super::zero::ZeroGuard;
+use super::zero::ScaleToZeroGuard;
 use super::{Assistant, NOTICE};
 use crate::cache::hpa_cache::key_of;
 use crate::client::api_error::ApiError;
@@ -56,21 +57,21 @@ enum WakeResult {
 }
 
 /// What is known of one HPA.
-pub(super) struct Follower {
+pub(super) struct AssistedHpa {
     shared: Arc<Assistant>,
     key: ObjectKey,
     uid: String,
     /// The start of the last turn, or the time of its write.
     last_turn: Instant,
-    past: Past,
-    pace: Pace,
-    beat: Beat,
-    answers: Answers,
-    zero: ZeroGuard,
-    scale_down: Option<ScaleDown>,
+    estimated: EstimatedHistory,
+    backoff: RetryBackoff,
+    built_in_syncs: BuiltInSyncTimes,
+    unanswered: UnansweredWakes,
+    zero: ScaleToZeroGuard,
+    scale_down: Option<ScaleDownManager>,
     /// How long the last read of the metrics took.
     read_time: Duration,
-    state: Option<State>,
+    state: Option<AssistState>,
     /// Whether a wake may have left something that the cache does not show yet.
     is_waking: bool,
     /// Whether there will be no further read of the metrics.
@@ -78,18 +79,18 @@ pub(super) struct Follower {
     reminders: Reminders,
 }
 
-impl Follower {
+impl AssistedHpa {
     pub(super) fn new(shared: Arc<Assistant>, hpa: &HorizontalPodAutoscaler) -> Self {
         Self {
             last_turn: shared.now(),
             shared,
             key: key_of(hpa),
             uid: hpa.metadata.uid.clone(),
-            past: Past::default(),
-            pace: Pace::default(),
-            beat: Beat::default(),
-            answers: Answers::default(),
-            zero: ZeroGuard::default(),
+            estimated: EstimatedHistory::default(),
+            backoff: RetryBackoff::default(),
+            built_in_syncs: BuiltInSyncTimes::default(),
+            unanswered: UnansweredWakes::default(),
+            zero: ScaleToZeroGuard::default(),
             scale_down: None,
             read_time: Duration::ZERO,
             state: None,
@@ -111,7 +112,7 @@ impl Follower {
             self.tidy().await;
         }
         self.shared.metrics.moved(self.state, None);
-        self.shared.turns.forget(&self.key);
+        self.shared.read_limit.forget(&self.key);
         self.shared.reconciler.writes().forget(&self.key);
     }
 
@@ -121,7 +122,7 @@ impl Follower {
             .hpa()
             .is_some_and(|hpa| self.shared.way == Way::Wake || mark::is_waking(&hpa))
         {
-            self.shared.turns.wait_for_api_server().await;
+            self.shared.read_limit.wait_for_api_server().await;
             if !self.tidy().await {
                 self.shared
                     .clock
@@ -176,19 +177,19 @@ impl Follower {
             self.emit(hpa, warning);
         }
 
-        self.beat.observe(hpa);
+        self.built_in_syncs.observe(hpa);
         let is_assisted = assisted_period(hpa).is_some() && obstacle.is_none();
         let is_read =
             (is_assisted || options.least_loaded.is_some() || self.needs_reads_to_tidy(hpa))
                 && !is_paused
                 && !self.shared.hpas.scaled_objects.may_hide_lag(hpa)
-                && self.pace.may_read(&hpa.status, self.shared.now());
-        let look = self.read(hpa, &policy, period, is_read).await;
+                && self.backoff.may_read(&hpa.status, self.shared.now());
+        let estimate = self.read(hpa, &policy, period, is_read).await;
         self.zero
-            .read(look.as_ref().is_some_and(|look| look.has_load));
+            .read(estimate.as_ref().is_some_and(|estimate| estimate.has_load));
 
         // A sync has already passed on the count that it has read.
-        let replicas = self.past.size.filter(|_| self.scale_down.is_none());
+        let replicas = self.estimated.size.filter(|_| self.scale_down.is_none());
         self.shared
             .reconciler
             .check_for_reset(&self.key, replicas)
@@ -197,19 +198,24 @@ impl Follower {
             return;
         }
 
-        let state = assisted_period(hpa).map(|_| match look {
-            _ if !is_assisted => State::LeftOut,
-            Some(_) => State::Assisted,
-            None => State::Waiting,
+        let state = assisted_period(hpa).map(|_| match estimate {
+            _ if !is_assisted => AssistState::LeftOut,
+            Some(_) => AssistState::Assisted,
+            None => AssistState::Waiting,
         });
         let before = std::mem::replace(&mut self.state, state);
         self.shared.metrics.moved(before, state);
-        self.react(hpa, &policy, look.as_ref().filter(|_| is_assisted), period)
-            .await;
+        self.react(
+            hpa,
+            &policy,
+            estimate.as_ref().filter(|_| is_assisted),
+            period,
+        )
+        .await;
 
-        if let (Some(marker), Some(order), Some(look)) =
-            (&self.shared.marker, options.least_loaded, look)
-            && let Some(selector) = look.selector
+        if let (Some(marker), Some(order), Some(estimate)) =
+            (&self.shared.marker, options.least_loaded, estimate)
+            && let Some(selector) = estimate.selector
         {
             let reader = LoadReader {
                 marker: marker.clone(),
@@ -218,7 +224,7 @@ impl Follower {
                 selector,
                 order,
             };
-            let scale_down = look.floor.map(|floor| (look.size, floor));
+            let scale_down = estimate.floor.map(|floor| (estimate.size, floor));
             let marking = marker.mark_ahead(&reader, scale_down);
             if let Some(warning) = Box::pin(marking).await {
                 self.emit(hpa, warning);
@@ -233,7 +239,7 @@ impl Follower {
         policy: &Policy,
         period: Span,
         is_wanted: bool,
-    ) -> Option<Estimate> {
+    ) -> Option<EstimatedSync> {
         let began = self.shared.now();
         let sends_requests = self
             .scale_down
@@ -245,20 +251,20 @@ impl Follower {
             None
         };
 
-        let look = if self.scale_down.is_some() {
+        let estimate = if self.scale_down.is_some() {
             Box::pin(self.manage_scale_down(hpa, policy, period)).await
         } else if is_wanted {
-            self.look(hpa, policy).await
+            self.read_and_estimate(hpa, policy).await
         } else {
             None
         };
 
         if let Some(throttled) = throttled
-            && let Some(late) = self.shared.turns.ended(hpa, period, began, throttled)
+            && let Some(late) = self.shared.read_limit.ended(hpa, period, began, throttled)
         {
             self.emit(hpa, late);
         }
-        look.filter(|_| is_wanted)
+        estimate.filter(|_| is_wanted)
     }
 
     /// Takes a share of a rate limit only for the requests that will be sent. Returns `None` if no metric will be read.
@@ -267,13 +273,13 @@ impl Follower {
         let watched = scales.get(&hpa.metadata.namespace, &hpa.spec.scale_target_ref);
         let watched = watched.map(|scale| scale.replicas.spec);
 
-        let is_at_zero = watched.or(self.past.size) == Some(0);
-        if !is_at_zero && self.pace.may_read(&hpa.status, self.shared.now()) {
-            return Some(self.shared.turns.wait(hpa).await);
+        let is_at_zero = watched.or(self.estimated.size) == Some(0);
+        if !is_at_zero && self.backoff.may_read(&hpa.status, self.shared.now()) {
+            return Some(self.shared.read_limit.wait(hpa).await);
         }
 
         if watched != Some(0) {
-            self.shared.turns.wait_for_api_server().await;
+            self.shared.read_limit.wait_for_api_server().await;
         }
         None
     }
@@ -282,9 +288,9 @@ impl Follower {
         if ManagedScaleDown::of(options).is_none() {
             self.scale_down = None;
         } else if self.scale_down.is_none() {
-            let mut scale_down = ScaleDown::new(self.shared.clone(), self.key.clone());
+            let mut scale_down = ScaleDownManager::new(self.shared.clone(), self.key.clone());
             if let Some((history, replicas)) =
-                self.past
+                self.estimated
                     .for_scale_down(policy, self.built_in(), self.shared.now())
             {
                 scale_down.take_over(history, replicas);
@@ -293,19 +299,27 @@ impl Follower {
         }
     }
 
-    /// Takes the place of [`Self::look`], so that each metric is read only once in a turn.
+    /// Takes the place of [`Self::read_and_estimate`], so that each metric is read only once in a turn.
     async fn manage_scale_down(
         &mut self,
         hpa: &HorizontalPodAutoscaler,
         policy: &Policy,
         period: Span,
-    ) -> Option<Estimate> {
+    ) -> Option<EstimatedSync> {
         let scale_down = self.scale_down.as_mut()?;
-        let sync = scale_down.turn(hpa, policy, period, &mut self.pace).await?;
+        let sync = scale_down
+            .turn(hpa, policy, period, &mut self.backoff)
+            .await?;
 
         let mut estimate = self
             .shared
-            .estimate(hpa, policy, sync.scale?, &sync.readings, &mut self.past)
+            .estimate(
+                hpa,
+                policy,
+                sync.scale?,
+                &sync.readings,
+                &mut self.estimated,
+            )
             .ok()?;
         self.read_time = estimate.took;
         let pause = Annotated::of(hpa).at(self.shared.now().0).pause;
@@ -336,24 +350,24 @@ impl Follower {
         &mut self,
         hpa: &HorizontalPodAutoscaler,
         policy: &Policy,
-        look: Option<&Estimate>,
+        estimate: Option<&EstimatedSync>,
         period: Span,
     ) {
         let now = self.shared.now();
-        match look.map(|look| (look, look.due)) {
+        match estimate.map(|estimate| (estimate, estimate.due)) {
             // The built-in controller has made this period's step by itself.
-            Some((look, _)) if look.has_grown => return self.pace.grown(),
+            Some((estimate, _)) if estimate.has_grown => return self.backoff.grown(),
             // Removing the mark would cause that scale-up, too.
-            Some((look, Some(_))) if look.would_compound => return,
-            Some((look, Some(due))) if self.pace.may_wake(now) => {
+            Some((estimate, Some(_))) if estimate.would_compound => return,
+            Some((estimate, Some(due))) if self.backoff.may_wake(now) => {
                 self.last_turn = now;
-                return self.act(hpa, policy, look.size, due, period).await;
+                return self.act(hpa, policy, estimate.size, due, period).await;
             }
-            Some((_, None)) => self.pace.calm(now),
+            Some((_, None)) => self.backoff.calm(now),
             _ => {}
         }
         // Removing the mark makes the built-in controller read the metrics, which can wait if that has just failed.
-        if (self.is_waking || mark::is_waking(hpa)) && !self.pace.has_just_failed(now) {
+        if (self.is_waking || mark::is_waking(hpa)) && !self.backoff.has_just_failed(now) {
             self.last_turn = now;
             self.tidy().await;
         }
@@ -372,17 +386,26 @@ impl Follower {
         if limit.is_some() || way != Way::Wake {
             return limit;
         }
-        let is_ignored = !self.answers.are_expected(self.shared.now());
+        let is_ignored = !self.unanswered.allow_more(self.shared.now());
         Limit::of_waking(hpa).or_else(|| is_ignored.then_some(Limit::Unanswered))
     }
 
-    async fn look(&mut self, hpa: &HorizontalPodAutoscaler, policy: &Policy) -> Option<Estimate> {
-        let look = self.shared.look(hpa, policy, &mut self.past).await;
-        if let Err(NoMetrics::Failed(error)) = &look {
+    async fn read_and_estimate(
+        &mut self,
+        hpa: &HorizontalPodAutoscaler,
+        policy: &Policy,
+    ) -> Option<EstimatedSync> {
+        let estimate = self
+            .shared
+            .read_and_estimate(hpa, policy, &mut self.estimated)
+            .await;
+        if let Err(NoEstimate::Failed(error)) = &estimate {
             tracing::info!(hpa = %self.key, error, "left alone until the built-in controller has read its metrics again");
-            self.pace.read_failed(self.built_in(), self.shared.now());
+            self.backoff.read_failed(self.built_in(), self.shared.now());
         }
-        look.inspect(|look| self.read_time = look.took).ok()
+        estimate
+            .inspect(|estimate| self.read_time = estimate.took)
+            .ok()
     }
 
     async fn act(
@@ -394,7 +417,7 @@ impl Follower {
         period: Span,
     ) {
         let at = self.shared.now();
-        let gained = self.beat.next_in(self.built_in(), at);
+        let gained = self.built_in_syncs.next_in(self.built_in(), at);
         let answer = if self.way(hpa) == Way::Write {
             let raised = self
                 .shared
@@ -408,15 +431,15 @@ impl Follower {
                 }
             })
         } else {
-            self.change_mark(Change::Toggle, from).await
+            self.change_mark(MarkChange::Toggle, from).await
         };
 
         let now = self.shared.now();
         let attempt = match answer {
             Ok(WakeResult::Postponed) => return,
             Ok(WakeResult::Synced(to)) if to > from => {
-                self.past.saw(to, policy, now);
-                self.past.series.grown(at);
+                self.estimated.saw(to, policy, now);
+                self.estimated.series.grown(at);
 
                 let kind = WriteKind::EarlyScaleUp {
                     way: self.way(hpa),
@@ -432,21 +455,21 @@ impl Follower {
                     },
                 );
                 self.report(hpa, from, to, gained);
-                Attempt::Scaled
+                EarlyScaleUpResult::Scaled
             }
-            Ok(WakeResult::Synced(_) | WakeResult::NotAsked) => Attempt::Useless,
-            Ok(WakeResult::Silent) => Attempt::Unanswered,
+            Ok(WakeResult::Synced(_) | WakeResult::NotAsked) => EarlyScaleUpResult::Useless,
+            Ok(WakeResult::Silent) => EarlyScaleUpResult::Unanswered,
             Err(error) => {
                 self.failed(&error);
-                Attempt::Failed
+                EarlyScaleUpResult::Failed
             }
         };
 
         self.shared.metrics.attempted(attempt);
-        if attempt == Attempt::Scaled {
-            self.pace.grown();
+        if attempt == EarlyScaleUpResult::Scaled {
+            self.backoff.grown();
         } else {
-            self.pace.useless(period, now);
+            self.backoff.useless(period, now);
         }
     }
 
@@ -460,7 +483,11 @@ impl Follower {
     }
 
     /// Changes the mark of a workload with this replica count, waits for the sync, and restores the field managers.
-    async fn change_mark(&mut self, change: Change, replicas: i32) -> Result<WakeResult, ApiError> {
+    async fn change_mark(
+        &mut self,
+        change: MarkChange,
+        replicas: i32,
+    ) -> Result<WakeResult, ApiError> {
         self.is_waking = true;
         let shared = self.shared.clone();
         let began = self.shared.now();
@@ -481,14 +508,14 @@ impl Follower {
         };
 
         match answer {
-            WakeResult::Synced(desired) if change == Change::Toggle => {
-                self.answers.synced();
+            WakeResult::Synced(desired) if change == MarkChange::Toggle => {
+                self.unanswered.synced();
                 if desired > replicas {
                     self.zero.scaled_up(began);
                 }
             }
-            WakeResult::Silent if change == Change::Toggle => {
-                self.answers.missed(self.built_in(), shared.now());
+            WakeResult::Silent if change == MarkChange::Toggle => {
+                self.unanswered.missed(self.built_in(), shared.now());
             }
             _ => {}
         }
@@ -496,13 +523,13 @@ impl Follower {
         let restored = shared
             .restore_managers(&self.key, &|hpa| self.is_safe(hpa))
             .await?;
-        self.is_waking = change == Change::Toggle || restored == PatchResult::Postponed;
+        self.is_waking = change == MarkChange::Toggle || restored == PatchResult::Postponed;
         Ok(answer)
     }
 
     /// Removes what a wake has left, if that is safe now. Returns false if a request has failed.
     async fn tidy(&mut self) -> bool {
-        match self.change_mark(Change::Remove, 0).await {
+        match self.change_mark(MarkChange::Remove, 0).await {
             Ok(_) => {}
             Err(error) if error.is_not_found() => self.is_waking = false,
             Err(error) => {

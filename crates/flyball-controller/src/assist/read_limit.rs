@@ -16,7 +16,7 @@ use crate::schedule::lateness::Lateness;
 use crate::schedule::limit::{RateLimit, Rates, Throttled};
 use crate::schedule::overdue::Due;
 
-pub(crate) struct Turns {
+pub(crate) struct ReadRateLimit {
     rates: Rates,
     /// One for each [`MetricsApi`]. That of resource metrics is also for all other requests.
     buckets: Mutex<[Option<TokenBucket>; 3]>,
@@ -24,7 +24,7 @@ pub(crate) struct Turns {
     clock: Clock,
 }
 
-impl Turns {
+impl ReadRateLimit {
     pub(crate) fn new(rates: Rates, lateness: Lateness, clock: Clock) -> Self {
         Self {
             rates,
