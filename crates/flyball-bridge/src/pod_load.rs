@@ -7,7 +7,7 @@ use flyball_api::options::BusyPods;
 pub enum PodLoad {
     /// It has had no value for `busy-timeout`, while other pods had one. It probably hangs.
     LongUnknown,
-    /// A fresh value is at most `busy-above`. Without that option, any fresh value is.
+    /// A fresh value is at most `busy-above`. Without that option, any value is.
     Idle(i64),
     /// It has no value, or only an old one that is not above `busy-above`.
     Unknown,
@@ -25,9 +25,14 @@ impl PodLoad {
         }
     }
 
-    /// The load of a pod whose last value is old. It may have taken a job since, so it is never idle.
+    /// The load of a pod whose last value is old. It may have taken a job since, so it is not idle.
+    ///
+    /// Without `busy-above`, an unknown pod would stay longer than any other. So it only goes after those with the same value.
     pub fn of_old(value: i64, busy: Option<BusyPods>) -> Self {
-        Self::of_fresh(Some(value), busy).max(Self::Unknown)
+        match busy {
+            Some(_) => Self::of_fresh(Some(value), busy).max(Self::Unknown),
+            None => Self::Idle(value.saturating_add(1)),
+        }
     }
 
     /// Whether a scale-down with `busy-above` waits for this pod.
@@ -67,5 +72,18 @@ impl ProtectedPods {
     /// Both kinds together.
     pub fn total(self) -> i32 {
         self.busy + self.unknown
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn without_busy_above_an_old_zero_goes_between_a_fresh_zero_and_a_job() {
+        let old = PodLoad::of_old(0, None);
+
+        assert!(PodLoad::of_fresh(Some(0), None) < old);
+        assert!(old < PodLoad::of_fresh(Some(1000), None));
     }
 }

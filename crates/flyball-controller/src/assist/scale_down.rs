@@ -9,6 +9,7 @@ use std::sync::atomic::Ordering;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_bridge::internal::KedaPauses;
 use flyball_core::condition::Condition;
+use flyball_core::message::Reason;
 use flyball_core::options::is_memory;
 use flyball_core::time::Span;
 use flyball_core::{History, Policy};
@@ -17,7 +18,7 @@ use super::Assistant;
 use super::backoff::{RetryBackoff, is_working};
 use crate::key::ObjectKey;
 use crate::sync::own_changes::{OwnChanges, has_long_scale_up_policy};
-use crate::sync::reconcile::ManagedSync;
+use crate::sync::reconcile::{ManagedSync, is_built_in_limited};
 use crate::sync::remembered::Remembered;
 use crate::sync::report::SyncReport;
 use report::{ScaleDownObstacle, ScaleDownReporter};
@@ -90,10 +91,13 @@ impl ScaleDownManager {
         };
 
         let shared = self.shared.clone();
-        let may_read = backoff.may_read(&hpa.status, shared.now());
         if self.changes.is_none() && has_long_scale_up_policy(policy, shared.built_in.sync_period) {
             self.restore_changes(hpa).await;
         }
+
+        // While one metric fails, the others can still need more pods.
+        let may_read = backoff.may_read(&hpa.status, shared.now())
+            || (self.delays_scale_up(hpa, policy) && !backoff.has_just_failed(shared.now()));
 
         let managed = Arc::new(ManagedSync {
             period,
@@ -104,6 +108,7 @@ impl ScaleDownManager {
             may_read: may_read.into(),
             built_in_fails: !is_working(&hpa.status),
             changes: self.changes.clone().unwrap_or_default(),
+            has_announced: false.into(),
         });
         let report = self.sync(managed.clone()).await?;
 
@@ -118,6 +123,8 @@ impl ScaleDownManager {
             self.changes
                 .get_or_insert_default()
                 .add(to - from, shared.now());
+        } else if managed.has_announced.load(Ordering::Relaxed) {
+            managed.changes.store(&shared.reconciler.actor, hpa).await;
         }
 
         if let Some(outcome) = &report.outcome {
@@ -179,6 +186,16 @@ impl ScaleDownManager {
         let sync = async move { reconciler.sync_managed(key, &managed).await };
 
         self.shared.tasks.spawn(sync).await.ok()
+    }
+
+    /// Whether the built-in controller waits for a scale-up policy that doesn't count the pods that Flyball has removed.
+    fn delays_scale_up(&self, hpa: &HorizontalPodAutoscaler, policy: &Policy) -> bool {
+        let Some((changes, behavior)) = self.changes.as_ref().zip(policy.behavior.as_ref()) else {
+            return false;
+        };
+        let period_start = self.shared.now().minus(behavior.up.longest_period());
+
+        is_built_in_limited(hpa, Reason::ScaleUpLimit) && changes.has_removed_since(period_start)
     }
 
     /// After a passing failure, the next turn tries again.

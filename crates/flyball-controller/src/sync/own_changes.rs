@@ -58,6 +58,12 @@ impl OwnChanges {
         });
     }
 
+    /// Whether more pods were removed than added after the time `since`.
+    pub(crate) fn has_removed_since(&self, since: Instant) -> bool {
+        let changes = self.0.iter().filter(|change| change.unix_ms > since.0);
+        changes.map(|change| i64::from(change.added)).sum::<i64>() < 0
+    }
+
     /// Replaces the changes in `history`, which overwrites a scale-down as soon as no scale-down policy needs it.
     pub(crate) fn copy_to(&self, history: &mut History) {
         let events = |sign: i32| {

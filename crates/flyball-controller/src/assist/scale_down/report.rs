@@ -73,7 +73,7 @@ impl ScaleDownReporter {
                 "its reads would hide the lag of a Kafka trigger with excludePersistentLag; set useCachedMetrics on that trigger",
             ),
             ScaleDownObstacle::Undone(pause) => not_managed(&format!(
-                "a tool resets its writes, so it makes none for {} minutes; follow the advice in the event ScaleUndone",
+                "a user or a tool resets its writes, so it makes none for {} minutes; follow the advice in the event ScaleUndone",
                 pause.whole_seconds() / 60
             )),
             ScaleDownObstacle::BuiltInFails(why) => {

@@ -381,3 +381,65 @@ async fn the_window_goes_on_if_the_metrics_were_read_before_the_handover() {
     assert_eq!(world.written(19).await, None);
     assert_eq!(world.written(7).await, Some(2));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_scale_up_without_a_field_manager_is_no_reset() {
+    let world = World::managed(disabled(), &[]).await;
+    world.scale_down().await;
+
+    world.set_manager(None, 6);
+    world.set(6, 60);
+    world.count("PUT", 30).await;
+
+    assert!(!world.sent("/reason").contains(&json!("ScaleUndone")));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_refused_scale_down_does_not_stay_in_the_stored_changes() {
+    let world = World::managed(with_slow_scale_up(), &[]).await;
+    world.server.answer(
+        &format!("PUT {SCALE}"),
+        403,
+        failure(403, "Forbidden", "denied"),
+    );
+
+    world.count("PUT", 70).await;
+
+    let stored = world.sent("/metadata/annotations/autoscaling.flyball.dev~1scale-changes-v1");
+    assert!(stored[0].as_str().unwrap().contains(r#""added":-4"#));
+    assert_eq!(stored.last().unwrap(), "[]");
+}
+
+#[tokio::test(start_paused = true)]
+async fn with_select_policy_min_it_gives_back_no_faster_than_a_shorter_policy_allows() {
+    let mut hpa = disabled();
+    hpa["spec"]["behavior"]["scaleUp"] = json!({"selectPolicy": "Min", "policies": [
+        {"type": "Pods", "value": 1, "periodSeconds": 15},
+        {"type": "Pods", "value": 10, "periodSeconds": 600},
+    ]});
+    let world = World::managed(hpa, &[]).await;
+    world.scale_down().await;
+    world.set(2, 20);
+    world.written(30).await;
+
+    world.set(2, 200);
+
+    assert_eq!(world.written(3).await, Some(3));
+}
+
+#[tokio::test(start_paused = true)]
+async fn it_gives_back_while_another_metric_fails() {
+    let world = World::managed(with_slow_scale_up(), &[]).await;
+    world.scale_down().await;
+
+    let mut hpa = with_slow_scale_up();
+    let working = hpa["spec"]["metrics"][0].take();
+    hpa["spec"]["metrics"] = json!([working, working]);
+    hpa["spec"]["metrics"][1]["external"]["metric"]["name"] = "missing".into();
+    hpa["status"]["currentMetrics"] = json!([{"type": "External"}, {"type": ""}]);
+    hpa["status"]["conditions"][1]["reason"] = "ScaleUpLimit".into();
+    world.server.send(HPAS, "MODIFIED", &hpa);
+    world.set(2, 200);
+
+    assert_eq!(world.written(3).await, Some(6));
+}

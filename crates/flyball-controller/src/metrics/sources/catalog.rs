@@ -158,10 +158,19 @@ pub(super) struct Offer {
     pub(super) entry: Arc<Entry>,
     index: usize,
     /// If set, only results from this time on count, instead of all that are kept.
-    pub(super) since_ms: Option<UnixMs>,
+    since_ms: Option<UnixMs>,
 }
 
 impl Offer {
+    /// The same offer without results from before this time.
+    pub(super) fn since(&self, since_ms: Option<UnixMs>) -> Self {
+        Self {
+            entry: self.entry.clone(),
+            index: self.index,
+            since_ms,
+        }
+    }
+
     pub(super) fn metric(&self) -> &Metric {
         &self.entry.source.spec.metrics[self.index]
     }

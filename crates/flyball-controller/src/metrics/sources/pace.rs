@@ -15,7 +15,7 @@ const FRESH_MS: i64 = 300;
 /// Readers wait for a round until it is this old. Pods that are slower count with their last value.
 const WAIT_MS: i64 = 250;
 /// A scale-down waits longer, because a pod without a fresh value delays it.
-const REFRESH_WAIT_MS: i64 = 2000;
+pub(super) const REFRESH_WAIT_MS: i64 = 5000;
 /// **Bound:** one early round in this many periods, however many readers there are.
 const EARLY_EVERY: i64 = 4;
 

@@ -1,21 +1,29 @@
 //! Reads the load of pods for a scale-down, which must tell fresh values from those that are only kept.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::pin::pin;
 use std::sync::Arc;
+use std::time::Duration;
 
 use flyball_api::selector::Selector;
+use flyball_clock::{Clock, UnixMs};
 use flyball_series::internal::Request;
-use futures::future::join_all;
+use futures::future::{join_all, select};
 
 use super::catalog::Offer;
+use super::pace::REFRESH_WAIT_MS;
+use super::targets::Target;
 use super::{Sources, choice, lock};
 use crate::schedule::lanes;
 
+/// How often a read looks whether the values that it waits for have arrived.
+const POLL: Duration = Duration::from_millis(50);
+
 /// Which values count as fresh.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Freshness {
-    /// Those of a new scrape or query.
-    ReadNow,
+#[derive(Clone, Copy)]
+pub(crate) enum Freshness<'f> {
+    /// Those of a new scrape or query. The function says whether a pod with this name and last value is worth one.
+    Renewed(&'f (dyn Fn(&str, i64) -> bool + Sync)),
     /// All that are kept. This causes no request.
     Kept,
 }
@@ -37,47 +45,113 @@ impl Sources {
         &self,
         request: &Request<'_>,
         pods: &Selector,
-        freshness: Freshness,
+        freshness: Freshness<'_>,
     ) -> Option<LoadValues> {
         let shared = &self.shared;
         self.first_lists(request.namespace).await;
         let label_sets = lock(&shared.targets).label_sets(request.namespace, pods);
-        let mut offers = lock(&shared.catalog).offers(request, &label_sets);
-        let source = offers.first()?.entry.source.metadata.name.clone();
-
-        let since_ms = (freshness == Freshness::ReadNow).then(|| shared.clock.now_ms());
-        if since_ms.is_some() {
-            let rounds = offers
-                .iter()
-                .map(|offer| offer.entry.pacer.refresh(&shared.clock));
-            lanes::without_seat(join_all(rounds)).await;
-        }
-
+        let offers = lock(&shared.catalog).offers(request, &label_sets);
         let targets = lock(&shared.targets).select(request.namespace, pods);
-        let now_ms = shared.clock.now_ms();
-        let values = |offers: &[Offer]| -> BTreeMap<_, _> {
-            let found = choice::of_pods(offers, request, pods, targets.clone(), now_ms);
-            let found = found.and_then(Result::ok).into_iter().flatten();
-            found.map(|value| (value.pod, value.milli)).collect()
+        let read = LoadRead {
+            offers,
+            request,
+            pods,
+            targets,
+            clock: &shared.clock,
         };
 
-        let last = values(&offers);
-        let missing = targets
+        let since_ms = match freshness {
+            Freshness::Renewed(is_wanted) => Some(read.renew(is_wanted).await),
+            Freshness::Kept => None,
+        };
+
+        // A value that arrives between these two lines must not make the one before it count as fresh.
+        let fresh = read.values(since_ms).into_keys().collect();
+        let last = read.values(None);
+
+        let cause = read.cause(&last)?;
+        Some(LoadValues { last, fresh, cause })
+    }
+}
+
+struct LoadRead<'a> {
+    offers: Vec<Offer>,
+    request: &'a Request<'a>,
+    pods: &'a Selector,
+    targets: Vec<Arc<Target>>,
+    clock: &'a Clock,
+}
+
+impl LoadRead<'_> {
+    /// Gets new values for the wanted pods, and returns the time before that. Waiting for other pods would let those values age.
+    async fn renew(&self, is_wanted: impl Fn(&str, i64) -> bool) -> UnixMs {
+        let began_ms = self.clock.now_ms();
+        let mut wanted = self.values(None);
+        wanted.retain(|pod, value| is_wanted(pod, *value));
+        if wanted.is_empty() {
+            return began_ms;
+        }
+
+        let rounds = self
+            .offers
             .iter()
-            .find(|pod| pod.is_ready && !last.contains_key(&pod.name));
-        let failure = missing.and_then(|pod| {
-            choice::of_pods(&offers, request, pods, vec![pod.clone()], now_ms)?.err()
-        });
-        let cause = failure.map_or_else(
-            || format!("MetricSource {source} has got no new value for {} in time; a pod must also answer during a job", request.metric),
-            |why| why.to_string(),
+            .map(|offer| offer.entry.pacer.refresh(self.clock));
+        let rounds = join_all(rounds);
+        let arrival = async {
+            while !wanted.is_empty() {
+                self.clock.sleep(POLL).await;
+                let fresh = self.values(Some(began_ms));
+                wanted.retain(|pod, _| !fresh.contains_key(pod));
+            }
+        };
+
+        lanes::without_seat(select(rounds, pin!(arrival))).await;
+        began_ms
+    }
+
+    /// The values that have arrived since this time, or all that are kept.
+    fn values(&self, since_ms: Option<UnixMs>) -> BTreeMap<Arc<str>, i64> {
+        let offers: Vec<_> = self
+            .offers
+            .iter()
+            .map(|offer| offer.since(since_ms))
+            .collect();
+        let found = choice::of_pods(
+            &offers,
+            self.request,
+            self.pods,
+            self.targets.clone(),
+            self.clock.now_ms(),
         );
 
-        for offer in &mut offers {
-            offer.since_ms = since_ms;
-        }
-        let fresh = values(&offers).into_keys().collect();
+        let values = found.and_then(Result::ok).into_iter().flatten();
+        values.map(|value| (value.pod, value.milli)).collect()
+    }
 
-        Some(LoadValues { last, fresh, cause })
+    /// Why a ready pod has no `last` value, or else why one is old. `None` without a source.
+    fn cause(&self, last: &BTreeMap<Arc<str>, i64>) -> Option<String> {
+        let source = &self.offers.first()?.entry.source.metadata.name;
+        let missing = self
+            .targets
+            .iter()
+            .find(|pod| pod.is_ready && !last.contains_key(&pod.name));
+
+        if let Some(pod) = missing
+            && let Err(why) = choice::of_pods(
+                &self.offers,
+                self.request,
+                self.pods,
+                vec![pod.clone()],
+                self.clock.now_ms(),
+            )?
+        {
+            return Some(why.to_string());
+        }
+
+        let metric = self.request.metric;
+        let seconds = REFRESH_WAIT_MS / 1000;
+        Some(format!(
+            "MetricSource {source} has got no new value for {metric} within {seconds} seconds"
+        ))
     }
 }

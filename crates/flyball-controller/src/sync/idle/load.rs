@@ -88,6 +88,9 @@ impl Loads {
         if unknown < ready && !cause.contains(&**example) {
             message = format!("{message}; check the pod {example}");
         }
+        if unknown < ready && self.busy.is_some() {
+            message.push_str("; a pod that stays unknown for busy-timeout goes first");
+        }
         Some(Event::warning("FailedGetPodLoad", message))
     }
 
@@ -99,7 +102,15 @@ impl Loads {
 impl LoadReader {
     /// Reads the loads for a scale-down.
     pub(crate) async fn read_fresh(&self) -> Loads {
-        self.read(Freshness::ReadNow).await
+        let could_go =
+            |_: &str, value| !PodLoad::of_fresh(Some(value), self.order.busy).is_protected();
+        self.read(Freshness::Renewed(&could_go)).await
+    }
+
+    /// Reads the loads again, but waits only for the pods that could go `before`.
+    pub(super) async fn confirm(&self, before: &Loads) -> Loads {
+        let could_go = |pod: &str, _| !before.of(pod).is_protected();
+        self.read(Freshness::Renewed(&could_go)).await
     }
 
     /// With `busy-above`, reads the loads from time to time while no scale-down does. That finds a broken metric early, and shows
@@ -137,7 +148,7 @@ impl LoadReader {
         })
     }
 
-    async fn read(&self, freshness: Freshness) -> Loads {
+    async fn read(&self, freshness: Freshness<'_>) -> Loads {
         let values = self
             .values(freshness)
             .await
@@ -178,7 +189,7 @@ impl LoadReader {
     }
 
     /// The values of a metric of the type Pods, Resource or ContainerResource.
-    async fn values(&self, freshness: Freshness) -> Result<LoadValues, String> {
+    async fn values(&self, freshness: Freshness<'_>) -> Result<LoadValues, String> {
         let metrics = &self.gatherer.metrics;
         let namespace = &self.hpa.metadata.namespace;
         let metric = load_metric(&self.hpa.spec, self.order.metric.as_deref());

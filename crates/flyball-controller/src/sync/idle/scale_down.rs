@@ -40,7 +40,7 @@ impl TargetPods<'_> {
 
         // The loads come last: if pods come or go, the write has a conflict, but nothing shows a new job.
         let listed = self.list().await;
-        let loads = Box::pin(self.reader.read_fresh()).await;
+        let loads = Box::pin(self.reader.confirm(&self.loads)).await;
         Some((listed.safe_replicas(&loads), loads))
     }
 

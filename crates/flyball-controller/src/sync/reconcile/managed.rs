@@ -46,6 +46,8 @@ pub(crate) struct ManagedSync {
     /// Without that, there is no reason for a fallback, even if Flyball's own reads fail.
     pub(crate) built_in_fails: bool,
     pub(crate) changes: OwnChanges,
+    /// The sync sets this when it has stored one more change, which it may then fail to write.
+    pub(crate) has_announced: AtomicBool,
 }
 
 impl Reconciler {
@@ -101,7 +103,9 @@ impl<'a> Attempt<'a> {
         if !gives_back {
             behavior.up.select = SelectPolicy::Disabled;
         }
-        if !built_in_would_scale_down(hpa) {
+
+        // That controller reads at other moments, so its window may have a peak that Flyball has missed.
+        if !is_built_in_limited(hpa, Reason::ScaleDownLimit) {
             behavior.down.select = SelectPolicy::Disabled;
         }
 
@@ -123,11 +127,10 @@ impl<'a> Attempt<'a> {
     }
 }
 
-/// That controller reads at other moments, so its window may have a peak that Flyball has missed.
-fn built_in_would_scale_down(hpa: &HorizontalPodAutoscaler) -> bool {
+/// Whether a policy has limited the last sync of the built-in controller, for this `reason`.
+pub(crate) fn is_built_in_limited(hpa: &HorizontalPodAutoscaler, reason: Reason) -> bool {
     let mut conditions = hpa.status.conditions.iter();
-    conditions
-        .any(|one| one.r#type == "ScalingLimited" && one.reason == Reason::ScaleDownLimit.name())
+    conditions.any(|one| one.r#type == "ScalingLimited" && one.reason == reason.name())
 }
 
 /// Limits scale-ups to the pods that Flyball has removed within the period of a scale-up policy.
@@ -137,11 +140,16 @@ fn built_in_would_scale_down(hpa: &HorizontalPodAutoscaler) -> bool {
 fn only_give_back(up: &mut Rules) {
     let period = up.longest_period();
 
-    up.policies = vec![ScalingPolicy {
+    // With `Min`, the shorter policies must allow a step, too.
+    let is_min = up.select == SelectPolicy::Min;
+    up.policies
+        .retain(|policy| is_min && Span::seconds(policy.period_seconds.into()) < period);
+
+    up.policies.push(ScalingPolicy {
         kind: PolicyKind::Pods,
         value: 0,
         period_seconds: period.whole_seconds() as i32,
-    }];
+    });
 }
 
 impl ManagedSync {
@@ -190,6 +198,8 @@ impl ManagedSync {
     /// Stores the number of pods that are about to be `added` or removed, if a later process may have to give them back.
     pub(super) async fn announce(&self, attempt: &Attempt<'_>, added: i32) {
         if has_long_scale_up_policy(&attempt.policy, self.built_in_period) {
+            self.has_announced.store(true, Ordering::Relaxed);
+
             let mut changes = self.changes.clone();
             changes.add(added, attempt.reconciler.now());
             changes.store(&attempt.reconciler.actor, attempt.hpa).await;

@@ -73,7 +73,7 @@ impl ResetCheck<'_> {
 
         let changes = self.with(|writes| writes.watch.as_mut().map(TargetWatch::take_changes));
         for count in changes.iter().flatten() {
-            self.saw_with_manager(count);
+            self.saw_with_manager(count, write);
         }
 
         if self.is_watch_open() == Some(false)
@@ -105,7 +105,7 @@ impl ResetCheck<'_> {
             ..
         } = self.reconciler;
         if let Some(count) = gatherer.scales.written_count(&self.hpa, clock).await {
-            return self.saw_with_manager(&count);
+            return self.saw_with_manager(&count, write);
         }
 
         // An open watch will soon name the writer.
@@ -126,8 +126,18 @@ impl ResetCheck<'_> {
         self.saw(replicas, writer, None);
     }
 
-    fn saw_with_manager(&self, count: &WrittenCount) {
-        let writer = Writer::of_entry(&count.entry, &self.hpa.metadata);
+    fn saw_with_manager(&self, count: &WrittenCount, write: ScaleWrite) {
+        // If no manifest has ever had the replica count, the API server records no manager for a write of the scale. A tool that
+        // resets the count would own it.
+        let is_assisted = self.is_watch_open().is_some();
+        let writer = match Writer::of_entry(&count.entry, &self.hpa.metadata) {
+            Writer::Unknown if is_assisted && count.replicas > write.to => Writer::BuiltIn,
+            Writer::Unknown if is_assisted => {
+                likely_writer(&self.hpa.status, write, count.replicas)
+            }
+            writer => writer,
+        };
+
         self.saw(count.replicas, writer, count.entry["manager"].as_str());
     }
 

@@ -21,12 +21,28 @@ pub(super) const KNOWN_FAULTS: &[KnownFault] = &[
         cases: &[
             ("AllJobs/SelfHealInFall/Write", &[MorePerDay(Waiting, 25)]),
             (
+                "AllJobs/SelfHealInFall/Managed",
+                &[MorePerDay(Waiting, 150)],
+            ),
+            (
                 "AllJobs/SelfHealInFall/ManagedWake",
-                &[MorePerDay(Waiting, 80)],
+                &[MorePerDay(Waiting, 150)],
+            ),
+            (
+                "AllJobs/SelfHealInFall/ManagedWrite",
+                &[MorePerDay(Waiting, 150)],
+            ),
+            (
+                "InFlight/SelfHealInFall/Managed",
+                &[MorePerDay(Waiting, 50)],
             ),
             (
                 "InFlight/SelfHealInFall/ManagedWake",
-                &[MorePerDay(Waiting, 20)],
+                &[MorePerDay(Waiting, 50)],
+            ),
+            (
+                "InFlight/SelfHealInFall/ManagedWrite",
+                &[MorePerDay(Waiting, 50)],
             ),
         ],
     },
@@ -36,23 +52,16 @@ pub(super) const KNOWN_FAULTS: &[KnownFault] = &[
     KnownFault {
         name: "pods-stay-after-a-reset",
         cases: &[
+            ("AllJobs/SelfHealInFall/Managed", &[Percent(PodTime, 60)]),
             (
                 "AllJobs/SelfHealInFall/ManagedWake",
-                &[Percent(PodTime, 40)],
+                &[Percent(PodTime, 60)],
             ),
             (
                 "AllJobs/SelfHealInFall/ManagedWrite",
-                &[Percent(PodTime, 50)],
+                &[Percent(PodTime, 60)],
             ),
         ],
-    },
-    // With `Disabled` but no annotation, nothing scales down. And each time that both lines are back, Flyball has forgotten its
-    // recommendations, and waits for a whole new window.
-    //
-    // Seed 113: the workload is back at 4 replicas after 5:17 minutes, instead of 3:15.
-    KnownFault {
-        name: "edits-delay-scale-down",
-        cases: &[("AllJobs/FallWithEdits/Managed", &[Percent(PodTime, 35)])],
     },
     // The early pods shorten the queue, so the built-in controller recommends fewer replicas and removes a busy pod. Flyball then
     // holds back, and jobs wait 4% longer on average than without it.
