@@ -153,11 +153,8 @@ fn verdict(
 fn previous_status(record: &DecisionRecord, autoscaler: &HorizontalPodAutoscaler) -> Previous {
     let mut previous = lower::previous(&autoscaler.status);
 
-    let has_not_counted = record
-        .inputs
-        .as_ref()
-        .is_some_and(|then| then.busy_pods().is_none());
-    if has_not_counted && record.conditions.iter().all(|one| one.kind != PODS_BUSY) {
+    let has_failed = record.recommendation.is_none() && record.error.is_some();
+    if has_failed && record.conditions.iter().all(|one| one.kind != PODS_BUSY) {
         previous
             .conditions
             .retain(|one| one.kind.name() != PODS_BUSY);
