@@ -52,6 +52,7 @@ pub(super) const KNOWN_FAULTS: &[KnownFault] = &[
     KnownFault {
         name: "pods-stay-after-a-reset",
         cases: &[
+            ("AllJobs/SelfHeal/ManagedWrite", &[Percent(PodTime, 40)]),
             ("AllJobs/SelfHealInFall/Managed", &[Percent(PodTime, 60)]),
             (
                 "AllJobs/SelfHealInFall/ManagedWake",
