@@ -23,6 +23,12 @@
 - apiGroups: [""]
   resources: [events]
   verbs: [create, patch]
+{{- if include "flyball.assist.managesScaleDown" . }}
+# Reads its own recent scale-downs after a restart, so that a scale-up policy does not hold those pods back.
+- apiGroups: [""]
+  resources: [events]
+  verbs: [get]
+{{- end }}
 {{- if include "flyball.assist.wakes" . }}
 # Wakes the built-in controller. The admission policy allows no other change.
 - apiGroups: [autoscaling]
