@@ -122,7 +122,7 @@ groups:
           summary: Nothing scales down the HPA {{ $labels.hpa_namespace }}/{{ $labels.hpa_name }}, so it stays at its peak cost.
           description: >-
             It leaves scale-down to Flyball. Set mode=assist and assist.manageScaleDown=true, or follow its event ScaleDownNotManaged. To
-            give scale-down back to the built-in controller, remove behavior.scaleDown.selectPolicy.
+            give scale-down back to the built-in controller, set behavior.scaleDown.selectPolicy to Max.
 
       # With 10%, a failing metrics API causes an alert, but a single misconfigured HPA in a large cluster does not.
       - alert: FlyballMetricsFail

@@ -96,7 +96,7 @@ An uninstall and a rollback render no template, so crates/flyball-cluster/src/de
 {{- end }}
 
 {{- with $names }}
-{{- fail (printf "after this upgrade, these autoscalers would never scale down again: %s. Keep your values (--reuse-values), or first remove `selectPolicy: Disabled` from their scaleDown. To go on anyway, set checkDependents=false, and set it back afterwards" (join ", " .)) }}
+{{- fail (printf "after this upgrade, these autoscalers would never scale down again: %s. Keep your values (--reuse-values), or first set `selectPolicy: Max` in their scaleDown. To go on anyway, set checkDependents=false, and set it back afterwards" (join ", " .)) }}
 {{- end }}
 {{- end }}
 {{- end }}
