@@ -7,7 +7,7 @@ from suite.case import Setup, Subjects, case
 from suite.cluster import Cluster
 from suite.neighbours.keda import KEDA
 from suite.neighbours.redis import REDIS, redis
-from suite.objects import ALWAYS_SIX, MANAGED, SCALED_OBJECTS, options
+from suite.objects import ALWAYS_SIX, FAST, HPAS, MANAGED, SCALED_OBJECTS, options
 from suite.timing import until
 from suite.workloads.queue_guide import PAGE, Guide, Workers
 
@@ -106,6 +106,7 @@ def a_pause_stops_a_scale_down(workers: Workers, pause: str, value: str) -> None
 @case(GUIDE, "long", pause=["paused-replicas"], value=["1"])
 def a_pause_stops_a_scale_up(workers: Workers, pause: str, value: str) -> None:
     """Both the jobs and a schedule need more pods."""
+    workers.annotations.update(FAST)
     workers.deploy()
     workers.annotate({f"autoscaling.keda.sh/{pause}": value} | SCHEDULED)
     time.sleep(10)
@@ -115,6 +116,19 @@ def a_pause_stops_a_scale_up(workers: Workers, pause: str, value: str) -> None:
 
     workers.annotate({f"autoscaling.keda.sh/{pause}": None})
     workers.await_replicas(6)
+
+
+@case(GUIDE, "long")
+def the_way_back_lets_kubernetes_scale_down(workers: Workers) -> None:
+    workers.deploy(replicas=4)
+
+    advanced = {"horizontalPodAutoscalerConfig": {"behavior": {"scaleDown": {"selectPolicy": "Max"}}}}
+    workers.cluster.api("PATCH", f"{SCALED_OBJECTS}/{workers.name}", {"spec": {"advanced": advanced}})
+    workers.annotate(dict.fromkeys(workers.annotations))
+
+    workers.await_replicas(1)
+    until("the built-in controller's event", lambda: workers.events("source=horizontal-pod-autoscaler,type=Normal"))
+    assert "Disabled" not in str(workers.cluster.api("GET", f"{HPAS}/keda-hpa-{workers.name}")["spec"])
 
 
 def prepare_outage(workers: Workers, fallback: int) -> None:
@@ -128,6 +142,7 @@ def prepare_outage(workers: Workers, fallback: int) -> None:
 def an_outage_reaches_the_fallback(workers: Workers, mode: str) -> None:
     """KEDA counts failed reads. Flyball may add one to those of the built-in controller, as assist mode always does."""
     prepare_outage(workers, fallback=4)
+    workers.annotations.update(FAST)
     # KEDA's own polls would count, too.
     workers.spec["pollingInterval"] = 3600
     if mode == "alone":
