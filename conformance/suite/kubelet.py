@@ -26,6 +26,7 @@ class Pod:
         self.name: str = manifest["metadata"]["name"]
         self.namespace: str = manifest["metadata"]["namespace"]
         self.app: str = manifest["metadata"].get("labels", {}).get("app", "")
+        self.address = new_address()
         self.deleted = threading.Event()
 
     def is_in(self, namespace: str, app: str) -> bool:

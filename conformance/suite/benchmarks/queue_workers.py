@@ -1,5 +1,5 @@
-"""Interrupted jobs, waiting time and cost of queue workers: with KEDA alone, with a long grace period, and with Flyball.
-All three get the same jobs at the same time, and scale on the same metric."""
+"""Interrupted jobs, waiting time and cost of three kinds of queue workers. Each runs with KEDA alone, with the best setup
+without Flyball, and as the guide advises. Its three setups get the same jobs at the same time, and the same metric."""
 
 import os
 import random
@@ -12,11 +12,12 @@ from suite.case import Setup, case
 from suite.cluster import Cluster
 from suite.neighbours.keda import KEDA
 from suite.neighbours.redis import REDIS
+from suite.objects import FAST, PREFIX
 from suite.reactions import percentile_95
 from suite.timing import sleep_until
 from suite.workloads.queue_guide import Guide, Workers
+from suite.workloads.queue_pods import ONE_JOB, WorkerKind
 
-WORKLOADS = 6
 BURSTS = 4
 BURST_JOBS = (20, 40)
 BURST_SECONDS = 10
@@ -27,44 +28,63 @@ LONG_SECONDS = (70, 150)
 LONG_SHARE = 0.15
 ARRIVAL_SECONDS = 540
 RUN_SECONDS = 810
+LONG_GRACE = 600
 
 
 @dataclass(frozen=True)
 class Variant:
     name: str
-    grace_seconds: int
-    has_flyball: bool
+    kind: WorkerKind
+    grace_seconds: int = 30
+    has_pre_stop_hook: bool = False
+    has_flyball: bool = False
 
 
+STOPPING = WorkerKind(at_sigterm="stop")
+TEN_JOBS = WorkerKind(slots=10)
 VARIANTS = [
-    Variant("keda", grace_seconds=30, has_flyball=False),
-    Variant("long-grace", grace_seconds=600, has_flyball=False),
-    Variant("flyball", grace_seconds=30, has_flyball=True),
+    Variant("one-job-keda", ONE_JOB),
+    Variant("one-job-grace", ONE_JOB, LONG_GRACE),
+    Variant("one-job-both", ONE_JOB, LONG_GRACE, has_flyball=True),
+    Variant("stopping-keda", STOPPING),
+    Variant("stopping-hook", STOPPING, LONG_GRACE, has_pre_stop_hook=True),
+    Variant("stopping-flyball", STOPPING, has_flyball=True),
+    Variant("ten-jobs-keda", TEN_JOBS),
+    Variant("ten-jobs-grace", TEN_JOBS, LONG_GRACE),
+    Variant("ten-jobs-both", TEN_JOBS, LONG_GRACE, has_flyball=True),
 ]
 
 
 @dataclass(order=True)
 class Arrival:
     at: float
-    workload: int
-    seconds: float
+    copy: int
+    durations: list[float]
+    """A queue gets as many of these jobs as one of its pods has slots."""
 
 
-def arrivals(workload: int, chance: random.Random) -> list[Arrival]:
+def arrivals(copy: int, chance: random.Random) -> list[Arrival]:
     times = [chance.uniform(0, ARRIVAL_SECONDS) for _ in range(SINGLE_JOBS)]
-    slot = ARRIVAL_SECONDS / BURSTS
+    gap = ARRIVAL_SECONDS / BURSTS
     for burst in range(BURSTS):
-        start = burst * slot + chance.uniform(0, slot - BURST_SECONDS)
+        start = burst * gap + chance.uniform(0, gap - BURST_SECONDS)
         times += [start + chance.uniform(0, BURST_SECONDS) for _ in range(chance.randint(*BURST_JOBS))]
 
     def duration() -> float:
         return chance.uniform(*(LONG_SECONDS if chance.random() < LONG_SHARE else SHORT_SECONDS))
 
-    return [Arrival(at, workload, duration()) for at in times]
+    return [Arrival(at, copy, [duration() for _ in range(TEN_JOBS.slots)]) for at in times]
 
 
-def deploy(guide: Guide, variant: Variant, number: int, metric: str) -> Workers:
-    workers = Workers(guide, f"{variant.name}-{number}")
+def deploy(guide: Guide, variant: Variant, copy: int, metric: str) -> Workers:
+    workers = Workers(guide, f"{variant.name}-{copy}", variant.kind)
+    workers.queue.has_pre_stop_hook = variant.has_pre_stop_hook
+
+    # The guide advises the short period for jobs that outlast the start of a pod, and `busy-above` for few slots.
+    workers.annotations.update(FAST)
+    if variant.kind == TEN_JOBS:
+        del workers.annotations[f"{PREFIX}busy-above"]
+
     if not variant.has_flyball:
         workers.leave_to_keda()
     if metric == "waiting":
@@ -91,18 +111,17 @@ def report(variant: Variant, workloads: list[Workers], start: float) -> None:
 
 
 @case(Setup(), "named", neighbours=[REDIS, KEDA])
-def interrupted_jobs(cluster: Cluster, *, metric: str = "all", seed: int = 1) -> None:
-    """`metric` says which jobs the metric counts."""
+def interrupted_jobs(cluster: Cluster, *, metric: str = "all", seed: int = 1, copies: int = 3) -> None:
+    """`metric` says which jobs the metric counts. Each setup has `copies` workloads, with different jobs."""
     assert metric in ("all", "waiting"), "--metric is all or waiting"
 
     chance = random.Random(seed)
-    plan = sorted(arrival for workload in range(WORKLOADS) for arrival in arrivals(workload, chance))
-    print(f"{len(plan)} jobs with {sum(one.seconds for one in plan) / 3600:.2f} hours of work, in {RUN_SECONDS} s")
+    plan = sorted(arrival for copy in range(copies) for arrival in arrivals(copy, chance))
 
-    with ThreadPoolExecutor(len(VARIANTS) * WORKLOADS) as pool:
+    with ThreadPoolExecutor(len(VARIANTS) * copies) as pool:
         guide = Guide(cluster)
         starting = {
-            variant: [pool.submit(deploy, guide, variant, number, metric) for number in range(WORKLOADS)]
+            variant: [pool.submit(deploy, guide, variant, copy, metric) for copy in range(copies)]
             for variant in VARIANTS
         }
         workloads = {variant: [one.result() for one in starting[variant]] for variant in VARIANTS}
@@ -113,7 +132,7 @@ def interrupted_jobs(cluster: Cluster, *, metric: str = "all", seed: int = 1) ->
             sleep_until(start + arrival.at)
             loads.append(os.getloadavg()[0])
             for variant in VARIANTS:
-                workloads[variant][arrival.workload].queue.add(arrival.seconds)
+                workloads[variant][arrival.copy].queue.add(*arrival.durations[: variant.kind.slots])
         sleep_until(start + RUN_SECONDS)
 
         for variant in VARIANTS:

@@ -9,9 +9,15 @@ from suite.kubelet import Kubelet
 from suite.neighbours.redis import REDIS_ADDRESS
 from suite.objects import DEPLOYMENTS, HPAS, SCALED_OBJECTS, SOURCES, Object
 from suite.timing import in_background, until
-from suite.workloads.queue_pods import Queue, WorkerPod
+from suite.workloads.queue_pods import ONE_JOB, Queue, WorkerKind, WorkerPod
 
 PAGE = ROOT / "docs/queue-workers.md"
+
+
+def guide_file(cluster: Cluster, name: str) -> str:
+    """A manifest that the page shows, as JSON."""
+    text = PAGE.read_text().split(f"$ cat {name}\n")[1].split("```")[0]
+    return cluster.tool("kubectl", "create", "--dry-run=client", "-o=json", "-f=-", text=text)
 
 
 class Guide:
@@ -22,16 +28,12 @@ class Guide:
         in_background(self.watch_deployments)
         cluster.start_built_in("15s")
 
-        page = PAGE.read_text()
-        flags = [f"{flag}={value}" for flag, value in re.findall(r"(--set|--values) (\S+)", page)]
+        flags = [f"{flag}={value}" for flag, value in re.findall(r"(--set|--values) (\S+)", PAGE.read_text())]
         # The pods have loopback addresses.
         self.release = Release(cluster).install("podMetrics.hostNetwork=true", *flags)
         self.release.start(*LONG_LEASE).await_log("Assisting")
 
-        self.files = {
-            name: cluster.tool("kubectl", "create", "--dry-run=client", "-o=json", "-f=-", text=text)
-            for name, text in re.findall(r"\$ cat (\S+)\n([^$`]+)", page)
-        }
+        self.files = {name: guide_file(cluster, name) for name in ("source.yaml", "scaledobject.yaml")}
 
     def watch_deployments(self) -> None:
         for event in self.cluster.watch(DEPLOYMENTS):
@@ -47,10 +49,10 @@ class Guide:
 class Workers:
     """A copy of the guide's workload under another name. Its manifests can be changed before `deploy`."""
 
-    def __init__(self, guide: Guide, name: str) -> None:
+    def __init__(self, guide: Guide, name: str, kind: WorkerKind = ONE_JOB) -> None:
         self.cluster = guide.cluster
         self.name = name
-        self.queue = guide.queues[name] = Queue(name)
+        self.queue = guide.queues[name] = Queue(name, kind)
         guide.kubelet.run(lambda pod: WorkerPod(self.queue, pod).live(), "default", name)
         self.source: Object | None = guide.manifest("source.yaml", name)
         self.scaled_object = guide.manifest("scaledobject.yaml", name)
@@ -58,6 +60,7 @@ class Workers:
         self.annotations: Object = self.scaled_object["metadata"]["annotations"]
         self.spec: Object = self.scaled_object["spec"]
         self.scale_down: Object = self.spec["advanced"]["horizontalPodAutoscalerConfig"]["behavior"]["scaleDown"]
+        self.spec["advanced"]["scalingModifiers"]["target"] = str(kind.slots)
 
     def summary(self) -> str:
         return str(self.queue)
@@ -70,6 +73,7 @@ class Workers:
     def count_only_waiting_jobs(self) -> None:
         del self.spec["advanced"]["scalingModifiers"]
         del self.spec["triggers"][1:]
+        self.spec["triggers"][0]["metadata"]["listLength"] = str(self.queue.kind.slots)
 
     def deploy(self, replicas: int = 1, grace_seconds: int = 30) -> None:
         """Returns after the first sync of the built-in controller that has read the metric."""

@@ -5,13 +5,24 @@ import sys
 import time
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Literal
 
-from suite.kubelet import Pod, new_address, running
+from suite.kubelet import Pod, running
 from suite.neighbours.redis import redis
-from suite.timing import in_background
+from suite.timing import in_background, sleep_until
 
 WORKER = Path(__file__).with_name("queue_worker.py")
 START_SECONDS = 4
+
+
+@dataclass(frozen=True)
+class WorkerKind:
+    slots: int = 1
+    """The number of jobs that a pod can run at the same time."""
+    at_sigterm: Literal["finish", "stop"] = "finish"
+
+
+ONE_JOB = WorkerKind()
 
 
 @dataclass
@@ -27,6 +38,9 @@ class Queue:
     """A list in Redis, and the Deployment of the same name that works on it."""
 
     name: str
+    kind: WorkerKind
+    has_pre_stop_hook: bool = False
+    """The hook checks once a second whether the pod is idle, and delays SIGTERM until then."""
     jobs: dict[str, Job] = field(default_factory=dict)
     pods: list["WorkerPod"] = field(default_factory=list)
     """Each pod so far."""
@@ -49,9 +63,6 @@ class Queue:
         self.jobs[job].interruptions += 1
         redis(f"LREM {self.name}-running 1 {job}", f"LPUSH {self.name} {job}")
 
-    def running(self) -> int:
-        return sum(bool(pod.job) for pod in self.pods)
-
     def unfinished(self) -> int:
         return sum(not job.is_finished for job in self.jobs.values())
 
@@ -71,12 +82,13 @@ class WorkerPod:
         self.queue = queue
         self.pod = pod
         self.grace_seconds: int = pod.manifest["spec"]["terminationGracePeriodSeconds"]
-        self.address = new_address()
 
         self.created = time.time()
         self.ended: float | None = None
-        self.job = ""
+        self.jobs: dict[str, float] = {}
+        """The running jobs, and when they began."""
         self.job_age_at_sigterm: float | None = None
+        """That of the oldest job."""
 
     def live(self) -> None:
         self.queue.pods.append(self)
@@ -88,8 +100,8 @@ class WorkerPod:
         self.pod.remove()
 
     def run_worker(self) -> None:
-        command = [sys.executable, "-IS", str(WORKER), self.queue.name, self.address]
-        process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
+        arguments = [self.queue.name, self.pod.address, str(self.queue.kind.slots), self.queue.kind.at_sigterm]
+        process = subprocess.Popen([sys.executable, "-IS", str(WORKER), *arguments], stdout=subprocess.PIPE, text=True)
         self.pod.cluster.callback(process.kill)
         in_background(self.stop_when_deleted, process)
 
@@ -97,25 +109,29 @@ class WorkerPod:
             for line in process.stdout or []:
                 self.record(*line.split())
 
-        if self.job and self.pod.deleted.is_set():
-            self.queue.give_back(self.job)
-        self.job = ""
+        if self.pod.deleted.is_set():
+            for job in self.jobs:
+                self.queue.give_back(job)
 
     def record(self, what: str, job: str = "") -> None:
         if what == "ready":
-            in_background(self.pod.report, running(age=0) | {"podIP": self.address})
+            in_background(self.pod.report, running(age=0) | {"podIP": self.pod.address})
         elif what == "started":
             self.queue.jobs[job].starts.append(time.time())
-            self.job = job
+            self.jobs[job] = time.time()
         else:
             self.queue.jobs[job].is_finished = True
-            self.job = ""
+            del self.jobs[job]
 
     def stop_when_deleted(self, process: "subprocess.Popen[str]") -> None:
         self.pod.deleted.wait()
-        if job := self.job:
-            self.job_age_at_sigterm = time.time() - self.queue.jobs[job].starts[-1]
+        deadline = time.time() + self.grace_seconds
+        while self.queue.has_pre_stop_hook and self.jobs and time.time() < deadline:
+            time.sleep(1)
+
+        if starts := list(self.jobs.values()):
+            self.job_age_at_sigterm = time.time() - min(starts)
 
         process.terminate()
-        time.sleep(self.grace_seconds)
+        sleep_until(deadline)
         process.kill()
