@@ -22,6 +22,7 @@ SOURCES = "/apis/metrics.flyball.dev/v1/namespaces/default/metricsources"
 SCALED_OBJECTS = "/apis/keda.sh/v1alpha1/namespaces/default/scaledobjects"
 
 PREFIX = "autoscaling.flyball.dev/"
+DELETION_COST = "controller.kubernetes.io/pod-deletion-cost"
 PERIOD = 3
 FAST = {"autoscaling.flyball.dev/sync-period-seconds": str(PERIOD)}
 MANAGED = {"autoscaling.flyball.dev/manage-scale-down": "true"}

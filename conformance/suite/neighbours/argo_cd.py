@@ -44,6 +44,14 @@ class Repository:
         cluster.api("POST", APPLICATIONS, head | {"spec": spec})
 
 
+def self_healing(*ignored_managers: str) -> Object:
+    """The spec of an Application that resets each change, except those of these field managers."""
+    return {
+        "syncPolicy": {"automated": {"selfHeal": True}, "syncOptions": ["RespectIgnoreDifferences=true"]},
+        "ignoreDifferences": [{"group": "*", "kind": "*", "managedFieldsManagers": ignored_managers}],
+    }
+
+
 def started(status: Object, before: str) -> str:
     """When the last sync of an application started. For a moment before a sync, the status has none."""
     return str(status.get("operationState", {}).get("startedAt", before))

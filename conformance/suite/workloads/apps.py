@@ -4,7 +4,7 @@ import contextlib
 import itertools
 import time
 import urllib.parse
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Literal
 
 from suite.case import Setup, Subjects
@@ -12,6 +12,7 @@ from suite.chart import Container, Release
 from suite.cluster import ROOT, Cluster
 from suite.kubelet import Kubelet, Pod, running
 from suite.metrics import failure, serve_metrics
+from suite.neighbours.prometheus import PROMETHEUS_URL
 from suite.objects import BUILT_IN, EXTERNAL, NATIVE, Object, options
 from suite.timing import in_background, timestamp, until
 
@@ -37,14 +38,18 @@ class Stage:
 
         self.releases = self.install_releases()
         in_background(self.watch_deployments)
+        in_background(self.watch_events)
 
     def install_releases(self) -> dict[Mode, Release]:
         def install(name: str, values: str) -> Release:
             return Release(self.cluster, name).install(f"crds.install=false,{values}")
 
+        # The pods have loopback addresses.
+        sources = f"podMetrics.enabled=true,podMetrics.hostNetwork=true,podMetrics.prometheus.main={PROMETHEUS_URL}"
+
         writing = install("flyball-write", "mode=assist,assist.way=write")
         return {
-            "managed": install("flyball", "mode=assist,assist.manageScaleDown=true"),
+            "managed": install("flyball", f"mode=assist,assist.manageScaleDown=true,{sources}"),
             "assist": install("flyball-wake", "mode=assist") if self.minor >= 37 else writing,
             "write": writing,
             "twin": install("flyball-twin", "mode=twin"),
@@ -56,7 +61,13 @@ class Stage:
         for event in self.cluster.watch("/apis/apps/v1/deployments"):
             metadata = event["object"]["metadata"]
             if app := self.apps.get((metadata["namespace"], metadata["name"])):
-                app.saw_deployment(event["object"])
+                app.saw_target(event["object"])
+
+    def watch_events(self) -> None:
+        for change in self.cluster.watch("/api/v1/events"):
+            subject = change["object"]["involvedObject"]
+            if app := self.apps.get((subject.get("namespace"), subject.get("name"))):
+                app.events.append(change["object"])
 
     def new_namespace(self) -> str:
         name = f"case-{next(self.numbers)}"
@@ -78,6 +89,9 @@ class Stage:
 
         if user == BUILT_IN:
             app.built_in_reads.append(value)
+        else:
+            app.flyball_reads += 1
+
         item = {"metricName": app.name, "metricLabels": {}, "timestamp": timestamp(), "value": str(value)}
         return {"kind": "ExternalMetricValueList", "apiVersion": f"{EXTERNAL}/v1beta1", "items": [item]}
 
@@ -95,6 +109,9 @@ class Stage:
         return {"kind": "PodMetricsList", "apiVersion": "metrics.k8s.io/v1beta1", "items": items}
 
     def job_metrics(self, path: str, _user: str) -> Object:
+        if "/jobs?" not in path:
+            return failure(404, "the server could not find the metric for pods")
+
         app = self.app_of(path)
         items = [
             {
@@ -131,6 +148,10 @@ class App:
         self.replicas: list[int] = []
         """Each replica count so far."""
         self.built_in_reads: list[int] = []
+        self.flyball_reads = 0
+        self.events: list[Object] = []
+        """Each version of each event so far."""
+
         stage.apps[self.namespace, name] = self
         stage.kubelet.run(self.run_pod, self.namespace, name)
 
@@ -157,9 +178,9 @@ class App:
         self.await_pods(replicas)
         return self
 
-    def saw_deployment(self, deployment: Object) -> None:
-        if self.replicas[-1:] != [deployment["spec"]["replicas"]]:
-            self.replicas.append(deployment["spec"]["replicas"])
+    def saw_target(self, target: Object) -> None:
+        if self.replicas[-1:] != [target["spec"]["replicas"]]:
+            self.replicas.append(target["spec"]["replicas"])
 
     @property
     def ready(self) -> list[str]:
@@ -170,7 +191,7 @@ class App:
             return
 
         works = pod.manifest["spec"]["containers"][0]["image"] != "broken"
-        pod.report(running(age=0 if self.start_seconds else 3600, ready=works))
+        pod.report(running(age=0 if self.start_seconds else 3600, ready=works) | {"podIP": pod.address})
         if not works:
             return
 
@@ -206,12 +227,25 @@ class App:
         events = f"/api/v1/namespaces/{self.namespace}/events?fieldSelector=involvedObject.name={self.name}"
         return sorted({one["reason"] for one in self.cluster.api("GET", events)["items"] if one["type"] == "Warning"})
 
+    def messages(self, reason: str) -> str:
+        """All that the events with this reason have said so far."""
+        return "\n".join(event["message"] for event in self.events if event["reason"] == reason)
+
+    def await_event(self, reason: str, text: str = "", patience: int = 150) -> None:
+        def has_come() -> bool:
+            return any(event["reason"] == reason and text in event["message"] for event in self.events)
+
+        until(f"the event {reason} with {text!r} in {self.namespace}", has_come, patience)
+
     def await_pods(self, count: int, patience: int = 150) -> None:
         until(f"{count} ready pods in {self.namespace}", lambda: len(self.ready) == count, patience)
 
     def await_built_in_sync(self) -> None:
         before = len(self.built_in_reads)
         until("a sync of the built-in controller", lambda: len(self.built_in_reads) > before)
+
+    def start_jobs(self, pods: Iterable[str]) -> None:
+        self.busy.update(dict.fromkeys(pods, time.monotonic()))
 
     def work_off(self, jobs: int, seconds: int, patience: int) -> int:
         """Gives jobs to the pods, and returns how many are unfinished in the end. The metric counts only waiting jobs,
@@ -229,16 +263,16 @@ class App:
             time.sleep(0.1)
         return unfinished
 
-    def run(self, *words: object, code: int = 0) -> str:
+    def run(self, *words: object, code: int | None = 0) -> str:
         """Runs a program in the namespace, checks its exit code, and returns what it has printed."""
         return self.cluster.run(*words, f"--namespace={self.namespace}", code=code)
 
     def adopt(self, *flags: str) -> str:
         return self.run("flyball", "adopt", f"hpa/{self.name}", *flags)
 
-    def flyball(self, mode: Mode) -> contextlib.AbstractContextManager[Container]:
+    def flyball(self, mode: Mode, *flags: str) -> contextlib.AbstractContextManager[Container]:
         """Runs the chart's controller for the namespace."""
-        return self.stage.releases[mode].controller(only=self.namespace)
+        return self.stage.releases[mode].controller(*flags, only=self.namespace)
 
     def schedule(self, replicas: int, seconds: int) -> None:
         """Sets a window that is open now, and closes at the first full minute after `seconds`."""

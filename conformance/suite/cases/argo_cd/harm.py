@@ -3,7 +3,7 @@
 import time
 
 from suite.case import case
-from suite.neighbours.argo_cd import ARGO_CD, Repository
+from suite.neighbours.argo_cd import ARGO_CD, Repository, self_healing
 from suite.objects import ASSISTED, NATIVE
 from suite.workloads.apps import APPS, App, Mode
 
@@ -16,12 +16,7 @@ def argo_cd_resets_replicas(app: App, mode: Mode, follows_advice: bool) -> None:
     repository.commit({"deployment.json": app.manifest(2)})
 
     managers = ["kube-controller-manager", "flyball"] if follows_advice else ["kube-controller-manager"]
-    repository.deploy(
-        app.cluster,
-        app.namespace,
-        syncPolicy={"automated": {"selfHeal": True}, "syncOptions": ["RespectIgnoreDifferences=true"]},
-        ignoreDifferences=[{"group": "*", "kind": "*", "managedFieldsManagers": managers}],
-    )
+    repository.deploy(app.cluster, app.namespace, **self_healing(*managers))
     app.await_pods(2, patience=300)
 
     is_twin = mode == "twin"

@@ -9,7 +9,7 @@ from suite.neighbours.argo_cd import APPLICATIONS, ARGO_CD, Repository, started
 from suite.objects import BUILT_IN, FLYBALL, Object
 from suite.timing import until
 from suite.workloads.apps import APPS, App
-from suite.workloads.managed import WINDOW, autoscaled, managed_hpa, managing
+from suite.workloads.managed import WINDOW, autoscaled, handed_over, managed_hpa, managing
 
 
 @case(APPS, "ci")
@@ -17,7 +17,7 @@ def idle_pods_go_and_busy_pods_stay(app: App) -> None:
     """A random choice would remove exactly the idle pods once in 924 times."""
     app.deploy(12)
     busy = sorted(app.ready)[::2]
-    app.busy = dict.fromkeys(busy, time.monotonic())
+    app.start_jobs(busy)
 
     with autoscaled(app, seconds=10):
         app.metric = lambda: 10
@@ -104,7 +104,7 @@ def flyball_stops(app: App, alone: bool) -> None:
 @case(APPS, "ci")
 def the_maximum_wins_over_busy_pods_and_a_schedule(app: App) -> None:
     with autoscaled(app.deploy(8)):
-        app.busy = dict.fromkeys(app.ready, time.monotonic())
+        app.start_jobs(app.ready)
         app.patch_hpa({"spec": {"maxReplicas": 5}})
         app.schedule(replicas=9, seconds=300)
         time.sleep(90)
@@ -147,8 +147,7 @@ def flyball_decides_again_after_a_conflict(app: App, has_conflict: bool) -> None
         return 10
 
     app.deploy(4)
-    app.cluster.api("POST", app.autoscalers(), managed_hpa(app, seconds=0, period={}))
-    with managing(app):
+    with handed_over(app, managed_hpa(app, seconds=0, annotations={})):
         time.sleep(30)
         app.next_read[FLYBALL] = slow_read
         time.sleep(70)

@@ -40,7 +40,6 @@ def an_outdated_twin_takes_over(app: App) -> None:
 
     with app.flyball("twin"):
         app.adopt()
-        time.sleep(2)
         app.autoscale(maxReplicas=20)
         app.metric = lambda: 120
         app.await_pods(12)
@@ -51,6 +50,31 @@ def an_outdated_twin_takes_over(app: App) -> None:
 
         app.adopt()
         app.await_pods(5)
+
+
+@case(APPS, "long")
+def the_hpa_returns_in_the_second_of_the_handover(app: App) -> None:
+    """Timestamps have whole seconds, so they don't show that the HPA is newer than the twin."""
+    app.deploy(2).autoscale(maxReplicas=5)
+    with app.flyball("twin"):
+        app.adopt()
+
+    hpa = app.cluster.api("POST", app.autoscalers(), app.autoscaler(maxReplicas=20))
+    twin = f"{app.autoscalers(TWIN)}/mail"
+
+    # The API server ignores a change of only the times.
+    same_time = {"manager": "handover", "time": hpa["metadata"]["creationTimestamp"]}
+    writes = [entry | same_time for entry in app.cluster.api("GET", twin)["metadata"]["managedFields"]]
+    app.cluster.api("PATCH", twin, {"metadata": {"managedFields": writes}})
+
+    with app.flyball("twin"):
+        app.metric = lambda: 120
+        app.await_pods(12)
+
+        app.cluster.api("DELETE", f"{app.autoscalers()}/mail")
+        time.sleep(40)
+
+    assert app.replicas[-1] == 12
 
 
 @case(APPS, "ci")
