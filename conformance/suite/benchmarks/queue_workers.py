@@ -1,5 +1,5 @@
 """Interrupted jobs, waiting time and cost of three kinds of queue workers. Each runs with KEDA alone, with the best setup
-without Flyball, and as the guide advises. Its three setups get the same jobs at the same time, and the same metric."""
+without Flyball, and as the guide advises. Its setups get the same jobs at the same time, and the same metric."""
 
 import os
 import random
@@ -38,6 +38,7 @@ class Variant:
     grace_seconds: int = 30
     has_pre_stop_hook: bool = False
     has_flyball: bool = False
+    has_short_period: bool = False
 
 
 STOPPING = WorkerKind(at_sigterm="stop")
@@ -45,13 +46,14 @@ TEN_JOBS = WorkerKind(slots=10)
 VARIANTS = [
     Variant("one-job-keda", ONE_JOB),
     Variant("one-job-grace", ONE_JOB, LONG_GRACE),
-    Variant("one-job-both", ONE_JOB, LONG_GRACE, has_flyball=True),
+    Variant("one-job-both", ONE_JOB, LONG_GRACE, has_flyball=True, has_short_period=True),
     Variant("stopping-keda", STOPPING),
     Variant("stopping-hook", STOPPING, LONG_GRACE, has_pre_stop_hook=True),
     Variant("stopping-flyball", STOPPING, has_flyball=True),
+    Variant("stopping-sooner", STOPPING, has_flyball=True, has_short_period=True),
     Variant("ten-jobs-keda", TEN_JOBS),
     Variant("ten-jobs-grace", TEN_JOBS, LONG_GRACE),
-    Variant("ten-jobs-both", TEN_JOBS, LONG_GRACE, has_flyball=True),
+    Variant("ten-jobs-both", TEN_JOBS, LONG_GRACE, has_flyball=True, has_short_period=True),
 ]
 
 
@@ -80,8 +82,8 @@ def deploy(guide: Guide, variant: Variant, copy: int, metric: str) -> Workers:
     workers = Workers(guide, f"{variant.name}-{copy}", variant.kind)
     workers.queue.has_pre_stop_hook = variant.has_pre_stop_hook
 
-    # The guide advises the short period for jobs that outlast the start of a pod, and `busy-above` for few slots.
-    workers.annotations.update(FAST)
+    if variant.has_short_period:
+        workers.annotations.update(FAST)
     if variant.kind == TEN_JOBS:
         del workers.annotations[f"{PREFIX}busy-above"]
 
