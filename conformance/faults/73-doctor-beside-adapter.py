@@ -40,8 +40,8 @@ def check(binary: str, faulty: bool) -> Verdict:
             need(lambda: api.hpa(TWIN, "web").get("status", {}).get("currentMetrics", [{}])[0].get("type"), "a value")
             need(lambda: "Ready=True" in api.told("web"), "a status")
             said = command(binary, api, "doctor").stdout
-    need(lambda: "MetricSource without problems" in said, f"a report on the source in {said}", 1)
-    blames = [line.strip(" -") for line in said.partition("Healthy")[0].splitlines() if "custom.metrics" in line]
+    need(lambda: "MetricSource reported no problem" in said, f"a report on the source in {said}", 1)
+    blames = [line.strip(" -") for line in said.partition("Checked")[0].splitlines() if "custom.metrics" in line]
     return not blames, f"problems with custom.metrics.k8s.io: {blames[0] if blames else 'none'}"
 
 

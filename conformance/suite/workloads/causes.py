@@ -143,7 +143,7 @@ def replicas_in_the_manifest(it: Service) -> Truth:
         "kubectl", "apply", "--server-side", "-n", it.namespace, "-f-", text=json.dumps(manifest)
     )
     it.autoscale().settle()
-    return Truth("fault", "manifest has spec.replicas")
+    return Truth("warning", "manifest has spec.replicas")
 
 
 @cause
@@ -295,7 +295,7 @@ def target_above_the_limit(it: Service) -> Truth:
 def vertical_autoscaler(it: Service) -> Truth:
     it.create("autoscaling.k8s.io/v1", "VerticalPodAutoscaler", {"targetRef": it.reference()})
     it.deploy().autoscale().settle()
-    return Truth("fault", "VerticalPodAutoscaler", it.has(it.initial))
+    return Truth("warning", "VerticalPodAutoscaler", it.has(it.initial))
 
 
 @cause

@@ -30,7 +30,7 @@ const UNLIMITED: Rate = Rate {
 #[non_exhaustive]
 pub enum ClusterError {
     /// No response, or not one of an API server.
-    #[error("the API server does not answer: is `flyball up` or `flyball plane` running?")]
+    #[error("the API server does not answer: check that it runs and is not overloaded")]
     NoAnswer(#[source] Box<ApiError>),
     /// The object exists already.
     #[error("it exists already")]

@@ -3,16 +3,16 @@
 
 mod lists;
 mod metrics;
-mod sources;
-mod trouble;
+pub(crate) mod sources;
+pub(crate) mod trouble;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_controller::path::{collection, segment, with_query};
 use flyball_explain::Bundle;
 use flyball_explain::internal::meant_kind;
-use futures::future::join;
+use futures::future::{join, join_all};
 use futures::stream::{self, StreamExt as _};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
@@ -37,7 +37,7 @@ pub(crate) struct Collector<'a> {
     targets: BTreeMap<String, Target>,
     /// VerticalPodAutoscalers, by the name of their target.
     verticals: ByName,
-    /// By the name of their autoscaler.
+    /// By the name of the object that they are about.
     events: ByName,
     /// MetricSources.
     sources: Vec<Value>,
@@ -112,23 +112,49 @@ pub async fn all<T>(
     whole_pods: bool,
     reduce: impl Fn(&str, Vec<Value>) -> T,
 ) -> Result<Vec<T>, ClusterError> {
-    let autoscalers = autoscalers(cluster, namespace).await?;
+    crate::diagnosis::selected(
+        cluster,
+        namespace,
+        &Selector::everything(),
+        whole_pods,
+        reduce,
+    )
+    .await
+}
+
+/// The same for those of the listed autoscalers whose labels match a selector.
+pub(crate) async fn each<T>(
+    cluster: &Cluster,
+    namespace: Option<&str>,
+    autoscalers: Vec<Value>,
+    selector: &Selector,
+    whole_pods: bool,
+    reduce: impl Fn(&str, Vec<Value>) -> T,
+) -> Vec<T> {
+    let is_wanted =
+        |one: &Value| selector.matches_with(|label| one["metadata"]["labels"][label].as_str());
+    let mut namespaces = by_namespace(autoscalers);
+    namespaces.retain(|_, all| all.iter().any(is_wanted));
+
     let lists = if whole_pods {
         None
     } else {
-        Some(Lists::read(cluster, namespace, autoscalers.len()).await)
+        Some(Lists::read(cluster, namespace, namespaces.values().map(Vec::len).sum()).await)
     };
-    let found = stream::iter(by_namespace(autoscalers)).map(async |(namespace, autoscalers)| {
+    let found = stream::iter(namespaces).map(async |(namespace, autoscalers)| {
         let collector = Collector::new(cluster, &namespace, autoscalers, lists.as_ref()).await;
         let targets = collector.targets.values();
-        let found = stream::iter(targets.flat_map(|target| &target.autoscalers));
-        let found = found.map(async |autoscaler| {
+        let wanted: Vec<_> = targets
+            .flat_map(|target| &target.autoscalers)
+            .filter(|one| is_wanted(one))
+            .collect();
+        let found = stream::iter(wanted).map(async |autoscaler| {
             let name = autoscaler["metadata"]["name"].as_str().unwrap_or_default();
             reduce(name, collector.objects(autoscaler).await)
         });
         found.buffer_unordered(AT_ONCE).collect::<Vec<_>>().await
     });
-    Ok(found.buffered(NAMESPACES_AT_ONCE).concat().await)
+    found.buffered(NAMESPACES_AT_ONCE).concat().await
 }
 
 /// The autoscalers of each namespace.
@@ -189,11 +215,17 @@ impl<'a> Collector<'a> {
             events: ByName::new(),
             sources: sources::of_namespace(cluster, namespace, wants_sources).await,
         };
-        (collector.verticals, collector.events) = join(
+        let events = EVENTS.map(|kind| collector.by_name(kind, "/involvedObject/name"));
+        let (verticals, events) = join(
             collector.by_name(VERTICALS, "/spec/targetRef/name"),
-            collector.by_name(EVENTS, "/involvedObject/name"),
+            join_all(events),
         )
         .await;
+
+        collector.verticals = verticals;
+        for (name, events) in events.into_iter().flatten() {
+            collector.events.entry(name).or_default().extend(events);
+        }
         collector
     }
 
@@ -201,14 +233,16 @@ impl<'a> Collector<'a> {
     async fn objects(&self, autoscaler: &Value) -> Vec<Value> {
         let own = reference(autoscaler);
         let mut objects = vec![autoscaler.clone()];
-        for (all, of) in [
-            (&self.verticals, &autoscaler["spec"]["scaleTargetRef"]),
-            (&self.events, &autoscaler["metadata"]),
-        ] {
-            let found = all.get(of["name"].as_str().unwrap_or_default());
-            let unread = all.get("");
-            objects.extend(found.into_iter().chain(unread).flatten().cloned());
-        }
+        let target_name = autoscaler["spec"]["scaleTargetRef"]["name"].as_str();
+        // The mark of an unread kind has an empty name.
+        objects.extend(named(&self.verticals, [Some(""), target_name]));
+        let names = [
+            Some(""),
+            target_name,
+            autoscaler["metadata"]["name"].as_str(),
+            flyball_api::keda::owner_of_object(autoscaler),
+        ];
+        objects.extend(named(&self.events, names));
 
         objects.extend(trouble::scaled_object(self.cluster, self.namespace, autoscaler).await);
         objects.extend(
@@ -236,23 +270,20 @@ impl<'a> Collector<'a> {
             objects.extend(trouble::refusals(self.cluster, self.namespace, workload).await);
         }
         objects.extend(self.neighbours(autoscaler, &own, &pods));
+        let items = pods["items"].as_array().into_iter().flatten();
+        objects.extend(named(
+            &self.events,
+            items.map(|pod| pod["metadata"]["name"].as_str()),
+        ));
         objects.extend([pods]);
         objects.extend(owners);
         objects.extend(self.answers(autoscaler).await);
-        objects.extend(trouble::keda_errors(self.cluster, self.namespace, &objects).await);
+        objects.extend(trouble::external_metrics_server(self.cluster, &objects).await);
         objects
     }
 
-    /// The targets, the VerticalPodAutoscalers and the MetricSources.
-    pub(crate) fn surroundings(&self) -> impl Iterator<Item = &Value> {
-        let targets = self.targets.values().flat_map(|target| &target.objects);
-        targets
-            .chain(self.verticals.values().flatten())
-            .chain(&self.sources)
-    }
-
     /// The answers of the metrics APIs to one of the autoscalers.
-    pub(crate) async fn answers(&self, autoscaler: &Value) -> Vec<Value> {
+    async fn answers(&self, autoscaler: &Value) -> Vec<Value> {
         let target = self.targets.get(&reference(autoscaler));
         let Some(selector) = target.and_then(|target| target.selector.as_ref()) else {
             return Vec::new();
@@ -340,6 +371,17 @@ impl<'a> Collector<'a> {
         }
         found
     }
+}
+
+/// The objects under these names, each once.
+fn named<'n>(all: &ByName, names: impl IntoIterator<Item = Option<&'n str>>) -> Vec<Value> {
+    let names: BTreeSet<_> = names.into_iter().flatten().collect();
+    names
+        .into_iter()
+        .filter_map(|name| all.get(name))
+        .flatten()
+        .cloned()
+        .collect()
 }
 
 fn reference(autoscaler: &Value) -> String {

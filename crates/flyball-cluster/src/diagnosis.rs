@@ -1,8 +1,11 @@
 //! The one way from the objects of a cluster to a report, for `explain`, `doctor` and the web UI.
 
 use flyball_api::object;
+use flyball_api::selector::Selector;
 use flyball_explain::{Bundle, BundleError, Options, Report};
 use serde_json::Value;
+
+use crate::{Cluster, ClusterError, collect};
 
 /// Explains the autoscaler that is the first of the collected objects, with the findings of `lint`.
 ///
@@ -16,4 +19,28 @@ pub fn diagnose(objects: Vec<Value>, options: &Options) -> Result<Report, Bundle
     let mut report = Report::new(&bundle, &key, options)?;
     flyball_lint::add_findings(&bundle, std::slice::from_mut(&mut report));
     Ok(report)
+}
+
+/// [`collect::all`] for the autoscalers whose labels match a selector.
+///
+/// # Errors
+/// The autoscalers can't be listed.
+pub async fn selected<T>(
+    cluster: &Cluster,
+    namespace: Option<&str>,
+    selector: &Selector,
+    whole_pods: bool,
+    reduce: impl Fn(&str, Vec<Value>) -> T,
+) -> Result<Vec<T>, ClusterError> {
+    // The others can still select the same pods, so all are listed.
+    let autoscalers = collect::autoscalers(cluster, namespace).await?;
+    Ok(collect::each(
+        cluster,
+        namespace,
+        autoscalers,
+        selector,
+        whole_pods,
+        reduce,
+    )
+    .await)
 }

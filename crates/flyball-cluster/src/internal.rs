@@ -2,5 +2,6 @@
 
 pub use crate::adapter::switch::{SwitchError, switch_back, switch_to_flyball};
 pub use crate::dependents::{KeptMetrics, on_scale_down, on_served_metrics, switched_adapter};
-pub use crate::diagnosis::diagnose;
+pub use crate::diagnosis::{diagnose, selected};
+pub use crate::doctor::examination::examination;
 pub use crate::handover::release::twins_of_release;

@@ -15,12 +15,12 @@ use flyball_core::step::Hold;
 use flyball_core::time::Instant;
 use serde::Serialize;
 
+use crate::evidence::doubts::is_demand_false;
 use crate::input::inputs::Inputs;
-use crate::notes::doubts::is_demand_false;
 use crate::sentences::window::{self, clock};
 use crate::statement::Statement;
 use crate::view::View;
-use crate::words::span;
+use crate::words::{in_prose, span};
 pub use next::Next;
 
 pub use crate::sentences::failure::is_similar;
@@ -75,7 +75,18 @@ pub(crate) fn enough(view: &View<'_>) -> Option<(i32, String)> {
     let needed = view.recommended.filter(|size| {
         (view.inputs.policy.replicas_max.saturating_add(1)..i32::MAX).contains(size)
     })?;
-    has_end.then(|| (needed, proviso(view)))
+
+    let name = in_prose(&winner.name());
+    let assumption = if winner.metric.is_object() || winner.metric.is_external() {
+        format!("{name} does not rise with the pods")
+    } else {
+        format!("more pods lower the {name} of each")
+    };
+    let condition = match proviso(view).as_str() {
+        "" => format!(", if {assumption}"),
+        proviso => format!("{proviso}, and if {assumption}"),
+    };
+    has_end.then_some((needed, condition))
 }
 
 /// `gives 5`, with what that rests on. An unknown history may delay a change for a whole window.

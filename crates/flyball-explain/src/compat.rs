@@ -7,13 +7,15 @@ use flyball_manifest::resolve::{Resolved, read};
 use flyball_manifest::upgrade;
 use serde_json::Value;
 
-use crate::Explanation;
 use crate::doctor::autoscalers::row_in;
+use crate::doctor::{self, Finding};
 use crate::input::files::{add_hpas, refusals, removed_version, why_incomplete};
 use crate::input::paste;
 use crate::internal::{report_without_hpa, row_of_report};
 use crate::print::overview::Row;
 use crate::print::text::{Style, page};
+use crate::report::facts::Fact;
+use crate::{Bundle, Controller, Explanation, Options, Report};
 
 /// An ordinary file of YAML or JSON.
 #[derive(Debug)]
@@ -85,7 +87,42 @@ pub fn objects(text: &str) -> Vec<Value> {
 
 /// The explanation, ending with a newline.
 pub fn text(explanation: &Explanation, style: Style) -> String {
-    page(explanation, &[], style)
+    let field = explanation
+        .answer
+        .field
+        .iter()
+        .map(|field| Fact::new("Field", field));
+    page(explanation, &field.collect::<Vec<_>>(), &[], style)
+}
+
+/// A finding for each controller or tool that works against an autoscaler. `around` has their targets, and lists of
+/// VerticalPodAutoscalers and ScaledObjects.
+pub fn scaler_findings(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
+    let mut findings = diagnosed(autoscalers, around, &["replicas", "vertical"]);
+    findings.extend(doctor::scalers::conflicts(autoscalers, around));
+    findings
+}
+
+/// Nothing if no autoscaler has a short sync period. `around` has the lists of ScaledObjects.
+pub fn assist_findings(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
+    let mut findings = diagnosed(autoscalers, around, &["assist"]);
+    findings.extend(doctor::assist::needed_flags(autoscalers, around));
+    findings
+}
+
+/// The findings of the diagnosis that have one of these ids in `doctor`.
+fn diagnosed(autoscalers: &[Value], around: &[Value], ids: &[&str]) -> Vec<Finding> {
+    let bundle = Bundle::of_files(autoscalers.iter().chain(around).cloned());
+    let options = Options::new(Controller::default());
+    let reports = bundle
+        .autoscalers()
+        .into_iter()
+        .filter_map(|name| Report::new(&bundle, &name, &options).ok());
+
+    let mut findings =
+        doctor::autoscalers::findings(reports.map(|report| row_of_report(&report)).collect());
+    findings.retain(|finding| ids.contains(&finding.id));
+    findings
 }
 
 impl Row {
@@ -101,7 +138,6 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::{Bundle, Controller, Options, Report};
 
     const TABLE: &str = "\
 NAME   REFERENCE        TARGETS        MINPODS   MAXPODS   REPLICAS   AGE
@@ -191,6 +227,16 @@ web    Deployment/web   cpu: 90%/60%   2         5         5          3d
 
         assert!(line.contains("there is no Deployment web"), "{line}");
         assert_eq!(row("other", vec![hpa()], Instant(0)), None);
+    }
+
+    #[test]
+    fn scaler_findings_have_the_risk_of_an_applied_replica_count() {
+        let mut target = deployment();
+        let applied = crate::evidence::writer::APPLIED;
+        target["metadata"] =
+            json!({"name": "web", "annotations": {applied: r#"{"spec": {"replicas": 3}}"#}});
+
+        assert_eq!(scaler_findings(&[hpa()], &[target])[0].id, "replicas");
     }
 
     #[test]

@@ -32,9 +32,9 @@ const SCOPE: &str = "scope";
 const SECTIONS: [&str; 6] = [
     "Problems",
     "Scale-up is delayed",
-    "Warnings",
+    "Risks",
     "Not known",
-    "Healthy",
+    "Checked",
     "Scope",
 ];
 
@@ -77,7 +77,7 @@ impl Finding {
         match self.id {
             _ if self.is_problem() => problems,
             DELAYED => delayed,
-            WARNING => warnings,
+            WARNING | "replicas" | "vertical" => warnings,
             UNKNOWN => unknown,
             SCOPE => scope,
             _ => healthy,
@@ -220,7 +220,7 @@ mod tests {
         ]);
         assert_eq!(
             report.text(Style::Plain),
-            "Problems\n  - B is missing.\n    Next: Install B.\n\nHealthy\n  - A is there.\n  - C is there.\n"
+            "Problems\n  - B is missing.\n    Next: Install B.\n\nChecked\n  - A is there.\n  - C is there.\n"
         );
         assert_eq!(report.problems, 1);
     }

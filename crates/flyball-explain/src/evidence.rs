@@ -1,10 +1,18 @@
 //! What is known about an autoscaler, and what follows from it.
 //!
 //! `status` has what was observed, with `None` for what was not. `last_sync` and `next_sync` derive from it: they run the decision
-//! with every history that can't be ruled out, and call certain only what all of them agree on. Nothing here writes a sentence.
+//! with every history that can't be ruled out, and call certain only what all of them agree on.
+//! The other modules read one thing each, such as the events or the owners of pods.
 
+pub(crate) mod assist;
+pub(crate) mod doubts;
+pub(crate) mod events;
+pub(crate) mod keda;
 pub(crate) mod last_sync;
+pub(crate) mod memory_metric;
 pub(crate) mod next_sync;
+pub(crate) mod owner;
 pub(crate) mod status;
+pub(crate) mod usage;
 pub(crate) mod witness;
 pub(crate) mod writer;

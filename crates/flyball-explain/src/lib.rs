@@ -4,7 +4,7 @@
 //! and the decision says why. A [`Situation`] is what one sync sees, [`Inputs`] are what the core reads of it, and an
 //! [`Explanation`] has the sentences. Everything that "would" happen was decided by the core. There is no I/O and no clock here.
 //!
-//! Each of these folders uses only those before it: `input`, `evidence` (what is known), `sentences`, `notes`, `change` (what would
+//! Each of these folders uses only those before it: `input`, `evidence` (what is known), `sentences`, `change` (what would
 //! change the result), `report` and `print`. `doctor` has the findings of `flyball doctor`.
 //!
 //! A problem outside the formula is one rule in `report/trouble`, and a form of pasted text one file in `input/paste`. The requests
@@ -17,7 +17,7 @@ mod evidence;
 mod input;
 #[doc(hidden)]
 pub mod internal;
-mod notes;
+
 mod print;
 pub mod replay;
 mod report;

@@ -2,6 +2,7 @@
 //!
 //! It only arranges sentences, so that text and JSON say the same.
 
+pub(crate) mod brief;
 pub mod overview;
 pub(crate) mod summary;
 pub mod text;

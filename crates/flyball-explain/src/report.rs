@@ -4,7 +4,9 @@
 //! about the next sync.
 
 pub mod explanation;
+pub(crate) mod facts;
 pub(crate) mod group;
+
 mod open;
 mod options;
 pub mod pods;
@@ -20,6 +22,7 @@ use flyball_trace::DecisionRecord;
 use serde::Serialize;
 
 use crate::change::Next;
+use crate::evidence::keda;
 use crate::evidence::last_sync::{Cause, LastSync};
 use crate::evidence::next_sync::{NextSync, predict};
 use crate::evidence::status::{End, Status};
@@ -30,7 +33,6 @@ use crate::input::inputs::{Inputs, Verdict};
 use crate::input::served::{Absent, Answer};
 use crate::input::situation::{Controller, Memory, Situation, is_of_flyball};
 use crate::input::{edit, sources};
-use crate::notes::keda;
 use crate::report::explanation::Explanation;
 use crate::sentences::{answer, observed, window};
 use crate::startup::DeadTime;
@@ -102,7 +104,6 @@ impl Options {
         sources::trust_status(bundle, &mut situation);
         options::take_from_owner(bundle, &mut situation.hpa);
         edit::notice(&mut situation);
-        edit::forget_ended_flapping(&mut situation);
 
         let record = self.record.as_ref();
         let known = record.and_then(|record| recorded::learn(&mut situation, record));
@@ -144,9 +145,17 @@ pub struct Report {
     /// Whether the input has settings, and no status.
     #[serde(skip)]
     is_manifest: bool,
-    /// The notes that summaries show, too.
+    /// What was observed, whether or not a rule has a finding.
+    pub(crate) facts: Vec<facts::Fact>,
+    /// The harms and risks that the rules have found, by rank.
     #[serde(skip)]
-    pub(crate) warnings: Vec<String>,
+    pub(crate) findings: Vec<trouble::Listed>,
+    /// Its cells in a table of autoscalers.
+    #[serde(skip)]
+    pub(crate) cells: facts::Cells,
+    /// The command that shows what is older than the events.
+    #[serde(skip)]
+    pub(crate) timeline: Option<Next>,
     /// What the cluster did not return, such as `pods`.
     #[serde(skip)]
     pub(crate) unread: Vec<String>,
@@ -250,7 +259,21 @@ impl Report {
 
     /// Explains a situation without the objects around it.
     pub(crate) fn of(situation: &Situation) -> Self {
-        Self::with_decision(situation).0
+        let (sync, shown) = Self::with_decision(situation);
+        sync.diagnosed_alone(situation, shown.as_ref().map(Shown::view).as_ref())
+    }
+
+    /// With the findings that need no other objects than those of the situation.
+    fn diagnosed_alone(&self, situation: &Situation, view: Option<&View<'_>>) -> Self {
+        let bundle = &Bundle::of_files([]);
+        trouble::diagnose(
+            &Case {
+                bundle,
+                situation,
+                view,
+            },
+            self,
+        )
     }
 
     fn with_decision(situation: &Situation) -> (Self, Option<Shown>) {
@@ -277,7 +300,7 @@ impl Report {
         }
     }
 
-    const fn around(explanation: Explanation) -> Self {
+    fn around(explanation: Explanation) -> Self {
         Self {
             explanation,
             last_sync: None,
@@ -288,7 +311,10 @@ impl Report {
             cluster: None,
             knows_namespace: true,
             is_manifest: false,
-            warnings: Vec::new(),
+            facts: Vec::new(),
+            findings: Vec::new(),
+            cells: facts::Cells::default(),
+            timeline: None,
             unread: Vec::new(),
         }
     }

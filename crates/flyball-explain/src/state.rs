@@ -29,7 +29,7 @@ pub enum State {
     Off,
     /// There are no figures to decide with, or no conditions that say whether it works.
     Unknown,
-    /// Nothing is wrong.
+    /// No problem was found.
     Fine,
 }
 
@@ -42,7 +42,7 @@ impl fmt::Display for State {
             Self::Flapping => "Up and down",
             Self::Off => "Switched off",
             Self::Unknown => "Not known",
-            Self::Fine => "Healthy",
+            Self::Fine => "No problem found",
         })
     }
 }
@@ -89,10 +89,6 @@ impl State {
                 && view.recommended > Some(view.inputs.policy.replicas_max)
         {
             Self::AtMaximum
-        } else if said.contains("fights-with-manifest") {
-            Self::Overridden
-        } else if view.situation.around.rescales.is_flapping() {
-            Self::Flapping
         } else if hold == Some(Hold::Paused) {
             Self::Off
         } else if view.metrics.iter().any(|metric| metric.failure.is_some()) {

@@ -160,6 +160,13 @@ impl<'a> View<'a> {
         self.metrics.get(self.winner?)
     }
 
+    /// The first metric of CPU with a target in percent.
+    pub(crate) fn cpu_utilization(&self) -> Option<&MetricView<'a>> {
+        self.metrics
+            .iter()
+            .find(|metric| metric.unit() == Unit::Cpu && metric.is_utilization())
+    }
+
     pub(crate) fn has_behavior(&self) -> bool {
         self.inputs.policy.behavior.is_some()
     }

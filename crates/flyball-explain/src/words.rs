@@ -121,6 +121,49 @@ pub(crate) fn in_prose(name: &str) -> String {
     }
 }
 
+/// Whole minutes, so that an answer doesn't change with every second.
+pub(crate) fn rounded(age: Span) -> String {
+    let rest = if age.0 < 60_000 { 0 } else { age.0 % 60_000 };
+    span(Span(age.0 - rest))
+}
+
+/// `40 s ago`, `19 min ago`.
+pub(crate) fn ago(age: Option<Span>) -> String {
+    age.map_or_else(
+        || "at an unknown time".to_owned(),
+        |age| format!("{} ago", rounded(age)),
+    )
+}
+
+/// `2m to 995m`, or one value if both ends read the same; `None` without values.
+pub(crate) fn range<T: Ord + Copy>(values: &[T], show: impl Fn(T) -> String) -> Option<String> {
+    let lowest = show(*values.iter().min()?);
+    let highest = show(*values.iter().max()?);
+    Some(if lowest == highest {
+        lowest
+    } else {
+        format!("{lowest} to {highest}")
+    })
+}
+
+/// At most so many characters. The middle is left out, because an error ends with its cause.
+pub(crate) fn shortened(text: &str, length_max: usize) -> String {
+    const GAP: &str = " ... ";
+
+    let length = text.chars().count();
+    if length <= length_max {
+        return text.to_owned();
+    }
+
+    let half = length_max.saturating_sub(GAP.len()) / 2;
+    let begin: String = text.chars().take(half).collect();
+    let end: String = text.chars().skip(length - half).collect();
+
+    let begin = begin.rsplit_once(' ').map_or(&*begin, |(words, _)| words);
+    let end = end.split_once(' ').map_or(&*end, |(_, words)| words);
+    format!("{begin}{GAP}{end}")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

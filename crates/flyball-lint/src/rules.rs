@@ -16,6 +16,7 @@ mod keda_paused;
 mod keda_refuses;
 mod keda_setting_ineffective;
 mod keda_timetable_within_tolerance;
+mod keda_window_decides;
 mod max_required;
 mod memory_utilization_target;
 mod metric_counts_only_waiting;
@@ -155,6 +156,7 @@ pub const ALL: &[&Rule] = &[
     &keda_field_removed::RULE,
     &keda_setting_ineffective::RULE,
     &keda_paused::RULE,
+    &keda_window_decides::RULE,
     &keda_timetable_within_tolerance::RULE,
     &readiness_probe_missing::RULE,
     &refused_by_server::RULE,

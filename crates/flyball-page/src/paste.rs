@@ -1,7 +1,7 @@
 //! Answers what kubectl printed, as `flyball explain -f` does. All sentences are those of
 //! `flyball-explain`.
 
-use flyball_explain::internal::{Group, report_of_scaled_object};
+use flyball_explain::internal::{Fact, Group, brief_text, report_of_scaled_object, shown_facts};
 use flyball_explain::text::Style;
 use flyball_explain::{Bundle, BundleError, Controller, Options, Report, files};
 use flyball_manifest::resolve::read::FileOrigin;
@@ -34,6 +34,8 @@ pub(crate) struct PasteResponse {
 struct Explained {
     /// As `-o json` prints it.
     report: Report,
+    /// The lines below the answer.
+    facts: Vec<Fact>,
     /// As the terminal shows it.
     text: String,
     /// Its state in words.
@@ -90,7 +92,8 @@ pub(crate) fn explain(Question { file }: &Question) -> PasteResponse {
     answer
         .reports
         .extend(reports.into_iter().map(|report| Explained {
-            text: report.text(Style::Plain),
+            facts: shown_facts(&report),
+            text: brief_text(&report, Style::Plain),
             state: Group::of(&report).to_string(),
             report,
         }));

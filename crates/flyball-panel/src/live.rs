@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use axum::http::HeaderMap;
 use flyball_explain::Report;
-use flyball_explain::internal::Group;
+use flyball_explain::internal::{Group, WebRow as Row, headline};
 use flyball_page::Explained;
 use flyball_plane::Token;
 use flyball_sim::InputError;
@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::sync::{Notify, watch};
 
-use self::latest::{Latest, Row};
+use self::latest::{Diagnosis, Latest};
 
 /// **Bound:** stored decisions of all autoscalers together, about 40 MB. The oldest are removed
 /// first.
@@ -55,12 +55,39 @@ struct Shared {
     decisions: Mutex<VecDeque<DecisionRecord>>,
     /// The latest decision of each autoscaler that has one in `decisions`.
     latest: Mutex<BTreeMap<String, Arc<Latest>>>,
-    /// The rows for autoscalers with trouble that no decision shows.
-    troubles: Mutex<BTreeMap<String, Row>>,
+    diagnoses: Mutex<Arc<Diagnoses>>,
     /// Notified by each request of a page.
     looks: Notify,
-    /// The number of decisions so far.
+    /// The number of decisions and complete diagnoses so far.
     count: watch::Sender<u64>,
+}
+
+/// The answers of `flyball explain`, which see more than a decision does.
+#[derive(Default)]
+struct Diagnoses {
+    by_name: BTreeMap<String, Diagnosis>,
+    /// Whether the cluster has no other autoscalers.
+    is_complete: bool,
+}
+
+impl Diagnoses {
+    /// The rows of the table. If the diagnoses are not complete, the latest decisions fill in.
+    fn rows(&self, latest: &BTreeMap<String, Arc<Latest>>) -> Vec<Row> {
+        let of_decision = |(name, it): (&String, &Arc<Latest>)| {
+            let row = self.by_name.get(name).map(|one| &one.row);
+            // A risk must not hide a problem that the decision shows.
+            let row = row.filter(|row| row.group < Group::Risk || row.group <= it.row().group);
+            row.unwrap_or_else(|| it.row()).clone()
+        };
+
+        let mut rows: Vec<_> = if self.is_complete {
+            self.by_name.values().map(|one| one.row.clone()).collect()
+        } else {
+            latest.iter().map(of_decision).collect()
+        };
+        rows.sort();
+        rows
+    }
 }
 
 /// A request for new decisions.
@@ -81,8 +108,14 @@ pub(crate) struct Sight {
     autoscalers: Vec<String>,
     /// Those whose metrics ask for more than `maxReplicas`.
     stuck: Vec<String>,
-    /// All autoscalers with the answers for their latest decisions, those in trouble first.
+    /// All autoscalers, in the order of `flyball explain`.
     rows: Vec<Row>,
+    /// How many of them each group has.
+    headline: String,
+    /// Whether the rows come from the diagnosis, and not only from decisions.
+    is_diagnosed: bool,
+    /// The facts and the next steps of `autoscaler`.
+    diagnosis: Option<Diagnosis>,
     /// The autoscaler of `run`.
     autoscaler: Option<String>,
     /// The decisions, in the format of a simulated run.
@@ -109,7 +142,7 @@ impl Live {
             read,
             decisions: Mutex::default(),
             latest: Mutex::default(),
-            troubles: Mutex::default(),
+            diagnoses: Mutex::default(),
             looks: Notify::new(),
             count: watch::Sender::new(0),
         }))
@@ -144,8 +177,21 @@ impl Live {
     /// Shows the answers of these reports in place of those for the latest decisions, until the next call. They are for trouble that
     /// a decision doesn't show, such as a quota.
     pub fn set_troubles(&self, reports: &[Report]) {
-        let row = |report: &Report| (report.explanation.autoscaler.clone(), Row::of(report));
-        *self.troubles() = reports.iter().map(row).collect();
+        self.set_diagnoses(reports, false);
+    }
+
+    pub(crate) fn set_diagnoses(&self, reports: &[Report], is_complete: bool) {
+        let entry =
+            |report: &Report| (report.explanation.autoscaler.clone(), Diagnosis::of(report));
+        let by_name = reports.iter().map(entry).collect();
+        *self.diagnoses() = Arc::new(Diagnoses {
+            by_name,
+            is_complete,
+        });
+
+        if is_complete {
+            self.0.count.send_modify(|count| *count += 1);
+        }
     }
 
     /// Whether these headers have the token.
@@ -169,16 +215,8 @@ impl Live {
             .filter(|(_, it)| picture::is_stuck(&it.record));
         let stuck = stuck.map(|(name, _)| name.clone()).collect();
 
-        let mut troubles = self.troubles().clone();
-        let row = |(name, it): (&String, &Arc<Latest>)| {
-            // A warning must not hide a problem that the decision shows.
-            let trouble = troubles
-                .remove(name)
-                .filter(|row| row.group < Group::Warned || row.group <= it.row().group);
-            trouble.unwrap_or_else(|| it.row().clone())
-        };
-        let mut rows: Vec<_> = latest.iter().map(row).collect();
-        rows.sort();
+        let diagnoses = self.diagnoses().clone();
+        let rows = diagnoses.rows(&latest);
 
         let autoscalers: Vec<_> = latest.into_keys().collect();
         let first = || Some(rows.first()?.autoscaler.clone());
@@ -196,6 +234,12 @@ impl Live {
             began_ms: self.0.began_ms,
             autoscalers,
             stuck,
+            headline: headline(rows.iter().map(|row| row.group)),
+            is_diagnosed: diagnoses.is_complete,
+            diagnosis: autoscaler
+                .as_ref()
+                .and_then(|name| diagnoses.by_name.get(name))
+                .cloned(),
             rows,
             autoscaler,
             origin_ms: shown.first().map_or(0, |first| first.at_ms),
@@ -229,9 +273,9 @@ impl Live {
         self.0.latest.lock().expect("no holder of this lock panics")
     }
 
-    fn troubles(&self) -> MutexGuard<'_, BTreeMap<String, Row>> {
-        let troubles = self.0.troubles.lock();
-        troubles.expect("no holder of this lock panics")
+    fn diagnoses(&self) -> MutexGuard<'_, Arc<Diagnoses>> {
+        let diagnoses = self.0.diagnoses.lock();
+        diagnoses.expect("no holder of this lock panics")
     }
 
     fn decisions(&self) -> MutexGuard<'_, VecDeque<DecisionRecord>> {

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use flyball_api::internal::CommandLine;
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
+use flyball_controller::internal::connect_as;
 use flyball_controller::transport::{ConnectError, Transport};
 use thiserror::Error;
 
@@ -54,6 +55,14 @@ pub(crate) struct KubeconfigArgs {
     /// Context of the kubeconfig [default: its current one]
     #[arg(long, value_name = "NAME")]
     pub(crate) context: Option<String>,
+
+    /// User or service account to impersonate
+    #[arg(long = "as", value_name = "USER")]
+    as_user: Option<String>,
+
+    /// Group to impersonate; can be repeated
+    #[arg(long, value_name = "GROUP", requires = "as_user")]
+    as_group: Vec<String>,
 }
 
 /// Which namespace of which cluster.
@@ -96,14 +105,30 @@ impl KubeconfigArgs {
         let file = file.map(|file| ["--kubeconfig".to_owned(), file.display().to_string()]);
         let context = self.context.iter();
         let context = context.map(|name| ["--context".to_owned(), name.clone()]);
-        file.chain(context).flatten().collect()
+        let user = self
+            .as_user
+            .iter()
+            .map(|name| ["--as".to_owned(), name.clone()]);
+        let groups = self
+            .as_group
+            .iter()
+            .map(|name| ["--as-group".to_owned(), name.clone()]);
+        file.chain(context)
+            .chain(user)
+            .chain(groups)
+            .flatten()
+            .collect()
     }
 
     /// The connection to the cluster, without that advice.
     pub(crate) fn transport(&self) -> Result<Transport, ConnectError> {
         let file = self.kubeconfig.as_deref();
         let context = self.context.as_deref();
-        Transport::connect_in_context(file, context, &std::env::vars_os().collect())
+        let environment = std::env::vars_os().collect();
+        match &self.as_user {
+            Some(user) => connect_as(file, context, &environment, user, &self.as_group),
+            None => Transport::connect_in_context(file, context, &environment),
+        }
     }
 }
 
@@ -113,6 +138,7 @@ impl ClusterArgs {
         self.namespace.is_some()
             || self.config.kubeconfig.is_some()
             || self.config.context.is_some()
+            || self.config.as_user.is_some()
     }
 
     /// The namespace of the flag, else that of the context. That one is named, because it is easy to forget.

@@ -15,11 +15,13 @@ pub(crate) use lookup::{NotFound, is_in, key, metadata};
 pub(crate) use names::{NameArgs, autoscaler_name};
 
 /// The shared flags that have a value.
-const WITH_VALUE: [&str; 8] = [
+const WITH_VALUE: [&str; 10] = [
     "-n",
     "--namespace",
     "--kubeconfig",
     "--context",
+    "--as",
+    "--as-group",
     "-o",
     "--output",
     "-f",

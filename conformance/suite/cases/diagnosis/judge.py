@@ -2,6 +2,7 @@
 commands as a user would, applies the printed step if that is a change, and checks that the trouble ends."""
 
 import json
+import math
 import os
 import random
 import re
@@ -20,7 +21,10 @@ LAST = "another-adapter-displaces-keda"
 CHANGE = re.compile(r"kubectl (-n \S+ )?(patch|set|scale|annotate) ")
 NEW_SEED = random.randrange(10**6)
 NAMED_MIN = 0.9
-NO_PROBLEM = ["Healthy", "Not known", "With warnings", "Scale-up is delayed"]
+HEALTHY = "No problem found"
+NO_PROBLEM = [HEALTHY, "Not known", "Risk", "Delayed"]
+SCREEN_LINES = 24
+SCREEN_COLUMNS = 100
 
 
 def unwrapped(text: str) -> str:
@@ -49,15 +53,20 @@ class Planted:
         return done.returncode, done.stdout
 
     def is_named(self) -> bool:
-        return any(words in unwrapped(self.first_paragraph) for words in self.truth.words.split("|"))
+        """The facts don't count, because they have many words of any cause."""
+        answer = self.first_paragraph.partition("\n  ")[0] + self.first_paragraph.partition("Next:")[2]
+        return any(words in unwrapped(answer) for words in self.truth.words.split("|"))
 
     def heading(self, overview: str) -> str:
-        """The heading under which an overview lists the workload; empty if it doesn't."""
-        sections = [part for part in overview.split("\n\n") if f"- {self.service.namespace}/" in part]
-        return sections[0].splitlines()[0] if sections else ""
+        """The state with which an overview lists the workload; empty if it doesn't."""
+        rows = [line for line in overview.splitlines() if line.startswith(f"{self.service.namespace}/")]
+        return re.split("  +", rows[0])[1] if rows else ""
 
     def judge(self, overview: str, bundles: Path | None) -> None:
         self.first_paragraph = self.flyball(f"explain {self.subject}")[1].split("\n\n")[0]
+        if sum(math.ceil(len(line) / SCREEN_COLUMNS) for line in self.first_paragraph.splitlines()) > SCREEN_LINES:
+            self.errors.append("the answer doesn't fit on a screen")
+
         self.judge_summaries(overview)
         if bundles:
             self.record(bundles)
@@ -68,28 +77,26 @@ class Planted:
             end = time.monotonic() + 45
             while time.monotonic() < end:
                 time.sleep(3)
-                self.judge_summaries(self.flyball("explain")[1], is_changing=True)
+                self.judge_summaries(self.flyball("explain --details")[1], is_changing=True)
         else:
             self.follow_step()
 
     def judge_summaries(self, overview: str, is_changing: bool = False) -> None:
         level = self.truth.level
         heading = self.heading(overview)
-        code, doctor = self.flyball("doctor")
+        code, doctor = self.flyball("doctor --details")
 
-        calm = ["Healthy", "Not known", "Scale-up is delayed"] if is_changing else ["Healthy"]
+        calm = [HEALTHY, "Not known", "Delayed"] if is_changing else [HEALTHY]
         if not heading or (heading in calm) != (level == "healthy"):
             self.errors.append(f"the overview lists it under {heading!r}" + (f":\n{overview}" if is_changing else ""))
 
         codes = {"fault": [5], "warning": [0, 5], "delay": [0], "healthy": [0]}[level]
         if code not in codes:
-            self.errors.append(f"doctor exits with {code}: " + unwrapped(doctor.split("\n\n")[0]))
-        if not is_changing and ("without problems" in unwrapped(doctor)) != (level == "healthy"):
-            self.errors.append("doctor is wrong about whether it is without problems")
+            self.errors.append(f"doctor exits with {code}: " + unwrapped(doctor))
+        if not is_changing and self.heading(doctor) != heading:
+            self.errors.append(f"doctor lists it under {self.heading(doctor)!r}, the overview under {heading!r}")
         if not is_changing and (code == 5) != (heading not in NO_PROBLEM):
             self.errors.append(f"doctor exits with {code}, but the overview lists it under {heading!r}")
-        if "another writer" in unwrapped(doctor) and "Nothing else changes" in unwrapped(doctor):
-            self.errors.append("doctor contradicts itself")
 
     def follow_step(self) -> None:
         step = [*self.first_paragraph.split("Next:"), ""][1]
@@ -106,7 +113,7 @@ class Planted:
             assert done.returncode == 0, done.stderr
             assert cured, "no change of the cluster's objects can end this trouble"
             promised = re.search(r"gives (\d+) replica", unwrapped(step))
-            if promised and "waits for that window" not in unwrapped(step):
+            if promised:
                 self.service.wait("the promised replicas", self.service.has(int(promised[1])))
             self.service.wait("the end of the trouble", cured)
             self.service.wait("doctor finds no problem", lambda: self.flyball("doctor")[0] == 0)
@@ -130,7 +137,7 @@ def play(scene: Scene, names: list[str], plant: Callable[[str], Planted], bundle
     """The cases mostly wait, so they run side by side."""
     with ThreadPoolExecutor(len(names)) as pool:
         cases = list(pool.map(plant, names))
-        overview = scene.shell("flyball explain -A").stdout
+        overview = scene.shell("flyball explain -A --details").stdout
         list(pool.map(lambda case: case.judge(overview, bundles), cases))
 
     print(*cases, sep="\n")

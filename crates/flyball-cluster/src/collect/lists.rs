@@ -38,11 +38,13 @@ pub(super) const VERTICALS: Kind = Kind::new(
     "VerticalPodAutoscaler",
     "verticalpodautoscalers",
 );
-pub(super) const EVENTS: Kind = Kind::new(
-    "v1",
-    "Event",
-    "events?fieldSelector=involvedObject.kind%3DHorizontalPodAutoscaler",
-);
+/// The events that show what happened to a workload. A field selector can name only one kind.
+pub(super) const EVENTS: [Kind; 4] = [
+    Kind::events("events?fieldSelector=involvedObject.kind%3DHorizontalPodAutoscaler"),
+    Kind::events("events?fieldSelector=involvedObject.kind%3DScaledObject"),
+    Kind::events("events?fieldSelector=involvedObject.kind%3DDeployment"),
+    Kind::events("events?fieldSelector=involvedObject.kind%3DPod,type%3DWarning"),
+];
 /// The targets whose scale follows from the object itself.
 const TARGETS: [Kind; 2] = [
     Kind::new("apps/v1", "Deployment", "deployments"),
@@ -56,6 +58,10 @@ impl Kind {
             name,
             resource,
         }
+    }
+
+    const fn events(resource: &'static str) -> Self {
+        Self::new("v1", "Event", resource)
     }
 
     pub(super) fn resource(self) -> &'static str {
@@ -103,7 +109,7 @@ impl Lists {
         };
         let others = async {
             let mut lists = vec![reader.list::<Head>(OWNERS).await];
-            for kind in TARGETS.into_iter().chain([VERTICALS, EVENTS]) {
+            for kind in TARGETS.into_iter().chain([VERTICALS]).chain(EVENTS) {
                 lists.push(reader.list::<Box<RawValue>>(kind).await);
             }
             lists

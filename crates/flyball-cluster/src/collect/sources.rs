@@ -9,7 +9,7 @@ use serde_json::Value;
 use crate::Cluster;
 
 /// Without their definition, or without the permission, there are none.
-pub(super) async fn of_namespace(
+pub(crate) async fn of_namespace(
     cluster: &Cluster,
     namespace: &str,
     are_wanted: bool,
@@ -24,7 +24,7 @@ pub(super) async fn of_namespace(
 }
 
 /// Whether an autoscaler has other metrics than cpu and memory.
-pub(super) fn can_serve(autoscaler: &Value) -> bool {
+pub(crate) fn can_serve(autoscaler: &Value) -> bool {
     Api::Custom.is_read_by(autoscaler) || Api::External.is_read_by(autoscaler)
 }
 

@@ -30,6 +30,11 @@ pub async fn without_autoscaler(cluster: &Cluster, namespace: Option<&str>) -> V
     let Ok(autoscalers) = autoscalers(cluster, namespace).await else {
         return Vec::new();
     };
+    not_among(&bundle, &autoscalers)
+}
+
+/// The ScaledObjects of a bundle that own none of these autoscalers.
+pub(crate) fn not_among(bundle: &Bundle, autoscalers: &[Value]) -> Vec<Value> {
     let owners = autoscalers
         .iter()
         .filter_map(|one| Some((text(&one["metadata"]["namespace"]), owner(one)?)));
@@ -62,50 +67,19 @@ pub(super) async fn scaled_object(
     Some(object)
 }
 
-/// The errors of a ScaledObject that is not ready, and the server of the external metrics if one of them has no value.
-pub(super) async fn keda_errors(
-    cluster: &Cluster,
-    namespace: &str,
-    objects: &[Value],
-) -> Vec<Value> {
+/// The APIService of the external metrics, if a metric of a ScaledObject has no value.
+pub(super) async fn external_metrics_server(cluster: &Cluster, objects: &[Value]) -> Option<Value> {
     const SERVER: &str =
         "/apis/apiregistration.k8s.io/v1/apiservices/v1beta1.external.metrics.k8s.io";
-
-    let Some(scaled) = objects.iter().find(|one| one["kind"] == "ScaledObject") else {
-        return Vec::new();
-    };
-    let mut found = Vec::new();
-
-    let mut conditions = scaled["status"]["conditions"]
-        .as_array()
-        .into_iter()
-        .flatten();
-    if conditions.any(|one| {
-        matches!(
-            (text(&one["type"]), one["status"] == "True"),
-            ("Ready", false) | ("Fallback", true)
-        )
-    }) {
-        let fields = format!(
-            "involvedObject.name={},reason=KEDAScalerFailed",
-            text(&scaled["metadata"]["name"])
-        );
-        let events = with_query(
-            collection("", "v1", namespace, "events"),
-            &[("fieldSelector", &fields)],
-        );
-        found.extend(cluster.read(&events).await.ok());
-    }
 
     let has_failed = |one: &Value| {
         text(&one["metadata"]["selfLink"]).starts_with("/apis/external.")
             && one["items"][0].is_null()
     };
-    if objects.iter().any(has_failed) {
-        found.extend(read_or_mark(cluster, SERVER, "apiservices").await);
+    if !objects.iter().any(|one| one["kind"] == "ScaledObject") || !objects.iter().any(has_failed) {
+        return None;
     }
-
-    found
+    read_or_mark(cluster, SERVER, "apiservices").await
 }
 
 /// The object or list at a path, or a mark that the resource could not be read; `None` if it doesn't exist.

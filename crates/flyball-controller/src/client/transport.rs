@@ -5,6 +5,7 @@ mod connection;
 mod credentials;
 pub(crate) mod direct;
 pub mod environment;
+pub(crate) mod impersonation;
 mod kubeconfig;
 mod plugin;
 mod proxy;
@@ -132,7 +133,10 @@ impl Transport {
         context: Option<&str>,
         environment: &Environment,
     ) -> Result<Self, ConnectError> {
-        let access = kubeconfig::find(kubeconfig, context, environment)?;
+        Self::with_access(kubeconfig::find(kubeconfig, context, environment)?)
+    }
+
+    fn with_access(access: kubeconfig::Access) -> Result<Self, ConnectError> {
         let server = access.config.cluster_url.to_string();
         let url = server.as_str().into();
         let namespace = access.config.default_namespace.as_str().into();

@@ -1,6 +1,8 @@
 //! The whole answer of `flyball explain`: the cause, the state and the step. `cargo xtask conform diagnosis` has recorded the
 //! bundles on a real control plane, where it also applies the steps.
 
+mod questions;
+
 use std::fs;
 
 use flyball_e2e::process::{flyball, run, workspace};
@@ -23,8 +25,16 @@ fn unwrapped(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
+/// The answer, its field and the steps. The facts are left out, because they have many words of any cause.
 fn first_paragraph(text: &str) -> String {
-    unwrapped(output("explain -f", text).split("\n\n").next().unwrap())
+    let out = output("explain -f", text);
+    let mut lines = out.split("\n\n").next().unwrap().lines();
+
+    let answer = lines.clone().take_while(|line| !line.starts_with(' '));
+    let rest = lines
+        .by_ref()
+        .skip_while(|line| !line.starts_with("  Field:") && !line.starts_with("Next:"));
+    unwrapped(&answer.chain(rest).collect::<Vec<_>>().join(" "))
 }
 
 fn report(text: &str) -> Value {
@@ -233,12 +243,17 @@ fn a_managed_scale_down_is_explained_by_the_event_of_flyball() {
         (
             event("ScaleDownManaged", "Flyball keeps 4 replicas"),
             "fine",
-            "Flyball keeps 4 replicas.",
+            "Flyball keeps 4 replicas (reported 0 s ago).",
         ),
         (
             event("ScaleDownNotManaged", "Flyball can't scale down"),
             "failing",
-            "Flyball can't scale down.",
+            "Flyball can't scale down (reported",
+        ),
+        (
+            event("ScaleDownManaged", "Flyball keeps 9 replicas"),
+            "unknown",
+            "at a replica count of 9",
         ),
         (old, "failing", "no Flyball controller has reported"),
         (
@@ -255,7 +270,8 @@ fn a_managed_scale_down_is_explained_by_the_event_of_flyball() {
                 json!([{"manager": "kube-controller-manager", "subresource": "status"}]);
 
             other["apiVersion"] = "v1".into();
-            other["involvedObject"] = json!({"name": metadata["name"]});
+            other["involvedObject"] =
+                json!({"kind": "HorizontalPodAutoscaler", "name": metadata["name"]});
             other["lastTimestamp"] = all[0]["metadata"]["creationTimestamp"].clone();
             all.push(other);
         });
@@ -322,12 +338,12 @@ fn a_step_that_keda_would_refuse_has_no_command() {
 
 #[test]
 fn flapping_ends_with_a_longer_window_although_its_events_stay() {
-    assert_leads(&changed("flapping", |_| ()), "At this load, that gives");
+    assert_leads(&changed("flapping", |_| ()), "window of 300 s keeps up to");
 
     let text = changed("flapping", |all| {
         let now = all[0]["metadata"]["creationTimestamp"].clone();
         all[1]["metadata"]["managedFields"][0]["time"] = now;
-        all[1]["spec"]["behavior"]["scaleDown"]["stabilizationWindowSeconds"] = 2100.into();
+        all[1]["spec"]["behavior"]["scaleDown"]["stabilizationWindowSeconds"] = 300.into();
     });
     assert_eq!(report(&text)["state"], "fine");
 }

@@ -45,8 +45,8 @@ fn problems_are_found_until_they_are_solved_and_a_server_that_is_gone_is_one() {
             is_settled.then_some(code).ok_or_else(|| report.to_string())
         })
     };
-    // The count, each of the two autoscalers, and their conflict.
-    let conflict = ["autoscalers", "autoscalers", "autoscalers", "scalers"];
+    // Each of the two autoscalers, and their conflict.
+    let conflict = ["scalers", "autoscalers", "autoscalers"];
     assert_eq!(settled(&conflict), Some(5));
     cluster.ok("delete hpa again");
     assert_eq!(settled(&[]), Some(0));

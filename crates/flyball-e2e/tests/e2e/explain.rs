@@ -21,6 +21,18 @@ fn asked(cluster: &Cluster, line: &str) -> String {
     out
 }
 
+/// The words of a text without clock times, and without the lines that have ages.
+fn without_times(text: &str) -> Vec<&str> {
+    let labels = ["  Pods:", "  Last hour:", "  Warning:", &" ".repeat(13)];
+    let lines = text
+        .lines()
+        .filter(|line| !labels.iter().any(|label| line.starts_with(label)));
+    lines
+        .flat_map(str::split_whitespace)
+        .filter(|word| word.matches(':').count() != 2)
+        .collect()
+}
+
 #[test]
 fn a_cluster_and_a_bundle_of_it_get_the_same_answer() {
     let cluster = Cluster::autoscaled();
@@ -41,10 +53,19 @@ fn a_cluster_and_a_bundle_of_it_get_the_same_answer() {
     cluster.ok(r#"patch hpa idle -p '{"spec":{"scaleTargetRef":{"apiVersion":"apps/v1beta2"}}}'"#);
     until(Duration::from_mins(1), || {
         let text = asked(&cluster, "explain");
-        let is_settled = text.starts_with("autoscalers: 2, with problems: 1\n\nFailing\n")
-            && text.contains("\n\nHealthy\n  - default/idle stays at 2: ");
+        let is_settled = text
+            .starts_with("2 autoscalers: 1 with problems, 1 with no problem found\n")
+            && !text.contains("default/idle");
         is_settled.then_some(()).ok_or(text)
     });
+
+    cluster.ok("label hpa idle team=till");
+    let selected = asked(&cluster, "explain -A -l team=till --details");
+    assert!(
+        selected.contains("default/idle") && !selected.contains("shop"),
+        "{selected}"
+    );
+
     let live = asked(&cluster, "explain hpa/shop --pods");
     let first = live.replace('\n', " ");
     assert!(
@@ -66,7 +87,7 @@ fn a_cluster_and_a_bundle_of_it_get_the_same_answer() {
         let (code, out, error) = run(flyball().args(["explain", "--pods", "-f"]).arg(&bundle));
         assert_eq!(code, Some(0), "{error}");
         if is_same {
-            assert_eq!(out, live);
+            assert_eq!(without_times(&out), without_times(&live));
         } else {
             assert!(
                 out.replace('\n', " ").contains("has no cpu request"),
@@ -126,25 +147,18 @@ fn lists_of_the_whole_cluster_give_the_answers_of_single_requests() {
     .unwrap();
     cluster.ok(&format!("create -f {}", file.display()));
     // No controller runs here, which would be reported after four periods.
-    let all = "explain -A --horizontal-pod-autoscaler-sync-period=1h";
+    let all = "explain -A --details --horizontal-pod-autoscaler-sync-period=1h";
     let single = until(Duration::from_mins(1), || {
         // With `--pods` no lists are read.
         let text = asked(&cluster, &format!("{all} --pods"));
-        let is_settled = text.starts_with("autoscalers: 50, with problems: 4\n")
-            && text
-                .split_once("\nHealthy\n")
-                .is_some_and(|(_, fine)| fine.matches("  - ").count() == 46);
+        let is_settled =
+            text.starts_with("50 autoscalers: 4 with problems, 46 with no problem found\n");
         if is_settled { Ok(text) } else { Err(text) }
     });
     assert!(
         !single.contains("scale down"),
         "they are at minReplicas: {single}"
     );
-    let without_times = |text: &str| {
-        let words = text
-            .split_whitespace()
-            .filter(|word| word.matches(':').count() != 2);
-        words.collect::<Vec<_>>().join(" ")
-    };
+
     assert_eq!(without_times(&asked(&cluster, all)), without_times(&single));
 }

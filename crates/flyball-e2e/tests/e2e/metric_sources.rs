@@ -120,7 +120,7 @@ fn a_controller_that_does_not_read_sources_gets_the_step_that_is_missing() {
     says(
         &cluster,
         "doctor",
-        &["1 MetricSource without problems; 2 pods answered"],
+        &["1 MetricSource reported no problem; 2 pods answered"],
     );
     cluster.apply(&SOURCE.replace("app: web", "app: mail"));
     says(

@@ -32,7 +32,7 @@ fn all_say(cluster: &Cluster, problem: &str, step: &str) -> String {
         COMMANDS.map(|command| says(cluster, command, &[problem, step]));
     let (first, _) = one.split_once("Next:").unwrap();
     assert!(unwrapped(first).contains(problem), "{one}");
-    assert!(all.contains("with problems: 1"), "{all}");
+    assert!(all.contains(": 1 with problems"), "{all}");
     assert_eq!(code, Some(5));
     one
 }
@@ -98,9 +98,9 @@ fn the_maximum_that_is_enough_leaves_an_answer_without_warnings() {
     }
     paste(&cluster, &out);
     cluster.until_size("deploy shop", "shop", 8);
-    says(&cluster, "explain -A", &["nothing is wrong"]);
+    says(&cluster, "explain -A", &["1 with no problem found"]);
     assert_eq!(
-        says(&cluster, "doctor", &["1 autoscaler without problems"]).0,
+        says(&cluster, "doctor", &["1 with no problem found"]).0,
         Some(0)
     );
 }
@@ -160,7 +160,7 @@ fn doctor_counts_a_missing_request_and_a_misspelled_target_and_their_steps_solve
     for line in out.lines().filter(|line| line.contains("  kubectl ")) {
         paste(&cluster, line);
     }
-    says(&cluster, "doctor -A", &["2 autoscalers without problems"]);
+    says(&cluster, "doctor -A", &["2 with no problem found"]);
 }
 
 #[test]
@@ -217,7 +217,11 @@ fn a_workload_at_zero_is_switched_off_unless_it_is_of_keda() {
     cluster.ok(r#"patch hpa shop -p '{"spec":{"maxReplicas":8}}'"#);
     cluster.ok("scale deploy/shop --replicas=0");
     let asleep = "shop is asleep: KEDA keeps the target at 0 replicas";
-    says(&cluster, "explain -A", &["nothing is wrong", asleep]);
+    says(
+        &cluster,
+        "explain -A --details",
+        &["1 with no problem found", asleep],
+    );
     paste(&cluster, &says(&cluster, "explain shop", &[asleep]).1);
     assert_eq!(scaled()["spec"]["minReplicaCount"], 1);
 

@@ -3,8 +3,10 @@
 use std::fmt::Write as _;
 
 use flyball_api::internal::CommandLine;
-use flyball_api::words::{harmless, indented};
+use flyball_api::words::harmless;
 use serde::Serialize;
+
+use crate::style::indented;
 
 /// What to do about one problem.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

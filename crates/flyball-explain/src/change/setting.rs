@@ -16,10 +16,10 @@ use flyball_core::policy::Gate;
 use flyball_core::step::Hold;
 
 use super::{Change, Kind, enough, gives, proviso};
+use crate::evidence::doubts::is_demand_false;
+use crate::evidence::keda;
+use crate::evidence::memory_metric;
 use crate::input::inputs::Inputs;
-use crate::notes::doubts::is_demand_false;
-use crate::notes::keda;
-use crate::notes::memory_metric;
 use crate::sentences::window;
 use crate::statement::Statement;
 use crate::view::{MetricView, View};
@@ -60,15 +60,16 @@ pub(super) fn change(view: &View<'_>) -> Option<Change> {
             let size = Inputs::with(view.situation, &hpa).size()?;
 
             if size != to {
-                let field = keda::name(&view.situation.hpa, &knob.field);
+                let field = &knob.field;
                 let shown = (knob.show)(*value);
-                let text = if knob.id == RAISE_MAX && enough(view).is_some() {
-                    format!("{field} {shown} is enough for this load{}", proviso(view))
-                } else if knob.id == WINDOW {
-                    format!("{field} {shown} gives {size}{}", proviso(view))
-                } else {
-                    format!("{field} {shown} {}", gives(view, size))
-                };
+                let text =
+                    if let Some((_, condition)) = enough(view).filter(|_| knob.id == RAISE_MAX) {
+                        format!("{field} {shown} is enough for this load{condition}")
+                    } else if knob.id == WINDOW {
+                        format!("{field} {shown} gives {size}{}", proviso(view))
+                    } else {
+                        format!("{field} {shown} {}", gives(view, size))
+                    };
                 return Some(Change {
                     kind: Kind::Setting,
                     metric: None,
@@ -200,6 +201,11 @@ fn stabilization(view: &View<'_>) -> Option<Knob> {
 
 /// The target of the deciding metric, moved away from the load that keeps the size.
 fn target(metric: &MetricView<'_>) -> Option<Knob> {
+    // KEDA gives a cron trigger the fixed target 1.
+    if keda::is_cron(metric.spec) {
+        return None;
+    }
+
     let index = metric.index;
     let path = metric.target_path();
     match metric.metric.aim() {

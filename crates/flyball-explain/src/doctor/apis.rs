@@ -6,7 +6,7 @@ use flyball_core::time::{Instant, Span};
 use serde_json::Value;
 
 use super::{Finding, Trouble};
-use crate::notes::AGE_MAX;
+use crate::evidence::usage::AGE_MAX;
 use crate::words::{count, span};
 
 /// An API that autoscalers read metrics from.

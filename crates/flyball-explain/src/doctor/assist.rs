@@ -7,12 +7,14 @@ use flyball_bridge::keda;
 use serde_json::Value;
 
 use super::Finding;
+use crate::evidence::assist::Assisted;
 use crate::input::situation::Controller;
-use crate::notes::assist::Assisted;
 use crate::words::count;
 
+pub use crate::compat::assist_findings as findings;
+
 /// Nothing if no autoscaler has such a period. `around` has the lists of ScaledObjects.
-pub fn findings(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
+pub(crate) fn needed_flags(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
     let lists = around
         .iter()
         .filter(|one| one["kind"] == "ScaledObjectList");
@@ -23,33 +25,24 @@ pub fn findings(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
     });
     let scaled: BTreeMap<_, _> = scaled.collect();
 
-    let mut findings = Vec::new();
     let mut helped = BTreeMap::<_, i64>::new();
     for hpa in autoscalers
         .iter()
         .filter_map(|one| autoscaling::stored(one).ok())
     {
         let namespace = &hpa.metadata.namespace;
-        let name = &hpa.metadata.name;
+
         let owner = scaled.get(&[Some(namespace.as_str()), keda::owner(&hpa)]);
         let Some(assisted) = Assisted::of(&hpa, owner.copied(), &Controller::default()) else {
             continue;
         };
 
-        match assisted.limit {
-            Some(limit) => {
-                let text = format!("hpa/{name} in namespace {namespace}: {limit}.");
-                findings.push(Finding::problem(
-                    "assist",
-                    text,
-                    format!("To gain from it, {}.", limit.advice()),
-                ));
-            }
-            None => *helped.entry(assisted.flag()).or_default() += 1,
+        if assisted.limit.is_none() {
+            *helped.entry(assisted.flag()).or_default() += 1;
         }
     }
 
-    findings.extend(helped.into_iter().map(|(flag, number)| {
+    let findings = helped.into_iter().map(|(flag, number)| {
         let autoscalers = count(number, "autoscaler");
         Finding::fine(
             "assist",
@@ -58,6 +51,6 @@ pub fn findings(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
                  {flag}` runs."
             ),
         )
-    }));
-    findings
+    });
+    findings.collect()
 }

@@ -7,16 +7,13 @@ use serde_json::Value;
 use super::diagnosis::doctor_options;
 use super::{Finding, UNKNOWN, WARNING};
 use crate::overview::Row;
-use crate::print::summary::row_of_report;
+use crate::print::summary::{headline, row_of_report};
 use crate::report::group::{DELAYED, Group};
-use crate::words::count;
 use crate::{Bundle, Report};
 
 #[expect(deprecated, reason = "the released path stays")]
 pub use crate::compat::row;
 
-/// Problems that are named; `flyball explain` lists all.
-const NAMED_MAX: usize = 10;
 const ID: &str = "autoscalers";
 
 /// The answer for the autoscaler `name`, from everything that decides it; `None` if an object can't be read.
@@ -32,69 +29,54 @@ pub fn row_in(
     Some(row_of_report(&report))
 }
 
-/// One finding for each autoscaler that is not healthy, the most urgent first, and how many they are.
+/// One finding for each harm and risk in the order of `flyball explain`, and then the counts. An autoscaler is at most one problem.
 pub fn findings(mut rows: Vec<Row>) -> Vec<Finding> {
     rows.sort();
-    let mut findings = problems(&rows);
 
-    let mut remarks = rows.iter().flat_map(remarks);
-    findings.extend(remarks.by_ref().take(NAMED_MAX));
-    if remarks.next().is_some() {
-        findings.push(Finding::fine(
-            WARNING,
-            "There are more; `flyball explain -A` lists them all.",
-        ));
-    }
-
-    let healthy = rows
-        .iter()
-        .filter(|row| row.group == Group::Healthy)
-        .count();
-    if healthy > 0 {
+    let mut findings: Vec<_> = rows.iter().flat_map(of_row).collect();
+    if !rows.is_empty() {
         findings.push(Finding::fine(
             ID,
-            format!("{} without problems.", count(healthy as i64, "autoscaler")),
+            headline(rows.iter().map(|row| row.group)) + ".",
         ));
     }
     findings
 }
 
-fn problems(rows: &[Row]) -> Vec<Finding> {
-    let troubled: Vec<_> = rows.iter().filter(|row| row.is_problem()).collect();
-    let total = (troubled.len() > 1).then(|| {
-        let text = format!(
-            "{} of {} have a problem.",
-            troubled.len(),
-            count(rows.len() as i64, "autoscaler")
-        );
-        Finding::problem(ID, text, "`flyball explain -A` lists them all.")
-    });
+fn of_row(row: &Row) -> impl Iterator<Item = Finding> {
+    let own = own_id(row.cause);
+    let first = match row.group {
+        Group::Problem(_) => {
+            let next = row.next.first().map_or_else(
+                || "`flyball explain` shows the facts.".to_owned(),
+                super::step,
+            );
+            Some(Finding::problem(own.unwrap_or(ID), row.line(), next))
+        }
+        Group::Delayed => Some(Finding::fine(DELAYED, row.line())),
+        Group::Risk => Some(Finding::fine(own.unwrap_or(WARNING), row.line())),
+        Group::Unknown => Some(Finding::fine(UNKNOWN, row.line())),
+        Group::Healthy => None,
+    };
 
-    let named = troubled.iter().take(NAMED_MAX).map(|row| {
-        let next = row.next.first().map_or_else(
-            || "`flyball explain` shows what would change it.".to_owned(),
-            super::step,
-        );
-        Finding::problem(ID, row.line(), next)
+    let others = row.others.iter().map(|(id, text)| {
+        Finding::fine(
+            own_id(id).unwrap_or(WARNING),
+            format!("{}: {text}", row.autoscaler),
+        )
     });
-    total.into_iter().chain(named).collect()
+    first.into_iter().chain(others)
 }
 
-/// What is not healthy, but doesn't change the exit code.
-fn remarks(row: &Row) -> impl Iterator<Item = Finding> {
-    let id = match row.group {
-        Group::Delayed => Some(DELAYED),
-        Group::Warned => Some(WARNING),
-        Group::Unknown => Some(UNKNOWN),
-        Group::Problem(_) | Group::Healthy => None,
-    };
-    let answer = id.map(|id| Finding::fine(id, row.line()));
+/// The released id of a cause in the JSON of `doctor`, if it has one of its own.
+fn own_id(cause: &str) -> Option<&'static str> {
+    match cause {
+        "replicas" | "other-writer" => Some("replicas"),
+        "vpa-on-same-resource" => Some("vertical"),
 
-    let warnings = row
-        .warnings
-        .iter()
-        .map(|text| Finding::fine(WARNING, format!("{}: {text}.", row.autoscaler)));
-    answer.into_iter().chain(warnings)
+        "assist-limited" => Some("assist"),
+        _ => None,
+    }
 }
 
 /// The autoscalers were not explained, because each request for their metrics would wait for a time limit.

@@ -2,12 +2,13 @@
 
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
+use serde_json::Value;
 
-use super::{Finding, SCOPE, autoscalers, server};
+use super::{Finding, Report, SCOPE, autoscalers, server};
 use crate::overview::Row;
-use crate::print::summary::scope;
-use crate::report::group::Group;
-use crate::{Controller, Options, State};
+use crate::print::summary::{scope, summary};
+use crate::style::Style;
+use crate::{Controller, Options};
 
 /// The options of a diagnosis at `now`. `profile` is the release that the controller follows, if the user has given it.
 pub fn doctor_options(cluster: Option<Release>, profile: Option<Release>, now: Instant) -> Options {
@@ -32,22 +33,59 @@ pub fn doctor_release(minor: u8, has_controller: bool) -> Option<Finding> {
     Some(finding)
 }
 
-/// The findings of the rows, then those about other `scalers`, and then what was checked.
-pub fn doctor_findings(
-    rows: Vec<Row>,
-    mut scalers: Vec<Finding>,
-    namespace: Option<&str>,
-) -> Vec<Finding> {
-    let is_overridden = |row: &Row| {
-        row.group == Group::Problem(State::Overridden)
-            || row.next.iter().any(|next| next.id == "other-writer")
-    };
-    if rows.iter().any(is_overridden) {
-        scalers.retain(|one| one.is_problem() || one.id != "scalers");
+/// Targets with several autoscalers. `around` has lists of ScaledObjects.
+pub fn shared_targets(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
+    super::scalers::conflicts(autoscalers, around)
+}
+
+/// The flags that short sync periods need. `around` has lists of ScaledObjects.
+pub fn assisted_periods(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
+    super::assist::needed_flags(autoscalers, around)
+}
+
+/// All that `flyball doctor` has found.
+#[derive(Debug, Default)]
+pub struct Examination {
+    /// What is not about one autoscaler.
+    pub of_cluster: Vec<Finding>,
+    /// The rows of `flyball explain`; `None` if the autoscalers were not checked.
+    pub rows: Option<Vec<Row>>,
+    /// `None` for all.
+    pub namespace: Option<String>,
+}
+
+impl Examination {
+    /// Gives the commands flags such as `--context prod`.
+    pub fn add_flags(&mut self, flags: &[String]) {
+        let mut report = Report::new(std::mem::take(&mut self.of_cluster));
+        report.add_flags(flags);
+        self.of_cluster = report.findings;
+
+        for row in self.rows.iter_mut().flatten() {
+            row.add_flags(flags);
+        }
     }
 
-    let scope = Finding::fine(SCOPE, scope(&rows, namespace));
-    [autoscalers::findings(rows), scalers, vec![scope]].concat()
+    /// The form for programs.
+    pub fn report(&self) -> Report {
+        let mut findings = self.of_cluster.clone();
+        if let Some(rows) = &self.rows {
+            findings.extend(autoscalers::findings(rows.clone()));
+            findings.push(Finding::fine(SCOPE, scope(rows, self.namespace.as_deref())));
+        }
+        Report::new(findings)
+    }
+
+    /// The checks of the cluster, and then the table of `flyball explain`.
+    pub fn text(&self, has_details: bool, style: Style) -> String {
+        let mut parts = vec![Report::new(self.of_cluster.clone()).text(style)];
+        parts.extend(
+            self.rows
+                .clone()
+                .map(|rows| summary(rows, self.namespace.as_deref(), has_details, style)),
+        );
+        parts.join("\n")
+    }
 }
 
 #[cfg(test)]

@@ -1,9 +1,7 @@
-//! Who else scales the targets of autoscalers, or changes what they divide by?
+//! Which targets have several autoscalers?
 
 pub(crate) mod argo_cd;
 mod twins;
-mod vertical;
-mod writers;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +10,9 @@ use flyball_api::target::Reference;
 use serde_json::Value;
 
 use super::Finding;
-use crate::words::{count, list};
+use crate::words::list;
+
+pub use crate::compat::scaler_findings as findings;
 
 const TWIN: &str = "autoscaling.flyball.dev/";
 
@@ -70,60 +70,24 @@ pub fn no_namespace(name: &str) -> Finding {
     Finding::problem("scalers", format!("There is no namespace {name}."), next)
 }
 
-/// A finding for each controller or tool that works against an autoscaler. `around` has their targets, and lists of VerticalPodAutoscalers and
-/// ScaledObjects.
-pub fn findings(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
+/// A problem for each target with several autoscalers. `around` has lists of ScaledObjects.
+pub(crate) fn conflicts(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {
     if autoscalers.is_empty() {
         let text = "There are no autoscalers here; -A checks all namespaces.";
         return vec![Finding::fine("scalers", text)];
     }
 
-    let objects: Vec<_> = around.iter().flat_map(items).collect();
-    let of_kind = |kind: &'static str| objects.iter().filter(move |object| object["kind"] == kind);
-    let mut findings = shared(autoscalers, of_kind(KEDA).copied());
-    let scalers: Vec<_> = autoscalers.iter().chain(of_kind(KEDA).copied()).collect();
+    let scaled = around
+        .iter()
+        .flat_map(items)
+        .filter(|object| object["kind"] == KEDA);
+    let scalers: Vec<_> = autoscalers.iter().chain(scaled.clone()).collect();
+    let mut findings = shared(autoscalers, scaled);
     findings.extend(twins::findings(&scalers));
 
-    let known: BTreeMap<_, _> = objects
-        .iter()
-        .filter(|object| object["spec"]["replicas"].is_number())
-        .map(|object| (Target::itself(object), *object))
-        .collect();
-    let mut targets = BTreeSet::new();
-    for hpa in autoscalers {
-        let target = Target::of(hpa, &hpa["spec"]["scaleTargetRef"]);
-        let object = known.get(&target).copied();
-        findings.extend(object.and_then(|object| writers::finding(hpa, &target, object)));
-        let verticals = of_kind("VerticalPodAutoscaler")
-            .filter(|one| Target::of(one, &one["spec"]["targetRef"]) == target);
-        findings.extend(verticals.filter_map(|one| vertical::finding(hpa, one, object)));
-        targets.insert(target);
-    }
-
     if findings.is_empty() {
-        // A target that doesn't exist is a finding of its autoscaler.
-        let refused = of_kind("Status").count();
-        let seen: Vec<_> = targets
-            .iter()
-            .filter(|one| known.contains_key(one))
-            .collect();
-        let text = match (refused, seen.len()) {
-            (0, 0) => "No target has two autoscalers.".to_owned(),
-            (0, 1) => format!("Nothing else changes the replicas of {}.", seen[0].title()),
-            (0, seen) => format!(
-                "Nothing else changes the replicas of the {}.",
-                count(seen as i64, "target")
-            ),
-            _ => format!(
-                "No target has two autoscalers. Who else writes spec.replicas of {} isn't known, because you can't read it.",
-                count(refused as i64, "target")
-            ),
-        };
-        findings.push(Finding::fine("scalers", text));
+        findings.push(Finding::fine("scalers", "No target has two autoscalers."));
     }
-
-    let advice = argo_cd::argo_cd_advice(known.into_values());
-    findings.extend(advice.map(|text| Finding::fine("argo-cd", text)));
     findings
 }
 
@@ -250,10 +214,7 @@ mod tests {
             ];
             let found = findings(&autoscalers, &around);
             let wanted = scalers.map_or_else(
-                || {
-                    "Nothing else changes the replicas of deployment/web in namespace shop."
-                        .to_owned()
-                },
+                || "No target has two autoscalers.".to_owned(),
                 |scalers| {
                     format!("{scalers} scale deployment/web in namespace shop against each other.")
                 },
@@ -305,18 +266,5 @@ mod tests {
             );
         }
         assert!(!findings(&[twin], &[])[0].is_problem());
-    }
-
-    #[test]
-    fn a_target_that_cannot_be_read_may_have_other_writers() {
-        let autoscalers = [hpa("a", "autoscaling/v2", "")];
-        let missing = findings(&autoscalers, &[]);
-        assert_eq!(missing[0].text, "No target has two autoscalers.");
-        let found = findings(&autoscalers, &[json!({"kind": "Status", "code": 403})]);
-        assert!(
-            found[0].text.contains("of 1 target isn't known"),
-            "{found:?}"
-        );
-        assert!(!found[0].is_problem());
     }
 }

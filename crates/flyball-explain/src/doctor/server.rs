@@ -45,11 +45,11 @@ pub fn reached(reply: &Result<(), Trouble>) -> Finding {
 pub fn release(minor: u8) -> Option<Finding> {
     let release = Release::nearest(minor);
     let mut text = format!(
-        "The cluster has Kubernetes 1.{minor}. Flyball's controller decides as {} unless it has `--profile cluster`.",
+        "The cluster has Kubernetes 1.{minor}. Flyball's controller decides as {} unless it has `--profile cluster` or manages scale-down.",
         Release::DEFAULT
     );
     if Limit::of_release(release).is_some() {
-        text += " The built-in controller can't be woken here, so assist mode needs `assist.way=write`.";
+        text += " The built-in controller can't be woken here, so assist mode needs managed scale-down or `assist.way=write`.";
     }
     text.extend(release::caveat(minor).map(|caveat| format!(" {caveat}.")));
     (release != Release::DEFAULT).then(|| Finding::fine("release", text))

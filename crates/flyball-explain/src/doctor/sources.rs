@@ -75,7 +75,7 @@ impl Sources {
                 .filter_map(|source| source.status.answered)
                 .sum();
             let text = format!(
-                "{} without problems; {} answered.",
+                "{} reported no problem; {} answered. That status stays if Flyball stops.",
                 sources(fine.len()),
                 count(pods as i64, "pod")
             );

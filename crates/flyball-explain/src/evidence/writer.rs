@@ -1,18 +1,16 @@
 //! Who else writes `spec.replicas` of a target, by its field managers and the manifest that was applied last.
 
-use flyball_api::autoscaling::BUILT_IN_MANAGERS;
-use flyball_api::{keda, time};
+use flyball_api::deployer::{Deployer, Tool};
+use flyball_api::meta::ObjectMeta;
+use flyball_api::time;
+use flyball_bridge::internal::{Writer, replicas_entry};
+use serde::Deserialize as _;
 use serde_json::Value;
 
 /// The manifest that kubectl applied last.
 pub(crate) const APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 /// The status of an autoscaler is written this much after the replicas, at most.
 const STATUS_LATER_MS: i64 = 5000;
-
-/// The step against a manifest that has `spec.replicas`.
-pub(crate) const STOP_APPLYING: &str = "Remove spec.replicas from the manifest as docs/migrate.md shows; otherwise pods can be gone for a moment.";
-/// The step against any other writer.
-pub(crate) const STOP_WRITING: &str = "Let only the autoscaler write it: set minReplicas in place of `kubectl scale`, and leave replicas out of templates.";
 
 /// An autoscaler and its target, as they were read.
 pub(crate) struct Writers<'a> {
@@ -23,30 +21,28 @@ pub(crate) struct Writers<'a> {
 impl<'a> Writers<'a> {
     /// Who applies a manifest that has `spec.replicas`.
     pub(crate) fn applying(&self) -> Option<&'a str> {
-        let on_server = self.owner().filter(|owner| owner["operation"] == "Apply");
-        let on_client = || {
-            last_applied(self.target)["spec"]["replicas"]
-                .is_number()
-                .then_some("kubectl apply")
+        if let Some(owner) = self.owner().filter(|owner| owner["operation"] == "Apply") {
+            return owner["manager"].as_str();
+        }
+
+        let client = if is_of_argo_cd(self.target) {
+            "Argo CD"
+        } else {
+            "kubectl apply"
         };
-        on_server
-            .and_then(|owner| owner["manager"].as_str())
-            .or_else(on_client)
+        self.applied_replicas().map(|_| client)
+    }
+
+    /// `spec.replicas` in the manifest of the last client-side apply.
+    pub(crate) fn applied_replicas(&self) -> Option<i64> {
+        last_applied(self.target)["spec"]["replicas"].as_i64()
     }
 
     /// The field manager of `spec.replicas`, unless it is a part of the autoscaler.
     pub(crate) fn other(&self) -> Option<&'a str> {
         let owner = self.owner()?;
-        let manager = owner["manager"].as_str()?;
-
-        // KEDA writes the HPA and the scale under the same name.
-        let may_be_keda =
-            keda::owner_of_object(self.hpa).is_some() && owner["subresource"] == "scale";
-        let is_own = managers(self.hpa).any(|entry| {
-            entry["manager"] == manager && (may_be_keda || entry["subresource"] == "status")
-        });
-        let is_known = manager.starts_with("flyball") || BUILT_IN_MANAGERS.contains(&manager);
-        (!is_own && !is_known).then_some(manager)
+        let is_own = Writer::of_entry(owner, &metadata(self.hpa)).is_autoscaler();
+        owner["manager"].as_str().filter(|_| !is_own)
     }
 
     /// Who has replaced the replica count that the autoscaler wants now.
@@ -85,7 +81,7 @@ impl<'a> Writers<'a> {
 
     /// The entry of `managedFields` that has `spec.replicas`.
     fn owner(&self) -> Option<&'a Value> {
-        managers(self.target).find(|entry| entry["fieldsV1"]["f:spec"]["f:replicas"].is_object())
+        replicas_entry(self.target)
     }
 }
 
@@ -95,11 +91,12 @@ pub(crate) fn last_applied(object: &Value) -> Value {
     serde_json::from_str(manifest.unwrap_or_default()).unwrap_or_default()
 }
 
-fn managers(object: &Value) -> impl Iterator<Item = &Value> {
-    object["metadata"]["managedFields"]
-        .as_array()
-        .into_iter()
-        .flatten()
+pub(crate) fn is_of_argo_cd(object: &Value) -> bool {
+    Deployer::of(&metadata(object)).is_some_and(|deployer| deployer.tool == Tool::ArgoCd)
+}
+
+fn metadata(object: &Value) -> ObjectMeta {
+    ObjectMeta::deserialize(&object["metadata"]).unwrap_or_default()
 }
 
 fn millis(timestamp: &Value) -> Option<i64> {

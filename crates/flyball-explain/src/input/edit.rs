@@ -5,7 +5,6 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::time::Time;
 use flyball_core::time::{Instant, Span};
 
-use crate::input::rescales::Rescales;
 use crate::input::situation::Situation;
 
 /// A controller has synced a change after this many periods. It then writes no status if the result is the same.
@@ -47,14 +46,7 @@ pub(crate) fn notice(situation: &mut Situation) {
     }
 }
 
-/// Events stay for an hour. If they show peaks that are closer than an edited window allows, they are from before the edit.
-pub(crate) fn forget_ended_flapping(situation: &mut Situation) {
-    let hpa = &situation.hpa;
-    let is_edited = last_write(hpa, false) > hpa.metadata.creation_timestamp;
-    let policy = flyball_bridge::lower::policy(hpa, &situation.controller.settings);
-    let window = policy.behavior.and_then(|behavior| behavior.down.window);
-
-    if is_edited && window > Some(situation.around.rescales.between_peaks()) {
-        situation.around.rescales = Rescales::default();
-    }
+/// When the autoscaler was last created or edited, if its field managers are known.
+pub(crate) fn last_edit(hpa: &HorizontalPodAutoscaler) -> Option<Time> {
+    last_write(hpa, false)
 }

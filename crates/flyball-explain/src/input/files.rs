@@ -74,14 +74,11 @@ pub fn read(
     }
 }
 
-/// Whether the text begins with a sentence or a log line and has no manifest, so that a syntax error would be no help.
+/// Whether the text has no manifest, so that a syntax error would be no help.
 fn is_prose(text: &str) -> bool {
-    let begin = text
-        .trim_start()
-        .split([':', '\n'])
-        .next()
-        .unwrap_or_default();
-    begin.starts_with(char::is_alphanumeric) && begin.contains(' ') && !text.contains("kind:")
+    // Text in another encoding can have a manifest that these words don't find.
+    let signs = ["apiVersion", "kind:", "\"kind\"", "\0"];
+    !signs.iter().any(|sign| text.contains(sign))
 }
 
 fn begins_as_manifest(text: &str) -> bool {

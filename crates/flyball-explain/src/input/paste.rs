@@ -51,7 +51,10 @@ pub fn objects(text: &str, documents: Documents<'_>) -> Option<Vec<Value>> {
 
     let all: Vec<_> = text.lines().map(lines::unquoted).collect();
     let pieces = manifests::pieces(&all);
-    let mut rest: Vec<_> = all.iter().map(String::as_str).collect();
+    let mut rest: Vec<_> = all
+        .iter()
+        .map(|line| lines::quotation(line, is_known))
+        .collect();
     for piece in &pieces {
         rest[piece.lines.clone()].fill("");
     }
@@ -118,7 +121,10 @@ pub fn objects(text: &str, documents: Documents<'_>) -> Option<Vec<Value>> {
 
 /// The autoscalers that messages from the controller or from KEDA are about; `None` if the text has no such message.
 pub(super) fn messages(text: &str) -> Option<Vec<Value>> {
-    let lines: Vec<_> = text.lines().map(lines::plain).collect();
+    let lines: Vec<_> = lines::unfolded(text)
+        .iter()
+        .map(|line| lines::plain(line))
+        .collect();
     let mut found = Contents::default();
     found.add_messages(&lines);
     (!found.shown.is_empty()).then(|| found.objects(Vec::new()))
@@ -285,7 +291,7 @@ impl<'t> Contents<'t> {
             .all(|one| one.events.is_empty() && one.conditions.is_empty());
         let mut events = Vec::new();
         for line in lines.into_iter().filter(|line| !line.starts_with('#')) {
-            match KedaError::of(line) {
+            match KedaError::of(line).filter(|error| error.names_keda || is_needed) {
                 Some(error) => self.keda_errors.push(error),
                 None if is_needed => events.extend(message::of_controller(line)),
                 None => {}

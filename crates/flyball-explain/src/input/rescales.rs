@@ -6,11 +6,10 @@ use flyball_core::time::{Instant, Span};
 use serde_json::Value;
 
 use crate::input::paste::event::{AGE, FIRST_AGE, REPORTED_WITHIN};
-use crate::statement::Statement;
 use crate::words::{count, span};
 
 /// Events that are older say nothing about today. Kubernetes keeps them for an hour.
-const LATELY: Span = Span::seconds(3600);
+pub(crate) const LATELY: Span = Span::seconds(3600);
 /// Repetitions that are no accident.
 const OFTEN: u64 = 3;
 
@@ -43,7 +42,7 @@ pub(crate) struct Write<'a> {
     pub(crate) count: u64,
     /// How long ago it was last seen.
     pub(crate) age: Option<Span>,
-    first_age: Option<Span>,
+    pub(crate) first_age: Option<Span>,
 }
 
 impl<'a> Write<'a> {
@@ -65,7 +64,9 @@ impl<'a> Write<'a> {
 
     fn of(event: &'a Value, now: Instant) -> Option<Self> {
         // The texts are those of the controller: `New size: 3; reason: All metrics below target; error: ...`.
-        let message = event["message"].as_str()?.strip_prefix("New size: ")?;
+        let (prefix, message) = event["message"].as_str()?.split_once("New size: ")?;
+        // The count of "(combined from similar events)" is that of other messages.
+        let is_combined = !prefix.is_empty();
         let (size, reason) = message.split_once(';')?;
         let (reason, error) = reason.split_once("; error: ").unwrap_or((reason, ""));
 
@@ -77,15 +78,6 @@ impl<'a> Write<'a> {
         ];
         let why = whys.into_iter().find(|(words, _)| reason.contains(words));
 
-        let age = |pasted: &str, fields: [&str; 2]| {
-            let time = fields
-                .iter()
-                .find_map(|field| Time::parse(event[field].as_str()?).ok());
-            let pasted = event[pasted].as_u64().and_then(|it| u32::try_from(it).ok());
-            let pasted = pasted.map(|seconds| Span::seconds(seconds.into()));
-            pasted.or_else(|| time.map(|time| now.since(Instant(time.millis()))))
-        };
-
         Some(Self {
             size: size.parse().ok().filter(|size| *size >= 0)?,
             why: why.map_or(Why::Unknown, |(_, why)| why),
@@ -96,10 +88,11 @@ impl<'a> Write<'a> {
             },
             count: event["count"]
                 .as_u64()
+                .filter(|_| !is_combined)
                 .unwrap_or(1)
                 .clamp(1, u32::MAX.into()),
-            age: age(AGE, ["lastTimestamp", "eventTime"]),
-            first_age: age(FIRST_AGE, ["firstTimestamp", "eventTime"]),
+            age: last_seen(event, now),
+            first_age: age(event, FIRST_AGE, &["/firstTimestamp", "/eventTime"], now),
         })
     }
 
@@ -179,32 +172,22 @@ impl Rescales {
     pub(crate) fn is_flapping(self) -> bool {
         self.grew.min(self.shrank) >= OFTEN
     }
+}
 
-    /// The longest that the average time between two peaks can be.
-    pub(crate) fn between_peaks(self) -> Span {
-        let gaps = self.grew.saturating_sub(1).max(1);
-        Span(LATELY.0 / i64::try_from(gaps).unwrap_or(i64::MAX))
+/// How long ago an event was last seen.
+pub(crate) fn last_seen(event: &Value, now: Instant) -> Option<Span> {
+    let times = ["/series/lastObservedTime", "/lastTimestamp", "/eventTime"];
+    age(event, AGE, &times, now)
+}
+
+/// The age in the field `pasted`, or else that of the first of the `times` that the event has.
+fn age(event: &Value, pasted: &str, times: &[&str], now: Instant) -> Option<Span> {
+    if let Some(seconds) = event[pasted].as_u64() {
+        return Some(Span::seconds(u32::try_from(seconds).ok()?.into()));
     }
 
-    /// What the events show, as a clause.
-    pub(crate) fn clause(self) -> String {
-        format!(
-            "by its events it scales up about {} and down about {} an hour",
-            count(self.grew as i64, "time"),
-            count(self.shrank as i64, "time")
-        )
-    }
-
-    /// What to do about a size that goes up and down.
-    pub(crate) fn note(self) -> Option<Statement> {
-        let text = format!(
-            "{}: a longer stabilizationWindowSeconds for scaling down keeps the replica count steady",
-            self.clause()
-        );
-        let field = "spec.behavior.scaleDown.stabilizationWindowSeconds";
-        self.is_flapping()
-            .then(|| Statement::new("flapping", text).field(field))
-    }
+    let parse = |pointer: &&str| Time::parse(event.pointer(pointer)?.as_str()?).ok();
+    Some(now.since(Instant(times.iter().find_map(parse)?.millis())))
 }
 
 #[cfg(test)]

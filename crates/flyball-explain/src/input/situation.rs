@@ -3,12 +3,13 @@
 
 use std::collections::BTreeMap;
 
+use flyball_api::autoscaling::TWIN;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::autoscaling::{BUILT_IN_MANAGERS, TWIN};
 use flyball_api::internal::ManagedScaleDown;
 use flyball_api::options::{Annotated, Options};
 use flyball_api::pod::{Pod, PodSpec};
 use flyball_api::scale::Scale;
+use flyball_bridge::internal::Writer;
 pub use flyball_bridge::settings::Controller;
 use flyball_core::History;
 use flyball_core::failure::ScaleProblem;
@@ -52,7 +53,7 @@ impl Situation {
 /// read the annotation.
 pub(crate) fn own_period(hpa: &HorizontalPodAutoscaler) -> Option<i32> {
     match status_manager(hpa) {
-        Some(manager) if BUILT_IN_MANAGERS.contains(&manager) => hpa.spec.sync_period_seconds,
+        manager if Writer::of(manager) == Writer::BuiltIn => hpa.spec.sync_period_seconds,
         _ => Options::of(hpa).sync_period_seconds,
     }
 }

@@ -1,23 +1,43 @@
-//! Many autoscalers on one page: those that need somebody come first.
+//! Many autoscalers in one table: present harm first, and each cause once.
 
-use std::fmt::Write as _;
+use flyball_api::words::{harmless, row, widths};
 
-use flyball_api::words::indented;
-
+use super::summary::headline;
 use crate::change::Next;
 use crate::report::explanation::Explanation;
+use crate::report::facts::Cells;
 use crate::report::group::Group;
-use crate::style::{Style, paragraph};
+use crate::style::{Style, WIDTH, height, indented};
+use crate::words::shortened;
+
+/// A longer table gets shorter steps without commands, so that it fits on a screen with its last line.
+const LINES_MAX: usize = 38;
+
+/// The metrics get at least so many columns.
+const METRICS_MIN: usize = 20;
 
 /// One autoscaler of an overview. Rows are sorted by what is wrong, and then by name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Row {
     pub(crate) group: Group,
+    /// The id that rows with the same cause share; empty if there is none.
+    pub(crate) cause: &'static str,
     pub(crate) autoscaler: String,
-    pub(super) answer: String,
+    /// The risk, or else the answer.
+    pub(super) finding: String,
+    pub(super) cells: Cells,
     pub(crate) next: Vec<Next>,
-    pub(crate) warnings: Vec<String>,
+    /// Further harms and risks, with their ids.
+    pub(crate) others: Vec<(&'static str, String)>,
     pub(super) unread: Vec<String>,
+}
+
+/// How much a table says.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Length {
+    Short,
+    WithCommands,
+    EachAutoscaler,
 }
 
 impl Row {
@@ -25,10 +45,12 @@ impl Row {
     pub fn new(explanation: &Explanation) -> Self {
         Self {
             group: Group::of_explanation(explanation),
+            cause: "",
             autoscaler: explanation.autoscaler.clone(),
-            answer: explanation.answer.text.clone(),
+            finding: explanation.answer.text.clone(),
+            cells: Cells::default(),
             next: Vec::new(),
-            warnings: Vec::new(),
+            others: Vec::new(),
             unread: Vec::new(),
         }
     }
@@ -50,59 +72,132 @@ impl Row {
         matches!(self.group, Group::Problem(_))
     }
 
-    /// The answer, which begins with the name, after the namespace.
+    /// The finding, after the namespace and the name.
     pub(crate) fn line(&self) -> String {
-        let (namespace, _) = self.autoscaler.split_once('/').unwrap_or_default();
-        format!("{namespace}/{}", self.answer)
+        let (namespace, name) = self.autoscaler.split_once('/').unwrap_or_default();
+        if self.finding.starts_with(&format!("{name} ")) {
+            format!("{namespace}/{}", self.finding)
+        } else {
+            format!("{}: {}", self.autoscaler, self.finding)
+        }
+    }
+
+    fn has_cause_of(&self, other: &Self) -> bool {
+        self.group == other.group && self.cause == other.cause && !self.cause.is_empty()
+    }
+
+    /// All cells but the metrics, which get the rest of the line.
+    fn first_cells(&self) -> Vec<String> {
+        vec![
+            self.autoscaler.clone(),
+            self.group.to_string(),
+            self.cells.replicas.clone(),
+        ]
     }
 }
 
 /// The overview, ending with a newline.
 pub fn overview(rows: Vec<Row>, style: Style) -> String {
-    page(rows, "", style)
+    page(rows, true, style)
 }
 
-/// `place` follows the claim that nothing is wrong.
-pub(super) fn page(mut rows: Vec<Row>, place: &str, style: Style) -> String {
+/// Without `has_details`, autoscalers without a finding are only counted.
+pub(super) fn page(mut rows: Vec<Row>, has_details: bool, style: Style) -> String {
+    let headline = indented("", &headline(rows.iter().map(|row| row.group)));
+    rows.retain(|row| has_details || row.group != Group::Healthy);
     rows.sort();
-    let mut out = indented("", &headline(&rows, place));
-
-    for group in rows.chunk_by(|a, b| a.group == b.group) {
-        let _ = writeln!(out, "\n{}", style.bold(&group[0].group.to_string()));
-        for row in group {
-            paragraph(&mut out, "- ", &row.line());
-            if let Some(next) = row.next.first().filter(|_| row.group < Group::Unknown) {
-                out += &next.print("    ");
-            }
-            for warning in &row.warnings {
-                out += &indented("    Warning: ", warning);
-            }
-        }
+    if rows.is_empty() {
+        return headline;
     }
 
+    let length = if has_details {
+        Length::EachAutoscaler
+    } else if height(&table(&rows, Length::WithCommands, Style::Plain)) <= LINES_MAX {
+        Length::WithCommands
+    } else {
+        Length::Short
+    };
+    headline + &table(&rows, length, style)
+}
+
+fn table(rows: &[Row], length: Length, style: Style) -> String {
+    let heading = ["AUTOSCALER", "STATE", "REPLICAS"]
+        .map(str::to_owned)
+        .to_vec();
+    let cells: Vec<_> = rows.iter().map(Row::first_cells).collect();
+    let widths = widths(cells.iter().chain([&heading]));
+    let line = |cells: &[String], metrics: &str| {
+        let begin = row(cells, &widths, cells.len()) + "  ";
+        let room = WIDTH.saturating_sub(begin.chars().count()).max(METRICS_MIN);
+        style.bold(harmless(&(begin + &shortened(metrics, room))).trim_end()) + "\n"
+    };
+
+    let mut out = line(&heading, "METRICS");
+    for alike in
+        rows.chunk_by(|one, next| length != Length::EachAutoscaler && one.has_cause_of(next))
+    {
+        out.extend(
+            alike
+                .iter()
+                .map(|row| line(&row.first_cells(), &row.cells.metrics)),
+        );
+        out += &cause(alike, length);
+    }
     out
 }
 
-fn headline(rows: &[Row], place: &str) -> String {
-    let number = |group| rows.iter().filter(|row| row.group == group).count();
-    let counts = [
-        (
-            "with problems",
-            rows.iter().filter(|row| row.is_problem()).count(),
-        ),
-        ("delayed", number(Group::Delayed)),
-        ("with warnings", number(Group::Warned)),
-        ("without an answer", number(Group::Unknown)),
-    ];
+/// The cause that these rows share, and its step.
+fn cause(rows: &[Row], length: Length) -> String {
+    let first = &rows[0];
+    let text = if rows.iter().all(|row| row.finding == first.finding) {
+        first.finding.clone()
+    } else {
+        format!("For example, {}", first.line())
+    };
+    let next = first.next.first().filter(|_| first.group != Group::Healthy);
 
-    let mut line = format!("autoscalers: {}", rows.len());
-    for (what, count) in counts.into_iter().filter(|(_, count)| *count > 0) {
-        let _ = write!(line, ", {what}: {count}");
+    if length == Length::Short {
+        let step = next.map(|next| format!(" Next: {}.", first_sentence(&gist(&next.text))));
+        return indented("  ", &(gist(&text) + &step.unwrap_or_default()));
     }
-    if !rows.is_empty() && number(Group::Healthy) == rows.len() {
-        let _ = write!(line, ", nothing is wrong{place}");
+
+    let mut out = indented("  ", &text);
+    out.extend(next.map(|next| next.print("  ")));
+    if length == Length::EachAutoscaler {
+        out.extend(
+            first
+                .others
+                .iter()
+                .map(|(_, text)| indented("  Also: ", text)),
+        );
     }
-    line
+    out
+}
+
+/// The sentences without a quoted message, and without what follows a semicolon.
+fn gist(text: &str) -> String {
+    let around = text
+        .split_once(" (\"")
+        .and_then(|(before, rest)| Some([before, rest.rsplit_once("\")")?.1]));
+    let unquoted = around.map_or_else(|| text.to_owned(), |parts| parts.concat());
+
+    let sentences =
+        unquoted
+            .split_inclusive(". ")
+            .map(|sentence| match sentence.split_once("; ") {
+                Some((clause, _)) => format!("{clause}. "),
+                None => sentence.to_owned(),
+            });
+    sentences.collect::<String>().trim_end().to_owned()
+}
+
+/// A step that only introduces its command points to `explain`, which prints that.
+fn first_sentence(step: &str) -> String {
+    match step.split_once(". ") {
+        Some((first, _)) => first.to_owned(),
+        None if step.ends_with(':') => format!("{step} see `flyball explain NAME`"),
+        None => step.trim_end_matches('.').to_owned(),
+    }
 }
 
 #[cfg(test)]
@@ -112,63 +207,72 @@ mod tests {
     use crate::doctor::{Report, autoscalers};
     use crate::print::summary::summary;
 
-    fn row(state: State, name: &str) -> Row {
+    fn row(group: Group, cause: &'static str, name: &str) -> Row {
         Row {
-            group: Group::new(state, &[]),
+            group,
+            cause,
             autoscaler: format!("shop/{name}"),
-            answer: format!("{name} stays at 3: it does."),
-            next: Vec::new(),
-            warnings: Vec::new(),
+            finding: format!("{name} has {cause}."),
+            cells: Cells::default(),
+            next: vec![Next::new(cause, format!("End {cause}. This does:")).run(&["kubectl"])],
+            others: Vec::new(),
             unread: Vec::new(),
         }
     }
 
     #[test]
-    fn a_delay_or_a_warning_is_neither_healthy_nor_a_problem() {
-        for group in [Group::Delayed, Group::Warned] {
-            let rows = vec![Row {
-                group,
-                ..row(State::Fine, "a")
-            }];
-            let doctor = Report::new(autoscalers::findings(rows.clone()));
+    fn harm_comes_first_a_shared_cause_appears_once_and_doctor_counts_the_same() {
+        let full = Group::Problem(State::AtMaximum);
+        let rows = vec![
+            row(Group::Healthy, "", "a"),
+            row(Group::Risk, "x", "b"),
+            row(full, "y", "d"),
+            row(full, "y", "c"),
+        ];
 
-            assert_eq!(doctor.problems, 0);
-            for text in [doctor.text(Style::Plain), overview(rows, Style::Plain)] {
-                assert!(text.contains("shop/a"), "{text}");
-                assert!(
-                    !text.contains("Healthy") && !text.contains("nothing is wrong"),
-                    "{text}"
-                );
-            }
-        }
-    }
-
-    #[test]
-    fn a_summary_says_where_it_looked_and_what_it_could_not_read() {
-        let mut row = row(State::Fine, "a");
-        row.unread.push("events".to_owned());
-
-        let text = summary(vec![row], Some("shop"), Style::Plain);
-
-        assert!(
-            text.contains("only namespace shop") && text.ends_with("events.\n"),
-            "{text}"
+        assert_eq!(Report::new(autoscalers::findings(rows.clone())).problems, 2);
+        assert!(page(rows.clone(), true, Style::Plain).contains("shop/a"));
+        assert_eq!(
+            page(rows, false, Style::Plain),
+            "\
+4 autoscalers: 2 with problems, 1 at risk, 1 with no problem found
+AUTOSCALER  STATE       REPLICAS  METRICS
+shop/c      At maximum
+shop/d      At maximum
+  For example, shop/c has y.
+  Next: End y. This does:
+        kubectl
+shop/b      Risk
+  b has x.
+  Next: End x. This does:
+        kubectl
+"
         );
     }
 
     #[test]
-    fn the_most_urgent_come_first() {
-        let rows = vec![
-            row(State::Fine, "a"),
-            row(State::AtMaximum, "c"),
-            row(State::AtMaximum, "b"),
-            row(State::Failing, "d"),
-        ];
-        assert_eq!(
-            overview(rows, Style::Plain),
-            "autoscalers: 4, with problems: 3\n\nFailing\n  - shop/d stays at 3: it does.\n\n\
-            At the maximum, and the load needs more\n  - shop/b stays at 3: it does.\n  - shop/c stays at 3: it does.\n\n\
-            Healthy\n  - shop/a stays at 3: it does.\n"
+    fn a_table_that_would_not_fit_on_a_screen_leaves_out_the_commands() {
+        let causes = ["a", "b", "c", "d", "e", "f", "g"].into_iter().cycle();
+        let rows = causes
+            .zip(0..18)
+            .map(|(cause, number)| row(Group::Risk, cause, &format!("web-{number}")));
+
+        let text = summary(rows.collect(), None, false, Style::Plain);
+
+        assert!(height(&text) <= 40, "{text}");
+        assert_eq!(text.matches("Next: End").count(), 7, "{text}");
+    }
+
+    #[test]
+    fn a_summary_says_where_it_looked_and_what_it_could_not_read() {
+        let mut row = row(Group::Healthy, "", "a");
+        row.unread.push("events".to_owned());
+
+        let text = summary(vec![row], Some("shop"), false, Style::Plain);
+
+        assert!(
+            text.contains("only namespace shop") && text.contains("events."),
+            "{text}"
         );
     }
 }

@@ -2,40 +2,127 @@
 
 use std::collections::BTreeSet;
 
-use flyball_api::words::indented;
+use serde::Serialize;
 
+use super::brief::shown_steps;
 use super::overview::{Row, page};
+use crate::State;
 use crate::report::Report;
+use crate::report::facts::Cells;
 use crate::report::group::Group;
-use crate::style::Style;
+use crate::style::{Style, indented};
+use crate::words::count;
 
-/// The row of an autoscaler with its next steps and its warnings.
+/// The row of an autoscaler with its worst finding, and the step for that.
 pub fn row_of_report(report: &Report) -> Row {
-    Row {
+    let mut row = Row {
         group: Group::of(report),
-        next: report.next.clone(),
-        warnings: report.warnings.clone(),
+        cells: report.cells.clone(),
+        next: shown_steps(report).into_iter().cloned().collect(),
         unread: report.unread.clone(),
         ..Row::new(&report.explanation)
+    };
+
+    if let Some(risk) = report.findings.first().filter(|_| row.group == Group::Risk) {
+        row.cause = risk.id;
+        row.finding.clone_from(&risk.text);
+        row.next.retain(|next| next.id == risk.id);
+    }
+
+    let others = report
+        .findings
+        .iter()
+        .filter(|one| !row.finding.contains(&one.text));
+    row.others = others.map(|one| (one.id, one.text.clone())).collect();
+
+    if row.cause.is_empty() && row.group != Group::Healthy {
+        // The step for a risk doesn't help against the harm.
+        let is_for_other = |id| {
+            report
+                .findings
+                .iter()
+                .any(|one| one.id == id && !one.is_harm && !row.finding.contains(&one.text))
+        };
+        row.next.retain(|next| !is_for_other(next.id));
+        row.cause = row.next.first().map_or("", |next| next.id);
+    }
+    row
+}
+
+/// A row for the web UI, with the same order.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct WebRow {
+    /// How the autoscaler is doing.
+    #[serde(skip)]
+    pub group: Group,
+    cause: &'static str,
+    /// `namespace/name`.
+    pub autoscaler: String,
+    state: State,
+    /// The group in words.
+    label: String,
+    /// The risk, or else the answer.
+    answer: String,
+    #[serde(flatten)]
+    cells: Cells,
+}
+
+impl WebRow {
+    /// The row of a report.
+    pub fn of(report: &Report) -> Self {
+        let row = row_of_report(report);
+        Self {
+            cause: row.cause,
+            cells: row.cells,
+            ..Self::new(row.group, row.autoscaler, row.finding)
+        }
+    }
+
+    /// A row with only an answer.
+    pub fn new(group: Group, autoscaler: String, answer: String) -> Self {
+        Self {
+            group,
+            cause: "",
+            autoscaler,
+            state: group.state(),
+            label: group.to_string(),
+            answer,
+            cells: Cells::default(),
+        }
     }
 }
 
-/// The answer and the warnings in one line.
-pub fn answer_with_warnings(report: &Report) -> String {
-    let warnings = report
-        .warnings
-        .iter()
-        .map(|text| format!(" Warning: {text}."));
-    let mut line = report.explanation.answer.text.clone();
-    line.extend(warnings);
-    line
+/// How many autoscalers each group has. `explain`, `doctor` and the web UI all show this line.
+pub fn headline(groups: impl Iterator<Item = Group>) -> String {
+    let label = |group: &Group| match group {
+        Group::Problem(_) => "with problems",
+        Group::Delayed => "delayed",
+        Group::Risk => "at risk",
+        Group::Unknown => "not known",
+        Group::Healthy => "with no problem found",
+    };
+    let mut groups: Vec<_> = groups.collect();
+    groups.sort();
+
+    let alike = groups.chunk_by(|one, next| label(one) == label(next));
+    let counts: Vec<_> = alike
+        .map(|all| format!("{} {}", all.len(), label(&all[0])))
+        .collect();
+    let total = count(groups.len() as i64, "autoscaler");
+    if counts.is_empty() {
+        total
+    } else {
+        format!("{total}: {}", counts.join(", "))
+    }
 }
 
 /// The overview of one namespace or of all, ending with a newline.
-pub fn summary(rows: Vec<Row>, namespace: Option<&str>, style: Style) -> String {
-    let scope = indented("", &scope(&rows, namespace));
-    let place = namespace.map(|name| format!(" in namespace {name}"));
-    format!("{}\n{scope}", page(rows, &place.unwrap_or_default(), style))
+pub fn summary(rows: Vec<Row>, namespace: Option<&str>, has_details: bool, style: Style) -> String {
+    let mut end = scope(&rows, namespace);
+    if !rows.is_empty() {
+        end += " `flyball explain NAME` has the facts.";
+    }
+    page(rows, has_details, style) + &indented("", &end)
 }
 
 pub(crate) fn scope(rows: &[Row], namespace: Option<&str>) -> String {

@@ -1,18 +1,20 @@
-//! An explanation as text for a terminal: 80 columns, with and without colour.
+//! An explanation with all its details, as text for a terminal.
 
 use std::fmt::Write as _;
 
-use flyball_api::words::{WIDTH, harmless, indented, wrap};
+use flyball_api::words::harmless;
 
+use super::brief::{first_paragraph, shown_facts};
 use crate::change::Next;
 use crate::change::safer::SET_RULE;
 pub use crate::compat::text;
 use crate::report::Report;
 use crate::report::explanation::Explanation;
+use crate::report::facts::Fact;
 use crate::startup;
 use crate::statement::Statement;
 pub use crate::style::Style;
-use crate::style::paragraph;
+use crate::style::{indented, paragraph};
 
 /// The widest name in front of a step; longer ones get a line of their own.
 const NAME_MAX: usize = 14;
@@ -20,7 +22,11 @@ const NAME_MAX: usize = 14;
 impl Report {
     /// The report, ending with a newline.
     pub fn text(&self, style: Style) -> String {
-        let mut out = page(&self.explanation, &self.next, style);
+        // These have sections of their own.
+        let mut facts = shown_facts(self);
+        facts.retain(|fact| !["Change", "Not known"].contains(&fact.about));
+
+        let mut out = page(&self.explanation, &facts, &self.next, style);
         if !self.assumed.is_empty() {
             let flags = self.assumed.join(" ");
             out.push('\n');
@@ -30,18 +36,15 @@ impl Report {
     }
 }
 
-pub(crate) fn page(explanation: &Explanation, next: &[Next], style: Style) -> String {
-    let mut out = String::new();
+pub(crate) fn page(
+    explanation: &Explanation,
+    facts: &[Fact],
+    next: &[Next],
+    style: Style,
+) -> String {
     let bold = |text: &str| style.bold(text);
-
-    for line in wrap(&explanation.answer.text, WIDTH) {
-        let _ = writeln!(out, "{}", bold(&line));
-    }
-    if let Some(field) = &explanation.answer.field {
-        paragraph(&mut out, "  ", &format!("Field: {field}"));
-    }
     let (of_rules, next): (Vec<_>, Vec<_>) = next.iter().partition(|next| next.id == SET_RULE);
-    out.extend(next.iter().map(|next| next.print("    ")));
+    let mut out = first_paragraph(&explanation.answer.text, facts, &next, style);
 
     if !explanation.steps.is_empty() {
         let _ = writeln!(out, "\n{}", bold("How it was decided"));
@@ -53,7 +56,8 @@ pub(crate) fn page(explanation: &Explanation, next: &[Next], style: Style) -> St
         .iter()
         .map(|change| &change.said)
         .collect();
-    let notes: Vec<_> = explanation.notes.iter().collect();
+    let is_new = |note: &&Statement| !facts.iter().any(|fact| fact.text.starts_with(&note.text));
+    let notes: Vec<_> = explanation.notes.iter().filter(is_new).collect();
     for (title, statements) in [("What would change it", changes), ("Worth knowing", notes)] {
         if !statements.is_empty() {
             let _ = writeln!(out, "\n{}", bold(title));
@@ -79,11 +83,7 @@ pub(crate) fn page(explanation: &Explanation, next: &[Next], style: Style) -> St
         out.extend(of_rules.iter().map(|next| next.print("    ")));
     }
 
-    if !explanation.pods.is_empty() {
-        let _ = writeln!(out, "\n{}", bold("Pods"));
-        pods(&mut out, explanation);
-        startup::section(&mut out, explanation.dead_time.as_ref(), style);
-    }
+    pod_section(&mut out, explanation, style);
 
     if !explanation.missing.is_empty() {
         let _ = writeln!(out, "\n{}", bold("Not known"));
@@ -93,6 +93,14 @@ pub(crate) fn page(explanation: &Explanation, next: &[Next], style: Style) -> St
     }
 
     out
+}
+
+pub(super) fn pod_section(out: &mut String, explanation: &Explanation, style: Style) {
+    if !explanation.pods.is_empty() {
+        let _ = writeln!(out, "\n{}", style.bold("Pods"));
+        pods(out, explanation);
+        startup::section(out, explanation.dead_time.as_ref(), style);
+    }
 }
 
 fn steps(out: &mut String, explanation: &Explanation) {

@@ -8,9 +8,9 @@ use serde::{Serialize, Serializer};
 
 use crate::change::safer::{Safer, rules};
 use crate::change::{Change, changes};
+use crate::evidence::doubts;
 use crate::input::inputs::{Inputs, Verdict};
 use crate::input::situation::Situation;
-use crate::notes::{doubts, notes};
 use crate::report::group::DOUBTFUL;
 use crate::report::pods::{self, PodRow};
 use crate::report::{Report, open};
@@ -83,10 +83,11 @@ impl Explanation {
     /// Explains a decision that was made already.
     pub fn of(situation: &Situation, inputs: &Inputs, verdict: &Verdict) -> Self {
         let view = View::new(situation, inputs, verdict);
-        Self {
+        let sync = Report::around(Self {
             missing: open::missing(&view),
             ..Self::shown(&view, answer::coming(&view, false))
-        }
+        });
+        sync.diagnosed_alone(situation, Some(&view)).explanation
     }
 
     /// An answer with the steps of a decision.
@@ -167,7 +168,7 @@ impl Explanation {
         }
 
         found.changes = changes(view);
-        found.notes.splice(..0, notes(view, &found.ids()));
+
         found.state = found.state.min(State::new(view, &found.ids()));
         found
     }

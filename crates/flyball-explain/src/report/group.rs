@@ -16,12 +16,12 @@ pub(crate) const DOUBTFUL: &str = "doubtful";
 /// How an autoscaler is doing, the most urgent first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Group {
-    /// A user has to act. Only this changes the exit code of `doctor`.
+    /// There is harm now. Only this changes the exit code of `doctor`.
     Problem(State),
     /// The load needs more replicas, and a window or a policy makes it wait.
     Delayed,
-    /// A value or a setting is probably a mistake.
-    Warned,
+    /// Something can do harm later, or may be intended.
+    Risk,
     /// There is too little evidence.
     Unknown,
     /// The metrics work, the replica count follows them, and no rule has a finding.
@@ -32,10 +32,12 @@ impl Group {
     /// The group of an autoscaler.
     pub fn of(report: &Report) -> Self {
         let group = Self::of_explanation(&report.explanation);
-        if report.warnings.is_empty() {
-            group
+        if !report.findings.is_empty() {
+            group.min(Self::Risk)
+        } else if report.unread.iter().any(|resource| resource == "pods") {
+            group.min(Self::Unknown)
         } else {
-            group.min(Self::Warned)
+            group
         }
     }
 
@@ -48,7 +50,7 @@ impl Group {
         match state {
             _ if state < State::Unknown => Self::Problem(state),
             _ if ids.contains(&DELAYED) => Self::Delayed,
-            _ if ids.contains(&DOUBTFUL) => Self::Warned,
+            _ if ids.contains(&DOUBTFUL) => Self::Risk,
             State::Fine => Self::Healthy,
             _ => Self::Unknown,
         }
@@ -58,7 +60,7 @@ impl Group {
     pub const fn state(self) -> State {
         match self {
             Self::Problem(state) => state,
-            Self::Delayed | Self::Warned | Self::Unknown => State::Unknown,
+            Self::Delayed | Self::Risk | Self::Unknown => State::Unknown,
             Self::Healthy => State::Fine,
         }
     }
@@ -67,8 +69,10 @@ impl Group {
 impl fmt::Display for Group {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Delayed => f.write_str("Scale-up is delayed"),
-            Self::Warned => f.write_str("With warnings"),
+            Self::Problem(State::AtMaximum) => f.write_str("At maximum"),
+            Self::Problem(State::Overridden) => f.write_str("Other writer"),
+            Self::Delayed => f.write_str("Delayed"),
+            Self::Risk => f.write_str("Risk"),
             _ => self.state().fmt(f),
         }
     }

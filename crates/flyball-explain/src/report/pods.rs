@@ -3,9 +3,9 @@
 use flyball_core::groups::Class;
 use serde::Serialize;
 
+use crate::evidence::usage::percent;
 use crate::input::inputs::Inputs;
 use crate::input::situation::Situation;
-use crate::notes::percent;
 use crate::view::View;
 use crate::words::{amount, number};
 

@@ -5,7 +5,8 @@
 
 mod assist;
 mod controller;
-mod events;
+pub(super) mod events;
+mod flapping;
 pub(crate) mod keda;
 pub(super) mod lint;
 mod load;
@@ -16,13 +17,18 @@ mod options;
 mod pasted;
 mod pods;
 mod refused;
+mod remarks;
+mod reported;
+pub(super) mod resets;
 mod scale_down;
 mod server;
 mod settings;
+mod sidecar;
 mod sources;
-mod subject;
+pub(super) mod subject;
 pub(crate) mod target;
 mod trial;
+mod uneven;
 mod write;
 mod writers;
 
@@ -33,16 +39,27 @@ use crate::report::{Case, Report};
 use crate::state::State;
 use crate::statement::Statement;
 use crate::view::View;
-use Place::{After, Alone, First, FirstUnless, Note};
+use Place::{After, Alone, First, FirstUnless, Note, Remark, Risk};
 use subject::Subject;
 
-/// What a rule has found.
+/// What a rule has found. A state worse than `Unknown` is harm now, and [`Finding::risk`] makes a risk.
 pub(crate) struct Finding {
     /// The autoscaler's state is this or a worse one.
     pub(crate) state: State,
     /// `None` if the sentence about the sync says it already.
     pub(crate) said: Option<Statement>,
     pub(crate) next: Option<Next>,
+    /// Whether the effect is too small for the place of its rule.
+    is_remark: bool,
+}
+
+/// A harm or a risk in a report.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Listed {
+    /// Also the id of its step, if it has one.
+    pub(crate) id: &'static str,
+    pub(crate) is_harm: bool,
+    pub(crate) text: String,
 }
 
 /// Where the statement of a finding goes.
@@ -56,9 +73,14 @@ enum Place {
     FirstUnless(State),
     /// It follows the sentence about the sync.
     After,
-    /// A note that summaries show, too.
-    Warning,
+    /// The same, but it gets a line of its own if the answer names another harm or risk.
+    Risk,
+    /// A risk with a line of its own, which doesn't change the state.
+    Lint,
+    /// A line among the facts.
     Note,
+    /// It is only shown with the details.
+    Remark,
 }
 
 type Rule = fn(&Subject<'_>) -> Vec<Finding>;
@@ -76,13 +98,17 @@ const RULES: &[(Place, Rule)] = &[
     (First, |it| all(pasted::keda_error(it))),
     (First, |it| all(controller::absent(it))),
     (First, |it| all(target::wrong_kind(it))),
-    (First, |it| all(refused::problem(it))),
+    (First, |it| {
+        all(refused::problem(it).or_else(|| pods::not_created(it)))
+    }),
     (First, |it| all(pods::problem(it))),
-    (First, |it| all(pods::not_created(it))),
     (First, |it| all(keda::failing(it))),
     (First, metrics::problems),
     (First, |it| all(pasted::lacking_request(it))),
     (First, |it| all(events::refused(it))),
+    (FirstUnless(State::Failing), |it| {
+        all(reported::unknown_load(it))
+    }),
     (Note, |it| all(target::next(it).map(Finding::step))),
     (FirstUnless(State::Failing), |it| {
         all(pods::without_metrics(it))
@@ -90,14 +116,17 @@ const RULES: &[(Place, Rule)] = &[
     // Something overrules the metrics.
     (First, |it| all(keda::paused_one_way(it))),
     (First, |it| all(options::paused(it))),
-    (First, |it| all(keda::idle_above_zero(it))),
     (FirstUnless(State::Failing), |it| {
         all(writers::overriding(it))
     }),
     (FirstUnless(State::Failing), |it| {
         all(misleading::foreign_pods(it))
     }),
+    // A higher maximum is only advised if nothing shows that more pods don't help.
     (After, |it| all(memory::keeps_pods(it))),
+    (After, |it| {
+        all(uneven::start_up(it).or_else(|| uneven::hot_pods(it)))
+    }),
     (Note, |it| all(settings::next(it).map(Finding::step))),
     (FirstUnless(State::AtMaximum), |it| {
         all(scale_down::flagger_primary(it))
@@ -105,22 +134,27 @@ const RULES: &[(Place, Rule)] = &[
     (After, |it| all(scale_down::decision(it))),
     (After, |it| all(load::disabled(it))),
     (FirstUnless(State::Overridden), |it| {
-        all(events::flapping(it))
+        all(flapping::finding(it))
     }),
     // The metrics don't show the load.
     (After, |it| all(misleading::cpu_limit(it))),
     (After, |it| all(misleading::vertical(it))),
     (After, |it| all(misleading::wrong_unit(it))),
     (After, |it| all(misleading::old_value(it))),
-    (After, |it| all(misleading::idle_sidecar(it))),
+    (After, |it| all(sidecar::hides_load(it))),
     (After, |it| all(keda::divided_average(it))),
     (After, |it| all(load::wide_tolerance(it))),
     (After, |it| all(load::missed_schedule(it))),
     (After, |it| all(load::unexplained(it))),
-    // It works for now.
-    (After, |it| all(writers::possible(it))),
-    // It works as it is configured.
     (After, |it| all(load::delayed(it))),
+    // It works for now.
+    (Risk, reported::warnings),
+    (Risk, |it| all(keda::never_active(it))),
+    (Risk, |it| all(writers::possible(it))),
+    (Risk, options::without_effect),
+    (Risk, |it| all(assist::limit(it))),
+    // It works as it is configured.
+    (After, |it| all(keda::manifest_reaches_zero(it))),
     (FirstUnless(State::Off), |it| all(keda::above_zero(it))),
     (Note, |it| all(pasted::earlier_keda_error(it))),
     (Note, |it| all(metrics::needs_adapter(it))),
@@ -129,25 +163,7 @@ const RULES: &[(Place, Rule)] = &[
     (Note, events::notes),
     (Note, |it| all(keda::division(it))),
     (Note, |it| all(assist::note(it).map(Finding::note))),
-];
-
-/// The ids of a cause, and of the findings that are left out because they only follow from it.
-const REPLACES: [(&str, &[&str]); 12] = [
-    ("no-controller", &["no-samples-yet"]),
-    ("quota", &["pods-not-created", "no-samples-yet"]),
-    ("pods-refused", &["pods-not-created", "no-samples-yet"]),
-    ("pods-pending", &["no-samples-yet"]),
-    ("pods-unready", &["no-samples-yet"]),
-    (
-        "keda-not-serving",
-        &["metric-not-found", "metric-error", "no-series-is-not-zero"],
-    ),
-    ("keda-paused", &["direction-disabled"]),
-    ("flagger-primary-not-managed", &["direction-disabled"]),
-    ("keda-idle-above-zero", &["other-writer", "replicas"]),
-    (memory::ID, &["raise-max-replicas"]),
-    ("other-writer", &["replicas", "scale-up-delayed"]),
-    ("average-divided-by-pods", &["divided-by-pods"]),
+    (Remark, remarks::all),
 ];
 
 impl Finding {
@@ -161,11 +177,12 @@ impl Finding {
             state,
             said: Some(said),
             next,
+            is_remark: false,
         }
     }
 
-    /// Something that is probably a mistake, but may be intended. It is neither healthy nor a problem.
-    fn doubt(said: Statement, next: Option<Next>) -> Self {
+    /// Something that can do harm later, or may be intended. It doesn't change the exit code of `doctor`.
+    fn risk(said: Statement, next: Option<Next>) -> Self {
         Self::of(State::Unknown, said.also(true, DOUBTFUL), next)
     }
 
@@ -173,11 +190,19 @@ impl Finding {
         Self::of(State::Fine, said, None)
     }
 
+    fn remark(said: Statement) -> Self {
+        Self {
+            is_remark: true,
+            ..Self::note(said)
+        }
+    }
+
     const fn step(next: Next) -> Self {
         Self {
             state: State::Fine,
             said: None,
             next: Some(next),
+            is_remark: false,
         }
     }
 
@@ -198,12 +223,13 @@ pub(crate) fn diagnose(case: &Case<'_>, sync: &Report) -> Report {
     let present = View::new(case.situation, &inputs, &verdict);
     let subject = Subject::new(case, sync, &present);
 
-    write::report(&subject, ranked(&subject))
+    let mut report = write::report(&subject, ranked(&subject));
+    super::facts::add(&subject, &mut report);
+    report
 }
 
 fn ranked(subject: &Subject<'_>) -> Vec<(Place, Finding)> {
     let mut findings = Vec::new();
-    let mut replaced = Vec::new();
 
     for (place, rule) in RULES {
         for finding in rule(subject) {
@@ -211,12 +237,7 @@ fn ranked(subject: &Subject<'_>) -> Vec<(Place, Finding)> {
                 return without_sync(subject, finding);
             }
 
-            let id = finding.id().unwrap_or_default();
-            if !replaced.contains(&id) {
-                let rows = REPLACES.iter().filter(|(cause, _)| *cause == id);
-                replaced.extend(rows.flat_map(|(_, effects)| effects.iter().copied()));
-                findings.push((*place, finding));
-            }
+            findings.push((if finding.is_remark { Remark } else { *place }, finding));
         }
     }
 
@@ -235,6 +256,6 @@ fn without_sync(subject: &Subject<'_>, mut reason: Finding) -> Vec<(Place, Findi
 
     let mut findings = Vec::from_iter(error.map(|error| (First, error)));
     findings.push((Alone, reason));
-    findings.extend(writer.map(|writer| (After, writer)));
+    findings.extend(writer.map(|writer| (Risk, writer)));
     findings
 }

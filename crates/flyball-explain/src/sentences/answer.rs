@@ -7,6 +7,7 @@ use flyball_core::needs::Needs;
 use flyball_core::policy::Policy;
 use flyball_core::step::{Hold, Measure};
 
+use crate::evidence::keda::is_cron;
 use crate::input::served::Answer;
 use crate::input::situation::leaves_scale_down;
 use crate::sentences::limits::left_to_flyball;
@@ -414,6 +415,9 @@ pub(crate) fn compare(metric: &MetricView<'_>) -> String {
             "{name} is at {} per pod (target {target_text})",
             amount(value, unit)
         ),
+        Aim::AverageValue(_) if is_cron(metric.spec) => {
+            format!("the cron trigger is at {}", count(usage / 1000, "replica"))
+        }
         Aim::AverageValue(_) if is_total && entries > 1 => {
             let total = amount(usage as f64, unit);
             let each = amount(value, unit);
@@ -454,6 +458,8 @@ pub(crate) fn product(metric: &MetricView<'_>, wanted: i32) -> String {
             let target = amount(target as f64, unit);
             format!("{total} / {target} is {exact}{rounded}")
         }
+        // The number of pods can't be recovered from a product of 0.
+        _ if measure.ratio == 0.0 => format!("that recommends {wanted}"),
         _ => format!(
             "{} x {} is {exact}{rounded}",
             number(measure.ratio),

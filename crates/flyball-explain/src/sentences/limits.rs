@@ -13,7 +13,14 @@ pub(crate) fn step(view: &View<'_>, limited: Limited) -> Statement {
     let policy = &view.inputs.policy;
     let from = view.from();
     let to = limited.replicas;
-    let wanted = view.stabilized.map_or(to, |stabilized| stabilized.replicas);
+    let stabilized = view.stabilized.map_or(to, |one| one.replicas);
+    // Without the history, a higher recommendation in the window is only a placeholder.
+    let wanted =
+        &if !view.knows_history() && stabilized > from && Some(stabilized) > view.recommended {
+            "an earlier recommendation".to_owned()
+        } else {
+            stabilized.to_string()
+        };
 
     match limited.by {
         Limit::Max => Statement::new(
@@ -21,12 +28,7 @@ pub(crate) fn step(view: &View<'_>, limited: Limited) -> Statement {
             format!("{wanted} is cut to maxReplicas {}", policy.replicas_max),
         ),
         Limit::Min => {
-            let normal = if to == from {
-                "; that is normal and no fault"
-            } else {
-                ""
-            };
-            let text = format!("{wanted} is raised to minReplicas {}{normal}", policy.min());
+            let text = format!("{wanted} is raised to minReplicas {}", policy.min());
             Statement::new("clamped-to-min", text).also(to == from, "at-minimum")
         }
         Limit::UpRate | Limit::DownRate => match &policy.behavior {
@@ -57,13 +59,13 @@ pub(super) fn left_to_flyball() -> Statement {
     )
 }
 
-fn disabled(wanted: i32, direction: &str) -> Statement {
+fn disabled(wanted: &str, direction: &str) -> Statement {
     let text = format!("selectPolicy Disabled forbids scaling to {wanted}");
     Statement::new("direction-disabled", text)
         .field(format!("spec.behavior.{direction}.selectPolicy"))
 }
 
-fn rate(view: &View<'_>, rules: &Rules, wanted: i32, to: i32, direction: &str) -> Statement {
+fn rate(view: &View<'_>, rules: &Rules, wanted: &str, to: i32, direction: &str) -> Statement {
     let field = format!("spec.behavior.{direction}");
     let written: Vec<_> = rules.policies.iter().map(written).collect();
     let which = match (rules.select, written.len()) {

@@ -2,6 +2,7 @@
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 
+use crate::evidence::keda;
 use crate::input::gaps::{Gap, Gaps};
 use crate::statement::Statement;
 
@@ -17,7 +18,9 @@ pub(super) fn answer(hpa: &HorizontalPodAutoscaler, absent: &str) -> Statement {
     } else if min == spec.max_replicas {
         format!(": its minimum and its maximum are both {min}")
     } else {
-        format!(": it allows {min} to {} replicas", spec.max_replicas)
+        // KEDA can go below the minimum of its HPA.
+        let who = keda::owner(hpa).map_or("it", |_| "the HPA");
+        format!(": {who} allows {min} to {} replicas", spec.max_replicas)
     };
     Statement::of(
         &[],

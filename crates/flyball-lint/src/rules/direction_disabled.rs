@@ -29,14 +29,14 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         let what = if side == "scaleUp" { "adds" } else { "removes" };
         let field = format!("spec.behavior.{side}.selectPolicy");
         let help = if side == "scaleUp" {
-            "remove selectPolicy if that isn't meant".to_owned()
+            "set selectPolicy: Max if that isn't meant".to_owned()
         } else {
             format!(
-                "remove selectPolicy if that isn't meant; assist mode only scales down with the \
-                 annotation {MANAGE_SCALE_DOWN}"
+                "set selectPolicy: Max if that isn't meant; assist mode only scales down \
+                 with the annotation {MANAGE_SCALE_DOWN}"
             )
         };
-        Violation::new(field, format!("the autoscaler never {what} pods")).help(help)
+        Violation::new(field, format!("the HPA never {what} pods")).help(help)
     });
     found.collect()
 }

@@ -44,7 +44,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
 
     let found = if subject.item.api_version == TWIN || subject.has_other_mode {
         let text = "the workload never scales down, because only assist mode manages scale-down, and only for native HPAs";
-        Violation::new(field, text).help("remove the annotation and selectPolicy: Disabled")
+        Violation::new(field, text).help("set selectPolicy: Max, and remove the annotation")
     } else if let Some(limit) = limit_of_reads(&owner) {
         let text = "the workload never scales down, because Flyball must not read a Kafka trigger with excludePersistentLag";
         Violation::new(field, text).help(limit.advice())

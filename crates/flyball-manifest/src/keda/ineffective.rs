@@ -63,16 +63,6 @@ pub(super) fn check(spec: &Value, operator: &Operator, max: i32, remarks: &mut R
         );
     }
 
-    let scale_down = &spec["advanced"]["horizontalPodAutoscalerConfig"]["behavior"]["scaleDown"];
-    if scale_down["selectPolicy"] == "Disabled" && spec["minReplicaCount"].is_null() {
-        let message = "KEDA scales to zero in spite of selectPolicy Disabled, because minReplicaCount is 0 by default";
-        add(
-            "spec.advanced.horizontalPodAutoscalerConfig.behavior.scaleDown.selectPolicy",
-            message.to_owned(),
-            "write minReplicaCount: 1 to keep the pods, or 0 if that is intended",
-        );
-    }
-
     if operator.min > 0 && operator.idle.is_none() {
         only_for_zero(spec, operator, &mut add);
     }

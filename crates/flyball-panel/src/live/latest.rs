@@ -3,8 +3,9 @@
 
 use std::sync::OnceLock;
 
-use flyball_explain::internal::{Group, answer_with_warnings};
-use flyball_explain::{Report, State};
+use flyball_explain::Report;
+use flyball_explain::change::Next;
+use flyball_explain::internal::{Fact, Group, WebRow as Row, shown_facts, shown_steps};
 use flyball_trace::{DecisionRecord, text};
 use serde::Serialize;
 
@@ -14,18 +15,14 @@ pub(super) struct Latest {
     row: OnceLock<Row>,
 }
 
-/// One autoscaler in the list. Rows are sorted by what is wrong, and then by name.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-pub(super) struct Row {
+/// What `flyball explain` says about one autoscaler.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct Diagnosis {
     #[serde(skip)]
-    pub(super) group: Group,
-    state: State,
-    /// `namespace/name`.
-    pub(super) autoscaler: String,
-    /// The state in words.
-    label: String,
-    /// The first line of `flyball explain`.
+    pub(super) row: Row,
     answer: String,
+    facts: Vec<Fact>,
+    next: Vec<Next>,
 }
 
 impl Latest {
@@ -40,27 +37,22 @@ impl Latest {
         self.row
             .get_or_init(|| match Report::recorded(&self.record) {
                 Ok(report) => Row::of(&report),
-                Err(_) => Row {
-                    group: Group::Unknown,
-                    state: State::Unknown,
-                    autoscaler: super::name(&self.record),
-                    label: State::Unknown.to_string(),
-                    answer: text::line(&self.record).to_string(),
-                },
+                Err(_) => Row::new(
+                    Group::Unknown,
+                    super::name(&self.record),
+                    text::line(&self.record).to_string(),
+                ),
             })
     }
 }
 
-impl Row {
+impl Diagnosis {
     pub(super) fn of(report: &Report) -> Self {
-        let explanation = &report.explanation;
-        let group = Group::of(report);
         Self {
-            group,
-            state: group.state(),
-            autoscaler: explanation.autoscaler.clone(),
-            label: group.to_string(),
-            answer: answer_with_warnings(report),
+            row: Row::of(report),
+            answer: report.explanation.answer.text.clone(),
+            facts: shown_facts(report),
+            next: shown_steps(report).into_iter().cloned().collect(),
         }
     }
 }

@@ -5,7 +5,7 @@ import { effect } from '@preact/signals'
 
 import { send } from './engine'
 import { STEPS, sceneOf } from './lesson/steps'
-import { keepToken } from './live'
+import { choose, keepToken } from './live'
 import { LENGTH_MAX, type Scene, Unreadable, fromAddress, toAddress } from './scene'
 import {
   VIEWS,
@@ -55,6 +55,11 @@ async function follow(hash: string): Promise<void> {
 
   const name = keepToken(hash).slice(1) || home()
   if (Object.hasOwn(VIEWS, name)) return enter(name as View)
+
+  if (name.startsWith('live/')) {
+    enter('live')
+    return choose(name.slice('live/'.length))
+  }
 
   const number = Number(/^step=(\d+)$/.exec(name)?.[1])
   if (STEPS[number - 1]) return enter('understand', sceneOf(number))
@@ -112,7 +117,8 @@ export function destination(): { page: string; isLocal: boolean } {
 export function rememberChanges(): void {
   effect(() => {
     const [now, place, before] = [scene.value, view.value, location.hash]
-    if (busy.value) return
+    // The live view keeps the chosen autoscaler in the address.
+    if (busy.value || (place === 'live' && before.startsWith('#live'))) return
     const timer = setTimeout(async () => {
       const isUntouched = JSON.stringify(now) === JSON.stringify(firstScene(place))
       const address = isUntouched ? `#${place}` : await fragment().catch(() => `#${place}`)

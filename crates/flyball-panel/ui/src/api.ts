@@ -256,8 +256,24 @@ export interface Finding {
 }
 
 /** The answers of `flyball explain` for a pasted text. */
+/** One line below an answer. */
+export interface Fact {
+  about: string
+  text: string
+}
+
+export interface NextStep {
+  text: string
+  command?: string
+}
+
 export interface Answers {
-  reports: { report: Report; text: string; state: string }[]
+  reports: {
+    facts: Fact[]
+    report: Report
+    text: string
+    state: string
+  }[]
   notes: string[]
   problems: string[]
 }

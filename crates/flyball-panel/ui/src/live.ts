@@ -2,7 +2,7 @@
 
 import { batch, signal } from '@preact/signals'
 
-import type { Run } from './api'
+import type { Fact, NextStep, Run } from './api'
 import { IS_STATIC, ask, send } from './engine'
 import { NOTHING, enter, move, scene, shown } from './state'
 import { origin } from './words'
@@ -12,8 +12,10 @@ export interface Row {
   autoscaler: string
   state: string
   label: string
-  /** The first line of `flyball explain`. */
+  /** The risk, or else the answer of `flyball explain`. */
   answer: string
+  replicas: string
+  metrics: string
 }
 
 interface Sight {
@@ -21,6 +23,11 @@ interface Sight {
   began_ms: number
   /** Those in trouble first. */
   rows: Row[]
+  /** How many of them each group has. */
+  headline: string
+  /** Whether the rows come from the diagnosis, and not only from decisions. */
+  is_diagnosed: boolean
+  diagnosis: { answer: string; facts: Fact[]; next: NextStep[] } | null
   autoscaler: string | null
   run: Run | null
   origin_ms: number
@@ -40,7 +47,28 @@ export const restarted = signal<number | null>(null)
 /** The autoscaler to show. */
 export const wanted = signal<string | null>(null)
 
-const token = () => (IS_STATIC ? null : sessionStorage.getItem(KEPT))
+const kept = signal(IS_STATIC ? null : sessionStorage.getItem(KEPT))
+const token = () => kept.value
+
+function keep(text: string): void {
+  sessionStorage.setItem(KEPT, text)
+  kept.value = text
+}
+
+// A link has no token, so a new tab asks the open ones for it. Only pages of this origin hear that.
+if (!IS_STATIC) {
+  const tabs = new BroadcastChannel(KEPT)
+  tabs.onmessage = ({ data }: MessageEvent<string | null>) => {
+    if (data === null && canWatch()) tabs.postMessage(token())
+    if (data !== null && !canWatch()) keep(data)
+  }
+  tabs.postMessage(null)
+}
+
+/** The link to an autoscaler, or to the view. */
+export function addressOf(autoscaler: string | null): string {
+  return autoscaler === null ? '#live' : `#live/${autoscaler}`
+}
 
 export function canWatch(): boolean {
   return token() !== null
@@ -49,7 +77,7 @@ export function canWatch(): boolean {
 /** Stores the token of an address, and returns the address without it. */
 export function keepToken(hash: string): string {
   if (!hash.startsWith('#live=')) return hash
-  if (!IS_STATIC) sessionStorage.setItem(KEPT, hash.slice('#live='.length))
+  if (!IS_STATIC) keep(hash.slice('#live='.length))
   history.replaceState(null, '', '#live')
   return '#live'
 }
@@ -80,8 +108,9 @@ export function leave(): void {
 
 export function choose(autoscaler: string): void {
   wanted.value = autoscaler
+  history.replaceState('live', '', addressOf(autoscaler))
   move({ at: null, zoom: null })
-  void watch()
+  if (canWatch()) void watch()
 }
 
 /** Makes a scenario from the shown decisions. An error says why that is not possible. */

@@ -185,4 +185,4 @@ export function text(value: Json | undefined): string {
 }
 
 /** Whether the label of an autoscaler needs attention, although its state is no failure. */
-export const isWarning = (label: string) => ['Scale-up is delayed', 'With warnings'].includes(label)
+export const isWarning = (label: string) => ['Delayed', 'Risk'].includes(label)

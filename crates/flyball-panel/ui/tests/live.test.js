@@ -75,7 +75,7 @@ test('the autoscalers of a cluster are looked at without writing to it', async (
   const { origin, hash } = onlooker.address
   const look = async (/** @type {import('playwright-core').Page} */ page) => {
     await page.getByText('Live. Last decision at').waitFor()
-    assert.equal(await words(page, '.rows [aria-pressed=true] b'), 'default/web')
+    assert.equal(await words(page, '.rows [aria-current=true]'), 'default/web')
   }
   try {
     await visit(hash, look, { at: `${origin}/` })
@@ -105,15 +105,15 @@ test('those in trouble come first, unknown values are gaps, and a simulation sta
   const period = '--horizontal-pod-autoscaler-sync-period=2s'
   const { child, address } = await up(path.join(folder, 'busy'), period, '--scenario', file)
   const look = async (/** @type {import('playwright-core').Page} */ page) => {
-    await page.getByRole('heading', { name: '3 autoscalers, 2 in trouble' }).waitFor()
+    await page.getByRole('heading', { name: '3 autoscalers: 2 with problems, 1 with no problem found' }).waitFor()
     await page.locator('.rows [data-state=at-maximum]').waitFor()
     await page.locator('.rows [data-state=fine]').waitFor()
-    assert.deepEqual(await page.locator('.rows b').allTextContents(), [
+    assert.deepEqual(await page.locator('.rows a').allTextContents(), [
       'default/prices',
       'default/checkout',
       'default/basket',
     ])
-    await page.getByRole('button', { name: 'default/prices' }).click()
+    await page.getByRole('link', { name: 'default/prices' }).click()
     await page.locator('.sentence', { hasText: /^prices .*proxy/ }).waitFor()
     await page.getByText('The load on each pod is not known').waitFor()
     await page.getByText('pods not measured').waitFor()
@@ -121,7 +121,7 @@ test('those in trouble come first, unknown values are gaps, and a simulation sta
     // A request that waits for the next decision gets no answer from now on, and choosing must not depend on it.
     await page.route(/after=[1-9].*prices/, () => {})
     await page.waitForRequest(/after=[1-9].*prices/)
-    await page.getByRole('button', { name: 'default/checkout' }).click()
+    await page.getByRole('link', { name: 'default/checkout' }).click()
     await page.locator('.sentence', { hasText: /^checkout .*6/ }).waitFor()
     await inspect(page)
     await photograph(page, 'live')
@@ -155,7 +155,7 @@ test('a workload whose pods a quota refuses is in trouble, although its decision
   const { child, address } = await up(path.join(folder, 'quota'), '--scenario', file)
   const look = async (/** @type {import('playwright-core').Page} */ page) => {
     await page
-      .locator('.rows li:has([data-state=failing])', { hasText: 'because the quota web allows no more' })
+      .locator('.rows tr:has([data-state=failing])', { hasText: 'because the quota web allows no more' })
       .waitFor()
   }
   try {
@@ -165,23 +165,28 @@ test('a workload whose pods a quota refuses is in trouble, although its decision
   }
 })
 
+/** @param {string} data The data directory. @param {string} name */
+function createWithoutTarget(data, name) {
+  return create(data, '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers', {
+    apiVersion: 'autoscaling/v2',
+    kind: 'HorizontalPodAutoscaler',
+    metadata: { name },
+    spec: { maxReplicas: 5, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name } },
+  })
+}
+
 /** Looks at the autoscaler `auth`, whose target is missing. @param {Parameters<typeof visit>[1]} look */
 async function visitWithoutTarget(look) {
   const own = path.join(folder, 'without-target')
   const { child, address } = await up(own, '--reset')
   const choose = async (/** @type {import('playwright-core').Page} */ page) => {
-    await page.getByRole('button', { name: 'default/auth' }).click()
+    await page.getByRole('link', { name: 'default/auth' }).click()
     await page.locator('.which b', { hasText: 'auth' }).waitFor()
     await look(page)
   }
 
   try {
-    await create(own, '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers', {
-      apiVersion: 'autoscaling/v2',
-      kind: 'HorizontalPodAutoscaler',
-      metadata: { name: 'auth' },
-      spec: { maxReplicas: 5, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'auth' } },
-    })
+    await createWithoutTarget(own, 'auth')
     await visit(address.hash, choose, { at: `${address.origin}/` })
   } finally {
     await end(child)
@@ -202,6 +207,35 @@ test('a phone shows the whole name next to a note and a button', () =>
     const hidden = await page.locator('.which b').evaluate((name) => name.scrollWidth - name.clientWidth)
     assert.equal(hidden, 0)
   }))
+
+test('the table has a filter and arrow keys, and a link opens the next step in a new tab', async () => {
+  const own = path.join(folder, 'many')
+  const { child, address } = await up(own)
+  const look = async (/** @type {import('playwright-core').Page} */ page) => {
+    await page.getByRole('heading', { name: /^7 autoscalers/ }).waitFor()
+    await page.getByRole('searchbox').fill('mail')
+    await page.locator('.rows a', { hasText: 'shop-1' }).waitFor({ state: 'detached' })
+    await page.keyboard.press('ArrowDown')
+    await page.keyboard.press('ArrowDown')
+    await page.waitForURL(/#live\/default\/mail-2$/)
+
+    const [tab] = await Promise.all([
+      page.context().waitForEvent('page'),
+      page.evaluate(() => open(location.href, '', 'noopener')),
+    ])
+    await tab.getByRole('heading', { name: 'default/mail-2' }).waitFor()
+    assert.match(await words(tab, '.next pre'), /kubectl .*-n default get deployment/)
+    await tab.close()
+  }
+
+  try {
+    for (const name of ['mail-1', 'mail-2', 'mail-3', 'shop-1', 'shop-2', 'shop-3'])
+      await createWithoutTarget(own, name)
+    await visit(address.hash, look, { at: `${address.origin}/` })
+  } finally {
+    await end(child)
+  }
+})
 
 test('nobody looks on without the token', async () => {
   const { address } = await start()

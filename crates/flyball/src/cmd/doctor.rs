@@ -1,6 +1,6 @@
 //! `flyball doctor`: is a cluster fine for autoscalers?
 
-use flyball_cluster::doctor;
+use flyball_cluster::internal::examination;
 use thiserror::Error;
 
 use crate::connection::ClusterArgs;
@@ -13,7 +13,7 @@ use crate::release::{self, Choice, Named};
 /// It only reads.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
-Exit codes: 0 nothing is wrong; 2 command line; 5 there are problems, or no kubeconfig can be used.")]
+Exit codes: 0 no problem found, or only risks; 2 command line; 5 there are problems, or no kubeconfig can be used.")]
 pub(crate) struct Args {
     #[command(flatten)]
     cluster: ClusterArgs,
@@ -30,14 +30,21 @@ pub(crate) struct Args {
     #[arg(long, value_name = "NAME", value_parser = release::profile)]
     profile: Option<Named>,
 
+    /// List every autoscaler with its own answer and step
+    #[arg(long)]
+    details: bool,
+
     #[command(flatten)]
     output: OutputArgs,
 }
 
 /// Something is wrong with the cluster. The findings have been printed.
 #[derive(Debug, Error)]
-#[error("problems found: {0}")]
-pub(crate) struct Problems(usize);
+#[error("problems found: {of_autoscalers} of autoscalers, {of_cluster} of the cluster")]
+pub(crate) struct Problems {
+    of_autoscalers: usize,
+    of_cluster: usize,
+}
 
 crate::exit::exit_code!(Cluster: Problems);
 
@@ -59,13 +66,23 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         None => None,
     };
 
-    let mut report = doctor::examine_with(&cluster, namespace, as_controller, profile).await;
-    report.add_flags(&args.cluster.config.kubectl_flags());
+    let mut found = examination(&cluster, namespace, as_controller, profile).await;
+    found.add_flags(&args.cluster.config.kubectl_flags());
+    let report = found.report();
     args.output
-        .print(&report, || report.text(output::style()))?;
+        .print(&report, || found.text(args.details, output::style()))?;
 
     if report.problems > 0 {
-        return Err(Problems(report.problems).into());
+        let of_cluster = found
+            .of_cluster
+            .iter()
+            .filter(|one| one.is_problem())
+            .count();
+        let problems = Problems {
+            of_autoscalers: report.problems - of_cluster,
+            of_cluster,
+        };
+        return Err(problems.into());
     }
     Ok(())
 }

@@ -9,9 +9,12 @@ mod upgrade;
 
 use std::path::PathBuf;
 
+use flyball_api::selector::Selector;
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
+use flyball_explain::internal::brief_text;
 use flyball_explain::{Options, Report};
+use serde_json::Value;
 use thiserror::Error;
 
 use crate::cmd::controller::flags::DecisionArgs;
@@ -25,12 +28,13 @@ use crate::{output, when};
 
 /// Say why an autoscaler did or did not scale, and what would change it.
 ///
-/// Without a name, it lists all autoscalers, those with problems first. -o wide first explains each of them in full, and adds the pods to
+/// Without a name, it lists the autoscalers with a finding, present harm first. -o wide first explains all in full, and adds the pods to
 /// one that is named.
 #[derive(Debug, clap::Args)]
 #[command(mut_arg("filename", |arg| arg.conflicts_with_all(["kubeconfig", "context"]).help(FILES)))]
 #[command(mut_group("source", |source| source.requires("autoscaler").conflicts_with_all(["filename", "kubeconfig", "context", "watch", "history"])))]
 #[command(mut_arg("helm_set", |arg| arg.visible_alias("set")))]
+#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub(crate) struct Args {
     #[command(flatten)]
     autoscaler: NameArgs,
@@ -41,6 +45,10 @@ pub(crate) struct Args {
     /// The autoscalers of all namespaces
     #[arg(short = 'A', long)]
     all_namespaces: bool,
+
+    /// Only the autoscalers with these labels, such as team=shop
+    #[arg(short = 'l', long, value_parser = Selector::parse, conflicts_with_all = ["autoscaler", "upgrade_to"])]
+    selector: Option<Selector>,
 
     #[command(flatten)]
     files: FilenameArgs,
@@ -64,6 +72,10 @@ pub(crate) struct Args {
     /// Only list the autoscalers that this release of Kubernetes, such as 1.37, would scale differently with their present values
     #[arg(long, value_name = "VERSION", value_parser = release::version, conflicts_with_all = ["watch", "source", "history", "pods"])]
     upgrade_to: Option<u8>,
+
+    /// Also show the arithmetic and what would change it; without a name, list every autoscaler
+    #[arg(long)]
+    details: bool,
 
     /// Also list each pod with its usage
     #[arg(long)]
@@ -118,6 +130,18 @@ impl Args {
         self.pods || self.output.is_wide()
     }
 
+    fn has_details(&self) -> bool {
+        self.details || self.output.is_wide()
+    }
+
+    /// Whether the labels of an object match --selector.
+    fn selects(&self, object: &Value) -> bool {
+        let labels = &object["metadata"]["labels"];
+        self.selector
+            .as_ref()
+            .is_none_or(|selector| selector.matches_with(|label| labels[label].as_str()))
+    }
+
     fn choice(&self) -> Choice<'_> {
         self.render.choice(self.controller.profile)
     }
@@ -140,7 +164,11 @@ impl Args {
         let first = namespaces.next();
         let has_headings = self.all_namespaces || namespaces.any(|other| Some(other) != first);
         let section = |one: &Report| {
-            let text = one.text(output::style());
+            let text = if self.has_details() {
+                one.text(output::style())
+            } else {
+                brief_text(one, output::style())
+            };
             if has_headings && one.namespace().is_some() {
                 format!("{}:\n{text}", output::harmless(&one.explanation.autoscaler))
             } else {

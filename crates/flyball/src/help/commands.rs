@@ -7,7 +7,7 @@ use crate::exit;
 /// Each command, its usual flags, and the arguments of its examples.
 #[rustfmt::skip]
 const USUAL: [(&str, &str, &[&str]); 26] = [
-    ("explain", "namespace all-namespaces filename watch pods output", &["hpa/web", "-A", "-f describe.txt"]),
+    ("explain", "namespace all-namespaces selector filename watch details pods output", &["hpa/web", "-A", "-f describe.txt"]),
     ("doctor", "namespace all-namespaces context output", &["-A"]),
     ("timeline", "namespace all-namespaces since until output", &["records hpa/web --since 1h"]),
     ("replay", "namespace all-namespaces since until with", &["records hpa/web --with new-hpa.yaml"]),

@@ -1,5 +1,4 @@
-//! Finds the trouble that no decision shows, such as a quota or pods that stay Pending. It reads the cluster as `flyball explain -A`
-//! does, and only while a page is open.
+//! Makes the table of the live view. It reads the cluster as `flyball explain -A` does, and only while a page is open.
 
 use std::convert::Infallible;
 use std::time::Duration;
@@ -7,13 +6,16 @@ use std::time::Duration;
 use flyball_clock::Clock;
 use flyball_cluster::internal::diagnose;
 use flyball_cluster::{Cluster, collect};
+use flyball_core::release::Release;
 use flyball_core::time::Instant;
-use flyball_explain::internal::Group;
-use flyball_explain::{Controller, Options, Report, State};
+use flyball_explain::internal::report_without_hpa;
+use flyball_explain::{Controller, Options, Report};
 use flyball_panel::Live;
+use flyball_panel::internal::show_reports;
 
-/// The pause between two searches.
-const EVERY: Duration = Duration::from_secs(15);
+/// The pause between two searches is a second for each autoscaler, within these bounds.
+const PAUSE_MIN: Duration = Duration::from_secs(3);
+const PAUSE_MAX: Duration = Duration::from_secs(15);
 /// If no page has asked for this time, none is open.
 const SILENCE: Duration = Duration::from_secs(10);
 
@@ -29,25 +31,29 @@ pub(super) async fn find(cluster: Cluster, live: Live, controller: Controller) -
                 continue;
             }
         }
+
+        options.release = cluster.minor_version().await.map(Release::nearest);
         options.at = Some(Instant(clock.now_ms()));
-        let found = collect::all(&cluster, None, false, |_, objects| {
-            diagnose(objects, &options)
-                .ok()
-                .filter(is_outside_decisions)
-        });
-        // If the cluster can't be read, the page reports that the decisions have stopped.
-        let found = found.await.unwrap_or_default();
-        live.set_troubles(&found.into_iter().flatten().collect::<Vec<_>>());
-        clock.sleep(EVERY).await;
+        let pause = if let Some(reports) = reports(&cluster, &options).await {
+            show_reports(&live, &reports);
+            Duration::from_secs(reports.len() as u64).clamp(PAUSE_MIN, PAUSE_MAX)
+        } else {
+            // The page reports that the decisions have stopped.
+            live.set_troubles(&[]);
+            PAUSE_MAX
+        };
+        clock.sleep(pause).await;
     }
 }
 
-/// The latest decision shows the other groups, and is newer than this report.
-fn is_outside_decisions(report: &Report) -> bool {
-    match Group::of(report) {
-        Group::Problem(State::AtMaximum) | Group::Delayed | Group::Unknown | Group::Healthy => {
-            false
-        }
-        Group::Problem(_) | Group::Warned => true,
-    }
+/// `None` if the cluster can't be read.
+async fn reports(cluster: &Cluster, options: &Options) -> Option<Vec<Report>> {
+    let found = collect::all(cluster, None, false, |_, objects| {
+        diagnose(objects, options).ok()
+    });
+    let mut reports: Vec<_> = found.await.ok()?.into_iter().flatten().collect();
+
+    let alone = collect::without_autoscaler(cluster, None).await;
+    reports.extend(alone.iter().map(report_without_hpa));
+    Some(reports)
 }

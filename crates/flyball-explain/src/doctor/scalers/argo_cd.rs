@@ -1,12 +1,9 @@
 //! Advice for workloads that Argo CD deploys. It is no proven problem: Argo CD's settings are often in another cluster.
 
-use flyball_api::deployer::{Deployer, Tool};
-use flyball_api::meta::ObjectMeta;
-use serde::Deserialize as _;
 use serde_json::Value;
 
 use super::Target;
-use crate::evidence::writer::last_applied;
+use crate::evidence::writer::{is_of_argo_cd, last_applied};
 use crate::words::count;
 
 /// What to add in Argo CD before Flyball writes the replicas of these workloads; `None` if it would reset none of them.
@@ -28,10 +25,7 @@ pub fn argo_cd_advice<'v>(workloads: impl IntoIterator<Item = &'v Value>) -> Opt
 }
 
 fn may_be_reset(workload: &Value) -> bool {
-    let metadata = ObjectMeta::deserialize(&workload["metadata"]).unwrap_or_default();
-    let is_deployed = Deployer::of(&metadata).is_some_and(|deployer| deployer.tool == Tool::ArgoCd);
-
     // Server-side apply leaves no copy of the manifest.
     let applied = last_applied(workload);
-    is_deployed && (applied.is_null() || applied["spec"]["replicas"].is_number())
+    is_of_argo_cd(workload) && (applied.is_null() || applied["spec"]["replicas"].is_number())
 }

@@ -101,6 +101,35 @@ pub(super) fn whole(lines: &[&str], begins: impl Fn(&str) -> bool) -> Vec<String
     joined.iter().map(|line| plain(line)).collect()
 }
 
+/// The lines of a text, with those joined that YAML has folded inside a quoted value.
+pub(super) fn unfolded(text: &str) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    let mut is_open = false;
+
+    for line in text.lines() {
+        let has_odd_quotes = line.matches('\'').count() % 2 == 1;
+        if let Some(last) = lines
+            .last_mut()
+            .filter(|_| is_open && line.starts_with(' '))
+        {
+            is_open = !has_odd_quotes;
+            last.push(' ');
+            last.push_str(line.trim().trim_end_matches('\''));
+        } else {
+            is_open = has_odd_quotes && line.contains(": '");
+            lines.push(line.to_owned());
+        }
+    }
+    lines
+}
+
+/// What a sentence quotes in backticks, if only that is known; otherwise the whole line.
+pub(super) fn quotation(line: &str, is_known: impl Fn(&str) -> bool) -> &str {
+    let mut quoted = line.split('`').skip(1).step_by(2);
+    let found = quoted.find(|part| is_known(&plain(part)));
+    found.filter(|_| !is_known(&plain(line))).unwrap_or(line)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

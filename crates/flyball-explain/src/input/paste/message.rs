@@ -39,16 +39,17 @@ const OF_KEDA: [&str; 10] = [
     "failed to ensure hpa is correctly created for scaledobject",
 ];
 
-/// How Go's network errors begin. They are KEDA's if the line names it.
+/// How Go's network errors begin.
 const OF_NETWORK: [&str; 3] = ["dial tcp", "context deadline exceeded", "x509: "];
 
-/// An error that KEDA has reported.
+/// An error that KEDA has reported, or a network error of a program that the line doesn't name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct KedaError {
     /// Of the ScaledObject, if the line has it.
     pub(crate) name: Option<String>,
     pub(super) namespace: Option<String>,
     pub(crate) message: String,
+    pub(crate) names_keda: bool,
 }
 
 /// The event for a message of the controller, with the name of its autoscaler if the line has that.
@@ -96,16 +97,18 @@ fn missing_target(line: &str) -> Option<usize> {
 impl KedaError {
     pub(super) fn of(line: &str) -> Option<Self> {
         let lower = line.to_ascii_lowercase();
-        let is_of_keda =
-            lower.contains("keda") && !OF_CONTROLLER.iter().any(|words| line.contains(words));
-        let (at, words) = OF_KEDA
-            .iter()
-            .chain(OF_NETWORK.iter().filter(|_| is_of_keda))
-            .find_map(|words| Some((lower.find(words)?, words)))?;
-
         let logged = ["\"error\": \"", "\"error\":\"", "error=\"", "err=\""]
             .iter()
             .find_map(|key| Some(lower.find(key)? + key.len()));
+        let find = |all: &[&'static str]| {
+            all.iter()
+                .find_map(|words| Some((lower.find(words)?, *words)))
+        };
+
+        let known = find(&OF_KEDA);
+        let names_keda = known.is_some() || lower.contains("keda");
+        let other = find(&OF_NETWORK).or_else(|| logged.filter(|_| names_keda).map(|at| (at, "")));
+        let (at, words) = known.or_else(|| other.filter(|_| of_controller(line).is_none()))?;
         let message = match (logged, Event::of(line)) {
             (Some(start), _) => text_from(line, start),
             (None, Some(event)) => event
@@ -123,9 +126,10 @@ impl KedaError {
             &["scaledobject", "scaledobjectname", "name"],
         );
         (!message.is_empty()).then_some(Self {
-            name,
+            name: name.filter(|_| names_keda),
             namespace,
             message,
+            names_keda,
         })
     }
 }

@@ -216,6 +216,10 @@ const POD_SPEC: Keep = Fields(&[
 ]);
 const CONTAINER_STATUS: Keep = Fields(&[
     ("name restartCount", Plain),
+    (
+        "lastState",
+        Fields(&[("terminated", Fields(&[("finishedAt reason", Plain)]))]),
+    ),
     ("resources", RESOURCES),
     (
         "state",
@@ -292,6 +296,7 @@ const SAMPLE: Keep = Fields(&[
 ]);
 const EVENT: Keep = Fields(&[
     ("type reason message count", Plain),
+    ("series", Fields(&[("count lastObservedTime", Plain)])),
     ("firstTimestamp lastTimestamp eventTime", Plain),
     ("metadata", METADATA),
     ("involvedObject", REFERENCE),
@@ -321,12 +326,7 @@ pub(super) fn allowed(object: &Value, listed: &str) -> Value {
         "MetricSource" => METRIC_SOURCE,
         "Pod" => POD,
         "PodMetrics" | "MetricValue" | "ExternalMetricValue" => SAMPLE,
-        // The error of a trigger can quote its connection string.
-        "Event" if object["involvedObject"]["kind"] == "ScaledObject" => Fields(&[
-            ("type reason", Plain),
-            ("metadata", METADATA),
-            ("involvedObject", REFERENCE),
-        ]),
+
         "Event" => EVENT,
         "APIService" => API_SERVICE,
         "ResourceQuota" => QUOTA,
@@ -341,12 +341,28 @@ pub(super) fn allowed(object: &Value, listed: &str) -> Value {
         kept.extend(Plain.of(&object[field]).map(|it| (field.to_owned(), it)));
     }
 
+    if kind == "Event" && !has_harmless_message(object) {
+        kept.remove("message");
+    }
+
     if let Some((_, kind)) = of_items {
         let items = object["items"].as_array().into_iter().flatten();
         let items = items.map(|item| allowed(item, kind));
         kept.insert("items".to_owned(), items.collect());
     }
     kept.into()
+}
+
+/// The error of a trigger can quote its connection string, and other warnings name images and addresses.
+fn has_harmless_message(event: &Value) -> bool {
+    let reasons = [
+        "FailedCreate",
+        "ScalingReplicaSet",
+        "KEDAScaleTargetActivated",
+        "KEDAScaleTargetDeactivated",
+    ];
+    event["involvedObject"]["kind"] == "HorizontalPodAutoscaler"
+        || reasons.iter().any(|reason| event["reason"] == *reason)
 }
 
 impl Keep {

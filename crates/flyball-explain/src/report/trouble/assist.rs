@@ -2,27 +2,43 @@
 
 use flyball_bridge::assist::{ASSISTED, FAILED, LIMITED};
 
-use super::subject::{Subject, rounded, text};
-use crate::notes::assist::Assisted;
-use crate::notes::keda;
+use super::subject::{Subject, text};
+use super::{Finding, scale_down};
+use crate::change::Next;
+use crate::evidence::assist::Assisted;
 use crate::statement::Statement;
+use crate::words::rounded;
 use crate::words::span;
 
-pub(super) fn note(subject: &Subject<'_>) -> Option<Statement> {
-    let owner = keda::owner(subject.hpa).and_then(|name| subject.object("ScaledObject", name));
-    let assisted = Assisted::of(subject.hpa, owner, &subject.case.situation.controller)?;
-    if let Some(limit) = assisted.limit {
-        return Some(Statement::new(
-            "assist-limited",
-            format!("{limit}; {}", limit.advice()),
-        ));
-    }
+fn assisted(subject: &Subject<'_>) -> Option<Assisted> {
+    let owner = Some(subject.scaled_object()).filter(|object| object.is_object());
+    Assisted::of(subject.hpa, owner, &subject.case.situation.controller)
+}
 
+/// The short period gains nothing or little.
+pub(super) fn limit(subject: &Subject<'_>) -> Option<Finding> {
+    let limit = assisted(subject)?.limit?;
+    let said = Statement::new("assist-limited", format!("With its sync period, {limit}."));
+    let next = Next::new(
+        "assist-limited",
+        format!("To gain from it, {}.", limit.advice()),
+    );
+    Some(Finding::risk(said, Some(next)))
+}
+
+pub(super) fn note(subject: &Subject<'_>) -> Option<Statement> {
+    let assisted = assisted(subject).filter(|assisted| assisted.limit.is_none())?;
     let period = span(assisted.period);
     let last = subject.event("HorizontalPodAutoscaler", subject.name, |event| {
         [ASSISTED, LIMITED, FAILED].contains(&text(&event["reason"]))
     });
     let Some(last) = last else {
+        if scale_down::current_event(subject).is_some() {
+            return Some(Statement::new(
+                "assisted",
+                format!("Flyball assists with a period of {period}"),
+            ));
+        }
         let text = format!(
             "the built-in controller ignores the sync period of {period}; it takes effect only while `flyball controller {}` runs, and \
              no event shows that",

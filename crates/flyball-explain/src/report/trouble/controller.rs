@@ -4,9 +4,10 @@ use flyball_bridge::internal::Heartbeat;
 use flyball_core::time::{Instant, Span};
 
 use super::Finding;
-use super::subject::{Subject, items, rounded, text};
+use super::subject::{Subject, items, text};
 use crate::change::Next;
 use crate::state::State;
+use crate::words::rounded;
 
 /// A controller is missed after this many sync periods.
 const PERIODS: i64 = 4;

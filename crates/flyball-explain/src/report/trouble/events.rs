@@ -1,4 +1,4 @@
-//! What the events of an autoscaler show, and one sync doesn't: refused writes, flapping, and the time of the last change.
+//! What the events of an autoscaler show, and one sync doesn't: refused writes, and the time of the last change.
 
 use flyball_core::behavior::bounds::Limit;
 use flyball_core::policy::{PolicyKind, SelectPolicy};
@@ -6,8 +6,6 @@ use flyball_core::time::Span;
 
 use super::Finding;
 use super::subject::Subject;
-use super::trial::giving;
-use crate::change::Next;
 use crate::evidence::last_sync::Cause;
 use crate::evidence::status::Status;
 use crate::input::gaps::Gap;
@@ -20,12 +18,8 @@ use crate::state::State;
 use crate::statement::Statement;
 use crate::words::{are, count, span};
 
-/// Advised windows are a multiple of these seconds, and at most what the API server accepts.
-const WINDOW_STEP: i64 = 300;
-const WINDOW_MAX: i64 = 3600;
-
 /// The scaling actions of the last hour, the oldest first.
-pub(super) fn writes<'a>(subject: &Subject<'a>) -> Vec<Write<'a>> {
+pub(crate) fn writes<'a>(subject: &Subject<'a>) -> Vec<Write<'a>> {
     let namespace = &subject.hpa.metadata.namespace;
     let events = subject.case.bundle.events_about(namespace, subject.name);
     Write::all(events, namespace, subject.name, subject.case.situation.now)
@@ -80,46 +74,6 @@ fn tried(write: &Write<'_>) -> String {
         write.times(),
         write.size
     )
-}
-
-pub(super) fn flapping(subject: &Subject<'_>) -> Option<Finding> {
-    let rescales = subject.case.situation.around.rescales;
-    let mut said = rescales.note()?;
-    said.text = format!("{} goes up and down: {}.", subject.name, rescales.clause());
-    Some(Finding::of(
-        State::Flapping,
-        said,
-        Some(longer_window(subject)),
-    ))
-}
-
-/// The step against flapping. Its window is longer than the present one, which has not been enough.
-fn longer_window(subject: &Subject<'_>) -> Next {
-    const FIELD: &str = "spec.behavior.scaleDown.stabilizationWindowSeconds";
-    let situation = subject.case.situation;
-    let settings = &situation.controller.settings;
-    let policy = flyball_bridge::lower::policy(&situation.hpa, settings);
-    let own = policy.behavior.and_then(|behavior| behavior.down.window);
-    let present = own.unwrap_or(settings.downscale_window).whole_seconds();
-    let between = situation.around.rescales.between_peaks().whole_seconds();
-    let steps = between.max(present) / WINDOW_STEP + 1;
-    let seconds = (steps * WINDOW_STEP).min(WINDOW_MAX);
-    if seconds <= present {
-        return Next::new(
-            "flapping",
-            "The scale-down window can't be longer. Raise the minimum, or use a steadier metric.",
-        );
-    }
-
-    let replicas = subject.replicas_with(FIELD, &seconds.into());
-    subject.set(FIELD, seconds.into(), |field| {
-        let text = format!("{field} {seconds} is longer than the average time between two peaks.");
-        let mut next = giving(Next::new("flapping", text), replicas);
-        if replicas.is_some_and(|replicas| replicas < subject.present.from()) {
-            next.text += " The scale-down waits for that window.";
-        }
-        next
-    })
 }
 
 /// When a policy that delays scaling allows the next scaling action. The status has no history, but the last event has its age.

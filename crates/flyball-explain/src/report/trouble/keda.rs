@@ -5,6 +5,7 @@
 mod change;
 mod zero;
 
+use flyball_api::internal::KedaPauses;
 use flyball_core::metric::Aim;
 use flyball_manifest::keda::{Concern, ScaledObject};
 use serde_json::{Value, json};
@@ -13,10 +14,10 @@ use super::Finding;
 use super::subject::{Subject, condition, items, kubectl, quoted, text};
 use super::trial::giving;
 use crate::change::Next;
+use crate::evidence::keda::{is_cron, owner, trigger_index};
 use crate::input::gaps::Gap;
 use crate::input::served::Answer;
 use crate::input::trigger;
-use crate::notes::keda::{owner, trigger_index};
 use crate::state::State;
 use crate::statement::Statement;
 use crate::words::{count, number};
@@ -67,7 +68,7 @@ pub(super) fn failing(subject: &Subject<'_>) -> Option<Finding> {
 }
 
 /// A cluster has only one server of external metrics, so another adapter can displace KEDA's.
-fn other_adapter(subject: &Subject<'_>) -> Option<Finding> {
+pub(super) fn other_adapter(subject: &Subject<'_>) -> Option<Finding> {
     const NAME: &str = "v1beta1.external.metrics.k8s.io";
 
     let service = &subject.object("APIService", NAME)?["spec"]["service"];
@@ -147,6 +148,52 @@ pub(super) fn above_zero(subject: &Subject<'_>) -> Option<Finding> {
         .filter(|_| (is_idle && !has_work || is_lowest) && !is_doubted)
 }
 
+/// A trigger that names the wrong queue reads 0, just as one for an empty queue does.
+pub(super) fn never_active(subject: &Subject<'_>) -> Option<Finding> {
+    const ID: &str = "keda-never-active";
+
+    let scaled = Scaled::of(subject)
+        .filter(|scaled| was_never_active(scaled.object) && !scaled.may_reach_zero())?;
+    let metric = subject.present.metrics.iter().find(|metric| {
+        metric.metric.is_external()
+            && !is_cron(metric.spec)
+            && metric.first.is_some_and(|one| one.usage == 0)
+    })?;
+
+    let text = format!(
+        "No trigger of ScaledObject {} has ever been active.",
+        scaled.name
+    );
+    let advice = format!(
+        "If there is work, check what {} reads: a queue that doesn't exist or a query without a \
+         result can also give 0. This shows the triggers:",
+        metric.name()
+    );
+    let said = Statement::new(ID, text).field(scaled.field("triggers"));
+    Some(Finding::risk(
+        said,
+        Some(scaled.describe(Next::new(ID, advice))),
+    ))
+}
+
+/// Whether a whole ScaledObject from a cluster has no `lastActiveTime`.
+pub(crate) fn was_never_active(object: &Value) -> bool {
+    object["metadata"]["uid"].is_string()
+        && Scaled::alone(object).has_settings()
+        && condition(object, "Active")["status"] == "False"
+        && object["status"]["lastActiveTime"].is_null()
+}
+
+/// The HPA of a manifest has a minimum of at least 1, whatever the ScaledObject has.
+pub(super) fn manifest_reaches_zero(subject: &Subject<'_>) -> Option<Finding> {
+    let scaled = Scaled::of(subject)
+        .filter(|scaled| subject.status.is_manifest() && scaled.may_reach_zero())?;
+    let text = "KEDA itself scales it to zero while no trigger is active.";
+    scaled
+        .has_waking_trigger()
+        .then(|| Finding::note(Statement::new("keda-activity", text)))
+}
+
 /// The query of a trigger is an average, and the HPA divides it by the replicas once more.
 pub(super) fn divided_average(subject: &Subject<'_>) -> Option<Finding> {
     const ID: &str = "average-divided-by-pods";
@@ -185,7 +232,7 @@ pub(super) fn divided_average(subject: &Subject<'_>) -> Option<Finding> {
             ),
             Some(replicas),
         );
-        Some(Finding::doubt(
+        Some(Finding::risk(
             said,
             Some(scaled.set_in_trigger(next, index, &[("metricType", "Value")])),
         ))
@@ -203,7 +250,7 @@ pub(super) fn division(subject: &Subject<'_>) -> Option<Finding> {
         && subject.status.figures().any(|figure| figure.value > 0);
 
     let text = "the HPA shows the value of a trigger divided by the replicas; a query that is an average already needs metricType: Value";
-    (is_divided && is_visible && !subject.lacks(Gap::Sources))
+    (is_divided && is_visible && divided_average(subject).is_none() && !subject.lacks(Gap::Sources))
         .then(|| Finding::note(Statement::new("divided-by-pods", text)))
 }
 
@@ -225,7 +272,7 @@ pub(crate) fn unprocessed(object: &Value) -> Finding {
     let advice = "If that lasts, check that KEDA's operator runs and watches this namespace. This shows what it did:";
 
     let next = scaled.describe(Next::new("keda-no-autoscaler", advice));
-    Finding::doubt(Statement::new(next.id, text), Some(next))
+    Finding::risk(Statement::new(next.id, text), Some(next))
 }
 
 /// What a ScaledObject shows if the input lacks its HPA. `None` for a manifest of which KEDA would make one.
@@ -279,12 +326,8 @@ impl<'a> Scaled<'a> {
         kubectl(next, self.namespace, &["describe", &self.title()])
     }
 
-    /// KEDA takes every value for true that Go doesn't read as false.
-    fn is_set(&self, annotation: &str) -> bool {
-        self.annotations[annotation].as_str().is_some_and(|value| {
-            annotation == PAUSED_REPLICAS
-                || !["0", "f", "F", "false", "False", "FALSE"].contains(&value)
-        })
+    fn pauses(&self) -> KedaPauses {
+        KedaPauses::read(|name| self.annotations[name].as_str())
     }
 
     fn resume(&self, annotations: &[&str]) -> Next {
@@ -297,13 +340,27 @@ impl<'a> Scaled<'a> {
     }
 
     fn paused(&self) -> Option<Finding> {
-        let mut set = vec![PAUSED_REPLICAS, PAUSED];
-        set.retain(|annotation| self.is_set(annotation));
+        let pauses = self.pauses();
+        let set = [
+            pauses.replicas.as_ref().map(|_| PAUSED_REPLICAS),
+            pauses.all.then_some(PAUSED),
+        ];
+        let set: Vec<_> = set.into_iter().flatten().collect();
         if set.is_empty() {
             return self.paused_by_condition();
         }
 
-        let size = self.annotations[PAUSED_REPLICAS].as_str();
+        let size = match pauses.replicas.transpose() {
+            Ok(size) => size,
+            Err(invalid) => {
+                let text = format!(
+                    "{} has an invalid pause: {PAUSED_REPLICAS} of ScaledObject {} is \
+                     {invalid:?}, which is no replica count.",
+                    self.subject, self.name
+                );
+                return Some(Finding::new(State::Failing, text, self.resume(&set)));
+            }
+        };
         let text = format!(
             "{} is paused{}: ScaledObject {} has the annotation {}.",
             self.subject,
@@ -340,7 +397,9 @@ impl<'a> Scaled<'a> {
     }
 
     fn one_way(&self, pauses: &[(&str, &str)]) -> Option<Finding> {
-        let (annotation, verb) = pauses.iter().find(|(one, _)| self.is_set(one))?;
+        let set = self.pauses();
+        let mut pauses = pauses.iter().zip([set.scale_out, set.scale_in]);
+        let ((annotation, verb), _) = pauses.find(|(_, is_set)| *is_set)?;
         let Self { subject, name, .. } = self;
         let text = format!(
             "{subject} may not {verb}: ScaledObject {name} has the annotation {annotation}."

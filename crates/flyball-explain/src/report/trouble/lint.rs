@@ -8,23 +8,7 @@ use crate::statement::Statement;
 
 /// **Bound:** the findings that a report lists.
 const FINDINGS_MAX: usize = 5;
-/// Rules, and the statements of an explanation that say the same.
-const SAME: [(&str, &str); 7] = [
-    ("request-missing", "missing-request"),
-    ("value-target-for-total", "prefer-average-value"),
-    ("two-hpas-one-target", "ambiguous-selector"),
-    ("target-api-group", "target-unreadable"),
-    ("target-not-found", "target-unreadable"),
-    ("target-kind-case", "target-unreadable"),
-    ("vpa-on-same-resource", "vpa-changes-requests"),
-];
-
-/// Rules whose finding is the cause of a failure, and the id of that failure.
-const CAUSES: [(&str, &str); 3] = [
-    ("target-not-scalable", "target-unreadable"),
-    ("target-api-group", "target-unreadable"),
-    ("utilization-needs-resource", "metric-failed"),
-];
+const TARGET: &str = "spec.scaleTargetRef";
 
 /// What a lint rule has found in an autoscaler or around it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -50,7 +34,7 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
         .rsplit('/')
         .next()
         .unwrap_or_default();
-    let cause = cause(name, &explanation.answer, &all);
+    let cause = cause(name, report, &all);
 
     let statements = explanation
         .statements()
@@ -63,10 +47,7 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
     // A status that shows a working autoscaler outweighs a rule, which can't see everything in the cluster.
     let is_failing = cause.is_some() || explanation.state == State::Failing;
     let may_fail = is_failing || report.is_manifest || explanation.state == State::Unknown;
-    all.retain(|one| {
-        let is_said = |id: &&&str| **id == one.rule || SAME.contains(&(one.rule, id));
-        (may_fail || !one.is_error) && !said.iter().any(is_said)
-    });
+    all.retain(|one| (may_fail || !one.is_error) && !said.contains(&&one.rule));
     all.sort_by_key(|one| !one.is_error);
 
     // With pods and metrics, the next sync is the answer.
@@ -82,20 +63,34 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
         findings.push(if needs_answer && findings.is_empty() {
             let text = format!("{name} has no status, but lint finds a problem {what}.");
             (Place::First, finding(text))
+        } else if is_failing && (one.is_error || one.field.starts_with(TARGET)) {
+            // The answer has the failure, which this most likely repeats.
+            (Place::Remark, finding(format!("lint {what}")))
         } else {
-            (Place::Warning, finding(format!("lint {what}")))
+            (Place::Lint, finding(format!("lint {what}")))
         });
     }
     findings
 }
 
-/// The finding that explains the failure in the answer.
-fn cause(name: &str, answer: &Statement, all: &[LintFinding]) -> Option<Finding> {
-    let (cause, failure) = all.iter().find_map(|one| {
-        let (_, failure) = CAUSES
-            .iter()
-            .find(|(rule, failure)| *rule == one.rule && answer.ids.contains(failure))?;
-        Some((one, *failure))
+/// The error in the part of the spec that fails, if the answer has only the failure.
+fn cause(name: &str, report: &Report, all: &[LintFinding]) -> Option<Finding> {
+    let answer = &report.explanation.answer;
+    let is_invalid = report
+        .next
+        .iter()
+        .any(|next| ["metric-invalid", "metric-error"].contains(&next.id));
+    let (failure, part) = if answer.ids.contains(&"target-unreadable") {
+        ("target-unreadable", TARGET)
+    } else if answer.ids.contains(&"metric-failed") && is_invalid {
+        ("metric-failed", "spec.metrics")
+    } else {
+        return None;
+    };
+
+    // The diagnosis has looked for a misspelled name itself, and has tried the correction.
+    let cause = all.iter().find(|one| {
+        one.is_error && one.field.starts_with(part) && one.field.rsplit('.').next() != Some("name")
     })?;
 
     // An answer that points to the same field has found the cause itself.

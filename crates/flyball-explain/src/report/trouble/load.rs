@@ -6,13 +6,13 @@ use flyball_core::policy::SelectPolicy;
 use flyball_core::step::Hold;
 use serde_json::{Value, json};
 
-use super::Finding;
 use super::subject::Subject;
 use super::trial::giving;
+use super::{Finding, keda, scale_down, writers};
 use crate::change::Next;
+use crate::evidence::keda::is_cron;
 use crate::evidence::status::End;
 use crate::input::situation::leaves_scale_down;
-use crate::notes::keda::is_cron;
 use crate::report::group::{DELAYED, is_delayed};
 use crate::state::State;
 use crate::statement::Statement;
@@ -36,6 +36,11 @@ pub(super) fn disabled(subject: &Subject<'_>) -> Option<Finding> {
         return None;
     }
 
+    // KEDA or Flagger has set the field, so a user can't change it here.
+    if keda::paused_one_way(subject).is_some() || scale_down::flagger_primary(subject).is_some() {
+        return None;
+    }
+
     let field = field(is_up, "selectPolicy");
     let next = tried(
         subject,
@@ -47,7 +52,7 @@ pub(super) fn disabled(subject: &Subject<'_>) -> Option<Finding> {
     Some(if is_up {
         Finding::of(State::Off, said("It never scales up."), next)
     } else {
-        Finding::doubt(
+        Finding::risk(
             said(
                 "That may be intended. Flyball scales down in its place only with the annotation manage-scale-down.",
             ),
@@ -77,7 +82,7 @@ pub(super) fn wide_tolerance(subject: &Subject<'_>) -> Option<Finding> {
         ID,
         "The tolerance hides a load that is far from the target.",
     );
-    Some(Finding::doubt(said.field(field), Some(next)))
+    Some(Finding::risk(said.field(field), Some(next)))
 }
 
 /// The load is far above the target, and only the pods could show whether more of them are on their way.
@@ -91,6 +96,7 @@ pub(super) fn unexplained(subject: &Subject<'_>) -> Option<Finding> {
         state: State::Unknown,
         said: None,
         next: None,
+        is_remark: false,
     })
 }
 
@@ -133,7 +139,7 @@ pub(super) fn missed_schedule(subject: &Subject<'_>) -> Option<Finding> {
         "The tolerance also applies to the cron trigger, so the workload doesn't get to {}.",
         count(wanted, "replica")
     );
-    Some(Finding::doubt(Statement::new(ID, text), Some(next)))
+    Some(Finding::risk(Statement::new(ID, text), Some(next)))
 }
 
 /// The load needs more replicas, and a window or a policy makes it wait.
@@ -150,7 +156,7 @@ pub(super) fn delayed(subject: &Subject<'_>) -> Option<Finding> {
     let is_over = subject
         .replicas_needed()
         .is_some_and(|needed| needed <= subject.present.from());
-    if is_over || disabled(subject).is_some() {
+    if is_over || disabled(subject).is_some() || writers::overriding(subject).is_some() {
         return None;
     }
 

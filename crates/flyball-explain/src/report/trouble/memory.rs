@@ -7,11 +7,10 @@ use super::subject::Subject;
 use super::trial::{giving, pointer};
 use super::{Finding, keda};
 use crate::change::Next;
-use crate::notes::doubts::meant_in_mebibytes;
-use crate::notes::memory_metric::keeping_pods;
+use crate::evidence::doubts::meant_in_mebibytes;
+use crate::evidence::memory_metric::keeping_pods;
 use crate::statement::Statement;
 use crate::view::{MetricView, View};
-use crate::words::Unit;
 
 pub(super) const ID: &str = "memory-floor-above-target";
 
@@ -48,7 +47,7 @@ pub(super) fn keeps_pods(subject: &Subject<'_>) -> Option<Finding> {
     } else {
         use_cpu(subject, &field)
     };
-    Some(Finding::doubt(said.field(field), Some(next)))
+    Some(Finding::risk(said.field(field), Some(next)))
 }
 
 /// Such a target has its own finding.
@@ -58,11 +57,7 @@ fn lacks_unit(metric: &MetricView<'_>) -> bool {
 
 /// False if the CPU usage is not known.
 fn are_idle(view: &View<'_>) -> bool {
-    let cpu = view
-        .metrics
-        .iter()
-        .find(|metric| metric.unit() == Unit::Cpu && metric.is_utilization());
-    if let Some(measure) = cpu.and_then(|cpu| cpu.first) {
+    if let Some(measure) = view.cpu_utilization().and_then(|cpu| cpu.first) {
         return measure.value < IDLE_PERCENT;
     }
 

@@ -2,6 +2,7 @@
 
 use flyball_api::Quantity;
 use flyball_api::autoscaling::v2::MetricSpec;
+use flyball_api::pod::Pod;
 use flyball_core::failure::Failure;
 use flyball_core::metric::Aim;
 use flyball_core::request::RequestProblem;
@@ -10,13 +11,14 @@ use serde_json::{Value, json};
 use super::server::{self, group};
 use super::subject::{Subject, text};
 use super::trial::giving;
-use super::{Finding, sources};
+use super::{Finding, controller, keda, pasted, pods, refused, sources};
 use crate::change::Next;
+use crate::evidence::keda::owner;
+use crate::evidence::usage;
 use crate::input::gaps::Gap;
 use crate::input::question::Question;
 use crate::input::served::{Answer, identifier};
-use crate::notes;
-use crate::notes::keda::owner;
+use crate::sentences::answer::is_fetch;
 use crate::sentences::failure::unread::{Cause, Unread, api};
 use crate::sentences::failure::{self, Lacking};
 use crate::state::State;
@@ -26,6 +28,7 @@ use crate::words::{Unit, amount, quantity};
 
 /// The id of a step for a metric of which only the failure is known.
 const UNKNOWN: &str = "metric-failed";
+const NO_SAMPLES: &str = "no-samples-yet";
 /// Advised requests are a multiple of these: 50m of cpu, 32Mi of memory.
 const CPU_STEP: i64 = 50;
 const MEMORY_STEP: i64 = 32 * 1_048_576_000;
@@ -42,20 +45,78 @@ pub(super) fn problems(subject: &Subject<'_>) -> Vec<Finding> {
     }
     found.dedup_by(|(_, one), (_, other)| one == other);
 
+    // Pods that don't run have no values, and an adapter lacks the metrics of KEDA or of a source that it can't reach.
+    found.retain(|(_, next)| match next.id {
+        NO_SAMPLES => !are_pods_missing(subject),
+        "metric-not-found" | "metric-error" | "no-series-is-not-zero" => {
+            keda::other_adapter(subject).is_none() && !pasted::has_network_error(subject)
+        }
+        _ => true,
+    });
+
+    let has_working_metric = view.metrics.len() > 1
+        && (view.metrics.iter().any(|one| one.first.is_some())
+            || !view.knows_pods() && subject.status.figures().next().is_some());
+    let effect = if has_working_metric {
+        "can't scale down"
+    } else {
+        "can't scale"
+    };
     let problems = found.into_iter().map(|(mut said, next)| {
-        let effect = if subject.hpa.spec.metrics.len() > 1 {
-            "can't scale down"
-        } else {
-            "can't scale"
-        };
         said.text = format!("{} {effect}: {}.", subject.name, said.text);
         let said = said.also(
             view.recommended > view.verdict.from,
             "partial-failure-blocks-scale-down",
         );
-        Finding::of(State::Failing, said, Some(next))
+        let is_early = next.id == NO_SAMPLES && are_all_pods_new(view);
+        let state = if is_early {
+            State::Unknown
+        } else {
+            State::Failing
+        };
+        Finding::of(state, said, Some(next))
     });
     problems.collect()
+}
+
+fn are_pods_missing(subject: &Subject<'_>) -> bool {
+    [controller::absent, refused::problem, pods::problem]
+        .iter()
+        .any(|rule| rule(subject).is_some())
+}
+
+fn are_all_pods_new(view: &View<'_>) -> bool {
+    let pods = &view.situation.pods;
+    let is_new = |pod: &Pod| {
+        usage::age(view, pod).map_or(pod.status.phase == "Pending", |age| age < usage::AGE_MAX)
+    };
+    !pods.is_empty() && pods.iter().all(is_new)
+}
+
+/// Whether the metrics only fail because the pods are too new to have values.
+pub(super) fn await_first_values(subject: &Subject<'_>) -> bool {
+    are_all_pods_new(subject.present)
+        && problems(subject).iter().map(|one| one.state).min() == Some(State::Unknown)
+}
+
+fn adapter(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
+    let kind = &metric.spec.r#type;
+    let adapters = match api(kind) {
+        "custom" => "prometheus-adapter",
+        "external" => "prometheus-adapter or KEDA",
+        _ => return None,
+    };
+    metric.failure.filter(|failure| is_fetch(failure))?;
+    if matches!(metric.answer, Answer::Unknown) || !view.served_names(kind).is_empty() {
+        return None;
+    }
+
+    let group = group(api(kind));
+    let text = format!(
+        "metrics of type {kind} need an adapter that serves {group}, such as {adapters}; \
+         metrics-server doesn't"
+    );
+    Some(Statement::new("needs-adapter", text).field(format!("APIService {group}")))
 }
 
 /// A note for a metric that fails, if nothing shows why.
@@ -64,7 +125,7 @@ pub(super) fn needs_adapter(subject: &Subject<'_>) -> Option<Finding> {
     let note = view
         .metrics
         .iter()
-        .find_map(|metric| notes::adapter(view, metric))?;
+        .find_map(|metric| adapter(view, metric))?;
     let is_open = problems(subject)
         .iter()
         .any(|one| one.id() == Some(UNKNOWN));
@@ -153,6 +214,10 @@ fn reported(subject: &Subject<'_>) -> Option<(Statement, Next)> {
             return Some(explained(subject, &unread));
         }
 
+        if let Some(next) = server::unavailable(&failed.message) {
+            return Some((failure::reported(subject.hpa, failed), next));
+        }
+
         let said = failure::reported(subject.hpa, failed);
         let next = match Lacking::reported(&failed.message) {
             Some(Lacking {
@@ -166,7 +231,7 @@ fn reported(subject: &Subject<'_>) -> Option<(Statement, Next)> {
                 let next = Next::new("missing-request", advice);
                 subject.kubectl(next, &["top", "pods", "--containers"])
             }
-            None if said.ids.contains(&"no-samples-yet") => wait(subject),
+            None if said.ids.contains(&NO_SAMPLES) => wait(subject),
             None if said.ids.contains(&failure::NOT_IN_SAMPLE) => container_not_in_sample(subject),
             None => {
                 let kind = failed
@@ -262,6 +327,13 @@ fn explained(subject: &Subject<'_>, unread: &Unread) -> (Statement, Next) {
             asked(subject, next(&advice), unread)
         }
         (Cause::Denied, _) => permit(subject, next, unread),
+        (Cause::Other, Some(_))
+            if !unread.is_from_keda() && subject.objects("APIService").next().is_none() =>
+        {
+            let advice = "The error doesn't have the form of KEDA's, so another adapter may have \
+                          answered: only one can serve external metrics.";
+            server::sender(next(advice), api)
+        }
         (_, Some(owner)) => {
             let next = next("The events of the ScaledObject name the error of the trigger:");
             subject.kubectl(next, &["describe", &format!("scaledobject/{owner}")])
@@ -344,7 +416,7 @@ fn asked(subject: &Subject<'_>, mut next: Next, unread: &Unread) -> Next {
 
 fn wait(subject: &Subject<'_>) -> Next {
     let advice = "A pod has values about a minute after it is ready. If the pods are older, look at the log of the metrics server. This shows their age:";
-    subject.kubectl(Next::new("no-samples-yet", advice), &["get", "pods"])
+    subject.kubectl(Next::new(NO_SAMPLES, advice), &["get", "pods"])
 }
 
 fn container_not_in_sample(subject: &Subject<'_>) -> Next {

@@ -1,7 +1,9 @@
 //! Metrics that can be read, but don't show the load of the target.
 
+use std::collections::BTreeSet;
+
 use flyball_api::Quantity;
-use flyball_api::pod::Pod;
+use flyball_api::pod::{Pod, PodContainer};
 use flyball_api::vertical::conflicts;
 use flyball_core::groups::Class;
 use flyball_core::metric::Aim;
@@ -11,15 +13,15 @@ use serde_json::json;
 use super::subject::Subject;
 use super::{Finding, server};
 use crate::change::Next;
-use crate::notes::{self, doubts, owner};
+use crate::evidence::{doubts, owner, usage};
 use crate::sentences::failure::unread::api;
 use crate::state::State;
 use crate::statement::Statement;
 use crate::view::MetricView;
-use crate::words::{Unit, count, quantity};
+use crate::words::{Unit, are, count, list, quantity, span};
 
-/// A pod that uses this fraction of its CPU limit is throttled.
-const THROTTLED: f64 = 0.95;
+/// A target of this many times the request of a pod was meant in another unit.
+const ABSURD: i64 = 50;
 /// The advised target, as a fraction of what throttled pods use.
 const BELOW_LIMIT: f64 = 0.7;
 
@@ -27,29 +29,41 @@ const BELOW_LIMIT: f64 = 0.7;
 pub(super) fn foreign_pods(subject: &Subject<'_>) -> Option<Finding> {
     const ID: &str = "foreign-pods-counted";
 
-    let view = subject.present;
-    let said = notes::whose(view)
-        .into_iter()
-        .find(|note| note.ids == [ID])?;
-    let has_own = view
-        .situation
-        .pods
-        .iter()
-        .any(|pod| owner::is_own(view, pod));
-    let alone = subject.replicas_after(|changed| {
-        let rules = &mut changed.controller.settings.options.safer;
-        *rules = rules.with(SaferRule::CountOwnedPodsOnly);
-    })?;
-
-    // A safer rule of the autoscaler can have left them out already.
-    let is_counted = subject
-        .sync
-        .explanation
-        .statements()
-        .any(|one| one.ids.contains(&ID));
-    if !has_own || !is_counted || subject.replicas_needed() == Some(alone) {
+    // Only this decision has the autoscaler's own safer rules.
+    let view = subject.case.view?;
+    let rules = view.inputs.policy.settings.options.safer;
+    let (own, foreign) = owner::own_and_foreign(view);
+    let has_measured =
+        view.recommended.is_some() || view.metrics.iter().any(|one| one.failure.is_some());
+    if foreign.is_empty() || !has_measured || rules.has(SaferRule::CountOwnedPodsOnly) {
         return None;
     }
+
+    let owners: BTreeSet<_> = foreign
+        .iter()
+        .map(|pod| owner::name(view.situation, pod))
+        .collect();
+    let target = &subject.hpa.spec.scale_target_ref;
+    let target = format!("{}/{}", target.kind, target.name);
+    let text = format!(
+        "{} of the {} that count don't belong to {target} but to {}, because its selector \
+         matches them too; {} its own",
+        foreign.len(),
+        count((own.len() + foreign.len()) as i64, "pod"),
+        list(&Vec::from_iter(owners)),
+        are(own.len() as i64)
+    );
+    let said = Statement::new(ID, text)
+        .pods(&usage::names(&foreign))
+        .field(format!("{target} spec.selector"));
+
+    let alone = subject.replicas_after(|changed| {
+        changed.controller.settings.options.safer = rules.with(SaferRule::CountOwnedPodsOnly);
+    });
+    let Some(alone) = alone.filter(|_| !own.is_empty() && alone != subject.replicas_needed())
+    else {
+        return Some(Finding::remark(said));
+    };
 
     let advice = format!(
         "Give the other pods labels that the selector doesn't match. Its own pods need {}. This shows the labels:",
@@ -65,15 +79,9 @@ pub(super) fn cpu_limit(subject: &Subject<'_>) -> Option<Finding> {
     const ID: &str = "cpu-at-limit";
 
     let view = subject.present;
-    let metric = view
-        .metrics
-        .iter()
-        .find(|metric| metric.unit() == Unit::Cpu && metric.is_utilization())?;
+    let metric = view.cpu_utilization()?;
     let pods = view.pods_of(metric, Class::Counted);
-    let are_throttled = !pods.is_empty()
-        && pods
-            .iter()
-            .all(|pod| share_of_limit(metric, pod) >= Some(THROTTLED));
+    let are_throttled = !pods.is_empty() && pods.iter().all(|pod| usage::is_throttled(metric, pod));
     if !are_throttled || metric.refill.is_some() || view.recommended? > view.from() {
         return None;
     }
@@ -93,35 +101,12 @@ pub(super) fn cpu_limit(subject: &Subject<'_>) -> Option<Finding> {
     Some(Finding::of(State::Failing, said.field(field), Some(next)))
 }
 
-/// `None` if a measured container has no CPU limit.
-fn share_of_limit(metric: &MetricView<'_>, pod: &Pod) -> Option<f64> {
-    let sidecars = pod
-        .spec
-        .init_containers
-        .iter()
-        .filter(|one| one.restart_policy.as_deref() == Some("Always"));
-    let containers = pod.spec.containers.iter().chain(sidecars);
-    let measured = containers.filter(|one| {
-        metric
-            .metric
-            .container()
-            .is_none_or(|name| one.name == **name)
-    });
-    let limits = measured.map(|one| Some(one.resources.limits.get("cpu")?.milli_value() as f64));
-
-    let limit = limits.sum::<Option<f64>>().filter(|limit| *limit > 0.0)?;
-    Some(metric.samples()?.get(pod.metadata.name.as_str())?.value as f64 / limit)
-}
-
 /// A VerticalPodAutoscaler changes the request that a utilization is divided by.
 pub(super) fn vertical(subject: &Subject<'_>) -> Option<Finding> {
     const ID: &str = "vpa-on-same-resource";
 
     let around = &subject.case.situation.around;
-    let name = around
-        .verticals
-        .first()
-        .filter(|_| !subject.status.is_manifest())?;
+    let name = around.verticals.first()?;
     let containers = &around.template.as_ref()?.containers;
     let names: Vec<_> = containers.iter().map(|one| one.name.as_str()).collect();
     let object = subject.object("VerticalPodAutoscaler", name)?;
@@ -133,43 +118,63 @@ pub(super) fn vertical(subject: &Subject<'_>) -> Option<Finding> {
     let Aim::Utilization(percent) = metric.metric.aim() else {
         return None;
     };
-    let measured = containers.iter().filter(|one| {
-        metric
-            .metric
-            .container()
-            .is_none_or(|name| one.name == **name)
-    });
-    let requests = measured.filter_map(|one| one.resources.requests.get(resource));
-    let request = requests
-        .map(Quantity::milli_value)
-        .fold(0, i64::saturating_add);
+    // Injected containers are not in the template, and must not look like a changed request.
+    let is_measured = |name: &str| {
+        names.contains(&name) && metric.metric.container().is_none_or(|only| name == &**only)
+    };
+    let sum = |all: &[PodContainer]| {
+        all.iter()
+            .filter(|one| is_measured(&one.name))
+            .filter_map(|one| one.resources.requests.get(resource))
+            .map(Quantity::milli_value)
+            .fold(0, i64::saturating_add)
+    };
+    let request = sum(containers);
 
     let field = metric.target_path();
     let equal = request.saturating_mul(percent.into()) / 100;
-    let next = (equal > 0).then(|| {
-        let value = match metric.unit() {
-            Unit::Memory => format!("{}Mi", (equal - 1) / doubts::MEBIBYTE + 1),
-            unit => quantity(equal, unit),
-        };
-        let advice = format!(
-            "Use an AverageValue target of {value}, which equals {percent}% of the request in \
-             the pod template."
-        );
-        subject.replace(
-            Next::new(ID, advice),
-            &field,
-            &json!({"type": "AverageValue", "averageValue": value}),
+    let value = match metric.unit() {
+        Unit::Memory => format!("{}Mi", (equal - 1) / doubts::MEBIBYTE + 1),
+        unit => quantity(equal, unit),
+    };
+    let target = json!({"type": "AverageValue", "averageValue": value});
+    let advice = format!(
+        "Use an AverageValue target of {value}, which equals {percent}% of the request in the \
+         pod template."
+    );
+    let next = (equal > 0).then(|| subject.replace(Next::new(ID, advice), &field, &target));
+
+    let pod = subject.case.situation.pods.first();
+    if pod.is_none() && subject.status.is_manifest() {
+        return None;
+    }
+    let actual = pod
+        .map(|pod| sum(&pod.spec.containers))
+        .filter(|actual| *actual != request);
+
+    let show = |milli| quantity(milli, metric.unit());
+    let numbers = actual.map(|actual| {
+        format!(
+            ": {} in the template, {} in the pods",
+            show(request),
+            show(actual)
         )
     });
-
+    let result = actual
+        .and_then(|_| subject.replicas_with(&field, &target))
+        .map(|replicas| format!("; averageValue {value} gives {replicas}"));
     let text = format!(
-        "VerticalPodAutoscaler {name} changes the {resource} request that the target is a percentage of."
+        "VerticalPodAutoscaler {name} changes the {resource} request that the target is a \
+         percentage of{}{}.",
+        numbers.unwrap_or_default(),
+        result.unwrap_or_default()
     );
-    Some(Finding::of(
-        State::Overridden,
-        Statement::new(ID, text).field(field),
-        next,
-    ))
+
+    let said = Statement::of(&[ID, "vpa-changes-requests", "use-average-value"], text).field(field);
+    Some(match actual {
+        Some(_) => Finding::of(State::Overridden, said, next),
+        None => Finding::risk(said, next),
+    })
 }
 
 /// A target in bytes or cores that was meant in Mi or millicores.
@@ -195,23 +200,45 @@ pub(super) fn wrong_unit(subject: &Subject<'_>) -> Option<Finding> {
             };
 
             match metric.unit() {
-                Unit::Memory => Some(Finding::step(correct(doubts::meant_in_mebibytes(target)?))),
-                Unit::Cpu => {
-                    let said = notes::unit(metric, view.situation.pods.first()?)?;
-                    let next = correct(quantity(target / 1000, Unit::Cpu));
-                    Some(Finding::doubt(
-                        said.reworded(|text| format!("Note that {text}")),
-                        Some(next),
-                    ))
+                Unit::Memory if target < doubts::MEBIBYTE => {
+                    Some(Finding::step(correct(doubts::meant_in_mebibytes(target)?)))
+                }
+                unit @ (Unit::Cpu | Unit::Memory) => {
+                    let said = absurd_target(metric, target, view.situation.pods.first()?)?;
+                    let next = (unit == Unit::Cpu).then(|| correct(quantity(target / 1000, unit)));
+                    Some(Finding::risk(said, next))
                 }
                 Unit::Plain => None,
             }
         })
 }
 
+fn absurd_target(metric: &MetricView<'_>, target: i64, pod: &Pod) -> Option<Statement> {
+    let request = usage::request(pod, metric.metric_name(), None)
+        .filter(|request| (1..=target / ABSURD).contains(request))?;
+
+    let unit = metric.unit();
+    let [written, request, meant] =
+        [target, request, target / 1000].map(|milli| quantity(milli, unit));
+    let what = if unit == Unit::Cpu { "cores" } else { "bytes" };
+    let text = format!(
+        "The target {written} means {written} {what} per pod, but a pod requests {request}; was \
+         {meant} meant?"
+    );
+    let field = format!("{}.averageValue", metric.target_path());
+    Some(Statement::new("quantity-unit-suspicious", text).field(field))
+}
+
 pub(super) fn old_value(subject: &Subject<'_>) -> Option<Finding> {
     subject.present.metrics.iter().find_map(|metric| {
-        let said = notes::old(subject.present, metric)?.reworded(|text| format!("But {text}."));
+        let age =
+            Some(subject.present.age(metric.oldest()?)).filter(|age| *age > usage::AGE_MAX)?;
+        let text = format!(
+            "The value of {} is {} old, and the controller uses it as if it were new.",
+            metric.name(),
+            span(age)
+        );
+        let said = Statement::new("stale-sample", text);
         let next = Next::new("stale-sample", "Find out why there is no newer value.");
         let next = Some(server::sender(next, api(&metric.spec.r#type)));
 
@@ -219,44 +246,7 @@ pub(super) fn old_value(subject: &Subject<'_>) -> Option<Finding> {
         Some(if subject.case.bundle.is_collected() {
             Finding::of(State::Failing, said, next)
         } else {
-            Finding::doubt(said, next)
+            Finding::risk(said, next)
         })
     })
-}
-
-/// The first container alone needs half as many pods again as the average of all containers does.
-pub(super) fn idle_sidecar(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "sidecar-hides-load";
-
-    let view = subject.present;
-    let [main, _, ..] = &view.situation.pods.first()?.spec.containers[..] else {
-        return None;
-    };
-    let metric = view.metrics.iter().find(|metric| {
-        metric.unit() == Unit::Cpu && metric.is_utilization() && metric.samples().is_some()
-    })?;
-
-    let field = format!("spec.metrics[{}]", metric.index);
-    let source = json!({"name": "cpu", "container": main.name, "target": metric.spec.resource.as_ref()?.target});
-    let alone = json!({"type": "ContainerResource", "containerResource": source});
-    let now = subject.replicas_needed()?.max(view.from());
-
-    // One more pod can be the result of rounding.
-    if subject.replicas_with(&field, &alone)? - now < (now / 2).max(2) {
-        return None;
-    }
-
-    let name = &main.name;
-    let next = Next::new(
-        ID,
-        format!("Use a metric of type ContainerResource for container {name}."),
-    );
-    let next = subject.replace(next, &field, &alone);
-    let text = format!(
-        "But container {name} is far above the target, and the requests of the other containers hide that."
-    );
-    Some(Finding::doubt(
-        Statement::new(ID, text).field(field),
-        Some(next),
-    ))
 }

@@ -12,8 +12,8 @@ use super::Finding;
 use super::subject::{Subject, items};
 use crate::change::Next;
 use crate::change::safer::SET_RULE;
+use crate::evidence::keda;
 use crate::input::gaps::Gap;
-use crate::notes::keda;
 use crate::report::options::{Chosen, ScaledBy};
 use crate::state::State;
 use crate::statement::Statement;
@@ -93,22 +93,43 @@ pub(super) fn paused(subject: &Subject<'_>) -> Option<Finding> {
     ))
 }
 
-/// The annotations that have no effect, the options that apply, and the commands for safer rules.
+/// The options that only Flyball's controller obeys.
+fn ignored_by_built_in(chosen: &Chosen) -> Vec<options::Problem> {
+    let mut all = chosen.options.clone().beside_built_in().problems;
+    all.split_off(chosen.options.problems.len())
+}
+
+/// The annotations that have no effect.
+pub(super) fn without_effect(subject: &Subject<'_>) -> Vec<Finding> {
+    const ID: &str = "option-invalid";
+
+    let chosen = chosen(subject);
+    let mut problems = chosen.options.problems.clone();
+    if chosen.scaled_by == ScaledBy::BuiltIn {
+        problems.extend(ignored_by_built_in(&chosen));
+    }
+    problems.extend(elsewhere(subject, &chosen));
+
+    let found = problems.iter().map(|problem| {
+        let text = format!(
+            "The option {} may not do what is meant.",
+            short(&problem.annotation)
+        );
+        let next = Next::new(ID, format!("Check {}: {problem}.", problem.annotation));
+        Finding::risk(Statement::new(ID, text), Some(next))
+    });
+    found.collect()
+}
+
+/// The options that apply, and the commands for safer rules.
 pub(super) fn notes(subject: &Subject<'_>) -> Vec<Finding> {
     let chosen = chosen(subject);
     let mut found = Vec::new();
 
-    let mut problems = chosen.options.problems.clone();
-    let ignored = chosen
-        .options
-        .clone()
-        .beside_built_in()
-        .problems
-        .split_off(problems.len());
     match chosen.scaled_by {
-        ScaledBy::BuiltIn => problems.extend(ignored),
+        ScaledBy::BuiltIn => {}
         ScaledBy::Flyball => found.extend(applied(subject).map(Finding::note)),
-        ScaledBy::Unknown => found.extend(ignored.iter().map(|one| {
+        ScaledBy::Unknown => found.extend(ignored_by_built_in(&chosen).iter().map(|one| {
             let text = format!(
                 "the option {} takes effect only if Flyball's controller scales it, and \
                  nothing here shows that",
@@ -116,10 +137,6 @@ pub(super) fn notes(subject: &Subject<'_>) -> Vec<Finding> {
             );
             Finding::note(Statement::new("option-needs-flyball", text))
         })),
-    }
-    for problem in problems.into_iter().chain(elsewhere(subject, &chosen)) {
-        let text = format!("Check {}: {problem}.", problem.annotation);
-        found.push(Finding::step(Next::new("option-invalid", text)));
     }
 
     let text = match chosen.scaled_by {

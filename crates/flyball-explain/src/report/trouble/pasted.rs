@@ -6,11 +6,11 @@ use serde_json::Value;
 use super::Finding;
 use super::subject::Subject;
 use crate::change::Next;
+use crate::evidence::keda;
 use crate::evidence::status::{End, Reading};
 use crate::input::gaps::Gap;
 use crate::input::paste::beside::Beside;
 use crate::input::paste::prompt::Command;
-use crate::notes::keda;
 use crate::state::State;
 
 /// A utilization without a value and without a message, while a manifest shows a container without the request.
@@ -137,8 +137,22 @@ pub(super) fn earlier_keda_error(subject: &Subject<'_>) -> Option<Finding> {
     ))
 }
 
+pub(super) fn has_network_error(subject: &Subject<'_>) -> bool {
+    Beside::of(subject.hpa)
+        .keda_error
+        .is_some_and(|error| !error.names_keda)
+}
+
 fn any_keda_error(subject: &Subject<'_>) -> Option<Finding> {
     let error = Beside::of(subject.hpa).keda_error?;
+    if !error.names_keda {
+        let text = format!("The text has a network error (\"{}\").", error.message);
+        let advice = "Check that address from the pod that has logged the error. A Service in \
+                      another namespace resolves only as NAME.NAMESPACE. This lists the Services:";
+        let next = Next::new("network-error", advice).run(&["kubectl", "get", "services", "-A"]);
+        return Some(Finding::new(State::Failing, text, next));
+    }
+
     let name = error.name.as_deref().or_else(|| keda::owner(subject.hpa));
     let about = name.map_or_else(String::new, |name| format!(" for ScaledObject {name}"));
     let text = format!("KEDA has reported an error{about} (\"{}\").", error.message);

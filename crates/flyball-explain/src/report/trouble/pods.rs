@@ -9,11 +9,13 @@ use flyball_core::time::Span;
 use serde_json::Value;
 
 use super::Finding;
-use super::subject::{Subject, condition, items, quoted, rounded, text};
+use super::subject::{Subject, condition, items, quoted, text};
 use crate::change::Next;
-use crate::notes::owner;
+use crate::evidence::owner;
+use crate::evidence::usage;
 use crate::state::State;
 use crate::statement::Statement;
+use crate::words::rounded;
 use crate::words::{count, list};
 
 /// A pod may take this long to start.
@@ -48,10 +50,7 @@ struct Stuck<'a> {
 
 pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
     let pods = own(subject);
-    let unready = pods.iter().filter(|pod| {
-        let mut conditions = pod.status.conditions.iter();
-        !conditions.any(|one| one.kind == "Ready" && one.status == "True")
-    });
+    let unready = pods.iter().filter(|pod| !usage::is_ready(pod));
     // Only the whole object has the reasons.
     let unready = unready.filter_map(|pod| subject.object("Pod", &pod.metadata.name));
     let mut all: Vec<_> = unready.filter_map(|pod| stuck(subject, pod)).collect();

@@ -10,6 +10,7 @@ use serde_json::{Map, Value, json};
 use super::Finding;
 use super::subject::{Subject, condition, merge, quoted, text};
 use crate::change::Next;
+use crate::evidence::usage;
 use crate::state::State;
 use crate::words::{Unit, count, list, quantity};
 
@@ -142,20 +143,13 @@ fn charge(pod: &Pod, key: &str) -> Option<i64> {
     if matches!(key, "pods" | "count/pods") {
         return Some(1000);
     }
-    let init = pod.spec.init_containers.iter();
-    let sidecars = init.filter(|one| one.restart_policy.as_deref() == Some("Always"));
-    let amounts = pod
-        .spec
-        .containers
-        .iter()
-        .chain(sidecars)
-        .filter_map(|one| match key.strip_prefix("limits.") {
-            Some(resource) => one.resources.limits.get(resource),
-            None => one
-                .resources
-                .requests
-                .get(key.trim_start_matches("requests.")),
-        });
+    let amounts = usage::containers(pod).filter_map(|one| match key.strip_prefix("limits.") {
+        Some(resource) => one.resources.limits.get(resource),
+        None => one
+            .resources
+            .requests
+            .get(key.trim_start_matches("requests.")),
+    });
     amounts
         .map(Quantity::milli_value)
         .reduce(i64::saturating_add)

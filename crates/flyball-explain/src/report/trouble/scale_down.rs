@@ -6,18 +6,25 @@ use flyball_bridge::internal::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
 use flyball_core::time::Span;
 use serde_json::Value;
 
-use super::subject::{Subject, items, rounded, text};
+use super::subject::{Subject, items};
 use super::{Finding, options};
 use crate::change::Next;
-use crate::input::paste::event::AGE;
+use crate::evidence::events::Event;
+use crate::evidence::keda;
 use crate::input::situation::{is_of_flyball, leaves_scale_down};
-use crate::notes::keda;
 use crate::state::State;
 use crate::statement::Statement;
+use crate::words::ago;
+use crate::words::rounded;
 
 const UNSERVED: &str = "scale-down-not-managed";
 /// Flyball renews its event three times within this time.
 const SILENCE_MAX: Span = Span::seconds(360);
+/// It renews the event once within this time.
+const RENEWED_WITHIN: Span = Span::seconds(180);
+
+/// The way back to the built-in controller. Before 2.18.2, KEDA ignores a removed field.
+const WAY_BACK: &str = "set selectPolicy: Max and remove the annotation manage-scale-down";
 
 /// What Flyball has decided, that it doesn't serve the autoscaler, or that the input doesn't show it.
 pub(super) fn decision(subject: &Subject<'_>) -> Option<Finding> {
@@ -28,13 +35,19 @@ pub(super) fn decision(subject: &Subject<'_>) -> Option<Finding> {
     let Some(event) = newest_event(subject) else {
         return Some(silent(subject));
     };
-    let message = format!("{}.", text(&event["message"]).trim_end_matches('.'));
-    if event["reason"] == SCALE_DOWN_MANAGED {
-        return Some(Finding::note(Statement::new("scale-down-managed", message)));
+    let message = format!(
+        "{} (reported {}).",
+        event.message.trim_end_matches('.'),
+        ago(event.age)
+    );
+    if event.reason == SCALE_DOWN_MANAGED {
+        return Some(
+            outdated(subject, &event)
+                .unwrap_or_else(|| Finding::note(Statement::new("scale-down-managed", message))),
+        );
     }
 
-    let advice =
-        "Correct that, or remove both the annotation manage-scale-down and selectPolicy: Disabled.";
+    let advice = format!("Correct that, or {WAY_BACK}.");
     Some(Finding::new(
         State::Failing,
         message,
@@ -67,23 +80,39 @@ pub(super) fn flagger_primary(subject: &Subject<'_>) -> Option<Finding> {
     Some(Finding::new(State::Off, text, next))
 }
 
-fn newest_event<'a>(subject: &Subject<'a>) -> Option<&'a Value> {
-    let age = |event: &Value| {
-        let pasted = event[AGE]
-            .as_i64()
-            .map(|seconds| Span(seconds.saturating_mul(1000)));
-        pasted.or_else(|| subject.age(&event["lastTimestamp"]))
-    };
+fn newest_event<'a>(subject: &Subject<'a>) -> Option<Event<'a>> {
+    subject.own_events().into_iter().find(|event| {
+        [SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED].contains(&event.reason)
+            && event.age.is_some_and(|age| age <= SILENCE_MAX)
+    })
+}
 
-    let events = subject
-        .case
-        .bundle
-        .events_about(&subject.hpa.metadata.namespace, subject.name);
-    let own = events.filter(|event| {
-        [SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED].contains(&text(&event["reason"]))
-    });
-    own.filter(|event| age(event).is_some_and(|age| age <= SILENCE_MAX))
-        .min_by_key(|event| age(event))
+/// The event with Flyball's decision, if that can still be true.
+pub(super) fn current_event<'a>(subject: &Subject<'a>) -> Option<Event<'a>> {
+    newest_event(subject).filter(|event| outdated(subject, event).is_none())
+}
+
+/// The event is about another replica count, or Flyball should have renewed it.
+fn outdated(subject: &Subject<'_>, event: &Event<'_>) -> Option<Finding> {
+    let reported = event
+        .replicas_after("keeps")
+        .or_else(|| event.replicas_after("to"));
+    let present = subject.present.verdict.from;
+    let other = reported.filter(|_| present.is_some() && reported != present);
+    if other.is_none() && event.age <= Some(RENEWED_WITHIN) {
+        return None;
+    }
+
+    let then = other.map(|replicas| format!(", at a replica count of {replicas}"));
+    let text = format!(
+        "What Flyball decides about scale-down is not known: it last reported {}{}.",
+        ago(event.age),
+        then.unwrap_or_default()
+    );
+    let advice = "If that lasts, check that Flyball's controller runs. A controller that runs has \
+                  a Lease:";
+    let next = Next::new("scale-down-unknown", advice).run(&["kubectl", "get", "leases", "-A"]);
+    Some(Finding::new(State::Unknown, text, next))
 }
 
 fn silent(subject: &Subject<'_>) -> Finding {
@@ -102,7 +131,8 @@ fn silent(subject: &Subject<'_>) -> Finding {
             "Nothing scales it down: no Flyball controller has reported on it for {}.",
             rounded(SILENCE_MAX)
         );
-        let advice = "Run Flyball in assist mode with assist.manageScaleDown=true, or remove both the annotation manage-scale-down and selectPolicy: Disabled.";
+        let advice =
+            format!("Run Flyball in assist mode with assist.manageScaleDown=true, or {WAY_BACK}.");
         return Finding::new(State::Failing, text, Next::new(UNSERVED, advice));
     }
 

@@ -33,3 +33,17 @@ pub(super) fn datadog(next: impl Fn(&str) -> Next, metric: &str) -> Next {
     );
     kubectl(next, namespace, &["describe", "datadogmetric", name])
 }
+
+/// The step for the condition of an APIService that is not available. Its message has the API.
+pub(super) fn unavailable(message: &str) -> Option<Next> {
+    let (_, address) = message.split_once("failing or missing response from ")?;
+    let (server, path) = address.split_once("/apis/")?;
+    let (group, version) = path.split([':', ' ']).next()?.split_once('/')?;
+
+    let advice = format!(
+        "The API server gets no valid response from the server of {group} at {server}. If that \
+         pod runs and logs no error, check firewalls and network policies. This names its Service:"
+    );
+    let name = format!("{version}.{group}");
+    Some(Next::new("metric-error", advice).run(&["kubectl", "get", "apiservice", &name]))
+}

@@ -2,13 +2,15 @@
 
 use serde_json::json;
 
-use super::memory;
 use super::subject::Subject;
+use super::{memory, uneven};
 use crate::change::{Next, enough};
+use crate::evidence::keda::trigger_index;
+use crate::evidence::memory_metric::is_floor_above_target;
 use crate::input::gaps::Gap;
-use crate::notes::keda::trigger_index;
-use crate::notes::memory_metric::is_floor_above_target;
-use crate::words::{Unit, count};
+use crate::input::served::Answer;
+use crate::view::MetricView;
+use crate::words::{amount, count};
 
 const AVERAGE: &str = "prefer-average-value";
 
@@ -18,7 +20,7 @@ pub(super) fn next(subject: &Subject<'_>) -> Option<Next> {
     } else if subject.is_at_zero() {
         switched_off(subject)
     } else {
-        value_target(subject).or_else(|| maximum(subject))
+        value_target(subject).or_else(|| maximum(subject).filter(|_| may_more_pods_help(subject)))
     }
 }
 
@@ -107,13 +109,32 @@ fn maximum(subject: &Subject<'_>) -> Option<Next> {
     if is_floor_above_target(view) || subject.lacks(Gap::Metrics) {
         return None;
     }
-    let (size, mut proviso) = enough(view)?;
-    if view.winner()?.unit() == Unit::Memory {
-        proviso += ", but only if more pods lower the memory of each";
-    }
+    let (size, proviso) = enough(view)?;
+    let otherwise = if_idle(view.winner()?).unwrap_or_default();
 
     Some(subject.set("spec.maxReplicas", size.into(), |field| {
-        let advice = format!("{field} {size} is enough for this load{proviso}:");
+        let advice = format!("{field} {size} is enough for this load{proviso}.{otherwise}");
         Next::new("raise-max-replicas", advice)
     }))
+}
+
+fn may_more_pods_help(subject: &Subject<'_>) -> bool {
+    let rules = [memory::keeps_pods, uneven::start_up, uneven::hot_pods];
+    rules
+        .iter()
+        .filter_map(|rule| rule(subject))
+        .all(|finding| finding.is_remark)
+}
+
+/// What to do if the usage of a pod is not from its load, with a space in front.
+fn if_idle(metric: &MetricView<'_>) -> Option<String> {
+    let measure = metric.first.filter(|_| metric.is_utilization())?;
+    let used = match &metric.answer {
+        Answer::InStatus(value) => value.average_value.as_ref()?.milli_value(),
+        _ => measure.usage.checked_div(measure.entries)?,
+    };
+    Some(format!(
+        " If an idle pod also uses {}, raise its request instead.",
+        amount(used as f64, metric.unit())
+    ))
 }

@@ -9,30 +9,31 @@ use serde_json::{Value, json};
 
 use super::trial::{giving, pointer, refused};
 use crate::change::Next;
+use crate::evidence::events::Event;
+use crate::evidence::keda;
 use crate::evidence::status::Status;
+use crate::input::edit::last_edit;
 use crate::input::gaps::{Gap, Gaps};
-use crate::notes::keda;
 use crate::report::{Case, Report};
 use crate::view::View;
-use crate::words::span;
 
-pub(super) struct Subject<'a> {
-    pub(super) case: &'a Case<'a>,
+pub(crate) struct Subject<'a> {
+    pub(crate) case: &'a Case<'a>,
     /// The report about the sync alone.
-    pub(super) sync: &'a Report,
+    pub(crate) sync: &'a Report,
     /// A decision on the present values. Its metrics and its recommendation are valid whatever the history is.
-    pub(super) present: &'a View<'a>,
-    pub(super) status: Status<'a>,
-    pub(super) hpa: &'a HorizontalPodAutoscaler,
-    pub(super) name: &'a str,
+    pub(crate) present: &'a View<'a>,
+    pub(crate) status: Status<'a>,
+    pub(crate) hpa: &'a HorizontalPodAutoscaler,
+    pub(crate) name: &'a str,
     /// The autoscaler as it was read.
-    pub(super) raw: &'a Value,
+    pub(crate) raw: &'a Value,
     /// When the objects were read. Files may be newer than this, so ages are never too high.
     now: Option<Instant>,
 }
 
 impl<'a> Subject<'a> {
-    pub(super) fn new(case: &'a Case<'a>, sync: &'a Report, present: &'a View<'a>) -> Self {
+    pub(crate) fn new(case: &'a Case<'a>, sync: &'a Report, present: &'a View<'a>) -> Self {
         let hpa = &case.situation.hpa;
         let mut subject = Self {
             case,
@@ -50,51 +51,51 @@ impl<'a> Subject<'a> {
     }
 
     /// The objects of a kind in the namespace of the autoscaler.
-    pub(super) fn objects(&self, kind: &'a str) -> impl Iterator<Item = &'a Value> + use<'a> {
+    pub(crate) fn objects(&self, kind: &'a str) -> impl Iterator<Item = &'a Value> + use<'a> {
         let namespace = &self.hpa.metadata.namespace;
         let found = self.case.bundle.in_namespace(kind, namespace, None);
         found.into_iter()
     }
 
-    pub(super) fn object(&self, kind: &'a str, name: &str) -> Option<&'a Value> {
+    pub(crate) fn object(&self, kind: &'a str, name: &str) -> Option<&'a Value> {
         let namespace = &self.hpa.metadata.namespace;
         let found = self.case.bundle.in_namespace(kind, namespace, Some(name));
         found.first().copied()
     }
 
-    pub(super) fn is_twin(&self) -> bool {
+    pub(crate) fn is_twin(&self) -> bool {
         text(&self.raw["apiVersion"]).starts_with("autoscaling.flyball.dev/")
     }
 
     /// Whether a pasted text has left this out.
-    pub(super) fn lacks(&self, gap: Gap) -> bool {
+    pub(crate) fn lacks(&self, gap: Gap) -> bool {
         Gaps::of(self.hpa).has(gap)
     }
 
     /// The condition of this type, if it is False.
-    pub(super) fn failed(&self, kind: &str) -> Option<&'a HorizontalPodAutoscalerCondition> {
+    pub(crate) fn failed(&self, kind: &str) -> Option<&'a HorizontalPodAutoscalerCondition> {
         let mut conditions = self.hpa.status.conditions.iter();
         conditions.find(|one| one.r#type == kind && one.status == "False")
     }
 
-    pub(super) fn has_reason(&self, reason: &str) -> bool {
+    pub(crate) fn has_reason(&self, reason: &str) -> bool {
         let mut conditions = self.hpa.status.conditions.iter();
         conditions.any(|one| one.reason == reason)
     }
 
     /// Whether the target was looked for, and not found.
-    pub(super) fn is_target_missing(&self) -> bool {
+    pub(crate) fn is_target_missing(&self) -> bool {
         let situation = self.case.situation;
         situation.scale.is_err() && !situation.around.lacks_targets
     }
 
     /// Whether the target can't be read. The rest of the status is then left over from an earlier sync.
-    pub(super) fn lacks_scale(&self) -> bool {
+    pub(crate) fn lacks_scale(&self) -> bool {
         self.is_target_missing() || self.has_reason("FailedGetScale")
     }
 
     /// Whether the target has 0 replicas.
-    pub(super) fn is_at_zero(&self) -> bool {
+    pub(crate) fn is_at_zero(&self) -> bool {
         let situation = self.case.situation;
         match &situation.scale {
             Ok(scale) if !situation.around.lacks_targets => scale.spec.replicas == 0,
@@ -106,7 +107,7 @@ impl<'a> Subject<'a> {
     }
 
     /// The newest event about an object that is `wanted`.
-    pub(super) fn event(
+    pub(crate) fn event(
         &self,
         kind: &str,
         name: &str,
@@ -128,13 +129,43 @@ impl<'a> Subject<'a> {
         })
     }
 
+    /// The events of the last hour about an object, the newest first.
+    pub(crate) fn events_of(&self, kind: &str, name: &str) -> Vec<Event<'a>> {
+        let all = self
+            .case
+            .bundle
+            .events_about(&self.hpa.metadata.namespace, name);
+        Event::recent(all, kind, self.case.situation.now)
+    }
+
+    /// The same for the autoscaler and its ScaledObject.
+    pub(crate) fn own_events(&self) -> Vec<Event<'a>> {
+        let mut events = self.events_of("HorizontalPodAutoscaler", self.name);
+        if let Some(owner) = keda::owner(self.hpa) {
+            events.extend(self.events_of("ScaledObject", owner));
+        }
+        events.sort_by_key(|event| event.age);
+        events
+    }
+
+    /// Its ScaledObject; null if it has none, or if that was not read.
+    pub(crate) fn scaled_object(&self) -> &'a Value {
+        let object = keda::owner(self.hpa).and_then(|name| self.object("ScaledObject", name));
+        object.unwrap_or(&Value::Null)
+    }
+
     /// How long ago a timestamp of an object was.
-    pub(super) fn age(&self, timestamp: &Value) -> Option<Span> {
+    pub(crate) fn age(&self, timestamp: &Value) -> Option<Span> {
         Some(self.now?.since(Instant(time::parse(timestamp.as_str()?)?)))
     }
 
+    /// How long ago the autoscaler was created or last edited.
+    pub(crate) fn age_of_edit(&self) -> Option<Span> {
+        Some(self.now?.since(Instant(last_edit(self.hpa)?.millis())))
+    }
+
     /// The kind of the target for kubectl: `deployment`, `rollout.argoproj.io`.
-    pub(super) fn target_kind(&self) -> String {
+    pub(crate) fn target_kind(&self) -> String {
         let target = &self.hpa.spec.scale_target_ref;
         match group_of(&target.api_version).unwrap_or_default() {
             "" | "apps" | "extensions" => target.kind.to_lowercase(),
@@ -143,18 +174,18 @@ impl<'a> Subject<'a> {
     }
 
     /// Whether `kubectl set` knows the kind of the target.
-    pub(super) fn has_apps_target(&self) -> bool {
+    pub(crate) fn has_apps_target(&self) -> bool {
         matches!(&*self.target_kind(), "deployment" | "statefulset")
     }
 
     /// The target for kubectl: `deployment/web`.
-    pub(super) fn target(&self) -> String {
+    pub(crate) fn target(&self) -> String {
         let name = &self.hpa.spec.scale_target_ref.name;
         format!("{}/{name}", self.target_kind())
     }
 
     /// The autoscaler for kubectl: `hpa/web`.
-    pub(super) fn itself(&self) -> String {
+    pub(crate) fn itself(&self) -> String {
         let kind = if self.is_twin() { "fhpa" } else { "hpa" };
         if self.lacks(Gap::Name) {
             return kind.to_owned();
@@ -163,7 +194,7 @@ impl<'a> Subject<'a> {
     }
 
     /// The namespace; empty if the input doesn't name it.
-    pub(super) fn namespace(&self) -> &'a str {
+    pub(crate) fn namespace(&self) -> &'a str {
         if self.lacks(Gap::Namespace) {
             return "";
         }
@@ -171,17 +202,18 @@ impl<'a> Subject<'a> {
     }
 
     /// The step with a command of kubectl in the namespace of the autoscaler.
-    pub(super) fn kubectl(&self, next: Next, words: &[&str]) -> Next {
+    pub(crate) fn kubectl(&self, next: Next, words: &[&str]) -> Next {
         kubectl(next, self.namespace(), words)
     }
 
     /// The name of a field for people, and a step that sets it: in the ScaledObject, if there is one.
-    pub(super) fn set(&self, field: &str, value: Value, next: impl FnOnce(&str) -> Next) -> Next {
+    pub(crate) fn set(&self, field: &str, value: Value, next: impl FnOnce(&str) -> Next) -> Next {
         let is_valid = self.spec_with(field, &value).is_some();
-        let (object, field) = match keda::owner(self.hpa).zip(keda::field(self.hpa, field)) {
-            Some((owner, field)) => (format!("scaledobject/{owner}"), field),
-            None => (self.itself(), field.to_owned()),
-        };
+        let (object, field) =
+            match keda::owner(self.hpa).zip(keda::field(self.hpa, self.scaled_object(), field)) {
+                Some((owner, field)) => (format!("scaledobject/{owner}"), field),
+                None => (self.itself(), field.to_owned()),
+            };
         let patch = field
             .rsplit('.')
             .fold(value, |inner, key| json!({key: inner}));
@@ -197,7 +229,7 @@ impl<'a> Subject<'a> {
     }
 
     /// The step with its result, and with a command that replaces a field of a metric.
-    pub(super) fn replace(&self, next: Next, field: &str, value: &Value) -> Next {
+    pub(crate) fn replace(&self, next: Next, field: &str, value: &Value) -> Next {
         let Some(spec) = self.spec_with(field, value) else {
             return refused(&next, field);
         };
@@ -214,7 +246,7 @@ impl<'a> Subject<'a> {
 
     /// The step with a command for one operation of a JSON patch. Without one if KEDA makes the metrics, or if their
     /// positions are not certain.
-    pub(super) fn patch_metrics(&self, next: Next, operation: Value) -> Next {
+    pub(crate) fn patch_metrics(&self, next: Next, operation: Value) -> Next {
         if keda::owner(self.hpa).is_some() || self.lacks(Gap::Name) || self.lacks(Gap::Metrics) {
             return next;
         }
@@ -222,7 +254,7 @@ impl<'a> Subject<'a> {
     }
 
     /// The step with a command that scales the target.
-    pub(super) fn scale(&self, next: Next, replicas: i32) -> Next {
+    pub(crate) fn scale(&self, next: Next, replicas: i32) -> Next {
         self.kubectl(
             next,
             &["scale", &self.target(), &format!("--replicas={replicas}")],
@@ -230,27 +262,27 @@ impl<'a> Subject<'a> {
     }
 
     /// The target as it was read.
-    pub(super) fn workload(&self) -> Option<&'a Value> {
+    pub(crate) fn workload(&self) -> Option<&'a Value> {
         let target = &self.hpa.spec.scale_target_ref;
         self.object(&target.kind, &target.name)
     }
 }
 
 /// The step with a command of kubectl; without a namespace, that of the context counts.
-pub(super) fn kubectl(next: Next, namespace: &str, words: &[&str]) -> Next {
+pub(crate) fn kubectl(next: Next, namespace: &str, words: &[&str]) -> Next {
     let flag = ["-n", namespace];
     let flag = if namespace.is_empty() { &[][..] } else { &flag };
     next.run(&[&["kubectl"], flag, words].concat())
 }
 
 /// The step with a command that merges `patch` into an object.
-pub(super) fn merge(next: Next, namespace: &str, object: &str, patch: &Value) -> Next {
+pub(crate) fn merge(next: Next, namespace: &str, object: &str, patch: &Value) -> Next {
     let words = ["patch", object, "--type=merge", "-p", &patch.to_string()];
     kubectl(next, namespace, &words)
 }
 
 /// The step with a command that applies a JSON patch to an object.
-pub(super) fn patch(next: Next, namespace: &str, object: &str, operations: Vec<Value>) -> Next {
+pub(crate) fn patch(next: Next, namespace: &str, object: &str, operations: Vec<Value>) -> Next {
     let words = [
         "patch",
         object,
@@ -262,31 +294,25 @@ pub(super) fn patch(next: Next, namespace: &str, object: &str, operations: Vec<V
 }
 
 /// The condition of this type in the status of an object; null if there is none.
-pub(super) fn condition<'v>(object: &'v Value, kind: &str) -> &'v Value {
+pub(crate) fn condition<'v>(object: &'v Value, kind: &str) -> &'v Value {
     let mut conditions = items(&object["status"]["conditions"]);
     conditions
         .find(|one| one["type"] == kind)
         .unwrap_or(&Value::Null)
 }
 
-pub(super) fn items(list: &Value) -> impl Iterator<Item = &Value> {
+pub(crate) fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }
 
-pub(super) fn text(value: &Value) -> &str {
+pub(crate) fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
 /// A message in brackets, with a space in front; nothing if there is none.
-pub(super) fn quoted(message: &Value) -> String {
+pub(crate) fn quoted(message: &Value) -> String {
     match text(message).trim() {
         "" => String::new(),
         message => format!(" (\"{message}\")"),
     }
-}
-
-/// Whole minutes, so that an answer doesn't change with every second.
-pub(super) fn rounded(age: Span) -> String {
-    let rest = if age.0 < 60_000 { 0 } else { age.0 % 60_000 };
-    span(Span(age.0 - rest))
 }

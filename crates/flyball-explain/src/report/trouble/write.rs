@@ -1,10 +1,12 @@
 //! Puts the ranked findings into the report about the sync. No rule changes a report itself.
 
 use super::subject::Subject;
-use super::{Finding, Place, events, lint, pasted, settings};
+use super::{Finding, Listed, Place, events, lint, metrics, pasted, settings};
 use crate::change::Next;
-use crate::notes::keda;
+use crate::evidence::keda;
 use crate::report::Report;
+use crate::report::facts::Fact;
+use crate::report::group::{DOUBTFUL, Group};
 use crate::sentences::steps::Step;
 use crate::state::State;
 use crate::statement::Statement;
@@ -13,6 +15,10 @@ pub(super) fn report(subject: &Subject<'_>, findings: Vec<(Place, Finding)>) -> 
     let mut report = subject.sync.clone();
     if let Some(answer) = events::only_evidence(subject) {
         report.explanation.answer = answer;
+    }
+
+    if metrics::await_first_values(subject) {
+        report.explanation.state = State::Unknown;
     }
 
     let steps = add_statements(&mut report, findings);
@@ -46,10 +52,16 @@ impl Report {
         explanation.state = explanation.state.min(state);
     }
 
-    /// Adds a note that summaries show, too.
-    fn warn(&mut self, said: Statement) {
-        self.warnings.push(said.text.clone());
-        self.explanation.notes.push(said);
+    /// Adds a note, unless the report says all of it already.
+    fn remark(&mut self, said: Statement) {
+        let is_said = |id| {
+            self.explanation
+                .statements()
+                .any(|one| one.ids.contains(id))
+        };
+        if !said.ids.iter().all(is_said) {
+            self.explanation.notes.push(as_note(said));
+        }
     }
 
     /// Replaces the answer where no sync takes place, so that nothing is predicted.
@@ -73,7 +85,11 @@ impl Report {
 fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<Next> {
     let mut leading = Vec::new();
     let mut steps = Vec::new();
-    for (place, Finding { state, said, next }) in findings {
+    for (place, finding) in findings {
+        let id = finding.id().unwrap_or_default();
+        let Finding {
+            state, said, next, ..
+        } = finding;
         steps.extend(next);
         if let Some(said) = said {
             let explanation = &mut report.explanation;
@@ -81,10 +97,13 @@ fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<N
                 .ids
                 .iter()
                 .all(|id| explanation.answer.ids.contains(id));
-            if !matches!(place, Place::Note | Place::Warning) {
-                explanation
-                    .notes
-                    .retain(|note| note.ids.first() != said.ids.first());
+            let is_calm = Group::of_explanation(explanation) > Group::Risk && leading.is_empty();
+
+            let is_harm = state < State::Unknown;
+            let is_risk = place == Place::Lint || said.ids.contains(&DOUBTFUL);
+            if (is_harm || is_risk) && !(place == Place::First && is_known) {
+                let text = said.text.clone();
+                report.findings.push(Listed { id, is_harm, text });
             }
 
             match place {
@@ -100,8 +119,13 @@ fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<N
                 }
                 Place::FirstUnless(_) => explanation.notes.insert(0, as_note(said)),
                 Place::After => append(&mut explanation.answer, said),
-                Place::Warning => report.warn(said),
-                Place::Note => explanation.notes.push(said),
+                Place::Risk if is_calm => append(&mut explanation.answer, said),
+                Place::Risk | Place::Lint => explanation.notes.push(as_note(said)),
+                Place::Note => {
+                    report.facts.push(Fact::new(Fact::NOTE, &said.text));
+                    explanation.notes.push(said);
+                }
+                Place::Remark => report.remark(said),
             }
         }
         report.explanation.state = report.explanation.state.min(state);
@@ -151,12 +175,18 @@ fn name_fields(subject: &Subject<'_>, report: &mut Report) {
             .take_if(|field| field == "spec.maxReplicas");
     }
 
-    let changes = explanation.changes.iter_mut().map(|one| &mut one.said);
-    let advice = changes.chain(&mut explanation.notes);
-    for said in advice.chain([&mut explanation.answer]) {
-        said.field = said
-            .field
-            .take()
-            .map(|field| keda::name(subject.hpa, &field));
+    let name = |field: &str| keda::name(subject.hpa, subject.scaled_object(), field);
+    for said in explanation.changes.iter_mut().map(|one| &mut one.said) {
+        if let Some(field) = &mut said.field {
+            said.text = said.text.replace(field.as_str(), &name(field));
+            *field = name(field);
+        }
+    }
+    for said in explanation
+        .notes
+        .iter_mut()
+        .chain([&mut explanation.answer])
+    {
+        said.field = said.field.as_deref().map(name);
     }
 }

@@ -1,31 +1,64 @@
 //! A replica count that doesn't follow the decisions, because a user or another controller writes it, too.
 
 use flyball_core::behavior::stabilize::Held;
+use flyball_core::time::Span;
 
 use super::subject::Subject;
-use super::{Finding, events};
+use super::{Finding, events, resets};
 use crate::change::Next;
+use crate::evidence::keda;
 use crate::evidence::status::End;
-use crate::evidence::writer::{STOP_APPLYING, STOP_WRITING, Writers};
+use crate::evidence::writer::{Writers, is_of_argo_cd};
 use crate::input::gaps::Gap;
+use crate::input::paste::event::REPORTED_WITHIN;
 use crate::input::rescales::{Why, Write};
-use crate::notes::keda;
 use crate::sentences::window;
 use crate::state::State;
 use crate::statement::Statement;
+use crate::words::ago;
 
 const ID: &str = "other-writer";
 const FIELD: &str = "the target's spec.replicas";
+const STOP_APPLYING: &str = "Remove spec.replicas from the manifest as docs/migrate.md shows; \
+                             otherwise pods can be gone for a moment.";
+
+/// A change of the replica count in the last hour that was not the autoscaler's.
+struct Reset {
+    /// What the other writer did, as the rest of a sentence.
+    what: String,
+    is_recent: bool,
+}
 
 /// The events or the field managers show that decisions are undone.
 pub(super) fn overriding(subject: &Subject<'_>) -> Option<Finding> {
+    if let Some(finding) = super::keda::idle_above_zero(subject) {
+        return Some(finding);
+    }
+
     let mut writes = events::writes(subject);
     writes.retain(|write| write.error.is_none() && write.is_repeated());
 
     let manager = writers(subject).and_then(|writers| writers.other());
-    let who = manager.unwrap_or("something else");
+
     let repeated = outside_bounds(subject, &writes).or_else(|| undone(subject, &writes));
-    let what = repeated.or_else(|| replaced(subject))?;
+    // The field manager of today need not be the one of an earlier reset.
+    let current = repeated.or_else(|| replaced(subject));
+    let manager = manager.filter(|_| current.is_some());
+    let who = manager.unwrap_or("something else");
+
+    let dropped = resets::drop_below_minimum(subject);
+    let is_applied = writers(subject).is_some_and(|writers| writers.applying().is_some());
+    let what = current
+        .or_else(|| {
+            let (before, now) = dropped?;
+            Some(format!(
+                "has set the replica count from {before} to {now}, below minReplicas"
+            ))
+        })
+        .or_else(|| {
+            let reset = reset(subject).filter(|reset| reset.is_recent || is_applied)?;
+            Some(reset.what)
+        })?;
 
     let said = Statement::new(
         ID,
@@ -33,28 +66,91 @@ pub(super) fn overriding(subject: &Subject<'_>) -> Option<Finding> {
     );
     Some(Finding::of(
         State::Overridden,
-        said.field(FIELD),
+        said.also(dropped.is_some(), "fights-with-manifest")
+            .field(FIELD),
         Some(step(subject, manager)),
     ))
 }
 
-/// Another writer that has not undone the last decision.
+/// The risk of another writer that does no harm now.
 pub(super) fn possible(subject: &Subject<'_>) -> Option<Finding> {
-    let writers = writers(subject)?;
-    let finding =
-        |text, advice| Finding::new(State::Overridden, text, Next::new("replicas", advice));
+    const ID: &str = "replicas";
 
-    if let Some(who) = writers.applying() {
-        let text =
-            format!("The target's manifest has spec.replicas, so {who} resets the replica count.");
-        return Some(finding(text, STOP_APPLYING));
+    if overriding(subject).is_some() && !subject.is_at_zero() {
+        return None;
+    }
+    let risk = |text, advice| Finding::risk(Statement::new(ID, text), Some(Next::new(ID, advice)));
+
+    if let Some(writers) = writers(subject)
+        && let Some(who) = writers.applying()
+    {
+        let unless = if is_of_argo_cd(writers.target) {
+            ", unless it ignores that field"
+        } else {
+            ""
+        };
+        let text = format!(
+            "The target's manifest has spec.replicas, so {who} can reset the replica \
+             count{unless}."
+        );
+        return Some(risk(text, STOP_APPLYING));
     }
 
-    let text = format!(
-        "Since the autoscaler last scaled, {} has changed spec.replicas.",
-        writers.later()?
-    );
-    Some(finding(text, STOP_WRITING))
+    let text = match reset(subject) {
+        Some(reset) => format!("Something else {}.", reset.what),
+        None => format!(
+            "Since the autoscaler last scaled, {} has changed spec.replicas.",
+            writers(subject)?.later()?
+        ),
+    };
+    let advice = "Let only the autoscaler write it: set minReplicas in place of `kubectl scale`, \
+                  and leave replicas out of templates.";
+    Some(risk(text, advice))
+}
+
+/// The best evidence for a reset that the autoscaler may have corrected already.
+fn reset(subject: &Subject<'_>) -> Option<Reset> {
+    let is_recent = |age| age <= Some(Span::seconds(REPORTED_WITHIN));
+
+    if let Some(write) = resets::return_to_minimum(subject) {
+        let what = format!(
+            "has set the replica count below minReplicas, and the autoscaler raised it to {} \
+             again {}",
+            write.size,
+            ago(write.age)
+        );
+        return Some(Reset {
+            what,
+            is_recent: is_recent(write.age) && !has_ended(subject, &write),
+        });
+    }
+
+    if let Some(event) = subject
+        .own_events()
+        .iter()
+        .find(|event| event.reason == "ScaleUndone")
+    {
+        let what = format!("undid a change by Flyball {}", ago(event.age));
+        return Some(Reset {
+            what,
+            is_recent: is_recent(event.age),
+        });
+    }
+
+    let change = resets::unexplained(subject)?;
+    let to = change.replicas_after("to")?;
+    let how = if writers(subject)?.applied_replicas() == Some(to.into()) {
+        "as in the applied manifest"
+    } else if (1..subject.status.min?).contains(&to) && change.age < subject.age_of_edit() {
+        "below minReplicas"
+    } else {
+        return None;
+    };
+
+    Some(Reset {
+        what: format!("set the replica count to {to} {}, {how}", ago(change.age)),
+        is_recent: is_recent(change.age),
+    })
 }
 
 fn writers<'a>(subject: &Subject<'a>) -> Option<Writers<'a>> {
@@ -150,9 +246,14 @@ fn step(subject: &Subject<'_>, manager: Option<&str>) -> Next {
             "Stop {manager} from writing spec.replicas: leave the field out of its manifest \
              or custom resource. This shows what it writes:"
         ),
-        None => "Look for spec.replicas in a manifest that is applied again and again, or for an \
-            operator or a second autoscaler of the same target."
-            .to_owned(),
+        None if writers(subject).is_some_and(|writers| writers.applying().is_some()) => {
+            return Next::new(ID, STOP_APPLYING);
+        }
+        None => {
+            "Look for spec.replicas in a manifest, for a deploy that replaces the target (such \
+                 as `helm upgrade --force`), and for an operator or a second autoscaler."
+                .to_owned()
+        }
     };
 
     let next = Next::new(ID, advice);

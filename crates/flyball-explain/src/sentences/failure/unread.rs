@@ -79,6 +79,11 @@ impl Unread {
         Some(Self::new(api, name, server?))
     }
 
+    /// KEDA's metrics server passes on what its operator has answered over gRPC.
+    pub(crate) fn is_from_keda(&self) -> bool {
+        self.message.contains("rpc error")
+    }
+
     /// The account that was refused, as the API server names it.
     pub(crate) fn user(&self) -> Option<&str> {
         Some(self.message.split_once("User \"")?.1.split_once('"')?.0)

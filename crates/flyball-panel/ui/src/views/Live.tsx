@@ -4,14 +4,13 @@ import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 
 import { IS_STATIC } from '../engine'
-import { canWatch, choose, leave, lost, restarted, sight, simulate, wanted, watch } from '../live'
+import { canWatch, leave, lost, restarted, sight, simulate, wanted, watch } from '../live'
+import { Autoscalers } from '../parts/Autoscalers'
 import { Copy } from '../parts/Copy'
+import { Diagnosis } from '../parts/Diagnosis'
 import { Picture } from '../parts/Picture'
-import { autoscaler } from '../state'
-import { capital, counted, isWarning, wallClock } from '../words'
-
-/** Autoscalers in the list. Others are found by their names. */
-const ROWS_MAX = 50
+import { autoscaler, isPhone } from '../state'
+import { capital, wallClock } from '../words'
 
 export function Live() {
   return canWatch() ? <Watch /> : <HowTo />
@@ -57,7 +56,20 @@ function Watch() {
   }, [])
   const seen = sight.value
   const row = seen?.rows.find((one) => one.autoscaler === seen.autoscaler)
-  return <Picture lead={<Status />} side={<Rows />} headline={row?.answer} action={<TryOthers key={wanted.value} />} />
+  return (
+    <div class="live">
+      <div class="fleet">
+        <Status />
+        {!!seen?.rows.length && <Autoscalers all={seen.rows} />}
+      </div>
+      <Picture
+        lead={<Chosen />}
+        side={null}
+        headline={seen?.diagnosis?.answer ?? row?.answer}
+        action={<TryOthers key={wanted.value} />}
+      />
+    </div>
+  )
 }
 
 function Status() {
@@ -69,18 +81,16 @@ function Status() {
   const [seen, loss] = [sight.value, lost.value]
   const period = autoscaler.value?.period_seconds ?? 15
   const isLate = !!seen?.run && now.value - seen.last_ms > (2 * period + 5) * 1000
-  const rows = seen?.rows ?? []
-  const troubled = rows.filter(
-    ({ state, label }) => isWarning(label) || (state !== 'fine' && state !== 'unknown'),
-  ).length
+
   const said = () => {
     if (loss) return `${seen ? `Connection lost at ${wallClock(loss.at)}` : 'No connection'}: ${loss.why}`
-    if (!seen?.run) return 'Waiting for the first decision'
+    if (!seen?.run)
+      return seen?.diagnosis ? 'Live. There is no decision for this autoscaler' : 'Waiting for the first decision'
     return `${isLate ? 'No decision since' : 'Live. Last decision at'} ${wallClock(seen.last_ms)}`
   }
   return (
     <div class="watch">
-      <h1>{rows.length === 0 ? 'Live' : `${counted(rows.length, 'autoscaler')}, ${troubled || 'none'} in trouble`}</h1>
+      <h1>{seen?.is_diagnosed ? seen.headline : 'Reading the cluster'}</h1>
       <p role={loss || isLate ? 'alert' : undefined} class={loss || isLate ? 'pulse bad' : 'pulse'}>
         {said()}
       </p>
@@ -93,35 +103,22 @@ function Status() {
   )
 }
 
-function Rows() {
-  const filter = useSignal('')
-  const all = sight.value?.rows ?? []
-  const rows = all.filter(({ autoscaler }) => autoscaler.includes(filter.value.trim()))
+function Chosen() {
+  const seen = sight.value
+  if (!seen?.autoscaler) return null
+
+  const { diagnosis } = seen
   return (
-    <>
-      {all.length > 8 && (
-        <input
-          type="search"
-          aria-label="Find an autoscaler"
-          placeholder="Find by name"
-          onInput={(event) => (filter.value = event.currentTarget.value)}
-        />
+    <article class="answer card" aria-label="Facts and next step">
+      <h2>{seen.autoscaler}</h2>
+      {/* Otherwise the answer is next to this, above the chart. */}
+      {diagnosis && (!seen.run || isPhone.value) && <p>{diagnosis.answer}</p>}
+      {diagnosis ? (
+        <Diagnosis facts={diagnosis.facts} next={diagnosis.next} />
+      ) : (
+        <p class="why">{seen.is_diagnosed ? 'The cluster has no such autoscaler.' : 'Reading its pods and events.'}</p>
       )}
-      <ul class="rows" aria-label="Autoscalers">
-        {rows.slice(0, ROWS_MAX).map(({ autoscaler, state, label, answer }) => (
-          <li key={autoscaler}>
-            <button type="button" aria-pressed={autoscaler === wanted.value} onClick={() => choose(autoscaler)}>
-              <b>{autoscaler}</b>
-              <span class="state" data-state={isWarning(label) ? 'warning' : state}>
-                {label.split(',')[0]}
-              </span>
-              <span class="why">{answer}</span>
-            </button>
-          </li>
-        ))}
-      </ul>
-      {rows.length > ROWS_MAX && <p class="why">{rows.length - ROWS_MAX} more are not listed. Find them by name.</p>}
-    </>
+    </article>
   )
 }
 

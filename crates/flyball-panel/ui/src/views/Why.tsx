@@ -7,6 +7,7 @@ import { ask } from '../engine'
 import { PASTES } from '../examples'
 import { upload } from '../files'
 import { Copy } from '../parts/Copy'
+import { Diagnosis } from '../parts/Diagnosis'
 import { List, typeset } from '../parts/Prose'
 import { Private } from '../parts/Private'
 import { busy } from '../state'
@@ -60,7 +61,7 @@ export function Why() {
           {found?.reports.map(({ report }) => report.answer.text).join(' ')}
         </p>
         {found?.reports.map((one) => (
-          <Answer key={one.report.autoscaler} one={one} isAlone={found.reports.length === 1} />
+          <Answer key={one.report.autoscaler} one={one} />
         ))}
         {found?.notes.map((note) => (
           <p key={note} class="notice mild lines">
@@ -84,13 +85,20 @@ export function Why() {
   )
 }
 
-function Answer({ one: { report, text, state }, isAlone }: { one: Answers['reports'][number]; isAlone: boolean }) {
+function Answer({ one: { report, facts, text, state } }: { one: Answers['reports'][number] }) {
   const said = ({ text, field }: Statement) => (
     <>
       {typeset(capital(text))} {field && !text.includes(field) && <code>{field}</code>}
     </>
   )
-  const hasDetails = [report.steps, report.notes, report.safer, report.missing, report.assumed].some(
+  const next = report.next.map((step) => ({
+    ...step,
+    text: step.text.replace(
+      'Give the output of this command to `flyball explain -f -`',
+      'Paste the output of this command here',
+    ),
+  }))
+  const hasDetails = [report.changes, report.steps, report.notes, report.safer, report.missing, report.assumed].some(
     (all) => all.length > 0,
   )
   return (
@@ -106,29 +114,11 @@ function Answer({ one: { report, text, state }, isAlone }: { one: Answers['repor
         <Copy text={text} label="Copy the answer" />
       </div>
       <h2>{typeset(report.answer.text)}</h2>
-      {report.answer.field && (
-        <p class="why">
-          Field: <code>{report.answer.field}</code>
-        </p>
-      )}
-      {report.next.map(({ text, command }) => (
-        <div key={text} class="next">
-          <p>
-            <b>Next:</b>{' '}
-            {typeset(
-              text.replace(
-                'Give the output of this command to `flyball explain -f -`',
-                'Paste the output of this command here',
-              ),
-            )}
-          </p>
-          {command && <pre>{command}</pre>}
-        </div>
-      ))}
-      <List title="What would change it" items={report.changes.map(said)} />
+      <Diagnosis facts={facts} next={next} />
       {hasDetails && (
-        <details open={isAlone}>
+        <details>
           <summary>Details</summary>
+          <List title="What would change it" items={report.changes.map(said)} />
           <List
             title="How it was decided"
             items={report.steps.map((step) => (

@@ -7,6 +7,7 @@ use serde_json::Value;
 use super::history::History;
 use super::stopped::is_named;
 use super::{Args, key};
+use crate::exit::UsageError;
 use crate::{flags, manifest_files};
 
 pub(super) async fn run(args: &Args) -> crate::Result<()> {
@@ -20,7 +21,7 @@ pub(super) async fn run(args: &Args) -> crate::Result<()> {
     let names = args.autoscaler.names()?;
     stopped.retain(|(scaled, _)| {
         let is_wanted = names.is_empty() || names.iter().any(|name| is_named(scaled, name));
-        is_wanted && flags::is_in(scaled, args.named_namespace())
+        is_wanted && args.selects(scaled) && flags::is_in(scaled, args.named_namespace())
     });
     let wanted = match wanted(&bundle, args) {
         Err(_) if names.len() == 1 && !stopped.is_empty() => Vec::new(),
@@ -33,6 +34,12 @@ pub(super) async fn run(args: &Args) -> crate::Result<()> {
     }
 
     if wanted.is_empty() && stopped.is_empty() {
+        if let Some(selector) = &args.selector {
+            return Err(UsageError(format!(
+                "no autoscaler in the files has the labels {selector}"
+            ))
+            .into());
+        }
         return Err(BundleError::NoAutoscaler.into());
     }
 
@@ -65,7 +72,9 @@ fn wanted(bundle: &Bundle, args: &Args) -> crate::Result<Vec<String>> {
         wanted.extend(found.into_iter().map(key));
     }
     if names.is_empty() {
-        let mut here = all.into_iter().filter(|one| flags::is_in(one, namespace));
+        let mut here = all
+            .into_iter()
+            .filter(|one| flags::is_in(one, namespace) && args.selects(one));
         match bundle.subject() {
             Some(name) => wanted.extend(here.find(|one| one["metadata"]["name"] == name).map(key)),
             None => wanted.extend(here.map(key)),

@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
+use flyball_api::selector::Selector;
 use flyball_clock::Clock;
-use flyball_cluster::internal::diagnose;
+use flyball_cluster::internal::{diagnose, selected};
 use flyball_cluster::{Cluster, collect};
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
-use flyball_explain::internal::{report_without_hpa, row_of_report, summary};
+use flyball_explain::internal::{add_flags, report_without_hpa, row_of_report, summary};
 use flyball_explain::{BundleError, Report};
 use serde_json::Value;
 
@@ -55,8 +56,10 @@ pub(super) async fn run(args: &Args) -> crate::Result<()> {
         }
 
         // With --watch, print again only when an answer changes.
-        let answers = reports.iter().map(|one| &one.explanation.answer.text);
-        let answers: Vec<_> = answers.cloned().collect();
+        let answers: Vec<_> = reports
+            .iter()
+            .map(|one| without_ages(&one.explanation.answer.text))
+            .collect();
         if answers != last {
             last = answers;
             args.print(&reports)?;
@@ -86,8 +89,9 @@ async fn all(
         )
     };
 
+    let selector = args.selector.clone().unwrap_or_else(Selector::everything);
     // The dead time needs whole pods.
-    let found = collect::all(cluster, namespace, args.pods, |name, objects| {
+    let found = selected(cluster, namespace, &selector, args.pods, |name, objects| {
         let report = report(objects, &history, release, args, args.pods)
             .inspect_err(|error| {
                 let line = format!("hpa/{name} can't be explained: {error}");
@@ -100,7 +104,8 @@ async fn all(
 
     let unexplained = found.iter().filter(|one| one.is_none()).count();
     let mut found: Vec<_> = found.into_iter().flatten().collect();
-    for scaled in collect::without_autoscaler(cluster, namespace).await {
+    let alone = collect::without_autoscaler(cluster, namespace).await;
+    for scaled in alone.into_iter().filter(|one| args.selects(one)) {
         found.push(entry(with_flags(report_without_hpa(&scaled), args)));
     }
 
@@ -115,7 +120,7 @@ async fn all(
         let gap = if reports.is_empty() { "" } else { "\n" };
         output::text(&format!(
             "{gap}{}",
-            summary(rows, namespace, output::style())
+            summary(rows, namespace, args.has_details(), output::style())
         ))?;
     }
 
@@ -141,9 +146,18 @@ fn report(
 
 /// Gives the commands of a report the flags that choose the cluster.
 fn with_flags(mut report: Report, args: &Args) -> Report {
-    let flags = args.cluster.config.kubectl_flags();
-    for next in &mut report.next {
-        next.add_flags(&flags);
-    }
+    add_flags(&mut report, &args.cluster.config.kubectl_flags());
     report
+}
+
+/// The words of an answer without times such as `40 s ago`, which differ at each look.
+fn without_ages(answer: &str) -> Vec<String> {
+    let mut words = Vec::new();
+    for word in answer.split(' ') {
+        if word.trim_end_matches(|letter: char| letter.is_ascii_punctuation()) == "ago" {
+            words.truncate(words.len().saturating_sub(2));
+        }
+        words.push(word.to_owned());
+    }
+    words
 }

@@ -1,13 +1,13 @@
 //! Steps that change a ScaledObject. Each is made in a copy first, and checked by the rules with which KEDA refuses one.
 
-use flyball_api::autoscaling::v2::{MetricSpec, MetricTarget};
+use flyball_api::autoscaling::v2::MetricSpec;
 use flyball_manifest::keda::{Concern, ScaledObject};
 use serde_json::{Value, json};
 
 use super::Scaled;
 use crate::change::Next;
-use crate::notes::keda::trigger_index;
-use crate::report::trouble::subject::{Subject, items, merge, patch};
+use crate::evidence::keda::{resource, trigger_of};
+use crate::report::trouble::subject::{Subject, merge, patch};
 use crate::report::trouble::trial::{entry, pointer, refused};
 
 /// The step with a command after which the HPA has these metrics, of which one is new. `None` if its trigger is not known.
@@ -24,7 +24,7 @@ pub(in crate::report::trouble) fn set_metrics(
         .iter()
         .zip(metrics)
         .find(|(old, new)| old != new)?;
-    let index = scaled.trigger_of(old)?;
+    let index = trigger_of(scaled.object, old)?;
 
     if let Some((old, new)) = old.external.as_ref().zip(new.external.as_ref()) {
         let kind = Some(&new.target.r#type).filter(|kind| **kind != old.target.r#type)?;
@@ -54,7 +54,7 @@ pub(in crate::report::trouble) fn remove_trigger(
     metric: &MetricSpec,
 ) -> Option<Next> {
     let scaled = Scaled::of(subject)?;
-    let index = scaled.trigger_of(metric)?;
+    let index = trigger_of(scaled.object, metric)?;
 
     let mut changed = scaled.object.clone();
     entry(&mut changed, "spec.triggers")?
@@ -69,15 +69,6 @@ pub(in crate::report::trouble) fn remove_trigger(
         vec![removal],
     );
     Some(scaled.validated(next, "triggers", &changed))
-}
-
-/// The name and the target of a metric of CPU or memory.
-fn resource(metric: &MetricSpec) -> Option<(&str, &MetricTarget)> {
-    match (&metric.resource, &metric.container_resource) {
-        (Some(source), _) => Some((&source.name, &source.target)),
-        (_, Some(source)) => Some((&source.name, &source.target)),
-        _ => None,
-    }
 }
 
 impl Scaled<'_> {
@@ -123,17 +114,5 @@ impl Scaled<'_> {
             return refused(&next, &self.field(field));
         }
         next
-    }
-
-    /// The position of a metric's trigger, if only one fits.
-    fn trigger_of(&self, metric: &MetricSpec) -> Option<usize> {
-        let triggers = items(&self.object["spec"]["triggers"]).enumerate();
-        let mut fitting = triggers.filter(|(index, trigger)| match resource(metric) {
-            Some((name, _)) => trigger["type"] == name,
-            None => trigger_index(metric) == Some(*index),
-        });
-
-        let (index, _) = fitting.next()?;
-        fitting.next().is_none().then_some(index)
     }
 }

@@ -4,17 +4,19 @@
 
 use flyball_core::time::Span;
 use flyball_manifest::internal::Activation;
+use flyball_manifest::keda::ScaledObject;
 use serde_json::{Value, json};
 
 use super::Scaled;
 use crate::change::Next;
+use crate::evidence::keda::trigger_index;
 use crate::input::served::Answer;
-use crate::notes::keda::trigger_index;
 use crate::report::trouble::Finding;
-use crate::report::trouble::subject::{condition, items, kubectl, rounded, text};
+use crate::report::trouble::subject::{condition, items, kubectl, text};
 use crate::report::trouble::trial::giving;
 use crate::state::State;
 use crate::statement::Statement;
+use crate::words::rounded;
 use crate::words::{list, number, span};
 
 const FORCED: &str = "autoscaling.keda.sh/force-activation";
@@ -78,7 +80,10 @@ impl Scaled<'_> {
 
         let Self { subject, name, .. } = self;
         let triggers = self.triggers();
-        let details = self.details(&triggers);
+        let mut details = self.details(&triggers);
+        if triggers.len() < items(&self.object["spec"]["triggers"]).count() {
+            details += " A cpu or memory trigger neither wakes it nor keeps it awake.";
+        }
         let is_due = triggers.iter().any(|one| one.is_active == Some(true));
         if condition(self.object, "Active")["status"] != "False" || is_due {
             let text = format!(
@@ -102,7 +107,7 @@ impl Scaled<'_> {
             );
             let said = Statement::of(&[ID, next.id], text);
             let next = giving(next, self.replicas_when_awake());
-            return Finding::doubt(said, self.set_activation(next, waiting, 0));
+            return Finding::risk(said, self.set_activation(next, waiting, 0));
         }
 
         let step = |change| {
@@ -128,7 +133,7 @@ impl Scaled<'_> {
     /// Why a workload that may have 0 replicas has more.
     pub(super) fn awake(&self) -> Option<Finding> {
         let Self { subject, name, .. } = self;
-        if self.is_set(FORCED) {
+        if ScaledObject::read(self.object).operator.is_forced {
             let text = format!(
                 "{subject} does not scale to zero: ScaledObject {name} has the annotation {FORCED}."
             );
@@ -162,8 +167,13 @@ impl Scaled<'_> {
                 } else {
                     ""
                 };
+                let inactive = if active["status"] == "False" {
+                    " No trigger is active, but that only matters for zero: the HPA still scales."
+                } else {
+                    ""
+                };
                 format!(
-                    "{name} does not scale to zero{unless}: minReplicaCount is {}.",
+                    "{name} does not scale to zero{unless}: minReplicaCount is {}.{inactive}",
                     self.object["spec"]["minReplicaCount"]
                 )
             } else if active["status"] == "False" {
@@ -259,7 +269,7 @@ impl Scaled<'_> {
                 "Check that KEDA's operator runs, and that nothing else sets the replicas. \
                  This shows what KEDA did:",
             ));
-            return Finding::doubt(Statement::new(next.id, text), Some(next));
+            return Finding::risk(Statement::new(next.id, text), Some(next));
         }
 
         let length = match (period, passed) {
@@ -296,12 +306,16 @@ impl Scaled<'_> {
     }
 
     /// Whether a setting that is absent has its default. Rows and older bundles have neither the cooldown nor thresholds.
-    fn has_settings(&self) -> bool {
+    pub(super) fn has_settings(&self) -> bool {
         items(&self.object["spec"]["triggers"]).any(|one| {
             one["metadata"].as_object().is_some_and(|fields| {
                 fields.len() != 1 || !fields.contains_key("excludePersistentLag")
             })
         })
+    }
+
+    pub(super) fn has_waking_trigger(&self) -> bool {
+        !self.triggers().is_empty()
     }
 
     fn has_formula(&self) -> bool {

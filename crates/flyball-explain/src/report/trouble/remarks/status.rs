@@ -1,6 +1,5 @@
-//! Traps around the target and the status: numbers left over from before, and sizes that somebody else set.
+//! Traps around the target and the status: numbers left over from before, and scaling that is off.
 
-use flyball_core::needs::Needs;
 use flyball_core::step::Hold;
 
 use crate::statement::Statement;
@@ -28,7 +27,6 @@ pub(super) fn before(view: &View<'_>) -> Vec<Statement> {
         Some(Hold::Selector) => notes.extend(selector(view)),
         _ => {}
     }
-    notes.extend(outside(view));
 
     let scaled_to_zero = |one: &flyball_api::autoscaling::v2::HorizontalPodAutoscalerCondition| {
         one.r#type == "ScaledToZero" && one.status == "True"
@@ -69,22 +67,4 @@ fn selector(view: &View<'_>) -> Option<Statement> {
         .all(|metric| metric.metric.is_external());
     let text = "the controller demands a selector for every type of metric, external ones included";
     needs_no_pods.then(|| Statement::new("selector-needed-for-external", text))
-}
-
-/// A size below the minimum, although the autoscaler had decided on one above it. The size in a status is that before the sync.
-fn outside(view: &View<'_>) -> Option<Statement> {
-    let from = view.verdict.from?;
-    let status = &view.situation.hpa.status;
-    let decided = status.desired_replicas;
-    let mut conditions = status.conditions.iter();
-    let was_written = !conditions.any(|one| one.reason == "FailedUpdateScale");
-    let is_below = view.needs? == Needs::NothingBelowMin && decided >= view.inputs.policy.min();
-    (is_below && was_written && !view.situation.around.lacks_targets).then(|| {
-        let text = format!(
-            "the autoscaler had set {decided}, and a user or another controller wrote \
-             {from}: an apply of a manifest with spec.replicas does that each time, so \
-             leave spec.replicas out of it"
-        );
-        Statement::new("fights-with-manifest", text).field("the target's spec.replicas")
-    })
 }

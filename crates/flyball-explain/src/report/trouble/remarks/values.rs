@@ -1,26 +1,21 @@
-//! Traps around what metrics say: old, negative and zero figures, totals, and percentages that are cut.
+//! Traps around what metrics say: values of zero, totals, and percentages that are cut.
 
 use flyball_core::metric::Aim;
 use flyball_core::policy::Profile;
-use flyball_core::time::Span;
 
+use crate::evidence::keda;
 use crate::input::served::Answer;
 use crate::input::situation::Controller;
-use crate::notes::keda;
-use crate::sentences::answer::is_fetch;
 use crate::statement::Statement;
 use crate::view::{MetricView, View};
 use crate::words::{amount, number, span};
 
-/// A value that is older is out of date. metrics-server has new ones every 15 to 60 s.
-pub(crate) const AGE_MAX: Span = Span::seconds(120);
 /// Below this target a percent more or less is a step of a twentieth.
 const SMALL_TARGET: i32 = 20;
 
 pub(super) fn notes(view: &View<'_>) -> Vec<Statement> {
     let mut notes = Vec::new();
     for metric in &view.metrics {
-        notes.extend(old(view, metric));
         notes.extend(zero(view, metric));
         notes.extend(value_target(view, metric));
         notes.extend(series(metric));
@@ -28,39 +23,6 @@ pub(super) fn notes(view: &View<'_>) -> Vec<Statement> {
         notes.extend(read_again(view, metric));
     }
     notes
-}
-
-/// For a metric that fails, if nothing shows why.
-pub(crate) fn adapter(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
-    let (api, adapters) = match metric.spec.r#type.as_str() {
-        "Pods" | "Object" => ("custom.metrics.k8s.io", "prometheus-adapter"),
-        "External" => ("external.metrics.k8s.io", "prometheus-adapter or KEDA"),
-        _ => return None,
-    };
-    metric.failure.filter(|failure| is_fetch(failure))?;
-    if matches!(metric.answer, Answer::Unknown)
-        || !view.served_names(&metric.spec.r#type).is_empty()
-    {
-        return None;
-    }
-    let text = format!(
-        "metrics of type {} need an adapter that serves {api}, such as {adapters}; metrics-server doesn't",
-        metric.spec.r#type
-    );
-    Some(Statement::new("needs-adapter", text).field(format!("APIService {api}")))
-}
-
-pub(crate) fn old(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
-    let age = view.age(metric.oldest()?);
-    if age <= AGE_MAX || !view.knows_time() {
-        return None;
-    }
-    let text = format!(
-        "the value of {} is {} old, and the controller uses it as if it were new",
-        metric.name(),
-        span(age)
-    );
-    Some(Statement::new("stale-sample", text))
 }
 
 fn zero(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
@@ -102,8 +64,15 @@ fn value_target(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
         number(ratio.ceil())
     );
     Some(
-        Statement::of(&["ready-pods-multiplier", "prefer-average-value"], text)
-            .field(metric.target_path()),
+        Statement::of(
+            &[
+                "ready-pods-multiplier",
+                "prefer-average-value",
+                "value-target-for-total",
+            ],
+            text,
+        )
+        .field(metric.target_path()),
     )
 }
 

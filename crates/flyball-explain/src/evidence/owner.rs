@@ -29,3 +29,10 @@ pub(crate) fn name(situation: &Situation, pod: &Pod) -> String {
     }
     format!("{}/{}", owner.kind, owner.name)
 }
+
+/// The pods that count for the autoscaler: first the target's own ones, and then the others.
+pub(crate) fn own_and_foreign<'a>(view: &View<'a>) -> (Vec<&'a Pod>, Vec<&'a Pod>) {
+    let pods = view.situation.pods.iter();
+    pods.filter(|pod| pod.status.phase != "Failed" && pod.metadata.deletion_timestamp.is_none())
+        .partition(|pod| is_own(view, pod))
+}

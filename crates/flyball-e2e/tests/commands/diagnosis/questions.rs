@@ -1,0 +1,239 @@
+//! Questions from `fixtures/questions`, and the facts that an answer shows whether or not a rule matches.
+
+use std::fs;
+
+use flyball_e2e::process::workspace;
+use serde_json::{Value, json};
+
+use super::{assert_leads, changed, output, report, unwrapped};
+
+fn question(file: &str) -> String {
+    fs::read_to_string(workspace().join("fixtures/questions").join(file)).unwrap()
+}
+
+#[track_caller]
+fn assert_says(command: &str, text: &str, phrase: &str) {
+    let out = output(command, text);
+    assert!(
+        unwrapped(&out).contains(phrase),
+        "{phrase:?} is not in:\n{out}"
+    );
+}
+
+/// Adds an event of this moment. The objects of a recorded bundle have the same name.
+fn add_event(all: &mut Vec<Value>, kind: &str, line: &str) {
+    let (level, rest) = line.split_once(' ').unwrap();
+    let (reason, message) = rest.split_once(' ').unwrap();
+    let metadata = &all[1]["metadata"];
+    let about = json!({"kind": kind, "name": metadata["name"], "namespace": metadata["namespace"]});
+
+    all.push(json!({
+        "apiVersion": "v1",
+        "kind": "Event",
+        "involvedObject": about,
+        "type": level,
+        "reason": reason,
+        "message": message,
+        "lastTimestamp": all[0]["metadata"]["creationTimestamp"],
+    }));
+}
+
+#[test]
+fn the_answer_or_its_step_names_the_cause() {
+    #[rustfmt::skip]
+    let rows = [
+        ("deploy-left-one-pod/describe.txt", "something else has set the replica count below"),
+        ("deploy-left-one-pod/rows.txt", "from 6 to 1, below minReplicas"),
+        ("three-pods-do-all-the-work/bundle.yaml", "199% or more in 3 pods"),
+        ("trigger-was-never-active/bundle.yaml", "has ever been active"),
+        ("no-maximum-is-enough/describe.txt", "If an idle pod also uses 20m, raise its request"),
+        ("no-maximum-is-enough/warm-up.yaml", "that just started"),
+        ("advised-window-keeps-the-maximum/describe.txt", "3 times in 20 min"),
+        ("advised-window-keeps-the-maximum/describe.txt", "600 s keeps up to 10 replicas"),
+        ("wrong-api-service/conditions.txt", "apiservice v1beta1.external.metrics.k8s.io"),
+        ("known-message-in-another-shape/folded.txt", "\"forum\" not found"),
+        ("known-message-in-another-shape/log.txt", "NOAUTH"),
+        ("known-message-in-another-shape/sentence.txt", "8 per pod"),
+        ("cannot-scale-up-either/bundle.yaml", "can't scale: cpu"),
+        ("sidecar-in-another-place/first.yaml", "ContainerResource for container app"),
+        ("sidecar-in-another-place/second.yaml", "ContainerResource for container app"),
+        ("sidecar-in-another-place/native.yaml", "ContainerResource for container app"),
+        ("another-server-answers-for-keda/paste.txt", "another adapter may have answered"),
+        ("scaledobject-is-not-active/paste.txt", "the HPA still scales"),
+        ("active-below-the-threshold/dump.yaml", "activationThreshold"),
+        ("active-below-the-threshold/scaledobject.yaml", "scales it to zero"),
+        ("source-cannot-be-reached/keda.txt", "no such host"),
+        ("source-cannot-be-reached/adapter.txt", "no such host"),
+    ];
+    for (file, phrase) in rows {
+        assert_leads(&question(file), phrase);
+    }
+}
+
+#[test]
+fn facts_details_and_lint_answer_the_other_questions() {
+    let brief = "explain -f";
+    let details = "explain --details -f";
+    let lint = "lint --show info";
+
+    #[rustfmt::skip]
+    let rows = [
+        (brief, "peak-was-twenty-minutes-ago/describe.txt", "17 (the maximum), set 40 min ago"),
+        (brief, "peak-was-twenty-minutes-ago/describe.txt", "flyball timeline hpa/sale"),
+        (brief, "trigger-was-never-active/bundle.yaml", "(listLength 10 per pod); never active"),
+        (brief, "three-pods-do-all-the-work/bundle.yaml", "9 of 9 ready"),
+        (details, "two-billion-replicas/bundle.yaml", "an earlier recommendation is cut"),
+        (details, "field-of-a-trigger-has-no-name/bundle.yaml", "triggers[0].metadata.value"),
+        (lint, "pods-stay-after-the-timetable/scaledobject.yaml", "window keeps pods for 900 s"),
+        (lint, "disabled-scale-down-still-reaches-zero/scaledobject.yaml", "scales to zero"),
+        (lint, "disabled-scale-down-still-reaches-zero/fixed.yaml", "warnings: 0"),
+    ];
+    for (command, file, phrase) in rows {
+        assert_says(command, &question(file), phrase);
+    }
+}
+
+#[test]
+fn an_autoscaler_with_many_long_warnings_still_fits_on_a_screen() {
+    let text = changed("maximum-too-low", |all| {
+        for number in 0..30 {
+            let line = format!("Warning Odd{number} {}", "long words ".repeat(99));
+            add_event(all, "HorizontalPodAutoscaler", &line);
+        }
+    });
+
+    let out = output("explain -f", &text);
+
+    assert!(out.trim_end().lines().count() <= 24, "{out}");
+    assert!(out.lines().all(|line| line.len() <= 100), "{out}");
+    for label in ["Pods:", "Warning:", "Next:", " more, "] {
+        assert!(out.contains(label), "{out}");
+    }
+}
+
+#[test]
+fn replicas_in_a_manifest_are_a_risk_until_a_reset_is_seen() {
+    let name = "replicas-in-the-manifest";
+    let reset = changed(name, |all| {
+        add_event(
+            all,
+            "HorizontalPodAutoscaler",
+            "Warning ScaleUndone by a tool",
+        );
+    });
+
+    assert_eq!(report(&changed(name, |_| ()))["state"], "unknown");
+    assert_eq!(report(&reset)["state"], "overridden");
+}
+
+#[test]
+fn a_change_of_the_deployment_is_foreign_unless_it_is_a_rollout_or_the_autoscaler_made_it() {
+    let own = (
+        "HorizontalPodAutoscaler",
+        "Normal SuccessfulRescale New size: 1; reason: All metrics below target",
+    );
+    let rollout = (
+        "Deployment",
+        "Normal ScalingReplicaSet Scaled up replica set b from 1 to 6",
+    );
+
+    for other in [None, Some(own), Some(rollout)] {
+        let text = changed("steady", |all| {
+            all[1]["metadata"]["creationTimestamp"] = "2020-01-01T00:00:00Z".into();
+            all.retain(|one| one["kind"] != "Event");
+            add_event(
+                all,
+                "Deployment",
+                "Normal ScalingReplicaSet Scaled down replica set a from 6 to 1",
+            );
+            if let Some((kind, line)) = other {
+                add_event(all, kind, line);
+            }
+        });
+
+        let out = output("explain -f", &text);
+        assert_eq!(out.contains("Writers:"), other.is_none(), "{out}");
+    }
+}
+
+#[test]
+fn a_warning_of_flyball_is_a_risk() {
+    let text = changed("steady", |all| {
+        add_event(
+            all,
+            "HorizontalPodAutoscaler",
+            "Warning BusyPodsRemoved 3 pods were busy",
+        );
+    });
+
+    assert_leads(&text, "BusyPodsRemoved 0 s ago: 3 pods were busy");
+    assert_eq!(report(&text)["state"], "unknown");
+}
+
+#[test]
+fn a_scale_down_that_waits_for_unreadable_pods_is_a_problem() {
+    let text = changed("managed-scale-down", |all| {
+        all.retain(|one| one["kind"] != "Event");
+        for line in [
+            "Normal ScaleDownManaged Flyball waits: the load of 6 pods is unknown, and so on",
+            "Warning FailedGetPodLoad MetricSource mail gets no response",
+        ] {
+            add_event(all, "HorizontalPodAutoscaler", line);
+        }
+    });
+
+    assert_leads(&text, "MetricSource mail gets no response");
+    assert_eq!(report(&text)["state"], "failing");
+}
+
+#[test]
+fn pods_without_values_are_a_problem_only_after_their_start() {
+    for (is_new, state) in [(true, "unknown"), (false, "failing")] {
+        let text = changed("steady", |all| {
+            let now = all[0]["metadata"]["creationTimestamp"].clone();
+            for list in all {
+                if list["kind"] == "PodMetricsList" {
+                    list["items"] = json!([]);
+                } else if list["kind"] == "PodList" && is_new {
+                    for pod in list["items"].as_array_mut().unwrap() {
+                        pod["status"]["startTime"] = now.clone();
+                    }
+                }
+            }
+        });
+
+        assert_eq!(report(&text)["state"], state);
+    }
+}
+
+#[test]
+fn no_problem_is_ruled_out_without_the_pods() {
+    let unread = json!({"apiVersion": "flyball.dev/v1", "kind": "UnreadResource", "metadata": {"name": "pods"}});
+    let without = output("explain -f", &changed("steady", |all| all.push(unread)));
+
+    assert_says(
+        "explain -f",
+        &changed("steady", |_| ()),
+        "No problem found.",
+    );
+    assert!(!without.contains("No problem found"), "{without}");
+}
+
+#[test]
+fn a_pause_at_no_number_is_called_invalid() {
+    let text = changed("keda-paused", |all| {
+        all[1]["metadata"]["annotations"] = json!({"autoscaling.keda.sh/paused-replicas": "two"});
+    });
+    assert_leads(&text, "\"two\", which is no replica count");
+}
+
+#[test]
+fn text_that_is_not_understood_gets_the_command_to_run() {
+    for text in [
+        "<b>oops: a: b\n",
+        "12:00\tERROR\t{\"a\": [\n",
+        "status: a: b\n",
+    ] {
+        assert_says("explain -f", text, "kubectl describe hpa NAME");
+    }
+}

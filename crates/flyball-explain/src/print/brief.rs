@@ -1,0 +1,152 @@
+//! One autoscaler on one screen: the answer, the facts, and the next step.
+
+use flyball_api::words::{harmless, wrap};
+
+use crate::change::safer::SET_RULE;
+use crate::change::{Kind, Next};
+use crate::report::Report;
+use crate::report::facts::Fact;
+use crate::report::group::Group;
+use crate::style::{Style, WIDTH, height, indented};
+use crate::words::shortened;
+
+/// The label of the command for what is older than the events.
+const EARLIER: &str = "Earlier";
+const LINES_MAX: usize = 24;
+/// Longer texts quote a long message, of which the middle is left out.
+const ANSWER_MAX: usize = 6 * WIDTH;
+const FACT_MAX: usize = 3 * WIDTH;
+
+/// The report without the arithmetic, ending with a newline. Only a list of pods makes it longer than a screen.
+pub fn brief_text(report: &Report, style: Style) -> String {
+    let answer = shortened(&report.explanation.answer.text, ANSWER_MAX);
+    let mut facts = shown_facts(report);
+    for fact in &mut facts {
+        fact.text = shortened(&fact.text, FACT_MAX);
+    }
+    let mut steps = shown_steps(report);
+
+    let all = facts.len() + steps.len();
+    while height(&first_paragraph(&answer, &facts, &steps, Style::Plain)) >= LINES_MAX {
+        if steps.len() > 1 {
+            steps.pop();
+        } else if let Some(index) = least_important(&facts) {
+            facts.remove(index);
+        } else {
+            break;
+        }
+    }
+
+    let mut out = first_paragraph(&answer, &facts, &steps, style);
+    out += &last_line(report, all - facts.len() - steps.len());
+    super::text::pod_section(&mut out, &report.explanation, style);
+    out
+}
+
+/// The lines between the answer and the next step.
+pub fn shown_facts(report: &Report) -> Vec<Fact> {
+    let explanation = &report.explanation;
+    let answer = &explanation.answer;
+    let mut facts = report.facts.clone();
+
+    let others = report
+        .findings
+        .iter()
+        .filter(|one| !answer.text.contains(&one.text));
+    facts.extend(
+        others.map(|one| Fact::new(if one.is_harm { "Problem" } else { "Risk" }, &one.text)),
+    );
+
+    // For a delay or the tolerance, what would change it is a part of the answer.
+    let is_tolerated = answer.ids.contains(&"inside-tolerance") && shown_steps(report).is_empty();
+    let has_time = answer.text.contains("at the latest");
+    let changes = explanation.changes.iter().filter(|one| {
+        one.kind == Kind::Time && !has_time || one.kind == Kind::Setting && is_tolerated
+    });
+    facts.extend(changes.map(|one| Fact::new("Change", &one.said.text)));
+
+    if Group::of(report) == Group::Unknown || !report.unread.is_empty() {
+        facts.extend(
+            explanation
+                .missing
+                .iter()
+                .map(|text| Fact::new("Not known", text)),
+        );
+    }
+    let timeline = report.timeline.iter().flat_map(|next| &next.command);
+    facts.extend(timeline.map(|command| Fact::new(EARLIER, command)));
+    facts.extend(answer.field.iter().map(|field| Fact::new("Field", field)));
+    facts
+}
+
+/// The next steps, without the offers of safer rules.
+pub fn shown_steps(report: &Report) -> Vec<&Next> {
+    report
+        .next
+        .iter()
+        .filter(|next| next.id != SET_RULE)
+        .collect()
+}
+
+/// Gives all commands of a report flags such as `--context prod`.
+pub fn add_flags(report: &mut Report, flags: &[String]) {
+    for next in report.next.iter_mut().chain(&mut report.timeline) {
+        next.add_flags(flags);
+    }
+}
+
+pub(super) fn first_paragraph(
+    answer: &str,
+    facts: &[Fact],
+    steps: &[&Next],
+    style: Style,
+) -> String {
+    let mut out = String::new();
+    out.extend(
+        wrap(answer, WIDTH)
+            .iter()
+            .map(|line| style.bold(line) + "\n"),
+    );
+
+    for Fact { about, text } in facts {
+        let label = format!("  {:11}", format!("{about}:"));
+        // A command is not wrapped, so that it can be pasted.
+        out += &if *about == EARLIER {
+            label + &harmless(text) + "\n"
+        } else {
+            indented(&label, text)
+        };
+    }
+
+    out.extend(steps.iter().map(|next| next.print("")));
+    out
+}
+
+/// A note, or else the last line of the most frequent label.
+fn least_important(facts: &[Fact]) -> Option<usize> {
+    (0..facts.len()).max_by_key(|index| {
+        let about = facts[*index].about;
+        (
+            about == Fact::NOTE,
+            facts.iter().filter(|one| one.about == about).count(),
+        )
+    })
+}
+
+fn last_line(report: &Report, hidden: usize) -> String {
+    let verdict = (Group::of(report) == Group::Healthy).then(|| "No problem found.".to_owned());
+    let details = match hidden {
+        0 if report.explanation.steps.is_empty() => None,
+        0 => Some("--details shows the arithmetic.".to_owned()),
+        _ => Some(format!(
+            "--details shows {hidden} more, and the arithmetic."
+        )),
+    };
+
+    let parts: Vec<_> = verdict.into_iter().chain(details).collect();
+    if parts.is_empty() {
+        String::new()
+    } else {
+        parts.join(" ") + "\n"
+    }
+}

@@ -1,0 +1,205 @@
+//! The last hour, as far as events show it: replica counts, other writers and warnings.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use flyball_core::time::Span;
+
+use super::Fact;
+use crate::change::Next;
+use crate::evidence::events::Event;
+use crate::input::gaps::Gap;
+use crate::input::rescales::Why;
+use crate::report::trouble::subject::{Subject, condition};
+use crate::report::trouble::{events, resets};
+use crate::words::{ago, shortened};
+
+/// With its reason and its age, a message of this length fills two lines.
+const MESSAGE_MAX: usize = 120;
+
+/// A replica count that an event shows.
+struct Count {
+    replicas: i32,
+    age: Option<Span>,
+    /// `set 2 min ago`, `until 2 min ago` or `now`.
+    when: String,
+}
+
+/// A message that the `answer` quotes is not repeated.
+pub(super) fn facts(subject: &Subject<'_>, answer: &str) -> Vec<Fact> {
+    let mut facts = Vec::from_iter(Fact::of_parts("Last hour", last_hour(subject)));
+    facts.extend(Fact::of_parts("Writers", writers(subject)));
+    facts.extend(warnings(subject, answer));
+    facts
+}
+
+/// The command for what is older than the events.
+pub(super) fn timeline(subject: &Subject<'_>) -> Option<Next> {
+    if subject.lacks(Gap::Name) || subject.status.is_manifest() {
+        return None;
+    }
+
+    let itself = subject.itself();
+    let mut words = vec!["flyball", "timeline", &itself, "--since", "12h"];
+    if !subject.namespace().is_empty() {
+        words.extend(["-n", subject.namespace()]);
+    }
+    Some(Next::new("see-timeline", "").run(&words))
+}
+
+fn last_hour(subject: &Subject<'_>) -> Vec<String> {
+    let counts = counts(subject);
+    let highest = counts
+        .iter()
+        .min_by_key(|one| (Reverse(one.replicas), one.age));
+    let lowest = counts.iter().min_by_key(|one| (one.replicas, one.age));
+    let show = |label: &str, count: &Count| {
+        let bound = if subject.status.max == Some(count.replicas) {
+            " (the maximum)"
+        } else {
+            ""
+        };
+        format!("{label} {}{bound}, {}", count.replicas, count.when)
+    };
+
+    let mut parts = Vec::new();
+    match highest.zip(lowest) {
+        Some((highest, lowest)) if highest.replicas == lowest.replicas => {
+            parts.push(show("replica count", highest));
+        }
+        Some((highest, lowest)) => {
+            parts.extend([show("highest seen", highest), show("lowest seen", lowest)]);
+        }
+        None if subject.case.bundle.has_all_events() => {
+            parts.push("no scaling event".to_owned());
+            let scaled = subject.age(&subject.raw["status"]["lastScaleTime"]);
+            parts.extend(scaled.map(|_| format!("the HPA last scaled {}", ago(scaled))));
+        }
+        None => {}
+    }
+
+    let events = subject.own_events();
+    let asleep = events
+        .iter()
+        .find(|event| event.reason == "KEDAScaleTargetDeactivated");
+    parts.extend(asleep.map(|event| format!("KEDA deactivated it {}", event.when())));
+
+    let scaled = subject.scaled_object();
+    let active = subject.age(&scaled["status"]["lastActiveTime"]);
+    if active.is_some() && condition(scaled, "Active")["status"] == "False" {
+        parts.push(format!("a trigger was last active {}", ago(active)));
+    }
+    parts
+}
+
+fn counts(subject: &Subject<'_>) -> Vec<Count> {
+    let writes = events::writes(subject)
+        .into_iter()
+        .filter(|write| write.error.is_none());
+    let mut counts: Vec<_> = writes
+        .map(|write| Count {
+            replicas: write.size,
+            age: write.age,
+            when: format!("set {}", ago(write.age)),
+        })
+        .collect();
+
+    let mut changes = subject.own_events();
+    changes.retain(|event| !event.is_warning && event.reason.starts_with("KEDAScaleTarget"));
+    changes.extend(resets::of_deployment(subject));
+    for event in changes {
+        for (word, verb) in [("to", "set"), ("from", "until")] {
+            counts.extend(event.replicas_after(word).map(|replicas| Count {
+                replicas,
+                age: event.age,
+                when: format!("{verb} {}", ago(event.age)),
+            }));
+        }
+    }
+
+    let is_new = |now: &i32| !counts.is_empty() && counts.iter().all(|one| one.replicas != *now);
+    let now = super::settings::replicas(subject).filter(is_new);
+    counts.extend(now.map(|replicas| Count {
+        replicas,
+        age: None,
+        when: "now".to_owned(),
+    }));
+    counts
+}
+
+fn writers(subject: &Subject<'_>) -> Vec<String> {
+    let foreign = resets::unexplained(subject).and_then(|event| {
+        Some(format!(
+            "the target went from {} to {} with no event of the autoscaler, {}",
+            event.replicas_after("from")?,
+            event.replicas_after("to")?,
+            event.when()
+        ))
+    });
+
+    let outside = events::writes(subject).into_iter().rev().find_map(|write| {
+        let side = match write.why {
+            _ if resets::follows_edit(subject, &write) == Some(true) => return None,
+            Why::BelowMinimum => "below its minimum",
+            Why::AboveMaximum => "above its maximum",
+            _ => return None,
+        };
+        let when = match write.count {
+            1 => ago(write.age),
+            _ => format!("{}, last {}", write.times(), ago(write.age)),
+        };
+        Some(format!("the HPA found the count {side} {when}"))
+    });
+    foreign.into_iter().chain(outside).collect()
+}
+
+/// The newest warning of each reason: first those of the autoscaler, then those of its target and its pods.
+fn warnings(subject: &Subject<'_>, answer: &str) -> Vec<Fact> {
+    let target = &subject.hpa.spec.scale_target_ref;
+    let pods = subject.case.situation.pods.iter();
+    let mut of_pods: Vec<_> = pods
+        .flat_map(|pod| subject.events_of("Pod", &pod.metadata.name))
+        .collect();
+    of_pods.sort_by_key(|event| event.age);
+
+    let own = subject.own_events();
+    let mut seen = BTreeSet::new();
+    // This event only repeats the failure of a metric.
+    if own.iter().any(|event| event.reason.ends_with("Metric")) {
+        seen.insert("FailedComputeMetricsReplicas");
+    }
+
+    let mut facts = Vec::new();
+    for (place, events) in [
+        ("", own),
+        (
+            " on the target",
+            subject.events_of(&target.kind, &target.name),
+        ),
+        (" on a pod", of_pods),
+    ] {
+        let new = events
+            .iter()
+            .filter(|event| event.is_warning && seen.insert(event.reason));
+        facts.extend(new.filter_map(|event| warning(event, place, answer)));
+    }
+    facts
+}
+
+fn warning(event: &Event<'_>, place: &str, answer: &str) -> Option<Fact> {
+    // A message that was pasted alone has only the reason that we have given it.
+    event.age?;
+
+    let head = format!("{}{place} {}", event.reason, event.when());
+    // The controller puts the metric and its selector in front of what the server has said.
+    let message = event
+        .message
+        .split_once(" API: ")
+        .map_or(event.message, |(_, cause)| cause);
+    let text = if answer.contains(message) {
+        head
+    } else {
+        format!("{head}: {}", shortened(message, MESSAGE_MAX))
+    };
+    Some(Fact::new("Warning", text))
+}

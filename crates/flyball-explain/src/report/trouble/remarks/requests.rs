@@ -1,0 +1,158 @@
+//! Traps around requests and containers: what utilization is divided by.
+
+use flyball_api::Quantity;
+use flyball_api::pod::{Pod, PodContainer};
+
+use crate::statement::Statement;
+use crate::view::{MetricView, View};
+use crate::words::quantity;
+
+pub(super) fn notes(view: &View<'_>) -> Vec<Statement> {
+    let mut notes = Vec::new();
+    let Some(pod) = view.situation.pods.first() else {
+        return notes;
+    };
+    for metric in view
+        .metrics
+        .iter()
+        .filter(|metric| metric.metric.resource().is_some() && metric.first.is_some())
+    {
+        // A status has neither usage nor requests of containers.
+        if metric.samples().is_some() {
+            notes.extend(sidecar(metric, pod));
+        }
+        notes.extend(pod_level(metric, pod));
+        notes.extend(granted(view, metric));
+        notes.extend(only_one(metric, pod));
+    }
+    notes
+}
+
+/// The request of a container in thousandths.
+fn request(container: &PodContainer, resource: &str) -> Option<i64> {
+    container
+        .resources
+        .requests
+        .get(resource)
+        .map(Quantity::milli_value)
+}
+
+fn sum(containers: &[PodContainer], resource: &str) -> i64 {
+    containers
+        .iter()
+        .filter_map(|container| request(container, resource))
+        .fold(0, i64::saturating_add)
+}
+
+fn sidecar(metric: &MetricView<'_>, pod: &Pod) -> Option<Statement> {
+    let is_sidecar = |one: &&PodContainer| one.restart_policy.as_deref() == Some("Always");
+    let sidecars: Vec<_> = pod
+        .spec
+        .init_containers
+        .iter()
+        .filter(is_sidecar)
+        .map(|one| one.name.as_str())
+        .collect();
+    let measure = metric
+        .first
+        .filter(|measure| !sidecars.is_empty() && measure.entries > 0)?;
+    if !metric.is_utilization() || metric.metric.container().is_some() {
+        return None;
+    }
+    let unit = metric.unit();
+    let text = format!(
+        "the usage and the request of the sidecar {} are included: {} of {} per pod",
+        sidecars.join(", "),
+        quantity(measure.usage / measure.entries, unit),
+        quantity(measure.request / measure.entries, unit)
+    );
+    Some(Statement::new("sidecar-counted", text).containers(&sidecars))
+}
+
+fn pod_level(metric: &MetricView<'_>, pod: &Pod) -> Option<Statement> {
+    let level = pod
+        .spec
+        .resources
+        .as_ref()?
+        .requests
+        .get(metric.metric_name())?;
+    if !metric.is_utilization() || metric.metric.container().is_some() {
+        return None;
+    }
+    let text = format!(
+        "utilization is divided by the request of the whole pod, {level}, not by those of its containers"
+    );
+    Some(
+        Statement::new("pod-level-request-used", text)
+            .field("spec.template.spec.resources.requests"),
+    )
+}
+
+/// A pod that is being resized has another request than it was granted.
+fn granted(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
+    let resource = metric.metric_name();
+    let unit = metric.unit();
+    let pods = view.pods_being_resized(metric);
+    let pod = pods.first()?;
+
+    let granted = pod
+        .status
+        .container_statuses
+        .iter()
+        .filter(|status| {
+            pod.spec
+                .containers
+                .iter()
+                .any(|one| one.name == status.name)
+        })
+        .filter_map(|one| one.resources.as_ref()?.requests.get(resource));
+    let granted = granted
+        .map(Quantity::milli_value)
+        .fold(0, i64::saturating_add);
+
+    let used = metric
+        .samples()
+        .and_then(|samples| samples.get(pod.metadata.name.as_str()));
+    let percent = used.and_then(|used| used.value.checked_mul(100)?.checked_div(granted));
+    let of_granted =
+        percent.map(|percent| format!(", of which {} uses {percent}%", pod.metadata.name));
+    let of_granted = of_granted.unwrap_or_default();
+
+    let text = format!(
+        "pods are being resized: utilization is divided by the desired {resource} request, {}, not by the granted one, {}{of_granted}",
+        quantity(sum(&pod.spec.containers, resource), unit),
+        quantity(granted, unit)
+    );
+
+    let names: Vec<_> = pods.iter().map(|pod| pod.metadata.name.as_str()).collect();
+    let containers: Vec<_> = pod
+        .spec
+        .containers
+        .iter()
+        .map(|one| one.name.as_str())
+        .collect();
+    Some(
+        Statement::new("requests-from-spec-not-granted", text)
+            .pods(&names)
+            .containers(&containers),
+    )
+}
+
+fn only_one(metric: &MetricView<'_>, pod: &Pod) -> Option<Statement> {
+    let container = metric.metric.container()?;
+    let others: Vec<_> = pod
+        .spec
+        .containers
+        .iter()
+        .map(|one| one.name.as_str())
+        .filter(|one| *one != &**container)
+        .collect();
+    if others.is_empty() {
+        return None;
+    }
+    let text = format!(
+        "only container {container} is measured; {} isn't",
+        others.join(", ")
+    );
+    Some(Statement::new("container-only", text).containers(&[container]))
+}

@@ -1,0 +1,115 @@
+//! Finds single changes of the replica count that the autoscaler has not made. `writers` judges them.
+
+use flyball_core::time::Span;
+
+use super::events;
+use super::subject::Subject;
+use crate::evidence::events::Event;
+use crate::evidence::keda;
+
+use crate::input::paste::beside::Beside;
+use crate::input::rescales::{LATELY, Why, Write};
+
+/// Kubernetes drops further events about an object after this many.
+const EVENT_BURST: i64 = 25;
+/// The events of two controllers about the same change are at most this far apart.
+const SAME_CHANGE: Span = Span::seconds(10);
+/// The controller has applied a new minimum after this time.
+const EDIT_APPLIED: Span = Span::seconds(60);
+
+/// The events in which a Deployment has changed its replica count, the newest first. A rollout moves pods between two
+/// ReplicaSets, so only the events after its end count.
+pub(crate) fn of_deployment<'a>(subject: &Subject<'a>) -> Vec<Event<'a>> {
+    let target = &subject.hpa.spec.scale_target_ref;
+    let mut events = subject.events_of(&target.kind, &target.name);
+    events.retain(|event| event.reason == "ScalingReplicaSet" && event.age.is_some());
+
+    let newest = events.first().and_then(|event| event.word_after("set"));
+    if let Some(other) = events
+        .iter()
+        .find(|event| event.word_after("set") != newest)
+        .copied()
+    {
+        let pods = subject.case.situation.pods.iter();
+        let mut owners = pods.filter_map(|pod| pod.metadata.controller()).peekable();
+        let has_ended =
+            owners.peek().is_some() && owners.all(|owner| Some(owner.name.as_str()) == newest);
+        events.retain(|event| {
+            has_ended && event.age < other.age && !is_same_change(event.age, other.age)
+        });
+    }
+
+    // The first pods of a ReplicaSet say nothing about the replicas before.
+    let existing = subject.age(&subject.raw["metadata"]["creationTimestamp"]);
+    events.retain(|event| event.replicas_after("from") > Some(0) && event.age < existing);
+    events
+}
+
+/// The newest of those changes for which the autoscaler has no event.
+pub(crate) fn unexplained<'a>(subject: &Subject<'a>) -> Option<Event<'a>> {
+    let own = subject.own_events();
+    let writes = events::writes(subject);
+    let normal = own.iter().filter(|event| !event.is_warning);
+    let are_complete = subject.case.bundle.has_all_events()
+        && writes.iter().map(|write| write.count as i64).sum::<i64>() < EVENT_BURST;
+    let of_others = normal.filter(|event| {
+        event.reason.starts_with("KEDAScaleTarget")
+            || event.reason == flyball_bridge::assist::ASSISTED
+    });
+
+    of_deployment(subject).into_iter().find(|change| {
+        let to = change.replicas_after("to");
+        // KEDA has no event for a pause, or for a return to the minimum.
+        let may_be_keda =
+            to == Some(0) || to == subject.status.min && to > change.replicas_after("from");
+        let is_own = writes.iter().any(|write| Some(write.size) == to)
+            || of_others
+                .clone()
+                .any(|event| is_same_change(event.age, change.age))
+            || may_be_keda && keda::owner(subject.hpa).is_some();
+        let may_have_expired = is_same_change(change.age, Some(LATELY));
+        to.is_some() && are_complete && !is_own && !may_have_expired
+    })
+}
+
+fn is_same_change(one: Option<Span>, other: Option<Span>) -> bool {
+    one.zip(other)
+        .is_some_and(|(one, other)| (one.0 - other.0).abs() <= SAME_CHANGE.0)
+}
+
+/// The last return to the minimum, unless a new autoscaler or a higher minimum can explain it.
+pub(super) fn return_to_minimum<'a>(subject: &Subject<'a>) -> Option<Write<'a>> {
+    let writes = events::writes(subject);
+    let write = *writes
+        .iter()
+        .rfind(|write| write.why == Why::BelowMinimum && write.error.is_none())?;
+
+    let is_foreign = match follows_edit(subject, &write) {
+        Some(follows) => !follows,
+        None => write.count > 1 && writes.iter().all(|other| other.size >= write.size),
+    };
+    is_foreign.then_some(write)
+}
+
+/// Whether the creation or an edit of the autoscaler can have caused the write; `None` if their time is not known.
+pub(crate) fn follows_edit(subject: &Subject<'_>, write: &Write<'_>) -> Option<bool> {
+    Some(subject.age_of_edit()?.0 - write.age?.0 <= EDIT_APPLIED.0)
+}
+
+/// The replica counts before and now, if the target has just been set below the minimum.
+pub(super) fn drop_below_minimum(subject: &Subject<'_>) -> Option<(i32, i32)> {
+    let status = &subject.status;
+    let (before, now) = if subject.case.situation.around.lacks_targets {
+        (
+            Beside::of(subject.hpa).earlier.first()?.replicas?,
+            status.current?,
+        )
+    } else {
+        (status.desired?, subject.present.verdict.from?)
+    };
+
+    let min = status
+        .min
+        .filter(|_| !subject.has_reason("FailedUpdateScale"))?;
+    (before >= min && (1..min).contains(&now)).then_some((before, now))
+}
