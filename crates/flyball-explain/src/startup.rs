@@ -440,7 +440,8 @@ mod tests {
         let mut text = String::new();
         section(&mut text, measured(&three()).as_ref(), Style::Plain);
         assert!(
-            text.lines().all(|line| line.chars().count() <= 80),
+            text.lines()
+                .all(|line| line.chars().count() <= crate::style::WIDTH),
             "{text}"
         );
         assert!(text.contains("startup: 25s..40s..1m40s"), "{text}");

@@ -207,7 +207,7 @@ fn the_status_says_what_happened_and_only_certain_causes_are_named() {
 fn a_healthy_autoscaler_gets_a_short_answer_without_warnings() {
     for objects in [vec![kept(4, 52)], with_pods(kept(4, 52), 4, 49)] {
         let found = report(objects);
-        let text = found.text(Style::Plain);
+        let text = flyball_explain::internal::brief_text(&found, Style::Plain);
         let explanation = &found.explanation;
         assert_eq!(explanation.state, State::Fine);
         assert!(

@@ -54,7 +54,7 @@ class Planted:
 
     def is_named(self) -> bool:
         """The facts don't count, because they have many words of any cause."""
-        answer = self.first_paragraph.partition("\n  ")[0] + self.first_paragraph.partition("Next:")[2]
+        answer = re.sub(r"(?m)^  (?!Field:)\S.*\n( {13}.*\n)*", "", self.first_paragraph)
         return any(words in unwrapped(answer) for words in self.truth.words.split("|"))
 
     def heading(self, overview: str) -> str:

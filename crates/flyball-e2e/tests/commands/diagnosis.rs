@@ -236,14 +236,14 @@ fn a_pause_of_scale_downs_does_not_hide_the_maximum() {
 #[test]
 fn a_managed_scale_down_is_explained_by_the_event_of_flyball() {
     let event = |reason, message| json!({"kind": "Event", "reason": reason, "message": message});
-    let mut old = event("ScaleDownManaged", "Flyball keeps 4 replicas");
+    let mut old = event("ScaleDownManaged", "Flyball keeps 3 replicas");
     old["ageSeconds"] = 400.into();
 
     for (mut other, state, phrase) in [
         (
-            event("ScaleDownManaged", "Flyball keeps 4 replicas"),
+            event("ScaleDownManaged", "Flyball keeps 3 replicas"),
             "fine",
-            "Flyball keeps 4 replicas (reported 0 s ago).",
+            "Flyball keeps 3 replicas (reported 0 s ago).",
         ),
         (
             event("ScaleDownNotManaged", "Flyball can't scale down"),
@@ -280,7 +280,7 @@ fn a_managed_scale_down_is_explained_by_the_event_of_flyball() {
         assert_leads(&text, phrase);
         assert_eq!(report["state"], state, "{report}");
         assert!(
-            !report.to_string().contains("selectPolicy Disabled"),
+            !report.to_string().contains("direction-disabled"),
             "{report}"
         );
     }
@@ -353,7 +353,7 @@ fn a_missed_schedule_gets_no_tolerance_that_the_cluster_would_drop() {
     let text = changed("keda-schedule-within-tolerance", |all| {
         all[0]["kubernetes"]["minor"] = 31.into();
     });
-    assert_leads(&text, "scale by hand. At this load, that gives");
+    assert_leads(&text, "differ by more than the tolerance");
 }
 
 #[test]

@@ -59,7 +59,7 @@ fn check(answer: &Value, state: &str, first: &[&str], other: &[&str]) {
 /// Checks that the text that people read has none of these.
 #[track_caller]
 fn never(text: &str, parts: &[&str]) {
-    let (_, out, _) = explain(text, &[]);
+    let (_, out, _) = explain(text, &["--details"]);
     let words = out.split_whitespace().collect::<Vec<_>>().join(" ");
     for part in parts {
         assert!(!words.contains(part), "{part}\n{out}");
@@ -81,7 +81,7 @@ fn a_policy_that_holds_the_size_is_not_taken_for_the_window() {
         &["stays at 14", "recommends 3", "polic"],
         &step,
     );
-    never(&text, &["window", "Window", "UTC"]);
+    never(&text, &["delays", "the window", "Window", "UTC"]);
 }
 
 #[test]
@@ -302,9 +302,9 @@ fn events_show_another_writer() {
 #[test]
 fn events_beside_a_watch_show_flapping() {
     let found = answer(&paste("watched-rows-and-events"));
-    let first = ["scales up about 7 times", "down about 7 times"];
+    let first = ["rose about 7 times in 55 min", "at most 4 replicas"];
     check(&found, "flapping", &first, &["is at 2", "68% (target 70%)"]);
-    let step = ["patch hpa/thumb", r#"stabilizationWindowSeconds\":900"#];
+    let step = ["patch hpa/thumb", r#"stabilizationWindowSeconds\":600"#];
     check(&found, "flapping", &first, &step);
     check(
         &found,

@@ -180,11 +180,8 @@ fn doctor_finds_a_period_that_gains_nothing_beside_the_built_in_controller() {
         "{fine}"
     );
     cluster.ok(&format!("annotate hpa mail --overwrite {PERIOD}=60"));
-    let problem = doctor();
-    assert!(
-        problem["text"].to_string().contains("gains nothing") && problem["next"].is_string(),
-        "{problem}"
-    );
+    let risk = doctor();
+    assert!(risk["text"].to_string().contains("gains nothing"), "{risk}");
 }
 
 #[test]

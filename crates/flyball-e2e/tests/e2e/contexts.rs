@@ -11,7 +11,7 @@ const COMMANDS: [(&str, &str); 8] = [
     ("explain", "shop/web"),
     ("explain web -o json", "shop/web"),
     ("bundle web", "namespace: shop"),
-    ("doctor", "the replicas of deployment/web"),
+    ("doctor", "shop/web"),
     ("capacity", "1 / 15 s"),
     ("lint --live", "request-missing"),
     ("adopt --all --dry-run", "hpa/web in shop"),

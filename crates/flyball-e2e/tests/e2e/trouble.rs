@@ -117,7 +117,7 @@ fn an_autoscaler_that_no_controller_syncs_gets_no_prediction() {
         "flyball controller",
     );
     assert!(
-        !out.contains("goes from") && !out.contains("minReplicas"),
+        !out.contains("goes from") && !out.contains("minReplicas is"),
         "{out}"
     );
     paste(&cluster, &out);
@@ -148,7 +148,7 @@ fn doctor_counts_a_missing_request_and_a_misspelled_target_and_their_steps_solve
     cluster
         .ok(r#"patch hpa shop -p '{"spec":{"maxReplicas":9,"scaleTargetRef":{"name":"shpo"}}}'"#);
     let phrases = [
-        "2 of 2 autoscalers have a problem",
+        "2 autoscalers: 2 with problems",
         "has no cpu request",
         "uses 120m, so a request of 250m is enough",
         "shpo",
@@ -204,7 +204,7 @@ fn a_workload_at_zero_is_switched_off_unless_it_is_of_keda() {
     ));
     let (_, out) = says(
         &cluster,
-        "explain shop",
+        "explain shop --details",
         &[
             "maxReplicaCount 8 is enough",
             "ScaledObject/till spec.maxReplicaCount",
@@ -336,7 +336,7 @@ fn explained(change: impl FnOnce(&mut Value)) -> String {
         )
         .unwrap();
     }
-    let words = ["explain", "--at", "2026-03-02T10:10:00Z", "-f"];
+    let words = ["explain", "--details", "--at", "2026-03-02T10:10:00Z", "-f"];
     let (code, out, error) = run(flyball().args(words).arg(folder.path()));
     assert_eq!(code, Some(0), "{error}");
     unwrapped(&out)

@@ -21,7 +21,15 @@ pub(crate) struct Writers<'a> {
 impl<'a> Writers<'a> {
     /// Who applies a manifest that has `spec.replicas`.
     pub(crate) fn applying(&self) -> Option<&'a str> {
-        if let Some(owner) = self.owner().filter(|owner| owner["operation"] == "Apply") {
+        // An apply of the present value shares the field with its last writer.
+        let mut entries = self.target["metadata"]["managedFields"]
+            .as_array()
+            .into_iter()
+            .flatten();
+        let applies = |entry: &&Value| {
+            entry["operation"] == "Apply" && entry["fieldsV1"]["f:spec"]["f:replicas"].is_object()
+        };
+        if let Some(owner) = entries.find(applies) {
             return owner["manager"].as_str();
         }
 

@@ -6,7 +6,7 @@ use flyball_core::policy::{PolicyKind, Rules, ScalingPolicy, SelectPolicy};
 use crate::input::situation::leaves_scale_down;
 use crate::statement::Statement;
 use crate::view::View;
-use crate::words::list;
+use crate::words::{count, list};
 
 /// What limited the replica count.
 pub(crate) fn step(view: &View<'_>, limited: Limited) -> Statement {
@@ -93,12 +93,11 @@ fn rate(view: &View<'_>, rules: &Rules, wanted: &str, to: i32, direction: &str) 
         .field(format!("{field}.policies"))
 }
 
-/// `4 pods per 60 s`, `10 % per 60 s`.
+/// `4 pods per 60 s`, `10% per 60 s`.
 pub(crate) fn written(policy: &ScalingPolicy) -> String {
-    let unit = if policy.kind == PolicyKind::Percent {
-        "%"
-    } else {
-        "pods"
+    let step = match policy.kind {
+        PolicyKind::Percent => format!("{}%", policy.value),
+        _ => count(policy.value, "pod"),
     };
-    format!("{} {unit} per {} s", policy.value, policy.period_seconds)
+    format!("{step} per {} s", policy.period_seconds)
 }

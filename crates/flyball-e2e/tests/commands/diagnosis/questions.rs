@@ -157,6 +157,15 @@ fn a_change_of_the_deployment_is_foreign_unless_it_is_a_rollout_or_the_autoscale
 }
 
 #[test]
+fn warnings_with_one_reason_are_counted_together() {
+    let text = changed("steady", |all| {
+        add_event(all, "HorizontalPodAutoscaler", "Warning Odd first");
+        add_event(all, "HorizontalPodAutoscaler", "Warning Odd second");
+    });
+    assert_says("explain -f", &text, "Odd 2 times, last 0 s ago: second");
+}
+
+#[test]
 fn a_warning_of_flyball_is_a_risk() {
     let text = changed("steady", |all| {
         add_event(

@@ -252,7 +252,7 @@ fn an_autoscaler_without_a_namespace_is_explained_in_that_of_its_target() {
             ("a.yaml", &placed(halves().0, "shop")),
             ("b.yaml", autoscaler),
         ])
-        .flyball("explain -f .")
+        .flyball("explain --details -f .")
     };
     let ended = explain(halves().1);
     assert_eq!(ended.out, explain(&placed(halves().1, "shop")).out);

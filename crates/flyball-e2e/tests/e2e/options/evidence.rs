@@ -134,7 +134,7 @@ fn the_command_for_a_safer_rule_keeps_the_rules_that_are_set() {
     );
     let cluster = Cluster::empty();
     fs::write(cluster.path("bundle.yaml"), bundle).unwrap();
-    let (_, text) = shell(&cluster, "flyball explain -f bundle.yaml");
+    let (_, text) = shell(&cluster, "flyball explain --details -f bundle.yaml");
     let command = "annotate hpa/chat --overwrite autoscaling.flyball.dev/safer-rules=reject-negative-values,no-growth-below-target\n";
     assert!(text.contains(command), "{text}");
 }

@@ -34,7 +34,8 @@ fn a_new_chart_has_an_autoscaler_only_with_values() {
         ["./shop/templates/deployment.yaml:0 request-missing"]
     );
     // The pod of `helm test` has the labels of the Deployment's pods.
-    let explained = repository.flyball("explain -f . --helm-set autoscaling.enabled=true");
+    let explained =
+        repository.flyball("explain --details -f . --helm-set autoscaling.enabled=true");
     assert!(explained.out.contains("has no pod"), "{explained:?}");
     let values = "--values shop/values-prod.yaml";
     let rendered = repository.tool(

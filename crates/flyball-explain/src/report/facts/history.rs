@@ -181,7 +181,12 @@ fn warnings(subject: &Subject<'_>, answer: &str) -> Vec<Fact> {
         let new = events
             .iter()
             .filter(|event| event.is_warning && seen.insert(event.reason));
-        facts.extend(new.filter_map(|event| warning(event, place, answer)));
+        for newest in new {
+            // Each different message is an event of its own.
+            let alike = events.iter().filter(|event| event.reason == newest.reason);
+            let count = alike.map(|event| event.count).sum();
+            facts.extend(warning(&Event { count, ..*newest }, place, answer));
+        }
     }
     facts
 }

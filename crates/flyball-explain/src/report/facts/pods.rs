@@ -45,7 +45,7 @@ pub(super) fn facts(subject: &Subject<'_>) -> Vec<Fact> {
         .iter()
         .filter_map(|pod| usage::age(subject.present, pod))
         .collect();
-    parts.extend(range(&ages, rounded).map(|ages| format!("{ages} old")));
+    parts.extend(range(&ages, rounded).map(|ages| format!("running for {ages}")));
     parts.extend(revisions(&pods));
     parts.extend(restarts(subject, &pods));
 

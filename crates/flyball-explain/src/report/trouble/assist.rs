@@ -18,7 +18,7 @@ fn assisted(subject: &Subject<'_>) -> Option<Assisted> {
 /// The short period gains nothing or little.
 pub(super) fn limit(subject: &Subject<'_>) -> Option<Finding> {
     let limit = assisted(subject)?.limit?;
-    let said = Statement::new("assist-limited", format!("With its sync period, {limit}."));
+    let said = Statement::new("assist-limited", format!("In assist mode, {limit}."));
     let next = Next::new(
         "assist-limited",
         format!("To gain from it, {}.", limit.advice()),

@@ -67,7 +67,7 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
             // The answer has the failure, which this most likely repeats.
             (Place::Remark, finding(format!("lint {what}")))
         } else {
-            (Place::Lint, finding(format!("lint {what}")))
+            (Place::Lint, finding(format!("lint {what} [{}]", one.field)))
         });
     }
     findings

@@ -127,11 +127,9 @@ pub(super) fn missed_schedule(subject: &Subject<'_>) -> Option<Finding> {
     let field = field(wanted > current, "tolerance");
     let advice = "Set the tolerance to 0, which needs KEDA 2.18 and applies to all triggers.";
     let next = tried(subject, Next::new(ID, advice), &field, json!("0")).unwrap_or_else(|| {
-        let advice =
-            "Choose replica counts that differ by more than the tolerance. For now, scale by hand.";
-        subject.scale(
-            giving(Next::new(ID, advice), subject.replicas_from(wanted)),
-            wanted,
+        Next::new(
+            ID,
+            "Choose replica counts that differ by more than the tolerance.",
         )
     });
 

@@ -84,7 +84,7 @@ impl Report {
 /// Puts each statement in its place, and returns the steps.
 fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<Next> {
     let mut leading = Vec::new();
-    let mut steps = Vec::new();
+    let mut steps: Vec<Next> = Vec::new();
     for (place, finding) in findings {
         let id = finding.id().unwrap_or_default();
         let Finding {
@@ -117,7 +117,11 @@ fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<N
                 Place::FirstUnless(worse) if leading.is_empty() && explanation.state > worse => {
                     leading.push((state, said));
                 }
-                Place::FirstUnless(_) => explanation.notes.insert(0, as_note(said)),
+                Place::FirstUnless(_) => {
+                    // Only the details show such a note, so its step would stand alone.
+                    steps.pop_if(|step| step.id == id && !is_harm && !is_risk);
+                    explanation.notes.insert(0, as_note(said));
+                }
                 Place::After => append(&mut explanation.answer, said),
                 Place::Risk if is_calm => append(&mut explanation.answer, said),
                 Place::Risk | Place::Lint => explanation.notes.push(as_note(said)),
