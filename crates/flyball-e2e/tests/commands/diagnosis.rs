@@ -276,11 +276,13 @@ fn a_managed_scale_down_is_explained_by_the_event_of_flyball() {
             all.push(other);
         });
 
-        let report = report(&text);
+        // The facts list the policy as a setting, but no sentence may blame it.
+        let mut report = report(&text);
+        report["facts"].take();
         assert_leads(&text, phrase);
         assert_eq!(report["state"], state, "{report}");
         assert!(
-            !report.to_string().contains("direction-disabled"),
+            !report.to_string().contains("selectPolicy Disabled"),
             "{report}"
         );
     }
