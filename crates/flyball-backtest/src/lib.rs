@@ -6,6 +6,8 @@
 //!                         queries  steps    replay  search
 //! ```
 //!
+//! `read/scrapes.rs` reads the same Prometheus for `flyball timeline`.
+//!
 //! **Invariant:** a gain is the difference between two simulations, never between a simulation and the record.
 
 mod cause;
@@ -13,6 +15,8 @@ mod chart;
 pub mod cluster;
 mod error;
 mod fit;
+#[doc(hidden)]
+pub mod internal;
 mod judge;
 mod metric;
 mod model;

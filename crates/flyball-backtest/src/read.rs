@@ -1,8 +1,11 @@
 //! Reads what Prometheus has recorded about one autoscaler. It chooses among the series that exist, and fills in nothing.
 
+mod copies;
 pub(crate) mod inventory;
 pub(crate) mod query;
 pub(crate) mod range;
+mod samples;
+pub(crate) mod scrapes;
 
 use std::collections::BTreeMap;
 

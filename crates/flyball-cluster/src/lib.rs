@@ -17,5 +17,6 @@ pub mod lease;
 pub mod lint;
 pub mod list;
 pub mod staging;
+mod timeline;
 
 pub use client::{Cluster, ClusterError};

@@ -9,6 +9,7 @@ pub(crate) mod group;
 
 mod open;
 mod options;
+pub(crate) mod past;
 pub mod pods;
 mod recorded;
 pub(crate) mod scaled_object;

@@ -44,7 +44,7 @@ const TASKS: [(&str, &[(&str, &str)]); 6] = [
                 "Say why an HPA has its replicas, and what would change that",
             ),
             ("doctor", "Check whether a cluster is ready for autoscalers"),
-            ("timeline", "Print the recorded decisions of a controller"),
+            ("timeline", "Show what happened to an autoscaler, and why"),
             (
                 "replay",
                 "Compute recorded decisions again, also with other settings",

@@ -18,6 +18,7 @@ mod leader;
 mod live_panel;
 mod manifest_files;
 mod output;
+mod past;
 mod progress;
 #[cfg(test)]
 mod reference;

@@ -1,5 +1,7 @@
 //! Times on the command line: whole ones, times of day, and times before now.
 
+use std::time::Duration;
+
 use flyball_api::duration;
 use flyball_api::time::Time;
 use flyball_clock::Clock;
@@ -14,6 +16,14 @@ pub(crate) fn instant(text: &str) -> Result<Instant, String> {
     })
 }
 
+/// Reads `7d` or `2w`. Go's durations have no days, but those of Prometheus do.
+pub(crate) fn days(text: &str) -> Option<Duration> {
+    let days = [('d', 1), ('w', 7)].into_iter().find_map(|(unit, days)| {
+        Some(days * u64::from(text.strip_suffix(unit)?.parse::<u16>().ok()?))
+    });
+    days.map(|days| Duration::from_hours(24 * days))
+}
+
 fn parse(text: &str, now_ms: i64) -> Option<Instant> {
     if let Ok(time) = Time::parse(text) {
         return Some(Instant(time.millis()));
@@ -21,6 +31,10 @@ fn parse(text: &str, now_ms: i64) -> Option<Instant> {
     if let Ok(ago_ms) = duration::parse_millis(text) {
         return Some(Instant(now_ms - ago_ms.abs()));
     }
+    if let Some(ago) = days(text) {
+        return Some(Instant(now_ms - ago.as_millis() as i64));
+    }
+
     let today = Time::from_millis(now_ms - now_ms.rem_euclid(DAY_MS)).to_string();
     let (date, _) = today.split_once('T')?;
     let seconds = if text.matches(':').count() == 1 {
@@ -45,6 +59,7 @@ mod tests {
         for (text, meant) in [
             ("2026-03-01T09:00:00+01:00", "2026-03-01T08:00:00Z"),
             ("1h30m", "2026-03-02T10:30:00Z"),
+            ("7d", "2026-02-23T12:00:00Z"),
             ("11:59", "2026-03-02T11:59:00Z"),
             ("12:00:01", "2026-03-01T12:00:01Z"),
         ] {

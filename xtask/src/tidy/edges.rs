@@ -193,6 +193,7 @@ const RULES: &[Rule] = &[
             "flyball-world",
             "flyball-controller",
             "flyball-sim",
+            "flyball-explain",
             "flyball-cluster",
         ],
         never: &["redb", "clap", "anyhow"],

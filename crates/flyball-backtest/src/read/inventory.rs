@@ -1,6 +1,7 @@
 //! Finds out which series Prometheus has, and how often it scrapes them, before any range is read.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use flyball_api::internal::CommandLine;
 use flyball_api::words::harmless;
@@ -91,18 +92,9 @@ impl Inventory {
         length: i64,
         until: i64,
     ) -> Result<Self, BacktestError> {
-        let namespaces = [subjects.first().map(Subject::namespace), None];
-        let places = namespaces.map(|namespace| query::place(labels, namespace));
-        let mut probe = Probe {
-            client,
-            places,
-            at: until,
-        };
-        probe.at = probe
-            .last_sample(length)
-            .await?
-            .map_or(until, |at| at.min(until));
-
+        let namespace = subjects.first().map(Subject::namespace);
+        let probe =
+            Probe::at_last_sample(client, labels, namespace, &(until - length..until)).await?;
         let doubled_by = probe.check_cluster(labels).await?;
 
         let mut missing = Vec::new();
@@ -158,7 +150,37 @@ impl Inventory {
     }
 }
 
-impl Probe<'_> {
+/// Fails unless Prometheus has the autoscalers of one cluster in this time. Returns [`Inventory::doubled_by`].
+pub(crate) async fn check_place(
+    client: &Prometheus,
+    labels: &[(String, String)],
+    namespace: &str,
+    time: &Range<i64>,
+) -> Result<Vec<String>, BacktestError> {
+    let probe = Probe::at_last_sample(client, labels, Some(namespace), time).await?;
+    probe.check_cluster(labels).await
+}
+
+impl<'p> Probe<'p> {
+    /// Returns a probe for the last time with a record, or for the end of `time` if there is none.
+    async fn at_last_sample(
+        client: &'p Prometheus,
+        labels: &[(String, String)],
+        namespace: Option<&str>,
+        time: &Range<i64>,
+    ) -> Result<Self, BacktestError> {
+        let mut probe = Self {
+            client,
+            places: [namespace, None].map(|namespace| query::place(labels, namespace)),
+            at: time.end,
+        };
+
+        if let Some(at) = probe.last_sample(time.end - time.start).await? {
+            probe.at = at.min(time.end);
+        }
+        Ok(probe)
+    }
+
     /// The first answer that is not empty, to a query that has the series between two texts.
     async fn ask(
         &self,

@@ -1,4 +1,4 @@
-//! All PromQL of a backtest. Names become quoted text, and never a part of the query's syntax.
+//! All PromQL of a backtest, and the selectors of a timeline. Names become quoted text, and never a part of the query's syntax.
 //!
 //! Each query removes duplicates with `max` before it adds anything, because a series is often recorded twice: by two replicas of
 //! kube-state-metrics, or by two jobs. The server adds up the pods, so that a workload is one series.
@@ -12,6 +12,13 @@ pub(crate) const MIN: &str = "kube_horizontalpodautoscaler_spec_min_replicas";
 pub(crate) const MAX: &str = "kube_horizontalpodautoscaler_spec_max_replicas";
 pub(crate) const TARGET: &str = "kube_horizontalpodautoscaler_spec_target_metric";
 pub(crate) const STATUS: &str = "kube_horizontalpodautoscaler_status_target_metric";
+pub(crate) const CONDITION: &str = "kube_horizontalpodautoscaler_status_condition";
+pub(crate) const TOLERANCE_UP: &str =
+    "kube_horizontalpodautoscaler_spec_behavior_scale_up_tolerance";
+pub(crate) const TOLERANCE_DOWN: &str =
+    "kube_horizontalpodautoscaler_spec_behavior_scale_down_tolerance";
+pub(crate) const KEDA_ACTIVE: &str = "keda_scaler_active";
+pub(crate) const KEDA_PAUSED: &str = "keda_scaled_object_paused";
 pub(crate) const READY: &str = "kube_deployment_status_replicas_ready";
 pub(crate) const REQUESTS: &str = "kube_pod_container_resource_requests";
 pub(crate) const CREATED: &str = "kube_pod_created";
@@ -44,6 +51,30 @@ pub(crate) fn place(labels: &[(String, String)], namespace: Option<&str>) -> Str
     let all = labels.chain(namespace.map(|namespace| ("namespace", namespace)));
     let matchers = all.map(|(name, value)| format!("{name}={}", quoted(value)));
     matchers.collect::<Vec<_>>().join(",")
+}
+
+/// Returns the selectors for a series of KEDA's operator. Unless its scrape honours labels, the namespace is in `exported_namespace`.
+pub(crate) fn of_scaled_object(
+    series: &str,
+    labels: &[(String, String)],
+    namespace: &str,
+    name: &str,
+) -> [String; 2] {
+    let selector = |exported: &str, namespace| {
+        let own = [("scaledObject", name), ("exported_namespace", exported)];
+        let own = own.map(|(label, value)| (label.to_owned(), value.to_owned()));
+        format!("{series}{{{}}}", place(&[labels, &own].concat(), namespace))
+    };
+    [selector("", Some(namespace)), selector(namespace, None)]
+}
+
+/// Returns the series with the ready pods of the target; `None` if kube-state-metrics doesn't know its kind.
+pub(crate) fn ready_series(subject: &Subject) -> Option<&'static str> {
+    match subject.target().0.as_str() {
+        "deployment" => Some(READY),
+        "statefulset" => Some("kube_statefulset_status_replicas_ready"),
+        _ => None,
+    }
 }
 
 impl<'s> Queries<'s> {
@@ -133,15 +164,25 @@ impl<'s> Queries<'s> {
     }
 
     fn of_target(&self, which: &str) -> Option<String> {
-        let (kind, name) = self.subject.target();
-        let place = &self.place;
-        let name = quoted(name);
-        let is_known = ["deployment", "statefulset"].contains(&kind.as_str());
-        is_known
-            .then(|| format!("max(kube_{kind}_status_replicas{which}{{{place},{kind}={name}}})"))
+        let selector = self.of_workload(&format!("status_replicas{which}"))?;
+        Some(format!("max({selector})"))
     }
 
-    fn of_hpa(&self, series: &str, more: &str) -> String {
+    /// Returns the selector for a field of the target, such as `spec_replicas`; `None` if its kind has no such series.
+    pub(crate) fn of_workload(&self, field: &str) -> Option<String> {
+        ready_series(self.subject)?;
+
+        let (kind, name) = self.subject.target();
+        let field = match (kind.as_str(), field) {
+            ("statefulset", "spec_replicas") => "replicas",
+            _ => field,
+        };
+        let place = &self.place;
+        let name = quoted(name);
+        Some(format!("kube_{kind}_{field}{{{place},{kind}={name}}}"))
+    }
+
+    pub(crate) fn of_hpa(&self, series: &str, more: &str) -> String {
         let place = &self.place;
         let name = quoted(self.subject.name());
         format!("{series}{{{place},horizontalpodautoscaler={name}{more}}}")

@@ -61,12 +61,12 @@ pub enum Cause {
 }
 
 /// One way to the result.
-struct World {
+pub(crate) struct World {
     /// What the metrics asked for.
-    proposal: i32,
+    pub(crate) proposal: i32,
     /// Whether a window replaced that.
-    is_held: bool,
-    limit: Limit,
+    pub(crate) is_held: bool,
+    pub(crate) limit: Limit,
 }
 
 impl LastSync {
@@ -183,7 +183,7 @@ fn stated(status: &Status<'_>) -> BTreeSet<Cause> {
     causes.into_iter().flatten().collect()
 }
 
-const fn of_limit(limit: Limit) -> Option<Cause> {
+pub(crate) const fn of_limit(limit: Limit) -> Option<Cause> {
     match limit {
         Limit::Nothing => None,
         Limit::Max | Limit::Min => Some(Cause::Bound),
@@ -192,7 +192,7 @@ const fn of_limit(limit: Limit) -> Option<Cause> {
 }
 
 /// Why the metrics asked for the present size: one cause, or both if it is not known.
-fn unchanged(status: &Status<'_>, size: i32) -> Vec<Cause> {
+pub(crate) fn unchanged(status: &Status<'_>, size: i32) -> Vec<Cause> {
     let fits = |band| Some(status.asked(band)?.1.contains(&size));
     let none = Band {
         down: 0.0,
@@ -229,7 +229,7 @@ fn tolerance(status: &Status<'_>, fits: impl Fn(i32) -> bool) -> Option<f64> {
 
 /// All ways from one size to the other that give the conditions of the status. Windows, policies and bounds only compare
 /// sizes, so one size of each range between those that matter stands for all.
-fn worlds(status: &Status<'_>, from: i32, to: i32) -> Vec<World> {
+pub(crate) fn worlds(status: &Status<'_>, from: i32, to: i32) -> Vec<World> {
     let asked = status.asked(status.band()).map(|(_, asked)| asked);
     let marks = [from, to, 0, i32::MAX].into_iter();
     let marks = marks.chain(status.min).chain(status.max);
@@ -255,7 +255,8 @@ fn worlds(status: &Status<'_>, from: i32, to: i32) -> Vec<World> {
 
                 let held = normal.stabilized.held;
                 let stated = stated.unwrap_or(limit);
-                if stated.say().0 == limit.say().0 && (from != to || end == End::Kept(held)) {
+                let fits_end = from != to || end == End::Unknown || end == End::Kept(held);
+                if stated.say().0 == limit.say().0 && fits_end {
                     worlds.push(World {
                         proposal,
                         is_held: held.is_some(),

@@ -9,13 +9,12 @@ use std::collections::BTreeSet;
 use flyball_backtest::{Backtest, Outcome, Report, Subject, cluster, output as render};
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
-use flyball_controller::promql::Prometheus;
 use serde_json::Value;
 use thiserror::Error;
 use tokio::runtime::Handle;
 
 pub(crate) use self::flags::Args;
-use crate::exit::{Context as _, UsageError};
+use crate::exit::Context as _;
 use crate::flags::{is_in, metadata};
 use crate::{output, progress};
 
@@ -33,16 +32,12 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     files::prepare(&args)?;
 
     let has_files = !args.files.paths().is_empty();
-    let is_direct = args
-        .prometheus
-        .as_ref()
-        .is_some_and(|it| service(it).is_none());
-    let needs_cluster = !has_files || !is_direct;
+    let needs_cluster = !has_files || !args.prometheus.is_direct();
     let live = needs_cluster
         .then(|| args.cluster.config.connect())
         .transpose()?;
     let subjects = subjects(&args, live.as_ref()).await?;
-    let (client, address) = prometheus(&args, live.as_ref(), &clock).await?;
+    let (client, address) = args.prometheus.connect(live.as_ref(), &clock).await?;
 
     let server = live.as_ref().map(|live| live.transport().server());
     let choice = args.render.choice(args.profile);
@@ -185,51 +180,6 @@ fn scopes<'s>(args: &Args, proposal: &'s [Value], default: &'s str) -> BTreeSet<
     own.chain(proposal.is_empty().then_some(default))
         .map(Some)
         .collect()
-}
-
-/// The client, and its address for messages.
-async fn prometheus(
-    args: &Args,
-    live: Option<&Cluster>,
-    clock: &Clock,
-) -> crate::Result<(Prometheus, String)> {
-    let given = args.prometheus.as_deref();
-    let (Some(live), None) = (live, given.filter(|it| service(it).is_none())) else {
-        let url = given.unwrap_or_default();
-        return Ok((
-            args.access.client(url)?,
-            args.access.endpoint(url).address(),
-        ));
-    };
-
-    if args.access.has_login() || given.is_none() && args.access.has_headers() {
-        let why = "credentials and headers need the address of Prometheus, and the API server passes no credentials on: use --prometheus URL";
-        return Err(UsageError(why.to_owned()).into());
-    }
-
-    let connect = |place: &str| cluster::service(live, place, clock.clone());
-    let place = if let Some(place) = given.and_then(service) {
-        place.to_owned()
-    } else {
-        let with_tenant = |place: &str| args.access.with_headers(connect(place)?).ok();
-        let place = cluster::find(live, with_tenant).await?;
-        output::to_stderr(output::harmless(&format!(
-            "using --prometheus service/{place}"
-        )));
-        place
-    };
-
-    let advice = || UsageError("write a Service as service/NAMESPACE/NAME:PORT".to_owned());
-    let client = args
-        .access
-        .with_headers(connect(&place).ok_or_else(advice)?)?;
-    Ok((client, format!("service/{place}")))
-}
-
-fn service(address: &str) -> Option<&str> {
-    address
-        .strip_prefix("service/")
-        .or_else(|| address.strip_prefix("svc/"))
 }
 
 /// Fails unless each proposal is acceptable.

@@ -3,8 +3,9 @@
 mod files;
 mod history;
 mod live;
+mod past;
 mod recorded;
-pub(super) mod stopped;
+pub(crate) mod stopped;
 mod upgrade;
 
 use std::path::PathBuf;
@@ -19,7 +20,7 @@ use thiserror::Error;
 
 use crate::cmd::controller::flags::DecisionArgs;
 use crate::connection::ClusterArgs;
-use crate::exit::UsageError;
+use crate::flags::prometheus::PrometheusArgs;
 use crate::flags::{FilenameArgs, NameArgs, OutputArgs, key};
 use crate::journal::source::SourceArgs;
 use crate::manifest_files::RenderArgs;
@@ -35,6 +36,7 @@ use crate::{output, when};
 #[command(mut_group("source", |source| source.requires("autoscaler").conflicts_with_all(["filename", "kubeconfig", "context", "watch", "history"])))]
 #[command(mut_arg("helm_set", |arg| arg.visible_alias("set")))]
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
+#[command(mut_arg("prometheus", |arg| arg.requires("at").conflicts_with_all(["filename", "source"])))]
 pub(crate) struct Args {
     #[command(flatten)]
     autoscaler: NameArgs,
@@ -60,8 +62,8 @@ pub(crate) struct Args {
     #[arg(long, value_name = "DIR|URL")]
     history: Option<PathBuf>,
 
-    /// When, such as 10m (ago), 14:05 (UTC) or 2026-09-14T10:00:00Z: with --record or --address the time of the decision, with
-    /// --filename the time when the files were made [default: the newest time there]
+    /// Explain this moment from Prometheus, such as 10m (ago), 14:05 (UTC) or 2026-09-14T10:00:00Z. With --record or --address it is
+    /// the time of the decision, and with --filename the time when the files were made [default: the newest time there]
     #[arg(long, value_name = "TIME", value_parser = when::instant)]
     at: Option<Instant>,
 
@@ -92,6 +94,9 @@ pub(crate) struct Args {
         next_help_heading = "Your controller's flags, if they are not the defaults"
     )]
     controller: DecisionArgs,
+
+    #[command(flatten)]
+    prometheus: PrometheusArgs,
 }
 
 const FILES: &str = "In place of a cluster: manifests, a kustomization or chart, the output of `flyball bundle`, or what kubectl printed \
@@ -111,9 +116,8 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     if !args.files.paths().is_empty() {
         return files::run(&args).await;
     }
-    if args.at.is_some() {
-        let text = "--at needs --record DIR, --address URL or --filename: a cluster shows only the present";
-        return Err(UsageError(text.to_owned()).into());
+    if let Some(at) = args.at {
+        return past::run(at, &args).await;
     }
     live::run(&args).await
 }

@@ -1,5 +1,7 @@
-//! `flyball timeline`: an hour of recorded decisions. They are printed while they are read, so files may have any size.
+//! `flyball timeline`: what happened to autoscalers. Recorded decisions are printed while they are read, so files may have any size.
 
+mod cluster;
+mod lines;
 mod picture;
 mod runs;
 
@@ -7,17 +9,31 @@ use clap::ValueEnum;
 use flyball_core::time::Instant;
 use flyball_trace::DecisionRecord;
 
+use crate::cmd::controller::flags::DecisionArgs;
+use crate::connection::KubeconfigArgs;
+use crate::exit::UsageError;
+use crate::flags::prometheus::PrometheusArgs;
 use crate::journal::choice::{Choice, ChoiceArgs};
+use crate::journal::source::ORIGIN;
 use crate::output;
 use picture::Picture;
 use runs::Runs;
 
 const HOUR_MS: i64 = 3_600_000;
 
-/// Print an hour of decisions: those that `flyball controller --record DIR` has written, or the last ones of a running controller.
+/// Show what happened to an autoscaler, and why: from Prometheus, or from the decisions of Flyball's controller.
 ///
-/// Equal decisions in a row are one line. Without --since, it is the last hour.
+/// With only a name, it reads the series of kube-state-metrics from the cluster's Prometheus, or else the events. With a folder or an
+/// address, it prints the decisions that `flyball controller --record DIR` has written, or the last ones of a running controller.
+/// Without --since, it shows the last hour.
 #[derive(Debug, clap::Args)]
+#[command(mut_group("source", |source| source.conflicts_with_all(["kubeconfig", "context", "prometheus", "cluster_label"])))]
+#[command(mut_arg("from", |arg| arg.help("The folder with the records, one of its files, or the address of a controller; leave it out to read Prometheus")))]
+// `mut_arg` moves an argument to the end, and the names must come last.
+#[command(mut_arg("autoscaler", |arg| arg))]
+#[command(mut_arg("namespace", |arg| arg.help("Namespace [default: that of the kubeconfig's context; all for records]")))]
+#[command(mut_arg("all_namespaces", |arg| arg.help("Look in all namespaces")))]
+#[command(mut_arg("until", |arg| arg.help("End here [default: now, or the last record]")))]
 pub(crate) struct Args {
     #[command(flatten)]
     choice: ChoiceArgs,
@@ -25,23 +41,54 @@ pub(crate) struct Args {
     /// Output format
     #[arg(short, long, value_enum, value_name = "FORMAT", default_value_t = Form::Text)]
     output: Form,
+
+    #[command(flatten)]
+    config: KubeconfigArgs,
+
+    #[command(flatten)]
+    prometheus: PrometheusArgs,
+
+    #[command(
+        flatten,
+        next_help_heading = "Without records: your controller's flags, if they are not the defaults"
+    )]
+    controller: DecisionArgs,
+}
+
+impl Args {
+    fn names_cluster(&self) -> bool {
+        !self.config.kubectl_flags().is_empty() || self.prometheus.is_given()
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Form {
     /// For people
     Text,
-    /// For people, with the steps of the decisions
+    /// For people, with every stretch of time, or with the steps of recorded decisions
     Wide,
-    /// The records, one for each line
+    /// For programs; of records, one for each line
     Json,
-    /// The records, one for each document
+    /// The same data as json
     Yaml,
     /// A picture of the number of replicas
     Svg,
 }
 
 pub(crate) async fn run(args: Args) -> crate::Result<()> {
+    if args.choice.is_empty() {
+        let text =
+            format!("name an autoscaler, such as hpa/web, or a folder or an address: {ORIGIN}");
+        return Err(UsageError(text).into());
+    }
+
+    match args.choice.autoscaler_without_records(args.names_cluster()) {
+        Some(autoscaler) => Box::pin(cluster::run(autoscaler, args)).await,
+        None => of_records(&args).await,
+    }
+}
+
+async fn of_records(args: &Args) -> crate::Result<()> {
     let mut choice = args.choice.open().await?;
     if choice.since.is_none() {
         let last = choice.newest()?;

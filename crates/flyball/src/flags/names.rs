@@ -37,6 +37,13 @@ impl NameArgs {
     pub(crate) fn names(&self) -> Result<Vec<Name>, UsageError> {
         parse(&self.words)
     }
+
+    /// Whether the words begin with a known type, as `hpa/web` and `deploy web` do.
+    pub(crate) fn has_type(&self) -> bool {
+        let path = self.words.join("/");
+        path.split_once('/')
+            .is_some_and(|(of, _)| !matches!(Type::of(of), Type::Other(_)))
+    }
 }
 
 /// An object on the command line.

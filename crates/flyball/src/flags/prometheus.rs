@@ -1,11 +1,99 @@
-//! The flags with the credentials for Prometheus. The address is a flag of each command, because its default differs.
+//! The flags that choose a Prometheus, and its credentials. The controller has its own flag for the address, with another default.
 
 use std::path::PathBuf;
 
+use flyball_backtest::cluster;
 use flyball_clock::Clock;
+use flyball_cluster::Cluster;
 use flyball_controller::promql::{Endpoint, Prometheus, SetupError};
 
 use crate::exit::{Context as _, UsageError};
+use crate::output;
+
+/// The Prometheus that has the past of autoscalers.
+#[derive(Debug, clap::Args)]
+pub(crate) struct PrometheusArgs {
+    /// A URL, or service/NAMESPACE/NAME:PORT to go through the API server [default: a Service that is found there]
+    #[arg(long, value_name = "URL", help_heading = "Prometheus")]
+    prometheus: Option<String>,
+
+    /// A label that only the series of this cluster have; can be repeated
+    #[arg(long, value_name = "NAME=VALUE", value_parser = label, help_heading = "Prometheus")]
+    pub(crate) cluster_label: Vec<(String, String)>,
+
+    #[command(flatten, next_help_heading = "Prometheus")]
+    access: PrometheusAccess,
+}
+
+impl PrometheusArgs {
+    /// Whether the command line names a Prometheus, or a cluster in it.
+    pub(crate) const fn is_given(&self) -> bool {
+        self.prometheus.is_some() || !self.cluster_label.is_empty()
+    }
+
+    /// Whether it is reached without the API server.
+    pub(crate) fn is_direct(&self) -> bool {
+        self.prometheus
+            .as_ref()
+            .is_some_and(|it| service(it).is_none())
+    }
+
+    /// Returns the client, and its address for messages.
+    pub(crate) async fn connect(
+        &self,
+        live: Option<&Cluster>,
+        clock: &Clock,
+    ) -> crate::Result<(Prometheus, String)> {
+        let given = self.prometheus.as_deref();
+        let (Some(live), None) = (live, given.filter(|it| service(it).is_none())) else {
+            let url = given.unwrap_or_default();
+            return Ok((
+                self.access.client(url)?,
+                self.access.endpoint(url).address(),
+            ));
+        };
+
+        if self.access.has_login() || given.is_none() && self.access.has_headers() {
+            let why = "credentials and headers need the address of Prometheus, and the API server passes no credentials on: use --prometheus URL";
+            return Err(UsageError(why.to_owned()).into());
+        }
+
+        let connect = |place: &str| cluster::service(live, place, clock.clone());
+        let place = if let Some(place) = given.and_then(service) {
+            place.to_owned()
+        } else {
+            let with_tenant = |place: &str| self.access.with_headers(connect(place)?).ok();
+            let place = cluster::find(live, with_tenant).await?;
+            output::to_stderr(output::harmless(&format!(
+                "using --prometheus service/{place}"
+            )));
+            place
+        };
+
+        let advice = || UsageError("write a Service as service/NAMESPACE/NAME:PORT".to_owned());
+        let client = self
+            .access
+            .with_headers(connect(&place).ok_or_else(advice)?)?;
+        Ok((client, format!("service/{place}")))
+    }
+}
+
+fn service(address: &str) -> Option<&str> {
+    address
+        .strip_prefix("service/")
+        .or_else(|| address.strip_prefix("svc/"))
+}
+
+/// The name becomes a part of queries, so it must be nothing but a name.
+fn label(text: &str) -> Result<(String, String), String> {
+    let is_name = |name: &str| {
+        name.starts_with(|c: char| !c.is_ascii_digit())
+            && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
+    };
+    let pair = text.split_once('=').filter(|(name, _)| is_name(name));
+    let pair = pair.map(|(name, value)| (name.to_owned(), value.to_owned()));
+    pair.ok_or_else(|| "must be a label and its value, such as cluster=prod".to_owned())
+}
 
 /// How to be let in by Prometheus.
 #[derive(Clone, Debug, Default, clap::Args)]

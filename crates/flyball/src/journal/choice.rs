@@ -30,22 +30,51 @@ pub(crate) struct ChoiceArgs {
 
     /// Only the autoscalers of this namespace
     #[arg(short, long)]
-    namespace: Option<String>,
+    pub(crate) namespace: Option<String>,
 
     /// The autoscalers of all namespaces, as without -n
     #[arg(short = 'A', long)]
-    all_namespaces: bool,
+    pub(crate) all_namespaces: bool,
 
     /// Begin here, such as 10m (ago), 14:05 (UTC) or 2026-09-14T10:00:00Z
     #[arg(long, alias = "since-time", value_name = "TIME", value_parser = when::instant)]
-    since: Option<Instant>,
+    pub(crate) since: Option<Instant>,
 
     /// End here [default: the last record]
     #[arg(long, value_name = "TIME", value_parser = when::instant)]
-    until: Option<Instant>,
+    pub(crate) until: Option<Instant>,
 }
 
 impl ChoiceArgs {
+    /// Returns the arguments if they name one autoscaler, and no records. Records come first, unless the flags name a cluster.
+    pub(crate) fn autoscaler_without_records(&self, names_cluster: bool) -> Option<NameArgs> {
+        let first = self
+            .from
+            .clone()
+            .filter(|_| self.source.source().is_none())?;
+        let mut words = vec![first.to_string_lossy().into_owned()];
+        words.extend_from_slice(&self.autoscaler.words);
+        let autoscaler = NameArgs { words };
+
+        let has_records = match Source::of(first) {
+            // Many repositories have a folder such as `deploy/web`.
+            Source::Path(path) if autoscaler.has_type() => {
+                let newest = Reader::open(&path).and_then(|records| records.newest(|_| true));
+                newest.is_ok_and(|newest| newest.is_some())
+            }
+            Source::Path(path) => path.exists(),
+            Source::Address(_) => true,
+        };
+
+        let is_one = autoscaler.names().is_ok_and(|names| names.len() == 1);
+        (names_cluster || !has_records && (is_one || autoscaler.has_type())).then_some(autoscaler)
+    }
+
+    /// Whether there is neither an argument nor a flag with records.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.from.is_none() && self.source.source().is_none()
+    }
+
     pub(crate) async fn open(&self) -> crate::Result<Choice> {
         let mut from = self.from.clone();
         let mut words = self.autoscaler.words.clone();

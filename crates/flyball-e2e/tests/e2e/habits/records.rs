@@ -46,7 +46,7 @@ fn decisions_are_chosen_by_any_name_and_finding_none_is_an_error() {
             |arguments, code, text| fails(folder, &format!("{command} {arguments}"), code, text);
         fails("rec deploy/api", 6, "no decision on deployment/api");
         fails("rec --since 10m", 6, "no decision at that time");
-        fails("hpa/web", 4, "records are written by `flyball controller");
+        fails("missing", 4, "records are written by `flyball controller");
         fails("", 2, "records are written by `flyball controller");
     }
 }

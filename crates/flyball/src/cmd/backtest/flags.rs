@@ -12,7 +12,7 @@ use flyball_sim::scenario::unit::{SECONDS_MAX, Seconds};
 
 use crate::connection::ClusterArgs;
 use crate::exit::UsageError;
-use crate::flags::prometheus::PrometheusAccess;
+use crate::flags::prometheus::PrometheusArgs;
 use crate::flags::{FilenameArgs, NameArgs, OutputArgs};
 use crate::manifest_files::RenderArgs;
 use crate::release::{self, Named};
@@ -120,20 +120,12 @@ pub(crate) struct Args {
     #[command(flatten)]
     pub(super) render: RenderArgs,
 
-    /// A URL, or service/NAMESPACE/NAME:PORT to go through the API server [default: a Service that is found there]
-    #[arg(long, value_name = "URL", help_heading = "Prometheus")]
-    pub(super) prometheus: Option<String>,
-
-    /// A label that only the series of this cluster have; can be repeated
-    #[arg(long, value_name = "NAME=VALUE", value_parser = label, help_heading = "Prometheus")]
-    cluster_label: Vec<(String, String)>,
+    #[command(flatten)]
+    pub(super) prometheus: PrometheusArgs,
 
     /// Queries at the same time
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=32), help_heading = "Prometheus")]
     queries: u8,
-
-    #[command(flatten, next_help_heading = "Prometheus")]
-    pub(super) access: PrometheusAccess,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -160,7 +152,7 @@ impl Args {
         }
         options.length = Duration::from_secs(seconds as u64);
 
-        options.labels.clone_from(&self.cluster_label);
+        options.labels.clone_from(&self.prometheus.cluster_label);
         options.controller.sync_period = self.horizontal_pod_autoscaler_sync_period;
         options.controller.downscale_stabilization =
             self.horizontal_pod_autoscaler_downscale_stabilization;
@@ -191,13 +183,8 @@ impl Args {
     }
 }
 
-/// Go's durations have no days, but those of Prometheus do.
 fn since(text: &str) -> Result<Since, String> {
-    let days = [('d', 1), ('w', 7)].into_iter().find_map(|(unit, days)| {
-        Some(days * u64::from(text.strip_suffix(unit)?.parse::<u16>().ok()?))
-    });
-    let length = days.map(|days| Duration::from_hours(24 * days));
-    let length = length.or_else(|| go_flag::positive_duration(text).ok());
+    let length = when::days(text).or_else(|| go_flag::positive_duration(text).ok());
     let time = || Time::parse(text).ok().map(Since::At);
     let advice = "must be a duration such as 7d or 12h, or a time such as 2026-09-14T10:00:00Z";
     length
@@ -210,15 +197,4 @@ fn percent(text: &str) -> Result<f64, String> {
     let number = text.trim_end_matches('%').parse().ok();
     let number = number.filter(|number| (0.0..1e9).contains(number));
     number.ok_or_else(|| "must be a number, and not negative".to_owned())
-}
-
-/// The name becomes a part of queries, so it must be nothing but a name.
-fn label(text: &str) -> Result<(String, String), String> {
-    let is_name = |name: &str| {
-        name.starts_with(|c: char| !c.is_ascii_digit())
-            && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
-    };
-    let pair = text.split_once('=').filter(|(name, _)| is_name(name));
-    let pair = pair.map(|(name, value)| (name.to_owned(), value.to_owned()));
-    pair.ok_or_else(|| "must be a label and its value, such as cluster=prod".to_owned())
 }

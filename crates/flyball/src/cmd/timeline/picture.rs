@@ -18,6 +18,8 @@ const LINE_BYTES: usize = 1024;
 
 /// The time in milliseconds, and the replicas.
 type Point = (i64, i32);
+/// The replicas of a point that is not drawn.
+const UNKNOWN: i32 = -1;
 
 /// A line for each autoscaler.
 #[derive(Default)]
@@ -27,26 +29,37 @@ pub(super) struct Picture {
 }
 
 impl Picture {
-    /// Takes the next decision. Only the corners of a line are kept.
+    /// Takes the next decision.
     pub(super) fn add(&mut self, record: &DecisionRecord) -> Result<(), UsageError> {
         let (Some(from), Some(to)) = (record.from, record.to) else {
             return Ok(());
         };
 
         let autoscaler = &record.autoscaler;
-        let name = output::harmless(&format!("{}/{}", autoscaler.namespace, autoscaler.name));
-        let points = self.lines.entry(name).or_insert_with_key(|name| {
+        let name = format!("{}/{}", autoscaler.namespace, autoscaler.name);
+        self.add_point(&name, record.at_ms, Some(from))?;
+        self.add_point(&name, record.at_ms, Some(to))
+    }
+
+    /// Takes the next replica count of an autoscaler. An unknown one interrupts its line. Only the corners of a line are kept.
+    pub(super) fn add_point(
+        &mut self,
+        name: &str,
+        at_ms: i64,
+        replicas: Option<i32>,
+    ) -> Result<(), UsageError> {
+        let line = self.lines.entry(output::harmless(name));
+        let points = line.or_insert_with_key(|name| {
             self.bytes += LINE_BYTES + name.len();
             Vec::new()
         });
 
-        for size in [from, to] {
-            match &mut points[..] {
-                [.., before, last] if before.1 == size && last.1 == size => last.0 = record.at_ms,
-                _ => {
-                    points.push((record.at_ms, size));
-                    self.bytes += size_of::<Point>();
-                }
+        let size = replicas.unwrap_or(UNKNOWN);
+        match &mut points[..] {
+            [.., before, last] if before.1 == size && last.1 == size => last.0 = at_ms,
+            _ => {
+                points.push((at_ms, size));
+                self.bytes += size_of::<Point>();
             }
         }
 
@@ -90,7 +103,9 @@ impl Picture {
 
             let colours = COLOURS.iter().cycle().copied();
             for ((name, points), colour) in self.lines.into_iter().zip(colours) {
-                let line = LineSeries::new(points, colour.stroke_width(2));
+                let parts = points.split(|(_, size)| *size == UNKNOWN);
+                let parts = parts.filter(|part| !part.is_empty());
+                let line = parts.map(|part| PathElement::new(part, colour.stroke_width(2)));
                 chart
                     .draw_series(line)
                     .map_err(failed)?

@@ -11,6 +11,7 @@ use flyball_core::internal::FinalReason;
 use flyball_trace::internal::final_reason;
 use flyball_trace::{DecisionRecord, text};
 
+use super::lines::{Counted, decision};
 use crate::output;
 
 /// **Bound:** bytes of the lines that wait. With more, the oldest is printed, and its autoscaler gets a new line.
@@ -39,6 +40,8 @@ struct Run {
     steps: String,
     last_ms: i64,
     more: usize,
+    /// The last decision that could read the replica count.
+    counted: Option<Counted>,
 }
 
 /// What the decisions of one line have in common.
@@ -95,17 +98,20 @@ impl Runs {
 
         let number = self.open.get(&key);
         let open = number.and_then(|number| self.waiting.get_mut(number - self.printed));
+        let earlier = open.as_ref().and_then(|run| run.counted);
+        let counted = Counted::of(record).or(earlier);
         if let Some(run) = open.filter(|run| run.what == what) {
             run.last_ms = record.at_ms;
             run.more += 1;
+            run.counted = counted;
             return Ok(String::new());
         }
 
-        let line = format!(
-            "{}  {}",
-            Time::from_millis(record.at_ms),
-            text::line(record)
-        );
+        let time = Time::from_millis(record.at_ms);
+        let change = earlier.and_then(|earlier| earlier.change_until(record));
+        let lines = change.into_iter().chain([decision(record)]);
+        let lines = lines.map(|line| output::harmless(&format!("{time}  {line}")));
+
         let steps = if self.has_steps {
             text::steps(&output::harmless_copy(record)?).to_string()
         } else {
@@ -114,10 +120,11 @@ impl Runs {
         let run = Run {
             key: key.clone(),
             what,
-            line: output::harmless(&line),
+            line: lines.collect::<Vec<_>>().join("\n"),
             steps,
             last_ms: record.at_ms,
             more: 0,
+            counted,
         };
 
         self.open.insert(key, self.printed + self.waiting.len());
@@ -181,7 +188,46 @@ pub(super) mod tests {
             "1970-01-01T00:00:00Z  a stays at 1: same-count (and 1 more until 00:00:03Z)\n\
              1970-01-01T00:00:01Z  b stays at 1: same-count\n"
         );
-        assert_eq!(runs.finish().lines().count(), 2);
+        assert_eq!(runs.finish().matches("stays at 2").count(), 2);
+    }
+
+    fn printed(records: &[DecisionRecord]) -> String {
+        let mut runs = Runs::new(false);
+        let first: String = records.iter().map(|one| runs.add(one).unwrap()).collect();
+        first + &runs.finish()
+    }
+
+    #[test]
+    fn each_change_between_two_records_has_a_line_even_after_an_unreadable_scale() {
+        let mut records = [(0, 2), (15, 4), (30, 7), (45, 7), (59, 11)]
+            .map(|(second, size)| record(second, "a", size));
+        records[3].from = None;
+        records[3].to = None;
+
+        let out = printed(&records);
+        for change in ["15Z  a 2 -> 4 ", "30Z  a 4 -> 7 ", "59Z  a 7 -> 11 "] {
+            assert!(out.contains(change), "{out}");
+        }
+        assert!(out.contains("decision of 1970-01-01T00:00:30Z"), "{out}");
+    }
+
+    #[test]
+    fn a_decision_that_took_no_effect_is_not_followed_by_a_scale_down() {
+        let mut records = [record(0, "a", 2), record(15, "a", 2)];
+        records[0].to = Some(4);
+        assert!(printed(&records).contains("a is at 2, not at 4"));
+    }
+
+    #[test]
+    fn the_zero_of_keda_is_not_called_paused() {
+        for (name, mentions) in [("keda-hpa-mail", 2), ("mail", 0)] {
+            let mut records = [record(0, name, 1), record(15, name, 0)];
+            records[1].hold = Some("paused".to_owned());
+
+            let out = printed(&records);
+            assert_eq!(out.matches("KEDA").count(), mentions, "{out}");
+            assert_eq!(out.contains("paused"), mentions == 0, "{out}");
+        }
     }
 
     #[test]

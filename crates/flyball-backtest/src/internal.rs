@@ -1,0 +1,3 @@
+//! Items that only Flyball's own crates use. They promise nothing, and can change in any release.
+
+pub use crate::read::scrapes::read_scrapes;

@@ -1,0 +1,67 @@
+//! What happened to an autoscaler, from the series of kube-state-metrics. `flyball-backtest` reads them from Prometheus.
+//!
+//! ```text
+//! scrape ──► metric, sync ──► moment ──► stretch ──► fold ──► sentences, chart, notes ──► timeline
+//! samples    their causes     context    equal ones  few lines
+//! ```
+//!
+//! Without those series, `events` lists what the cluster still has.
+
+mod chart;
+mod concern;
+mod events;
+mod fold;
+mod metric;
+mod moment;
+mod notes;
+mod reason;
+pub(crate) mod scrape;
+mod sentences;
+mod stretch;
+mod sync;
+pub(crate) mod timeline;
+mod times;
+
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::options::{PREFIX, SYNC_PERIOD};
+
+use crate::input::situation::{Controller, own_period};
+
+/// The autoscaler and the time that a user asks about.
+#[derive(Clone, Debug)]
+pub struct PastQuestion {
+    /// The autoscaler as it is today.
+    pub hpa: HorizontalPodAutoscaler,
+    /// The settings of its controller.
+    pub controller: Controller,
+    /// The beginning, in Unix milliseconds.
+    pub since_ms: i64,
+    /// The end.
+    pub until_ms: i64,
+    /// The moment to explain, if it is about one.
+    pub at_ms: Option<i64>,
+    /// Whether each stretch gets its own line, however many there are.
+    pub is_detailed: bool,
+}
+
+impl PastQuestion {
+    /// Returns the time from which scrapes are needed. A stabilization window can reach back for an hour.
+    pub const fn first_needed_ms(&self) -> i64 {
+        self.since_ms - 60 * times::MINUTE_MS
+    }
+
+    fn sync_period_ms(&self) -> i64 {
+        let own = own_period(&self.hpa).map(|seconds| i64::from(seconds) * 1000);
+        own.unwrap_or(self.controller.sync_period.0)
+    }
+
+    fn is_of_keda(&self) -> bool {
+        flyball_api::keda::owner(&self.hpa.metadata).is_some()
+    }
+
+    /// Whether it has an option, such as a schedule, that can overrule the metrics. No series shows what an option did.
+    fn has_options(&self) -> bool {
+        let mut names = self.hpa.metadata.annotations.keys();
+        names.any(|name| name.starts_with(PREFIX) && name != SYNC_PERIOD)
+    }
+}

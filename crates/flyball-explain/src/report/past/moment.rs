@@ -1,0 +1,282 @@
+//! One scrape in the light of those before it: its sync, the edits since the last one, and whether pods or syncs are overdue.
+
+use flyball_api::autoscaling::v2::HorizontalPodAutoscalerStatus;
+use flyball_core::Policy;
+use flyball_core::behavior::stabilize::Windows;
+
+use super::PastQuestion;
+use super::metric::PastMetric;
+use super::scrape::{Scrape, Scrapes};
+use super::sync::{Clues, ScrapedSync};
+use super::times::MINUTE_MS;
+use crate::evidence::status::{Reading, Status};
+
+/// A pod that is not ready after this time is more than a starting pod.
+const START_MS: i64 = 2 * MINUTE_MS;
+/// Few loads give exactly the same values for this long.
+const FROZEN_MS: i64 = 15 * MINUTE_MS;
+
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
+pub(super) struct Moment<'a> {
+    pub(super) scrape: &'a Scrape,
+    pub(super) metrics: Vec<PastMetric>,
+    pub(super) sync: ScrapedSync,
+    /// What has changed in the spec since the last scrape, as clauses.
+    pub(super) edits: Vec<String>,
+    /// Whether the status is that of the last scrape.
+    pub(super) is_repeat: bool,
+    /// Whether it stays the same for so long that the controller may have stopped.
+    pub(super) is_frozen: bool,
+    /// Whether pods have had time to start, and are not ready.
+    pub(super) lacks_pods: bool,
+    /// The latest one within the scale-down window that is at least the present replica count.
+    pub(super) high_recommendation: Option<Recommendation>,
+    /// Whether the status may be older than the last edit.
+    may_precede_edit: bool,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Recommendation {
+    pub(super) at_ms: i64,
+    pub(super) replicas: i32,
+}
+
+impl<'a> Moment<'a> {
+    pub(super) fn all(question: &PastQuestion, scrapes: &'a Scrapes) -> Vec<Self> {
+        let mut hpa = question.hpa.clone();
+        hpa.status = HorizontalPodAutoscalerStatus::default();
+        let mut status = Status::new(&hpa, &question.controller.settings);
+
+        let mut today = status.policy.clone();
+        forget_recorded_tolerances(&mut today, &scrapes.all);
+
+        let are_conditions_kept = scrapes.all.iter().any(|one| one.is_able.is_some());
+        let mut moments = Vec::with_capacity(scrapes.all.len());
+        for scrape in &scrapes.all {
+            let metrics = PastMetric::all(scrape, &today);
+            rebuild(&mut status, &today, scrape, &metrics);
+            moments.push(Self::new(
+                question,
+                &status,
+                scrape,
+                metrics,
+                &moments,
+                are_conditions_kept,
+            ));
+        }
+
+        for equal in moments.chunk_by_mut(|_, next| next.is_repeat) {
+            // An empty queue is often constant.
+            let has_load = equal[0].scrape.values().any(|value| value > 0.0);
+            let is_long = equal.len() as i64 * scrapes.interval_ms > FROZEN_MS;
+            for moment in equal {
+                moment.is_frozen = has_load && is_long && moment.sync.counts.is_some();
+            }
+        }
+
+        // Pods that turn out to be overdue were missing from the start.
+        for index in (1..moments.len()).rev() {
+            let is_overdue = moments[index].lacks_pods;
+            let previous = &mut moments[index - 1];
+            previous.lacks_pods |= is_overdue && previous.too_few_ready().is_some();
+        }
+        moments
+    }
+
+    fn new(
+        question: &PastQuestion,
+        status: &Status<'_>,
+        scrape: &'a Scrape,
+        metrics: Vec<PastMetric>,
+        earlier: &[Self],
+        are_conditions_kept: bool,
+    ) -> Self {
+        let previous = earlier.last();
+        let repeated = previous.filter(|previous| previous.scrape.has_status_of(scrape));
+        let edits = previous.map_or_else(Vec::new, |old| old.edits_until(scrape, &metrics));
+        let may_precede_edit = previous.is_none()
+            || !edits.is_empty()
+            || repeated.is_some_and(|old| old.may_precede_edit && earlier.len() > 1);
+
+        let window = Windows::of_policy(&status.policy).down;
+        let kept = scrape.current.min(scrape.desired);
+        let high_recommendation =
+            latest_recommendation(since(earlier, scrape.at_ms - window.0), kept);
+
+        // The scrapes miss many recommendations, so one window without a high one says little.
+        let two_windows = since(earlier, scrape.at_ms - 2 * window.0);
+        let is_scale_down_overdue =
+            two_windows.len() < earlier.len() && latest_recommendation(two_windows, kept).is_none();
+
+        let clues = Clues {
+            previous_desired: previous.map(|previous| previous.scrape.desired),
+            are_conditions_kept,
+            is_scale_down_overdue,
+            are_settings_doubtful: may_precede_edit
+                || question.has_options()
+                || scrape.min.and(scrape.max).is_none()
+                || metrics.iter().any(|metric| !metric.is_target_recorded),
+            sync_period_ms: question.sync_period_ms(),
+        };
+        let mut sync = ScrapedSync::new(status, scrape, &clues);
+        if let Some(previous) = repeated.filter(|old| old.sync.counts != sync.counts)
+            && previous.sync.counts.is_some()
+        {
+            // The same status still shows the same sync, whatever has happened to the spec or the workload.
+            sync = previous.sync.clone();
+            sync.probable.append(&mut sync.certain);
+        }
+
+        let lately = since(earlier, scrape.at_ms - START_MS).iter();
+        let counts = lately.filter_map(Self::replicas).chain([scrape.current]);
+        let due = counts.chain(sync.to()).chain(scrape.replicas).min();
+
+        Self {
+            scrape,
+            metrics,
+            sync,
+            edits,
+            is_repeat: repeated.is_some(),
+            is_frozen: false,
+            lacks_pods: scrape.ready.is_some() && scrape.ready < due,
+            high_recommendation,
+            may_precede_edit,
+        }
+    }
+
+    /// Returns the workload's replica count at the scrape.
+    pub(super) fn replicas(&self) -> Option<i32> {
+        self.scrape.replicas.or_else(|| self.sync.to())
+    }
+
+    /// Returns the ready pods if they are fewer than the replicas.
+    pub(super) fn too_few_ready(&self) -> Option<i32> {
+        self.scrape
+            .ready
+            .filter(|ready| Some(*ready) < self.replicas())
+    }
+
+    /// Whether the replica count has changed after the sync.
+    pub(super) fn is_sync_outdated(&self) -> bool {
+        self.sync.counts.is_some() && self.sync.to() != self.replicas()
+    }
+
+    /// Returns what its sync has recommended at least, if the scrape shows that.
+    pub(super) fn recommendation(&self) -> Option<i32> {
+        let (from, to) = self.sync.counts?;
+        let recommended = self.sync.recommended?;
+
+        if to > from {
+            Some(to)
+        } else if self.scrape.has_steady_pods() {
+            Some(recommended)
+        } else {
+            Some(recommended.min(from))
+        }
+    }
+
+    fn edits_until(&self, scrape: &Scrape, metrics: &[PastMetric]) -> Vec<String> {
+        let mut edits = Vec::new();
+
+        for (field, old, new) in [
+            ("minReplicas", self.scrape.min, scrape.min),
+            ("maxReplicas", self.scrape.max, scrape.max),
+        ] {
+            if let Some((old, new)) = old.zip(new).filter(|(old, new)| old != new) {
+                edits.push(format!("{field} changed from {old} to {new}"));
+            }
+        }
+
+        for (direction, old, new) in [
+            ("up", self.scrape.tolerance_up, scrape.tolerance_up),
+            ("down", self.scrape.tolerance_down, scrape.tolerance_down),
+        ] {
+            if old != new {
+                let new = new.map_or_else(|| "the default".to_owned(), |new| new.to_string());
+                edits.push(format!("the scale-{direction} tolerance changed to {new}"));
+            }
+        }
+
+        edits.extend(edits_of_metrics(&self.metrics, metrics));
+        edits
+    }
+}
+
+fn edits_of_metrics(before: &[PastMetric], after: &[PastMetric]) -> Vec<String> {
+    let [before, after] = [before, after].map(|all| {
+        let recorded = all.iter().filter(|metric| metric.is_target_recorded);
+        recorded.collect::<Vec<_>>()
+    });
+    if before.is_empty() || after.is_empty() {
+        return Vec::new();
+    }
+
+    let mut edits = Vec::new();
+    for new in &after {
+        match before.iter().find(|old| old.name == new.name) {
+            Some(old) if old.is_like(new) && old.target == new.target => {}
+            Some(old) => edits.push(format!(
+                "the target of {} changed from {} to {}",
+                new.name,
+                old.amount(old.target),
+                new.amount(new.target)
+            )),
+            None => edits.push(format!("the metric {} was added", new.name)),
+        }
+    }
+
+    for old in before {
+        if after.iter().all(|new| new.name != old.name) {
+            edits.push(format!("the metric {} was removed", old.name));
+        }
+    }
+    edits
+}
+
+/// If kube-state-metrics records tolerances, a scrape without one means that there was none.
+fn forget_recorded_tolerances(today: &mut Policy, scrapes: &[Scrape]) {
+    let has_tolerance = |scrape: &Scrape| scrape.tolerance_up.or(scrape.tolerance_down).is_some();
+
+    if let Some(behavior) = &mut today.behavior
+        && scrapes.iter().any(has_tolerance)
+    {
+        behavior.up.tolerance = None;
+        behavior.down.tolerance = None;
+    }
+}
+
+/// Makes `status` that of the scrape, with today's settings where it has none.
+fn rebuild(status: &mut Status<'_>, today: &Policy, scrape: &Scrape, metrics: &[PastMetric]) {
+    let mut policy = today.clone();
+    policy.replicas_min = scrape.min.or(today.replicas_min);
+    policy.replicas_max = scrape.max.unwrap_or(today.replicas_max);
+    if let Some(behavior) = &mut policy.behavior {
+        behavior.up.tolerance = scrape.tolerance_up.or(behavior.up.tolerance);
+        behavior.down.tolerance = scrape.tolerance_down.or(behavior.down.tolerance);
+    }
+
+    status.current = Some(scrape.current);
+    status.desired = Some(scrape.desired);
+    status.min = Some(policy.min());
+    status.max = Some(policy.replicas_max);
+    status.policy = policy;
+
+    let readings = metrics.iter().map(|metric| metric.reading(scrape, today));
+    status.readings = readings.collect();
+    if metrics.is_empty() {
+        status.readings.push(Reading::Unknown);
+    }
+}
+
+/// Returns the moments from this time on.
+pub(super) fn since<'m, 'a>(moments: &'m [Moment<'a>], since_ms: i64) -> &'m [Moment<'a>] {
+    &moments[moments.partition_point(|moment| moment.scrape.at_ms < since_ms)..]
+}
+
+fn latest_recommendation(moments: &[Moment<'_>], at_least: i32) -> Option<Recommendation> {
+    moments.iter().rev().find_map(|moment| {
+        let replicas = moment.recommendation().filter(|count| *count >= at_least)?;
+        let at_ms = moment.scrape.at_ms;
+        Some(Recommendation { at_ms, replicas })
+    })
+}

@@ -1,0 +1,280 @@
+//! The text of a timeline's lines. A cause that is not certain for every scrape of a line gets the word "probably".
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use flyball_core::behavior::bounds::Limit;
+
+use super::concern::Concern;
+use super::fold::extremes;
+use super::metric::PastMetric;
+use super::moment::Moment;
+use super::reason::Reason;
+use super::stretch::{Kind, Stretch, Writer};
+use super::times::TimeFormat;
+use crate::evidence::last_sync::Cause;
+use crate::words::{count, list};
+
+pub(super) struct Narrator<'a> {
+    pub(super) moments: &'a [Moment<'a>],
+    pub(super) format: TimeFormat,
+    /// Whether Prometheus keeps the values of metrics at all.
+    pub(super) has_values: bool,
+}
+
+impl Narrator<'_> {
+    /// Returns the text for the stretches of one line.
+    pub(super) fn line(&self, stretches: &[Stretch]) -> String {
+        let clauses = match stretches {
+            [] => Vec::new(),
+            [stretch] => self.stretch(stretch),
+            [first, .., last] => {
+                let moments = &self.moments[first.moments.start..last.moments.end];
+                self.summary(stretches, moments)
+            }
+        };
+        clauses.join("; ")
+    }
+
+    fn stretch(&self, stretch: &Stretch) -> Vec<String> {
+        let position = stretch.moments.start;
+        let moments = &self.moments[stretch.moments.clone()];
+        let unseen = |who: &str| {
+            let around = &self.moments[position.saturating_sub(1)..=position];
+            let values = before_and_after(around);
+            [who.to_owned()].into_iter().chain(values).collect()
+        };
+
+        match stretch.kind {
+            Kind::Stay { reason, .. } => self.stay(reason, moments),
+            Kind::Change(Writer::ScrapedSync) => self.action(&moments[0]),
+            Kind::Change(Writer::Keda) => unseen("probably by KEDA, which scales to and from zero"),
+            Kind::Change(Writer::Other) => {
+                unseen("probably by another writer, such as kubectl or a deployment tool")
+            }
+            Kind::Change(Writer::Unknown) => unseen("between two scrapes"),
+            Kind::Edit => moments[0].edits.clone(),
+            Kind::Gap => vec!["Prometheus has no samples of this autoscaler".to_owned()],
+            Kind::Pause => vec!["KEDA's ScaledObject was paused, and had no HPA".to_owned()],
+        }
+    }
+
+    /// Returns the clauses that say why the replica count stayed.
+    pub(super) fn stay(&self, reason: Reason, moments: &[Moment<'_>]) -> Vec<String> {
+        let mut clauses = vec![hedged(reason.cause(), moments, reason.clause())];
+
+        // The values of such a status may be much older than the scrape.
+        if !matches!(reason, Reason::ScaleFailed | Reason::Unsynced) {
+            clauses.extend(self.failed_metrics(moments));
+            clauses.extend(values(moments));
+        }
+
+        if reason == Reason::DownWindow
+            && let Some(high) = moments.last().and_then(|last| last.high_recommendation)
+        {
+            let replicas = high.replicas;
+            let time = self.format.time(high.at_ms);
+            clauses.push(format!(
+                "the values at {time} recommended {replicas} or more"
+            ));
+        }
+
+        clauses.extend(ready_pods(moments));
+        if moments.iter().all(|moment| moment.is_frozen) {
+            let text = "the status never changed: a constant load, or a stopped controller";
+            clauses.push(text.to_owned());
+        }
+        clauses
+    }
+
+    /// Returns the clauses that say why the scraped sync scaled.
+    pub(super) fn action(&self, moment: &Moment<'_>) -> Vec<String> {
+        let moments = std::slice::from_ref(moment);
+        let sync = &moment.sync;
+        let is_up = moment.scrape.desired > moment.scrape.current;
+
+        let what = if is_up {
+            "the HPA scaled up"
+        } else {
+            "the HPA scaled down"
+        };
+        let mut clauses = vec![hedged(Some(Cause::Scaled), moments, what)];
+        clauses.extend(values(moments));
+        clauses.extend(self.failed_metrics(moments));
+
+        let bound = match sync.limit {
+            Some(Limit::Max) => "limited by maxReplicas",
+            Some(_) => "limited by minReplicas",
+            None if is_up => "the count was below minReplicas",
+            None => "the count was above maxReplicas",
+        };
+        for (cause, text) in [
+            (Cause::Bound, bound),
+            (Cause::Rate, "limited by the allowed rate of scaling"),
+            (
+                Cause::Window,
+                "the stabilization window chose an earlier recommendation",
+            ),
+        ] {
+            if sync.has(cause) {
+                clauses.push(hedged(Some(cause), moments, text));
+            }
+        }
+        clauses
+    }
+
+    /// Returns the clauses for several stretches. They name every concern, so that a short timeline hides no trouble.
+    fn summary(&self, stretches: &[Stretch], moments: &[Moment<'_>]) -> Vec<String> {
+        let concerns: BTreeSet<_> = stretches.iter().flat_map(Concern::of).collect();
+        let clauses = concerns.iter().filter_map(|one| one.clause(stretches));
+        let mut clauses: Vec<_> = clauses.collect();
+        let is_calm = clauses.is_empty();
+
+        clauses.extend(changes(stretches));
+        clauses.extend(self.failed_metrics(moments));
+        clauses.extend(values(moments));
+        if is_calm {
+            clauses.extend(self.usual_reason(stretches));
+        }
+        clauses
+    }
+
+    /// Returns the reason for which the replica count stayed longest.
+    fn usual_reason(&self, stretches: &[Stretch]) -> Option<String> {
+        let mut lengths: BTreeMap<Reason, i64> = BTreeMap::new();
+        for stretch in stretches {
+            if let Some(reason) = stretch.reason() {
+                *lengths.entry(reason).or_default() += stretch.length_ms();
+            }
+        }
+        let (reason, _) = lengths.into_iter().max_by_key(|(_, length)| *length)?;
+
+        let own = stretches.iter().filter(|one| one.reason() == Some(reason));
+        let moments = own.flat_map(|one| &self.moments[one.moments.clone()]);
+        let clause = hedged(reason.cause(), moments, reason.clause());
+        Some(format!("most often: {clause}"))
+    }
+
+    fn failed_metrics(&self, moments: &[Moment<'_>]) -> Option<String> {
+        let has_failed =
+            |one: &&Moment<'_>| one.sync.has(Cause::Failure) && one.sync.counts.is_some();
+        let metrics = moments
+            .iter()
+            .filter(has_failed)
+            .flat_map(|one| &one.metrics);
+        let empty = metrics.filter(|metric| !metric.has_sample);
+        let names: BTreeSet<_> = empty.map(|metric| &metric.name).collect();
+
+        let names = Vec::from_iter(names);
+        let is_always = moments.iter().all(|one| has_failed(&one));
+        let when = if is_always { "" } else { "at times " };
+        (self.has_values && !names.is_empty())
+            .then(|| format!("{when}{} had no value", list(&names)))
+    }
+}
+
+fn hedged<'m>(
+    cause: Option<Cause>,
+    moments: impl IntoIterator<Item = &'m Moment<'m>>,
+    text: &str,
+) -> String {
+    let mut moments = moments.into_iter();
+    if cause.is_none_or(|cause| moments.all(|moment| moment.sync.certain.contains(&cause))) {
+        text.to_owned()
+    } else {
+        format!("probably {text}")
+    }
+}
+
+/// Returns `3 scale-ups and 1 scale-down, between 4 and 9`.
+fn changes(stretches: &[Stretch]) -> Option<String> {
+    let counts = || stretches.iter().filter_map(|stretch| stretch.counts);
+    let ups = counts().filter(|(from, to)| to > from).count() as i64;
+    let downs = counts().filter(|(from, to)| to < from).count() as i64;
+    let (low, high) = extremes(stretches)?;
+
+    match (ups, downs) {
+        (0, 0) => None,
+        (_, 0) => Some(count(ups, "scale-up")),
+        (0, _) => Some(count(downs, "scale-down")),
+        _ => Some(format!(
+            "{} and {}, between {low} and {high}",
+            count(ups, "scale-up"),
+            count(downs, "scale-down")
+        )),
+    }
+}
+
+/// Returns `CPU 66% to 75% (target 70%)` for each metric that has values.
+fn values(moments: &[Moment<'_>]) -> Vec<String> {
+    let clause = |metric: &PastMetric| {
+        let amount = |number| metric.amount(number);
+        let values = moments.iter().filter_map(|one| value_at(one, metric));
+        let values = range(values, amount)?;
+
+        let all = moments.iter().flat_map(|moment| &moment.metrics);
+        let targets = all.filter(|one| one.is_like(metric)).map(|one| one.target);
+        let targets = range(targets, amount)?;
+        Some(format!("{} {values} (target {targets})", metric.name))
+    };
+    let metrics = distinct_metrics(moments).into_iter();
+    metrics.filter_map(clause).collect()
+}
+
+/// Returns the values of two scrapes. Neither is what a sync between them saw, so no metric is called the cause.
+fn before_and_after(moments: &[Moment<'_>]) -> Vec<String> {
+    let clause = |metric: &PastMetric| {
+        let both = moments.iter().zip(["before", "afterwards"]);
+        let known = both.filter_map(|(moment, when)| {
+            Some(format!(
+                "{} {when}",
+                metric.amount(value_at(moment, metric)?)
+            ))
+        });
+        let known: Vec<_> = known.collect();
+        (!known.is_empty()).then(|| format!("{} was at {}", metric.name, list(&known)))
+    };
+    let metrics = distinct_metrics(moments).into_iter();
+    metrics.filter_map(clause).collect()
+}
+
+fn ready_pods(moments: &[Moment<'_>]) -> Option<String> {
+    let short = moments
+        .iter()
+        .filter_map(Moment::too_few_ready)
+        .map(i64::from);
+    let is_always = short.clone().count() == moments.len();
+    let when = if is_always { "" } else { "at times " };
+
+    Some(match range(short, |ready| ready.to_string())?.as_str() {
+        "0" => format!("{when}no pod was ready"),
+        "1" => format!("{when}only 1 pod was ready"),
+        ready => format!("{when}only {ready} pods were ready"),
+    })
+}
+
+/// Returns each metric of these moments once.
+pub(super) fn distinct_metrics<'m>(moments: &'m [Moment<'_>]) -> Vec<&'m PastMetric> {
+    let mut distinct: Vec<&PastMetric> = Vec::new();
+    for metric in moments.iter().flat_map(|moment| &moment.metrics) {
+        if !distinct.iter().any(|known| known.is_like(metric)) {
+            distinct.push(metric);
+        }
+    }
+    distinct
+}
+
+/// Returns the value of a metric, unless the sync may have left an old one in the status.
+pub(super) fn value_at(moment: &Moment<'_>, metric: &PastMetric) -> Option<i64> {
+    let own = moment.metrics.iter().find(|own| own.is_like(metric))?;
+    own.value.filter(|_| moment.sync.counts.is_some())
+}
+
+/// Returns `4 to 9`, or `4` if all numbers are printed alike.
+pub(super) fn range(
+    numbers: impl Iterator<Item = i64> + Clone,
+    print: impl Fn(i64) -> String,
+) -> Option<String> {
+    let mut ends = vec![print(numbers.clone().min()?), print(numbers.max()?)];
+    ends.dedup();
+    Some(ends.join(" to "))
+}

@@ -1,0 +1,40 @@
+//! Prints the times of a timeline, in UTC, with as much of the date and the seconds as its length needs.
+
+use flyball_api::time;
+
+use super::PastQuestion;
+
+pub(super) const MINUTE_MS: i64 = 60_000;
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct TimeFormat {
+    has_date: bool,
+    has_seconds: bool,
+}
+
+impl TimeFormat {
+    pub(super) const fn of(question: &PastQuestion) -> Self {
+        let minutes = (question.until_ms - question.since_ms) / MINUTE_MS;
+        Self {
+            has_date: minutes > 24 * 60,
+            has_seconds: question.is_detailed || minutes <= 60,
+        }
+    }
+
+    /// Returns `03:12`, `03:12:30` or `09-14 03:12`.
+    pub(super) fn time(self, at_ms: i64) -> String {
+        let start = if self.has_date { 5 } else { 11 };
+        let end = if self.has_seconds { 19 } else { 16 };
+        whole(at_ms).get(start..end).unwrap_or_default().to_owned()
+    }
+
+    pub(super) fn interval(self, since_ms: i64, until_ms: i64) -> String {
+        let separator = if self.has_date { " to " } else { "-" };
+        [self.time(since_ms), self.time(until_ms)].join(separator)
+    }
+}
+
+/// Returns `2026-09-14 03:12:30 UTC`.
+pub(super) fn whole(at_ms: i64) -> String {
+    time::print(at_ms).replace('T', " ").replace('Z', " UTC")
+}

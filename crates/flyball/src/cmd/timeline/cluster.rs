@@ -1,0 +1,77 @@
+//! The timeline of an autoscaler in a cluster, if the command line names no records.
+
+use flyball_clock::Clock;
+use flyball_explain::internal::Timeline;
+
+use super::picture::Picture;
+use super::{Args, Form, HOUR_MS};
+use crate::connection::ClusterArgs;
+use crate::exit::{Context as _, UsageError};
+use crate::flags::NameArgs;
+use crate::output;
+use crate::past::PastRequest;
+use crate::release::Choice;
+
+pub(super) async fn run(autoscaler: NameArgs, args: Args) -> crate::Result<()> {
+    let choice = &args.choice;
+    let may_mean_folder = !args.names_cluster() && !autoscaler.has_type();
+
+    let until_ms = choice
+        .until
+        .map_or_else(|| Clock::system().now_ms(), |until| until.0);
+    let since_ms = choice.since.map_or(until_ms - HOUR_MS, |since| since.0);
+    let request = PastRequest {
+        autoscaler: &autoscaler,
+        cluster: &ClusterArgs {
+            namespace: choice.namespace.clone(),
+            config: args.config,
+        },
+        all_namespaces: choice.all_namespaces,
+        prometheus: &args.prometheus,
+        controller: &args.controller,
+        release: Choice {
+            profile: args.controller.profile,
+            kube_version: None,
+        },
+        time: since_ms..until_ms,
+        at_ms: None,
+        is_detailed: args.output != Form::Text,
+    };
+
+    let found = request.find().await;
+    if let Err(error) = &found
+        && may_mean_folder
+    {
+        // A folder that doesn't exist has its own exit code.
+        choice
+            .open()
+            .await
+            .with_context(|| format!("{error}. As a folder"))?;
+    }
+    let timeline = request.timeline(&found?).await?;
+
+    match args.output {
+        Form::Text | Form::Wide => {
+            let text = timeline.text(output::style());
+            output::text(&output::fitted(&text, std::io::stdout()))?;
+        }
+        Form::Json => output::json(&timeline)?,
+        Form::Yaml => output::yaml(&timeline)?,
+        Form::Svg => output::text(&svg(&timeline)?)?,
+    }
+    Ok(())
+}
+
+fn svg(timeline: &Timeline) -> crate::Result<String> {
+    let corners = timeline.replicas();
+    if corners.iter().all(|(_, replicas)| replicas.is_none()) {
+        let text = "there are no replica counts to draw: without -o svg, the command says why";
+        return Err(UsageError(text.to_owned()).into());
+    }
+
+    let mut picture = Picture::default();
+    for (at_ms, replicas) in corners {
+        picture.add_point(&timeline.autoscaler, at_ms, replicas)?;
+    }
+    picture.svg()
+}
