@@ -4,6 +4,7 @@ mod access;
 mod live;
 mod server;
 mod services;
+mod timeline;
 mod verdict;
 
 use std::fs;

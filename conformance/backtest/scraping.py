@@ -1,0 +1,106 @@
+"""Turns HPAs into the series of kube-state-metrics, and serves them with a real Prometheus and an API server."""
+
+import argparse
+import json
+import os
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "tools/referee"))
+
+from history import HPA, Json, Labels
+from measure import prometheus
+from recorded import number, source_key
+
+Sample = tuple[str, Labels, float]
+TYPES = {"averageUtilization": "utilization", "averageValue": "average", "value": "value"}
+
+
+def of_metrics(series: str, metrics: list[Json] | None, part: str) -> Iterator[Sample]:
+    """A failed metric has no sample. Of two samples with the same labels, Prometheus keeps the first."""
+    values: dict[tuple[str, str, str], float] = {}
+    for metric in filter(lambda metric: metric["type"], metrics or []):
+        source = metric[source_key(metric)]
+        name = source.get("name") or source["metric"]["name"]
+        for field in TYPES.keys() & source[part].keys():
+            values.setdefault((name, TYPES[field], source.get("container", "")), number(source[part][field]))
+
+    for (name, kind, container), value in values.items():
+        yield series, {"metric_name": name, "metric_target_type": kind, "container": container}, value
+
+
+def of_hpa(spec: Json, status: Json) -> Iterator[Sample]:
+    yield "spec_min_replicas", {}, spec["minReplicas"]
+    yield "spec_max_replicas", {}, spec["maxReplicas"]
+    yield "status_current_replicas", {}, status.get("currentReplicas", 0)
+    yield "status_desired_replicas", {}, status["desiredReplicas"]
+    yield from of_metrics("spec_target_metric", spec["metrics"], "target")
+    yield from of_metrics("status_target_metric", status["currentMetrics"], "current")
+
+    for way in ("Up", "Down"):
+        if "tolerance" in (rules := spec.get("behavior", {}).get(f"scale{way}", {})):
+            yield f"spec_behavior_scale_{way.lower()}_tolerance", {}, number(rules["tolerance"])
+
+    for condition in status["conditions"]:
+        labels = {"condition": condition["type"], "status": "true"}
+        yield "status_condition", labels, int(condition["status"] == "True")
+
+
+def scrape(name: str, spec: Json, status: Json, workload: dict[str, int]) -> Iterator[Sample]:
+    """The samples of an HPA, and of its Deployment. `workload` has the values of series such as `spec_replicas`."""
+    for series, labels, value in of_hpa(spec, status):
+        yield HPA + series, {"horizontalpodautoscaler": name, **labels}, value
+    for series, count in workload.items():
+        yield f"kube_deployment_{series}", {"deployment": name}, count
+
+
+def open_metrics(samples: Iterable[Sample], second: float, **more: str) -> Iterator[str]:
+    for series, labels, value in samples:
+        pairs = {"namespace": "default", **more, **labels}.items()
+        text = ",".join(f'{label}="{text}"' for label, text in pairs if text)
+        yield f"{series}{{{text}}} {value} {second}\n"
+
+
+def manifest(name: str, spec: Json) -> Json:
+    target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": name}
+    head = {"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler", "metadata": {"name": name}}
+    return head | {"spec": spec | {"scaleTargetRef": target}}
+
+
+def command_line(description: str | None, flyball: str) -> argparse.ArgumentParser:
+    """A parser with the flags that name the programs."""
+    parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--flyball", default=os.environ.get("FLYBALL_BINARY", flyball))
+    parser.add_argument("--oracle", default="target/oracle/oracle")
+    parser.add_argument("--tools", type=Path, default="target/tools/bin", help="has kubectl, prometheus and promtool")
+    return parser
+
+
+@contextmanager
+def servers(args: argparse.Namespace, specs: dict[str, Json], lines: Iterable[str]) -> Iterator[list[str]]:
+    """Serves these HPAs and samples, and gives the flags with which a command finds both."""
+    with tempfile.TemporaryDirectory() as temporary:
+        folder = Path(temporary)
+        with (folder / "samples.txt").open("w") as file:
+            file.writelines(lines)
+            file.write("# EOF\n")
+        blocks = ["tsdb", "create-blocks-from", "--quiet", "--max-block-duration=500h", "openmetrics"]
+        subprocess.run([args.tools / "promtool", *blocks, folder / "samples.txt", folder / "data"], check=True)
+
+        items = {"apiVersion": "v1", "kind": "List", "items": [manifest(*pair) for pair in specs.items()]}
+        kubeconfig = f"--kubeconfig={folder}/plane/kubeconfig"
+        create = [args.tools / "kubectl", kubeconfig, f"--cache-dir={folder}", "create", "--validate=false", "-f-"]
+        plane = [args.flyball, "plane", f"--data-dir={folder}/plane"]
+
+        with subprocess.Popen(plane, stdout=subprocess.PIPE) as server:
+            try:
+                assert server.stdout and server.stdout.readline(), "the API server has not started"
+                subprocess.run(create, input=json.dumps(items), text=True, stdout=subprocess.DEVNULL, check=True)
+                with prometheus(args.tools / "prometheus", folder) as url:
+                    yield [kubeconfig, f"--prometheus={url}"]
+            finally:
+                server.kill()
