@@ -23,9 +23,13 @@ def start_prometheus(cluster: Cluster, page: Callable[[], str]) -> None:
             self.end_headers()
             self.wfile.write(page().encode())
 
-    port = cluster.serve(Server(("127.0.0.1", 0), Exporter))
-    targets = [{"targets": [f"127.0.0.1:{port}"]}]
-    job = {"job_name": "all", "scrape_interval": "5s", "static_configs": targets}
+    scrape_port(cluster, cluster.serve(Server(("127.0.0.1", 0), Exporter)))
+
+
+def scrape_port(cluster: Cluster, port: int, **labels: str) -> None:
+    """Starts Prometheus with a target that has these labels."""
+    targets = [{"targets": [f"127.0.0.1:{port}"], "labels": labels}]
+    job = {"job_name": "all", "scrape_interval": "5s", "honor_labels": bool(labels), "static_configs": targets}
     (cluster.folder / "prometheus.json").write_text(json.dumps({"scrape_configs": [job]}))
 
     address = PROMETHEUS_URL.removeprefix("http://")

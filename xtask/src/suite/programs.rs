@@ -33,6 +33,10 @@ pub(crate) fn install(name: &str) -> Result<ExitCode> {
         "keda" => build_operator(name, KEDA, &["cmd/operator", "cmd/adapter"])?,
         "http-add-on" => build_operator(name, HTTP_ADD_ON, &["interceptor", "scaler", "operator"])?,
         "prometheus" => tools::prometheus()?,
+        "kube-state-metrics" => {
+            tools::kube_state_metrics()?;
+            project::root().join("target/tools/bin").join(name)
+        }
         "prometheus-adapter" => tools::prometheus_adapter()?,
         release if release.starts_with("1.") => realplane::of_release(release)?,
         _ => bail!("{name} is unknown; add it to {}", file!()),

@@ -1,0 +1,1 @@
+"""What `timeline` and `explain --at` say about the past."""
