@@ -88,7 +88,8 @@ class Scenario:
         return [count for since, count in self.counts if since <= at][-1]
 
     def workload(self, at: float) -> dict[str, int]:
-        groups = [[], *(step["pods"] for since, step in self.steps if since <= at and "pods" in step)][-1] or []
+        versions = [step["pods"] or [] for since, step in self.steps if since <= at and "pods" in step]
+        groups = versions[-1] if versions else []
         present = [one for one in groups if not one.get("del") and not one.get("ghost")]
         alive = [one for one in present if one.get("ph") not in ("Failed", "Succeeded")]
         ready = [one for one in alive if one.get("ph", "Running") == "Running" and one.get("rdy", True) is True]
