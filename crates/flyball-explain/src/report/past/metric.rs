@@ -32,19 +32,46 @@ impl PastMetric {
     pub(super) fn all(scrape: &Scrape, today: &Policy) -> Vec<Self> {
         let mut all = Vec::with_capacity(scrape.metrics.len());
         for samples in &scrape.metrics {
-            all.extend(Self::new(samples, scrape, today));
+            let metrics = today.metrics.iter().map(|metric| &**metric);
+            let matching: Vec<_> = metrics
+                .filter(|metric| is_recorded_as(metric, samples, scrape))
+                .collect();
+            all.extend(Self::with_labels(samples, scrape, &matching));
         }
         all
     }
 
-    /// Returns `None` if it has no target, neither then nor today.
-    fn new(samples: &ScrapedMetric, scrape: &Scrape, today: &Policy) -> Option<Self> {
-        let metrics = today.metrics.iter();
-        let mut matching = metrics.filter(|metric| is_recorded_as(metric, samples, scrape));
-        let present = matching.next();
-        let is_ambiguous = matching.next().is_some();
+    /// Returns the metrics behind one set of labels. `matching` are those of today's spec.
+    fn with_labels(samples: &ScrapedMetric, scrape: &Scrape, matching: &[&Metric]) -> Vec<Self> {
+        // Several targets for one resource share its value. Other metrics with one name can differ in their selectors.
+        let is_ambiguous = matching
+            .windows(2)
+            .any(|pair| pair[0].resource().is_none() || pair[0].source != pair[1].source);
+        if is_ambiguous || matching.len() < 2 {
+            let present = matching.first().copied();
+            return Vec::from_iter(Self::new(samples, scrape, present, is_ambiguous));
+        }
 
-        let present_target = present.and_then(|metric| target_of(metric));
+        // Only the first target of each type is recorded, so the others are today's.
+        let mut unused = samples.targets;
+        let metrics = matching.iter().filter_map(|metric| {
+            let (kind, _) = target_of(metric)?;
+            let mut own = samples.clone();
+            own.targets = [None; 3];
+            own.targets[kind] = unused[kind].take();
+            Self::new(&own, scrape, Some(*metric), false)
+        });
+        metrics.collect()
+    }
+
+    /// Returns `None` if it has no target, neither then nor today.
+    fn new(
+        samples: &ScrapedMetric,
+        scrape: &Scrape,
+        present: Option<&Metric>,
+        is_ambiguous: bool,
+    ) -> Option<Self> {
+        let present_target = present.and_then(target_of);
         let preferred = present_target.map(|(kind, _)| kind).into_iter();
         let mut kinds = preferred.chain([AVERAGE, UTILIZATION, VALUE]);
         let recorded = kinds.find_map(|kind| Some((kind, number(samples.targets[kind]?, kind))));

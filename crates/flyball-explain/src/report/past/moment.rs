@@ -213,7 +213,8 @@ fn edits_of_metrics(before: &[PastMetric], after: &[PastMetric]) -> Vec<String> 
 
     let mut edits = Vec::new();
     for new in &after {
-        match before.iter().find(|old| old.name == new.name) {
+        let named = before.iter().filter(|old| old.name == new.name);
+        match named.max_by_key(|old| old.is_like(new)) {
             Some(old) if old.is_like(new) && old.target == new.target => {}
             Some(old) => edits.push(format!(
                 "the target of {} changed from {} to {}",
