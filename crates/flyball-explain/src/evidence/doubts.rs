@@ -9,7 +9,6 @@ use crate::evidence::status::{End, Status};
 use crate::input::paste::beside::Beside;
 use crate::input::served::{Answer, current, entry};
 use crate::input::situation::Situation;
-use crate::state::State;
 use crate::statement::Statement;
 use crate::view::{self, View};
 use crate::words::{Unit, amount, count, number, quantity};
@@ -275,13 +274,4 @@ pub(crate) fn meant_in_mebibytes(milli: i64) -> Option<String> {
         milli
     };
     (1..MEBIBYTE).contains(&milli).then(|| format!("{meant}Mi"))
-}
-
-/// The best state that an autoscaler with this doubt can have. An overflow is certainly a fault.
-pub(crate) fn state(doubt: &Statement) -> State {
-    if doubt.ids.iter().any(|id| id.contains("overflow")) {
-        State::Failing
-    } else {
-        State::Unknown
-    }
 }

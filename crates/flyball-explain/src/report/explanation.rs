@@ -139,7 +139,7 @@ impl Explanation {
 
         // Doubts about a value come first: they matter more than what follows from the value.
         for doubt in doubts::doubts(situation, view).into_iter().rev() {
-            found.state = found.state.min(doubts::state(&doubt));
+            found.state = found.state.min(state_with_doubt(&doubt));
 
             let answer = &mut found.answer;
             if !doubt.ids.iter().all(|id| answer.ids.contains(id)) {
@@ -194,6 +194,15 @@ fn null_if_empty<S: Serializer>(text: &str, serializer: S) -> Result<S::Ok, S::E
     Some(text)
         .filter(|text| !text.is_empty())
         .serialize(serializer)
+}
+
+/// The best state that an autoscaler with this doubt can have. An overflow is certainly a fault.
+fn state_with_doubt(doubt: &Statement) -> State {
+    if doubt.ids.iter().any(|id| id.contains("overflow")) {
+        State::Failing
+    } else {
+        State::Unknown
+    }
 }
 
 #[cfg(test)]
