@@ -29,6 +29,8 @@ const CHANGES_MAX: usize = 32;
 /// A replica count, and who has set it.
 #[derive(Debug)]
 pub(crate) struct WrittenCount {
+    /// The name of the workload. A server that ignores the field selector sends others, too.
+    name: String,
     pub(crate) replicas: i32,
     /// The entry of `managedFields` that has it; null if there is none.
     pub(crate) entry: Value,
@@ -37,6 +39,7 @@ pub(crate) struct WrittenCount {
 impl WrittenCount {
     fn of(workload: &Value) -> Option<Self> {
         Some(Self {
+            name: workload["metadata"]["name"].as_str()?.to_owned(),
             replicas: workload["spec"]["replicas"].as_i64()?.try_into().ok()?,
             entry: replicas_entry(workload).cloned().unwrap_or_default(),
         })
@@ -71,6 +74,7 @@ impl TargetWatch {
 }
 
 struct ChangeSink {
+    name: String,
     changes: mpsc::Sender<WrittenCount>,
     is_open: Arc<AtomicBool>,
     replicas: Option<i32>,
@@ -78,11 +82,12 @@ struct ChangeSink {
 
 impl Sink<WrittenCount> for ChangeSink {
     fn take(&mut self, change: Change<WrittenCount>, _: &str) {
-        let count = match change {
-            Change::Replaced(mut all) => all.pop(),
-            Change::Applied(count) => Some(count),
-            Change::Deleted(_) | Change::Reached => None,
+        let counts = match change {
+            Change::Replaced(all) => all,
+            Change::Applied(count) => vec![count],
+            Change::Deleted(_) | Change::Reached => return,
         };
+        let count = counts.into_iter().find(|count| count.name == self.name);
 
         if let Some(count) = count.filter(|count| Some(count.replicas) != self.replicas) {
             self.replicas = Some(count.replicas);
@@ -114,7 +119,12 @@ impl ScaleClient {
             list = self.client.object(Call::get(&path, asked)) => list.ok()?,
             () = clock.sleep(PATIENCE) => return None,
         };
-        WrittenCount::of(&list["items"][0])
+
+        let mut counts = list["items"]
+            .as_array()?
+            .iter()
+            .filter_map(WrittenCount::of);
+        counts.find(|count| count.name == hpa.spec.scale_target_ref.name)
     }
 
     /// Watches the target from now on, at most until `stop`.
@@ -131,6 +141,7 @@ impl ScaleClient {
         if let Some((resource, path)) = list_of_target(hpa) {
             let source = Source::new(self.client.clone(), clock.clone(), path, resource);
             let sink = ChangeSink {
+                name: hpa.spec.scale_target_ref.name.clone(),
                 changes: sender,
                 is_open: Arc::clone(&is_open),
                 replicas: None,

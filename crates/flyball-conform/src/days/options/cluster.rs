@@ -175,7 +175,7 @@ impl Cluster {
     /// The replica count with its field manager.
     pub(super) fn deployment(&self, version: usize) -> Value {
         let entry = json!({"manager": self.manager, "fieldsV1": {"f:spec": {"f:replicas": {}}}});
-        let metadata = json!({"resourceVersion": version.to_string(), "managedFields": [entry]});
+        let metadata = json!({"name": "web", "resourceVersion": version.to_string(), "managedFields": [entry]});
         json!({"metadata": metadata, "spec": {"replicas": self.workload.replicas}})
     }
 

@@ -9,7 +9,7 @@ impl World {
             {"manager": manager, "fieldsV1": {"f:spec": {"f:replicas": {}}}},
             {"manager": "other", "fieldsV1": {"f:status": {"f:replicas": {}}}},
         ]);
-        let workload = json!({"metadata": {"resourceVersion": "20", "managedFields": entries}, "spec": {"replicas": replicas}});
+        let workload = json!({"metadata": {"name": "web", "resourceVersion": "20", "managedFields": entries}, "spec": {"replicas": replicas}});
         let list = json!({"metadata": {"resourceVersion": "20"}, "items": [workload]});
 
         self.server.serve(&format!("GET {DEPLOYMENTS}"), list);
