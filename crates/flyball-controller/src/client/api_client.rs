@@ -268,7 +268,8 @@ impl ApiClient {
             biased;
             result = attempt => result,
             () = self.clock.sleep(limit) => {
-                let cause = format!("no answer within {} s", limit.as_secs_f64());
+                let seconds = (limit.as_secs_f64() * 100.0).round() / 100.0;
+                let cause = format!("no answer within {seconds} s");
                 Err(Failure::new(call, Cause::Final, cause.into()))
             }
         }
