@@ -128,7 +128,7 @@ fn the_printed_times_show_a_sync_period_and_lint_knows_the_stored_field() {
     let (code, findings, _) =
         run(&mut cluster.shell("flyball lint --live && flyball bundle web | flyball lint -"));
     assert_eq!(code, Some(0), "{findings}");
-    let (_, answer, _) = run(&mut cluster.shell("flyball explain web"));
+    let (_, answer, _) = run(&mut cluster.shell("flyball explain web --details"));
     assert!(
         answer.contains("HPAConfigurableSyncPeriod=true"),
         "{answer}"
