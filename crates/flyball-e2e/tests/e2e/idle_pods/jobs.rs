@@ -120,7 +120,7 @@ fn answer(uri: &Uri) -> Option<Value> {
         json!({
             "describedObject": {"kind": "Pod", "namespace": namespace, "name": pod},
             "metric": {"name": "jobs"},
-            "timestamp": "2026-01-01T00:00:00Z",
+            "timestamp": null,
             "value": jobs.to_string(),
         })
     });
