@@ -78,7 +78,7 @@ pub(crate) fn enough(view: &View<'_>) -> Option<(i32, String)> {
 
     let name = in_prose(&winner.name());
     let assumption = if winner.metric.is_object() || winner.metric.is_external() {
-        format!("{name} does not rise with the pods")
+        format!("{name} measures it and does not rise with the pods")
     } else {
         format!("more pods lower the {name} of each")
     };

@@ -148,6 +148,7 @@ const RULES: &[(Place, Rule)] = &[
     (After, |it| all(load::unexplained(it))),
     (After, |it| all(load::delayed(it))),
     // It works for now.
+    (Risk, |it| all(pods::too_few_ready(it))),
     (Risk, reported::warnings),
     (Risk, |it| all(keda::never_active(it))),
     (Risk, |it| all(writers::possible(it))),

@@ -246,3 +246,18 @@ fn text_that_is_not_understood_gets_the_command_to_run() {
         assert_says("explain -f", text, "kubectl describe hpa NAME");
     }
 }
+
+#[test]
+fn a_value_target_that_recommends_too_few_because_of_unready_pods_is_a_risk() {
+    let phrase = "type Value counts only ready pods";
+    let unready = changed("value-target-runs-away", |all| {
+        let list = all.iter_mut().find(|one| one["kind"] == "PodList").unwrap();
+        for pod in &mut list["items"].as_array_mut().unwrap()[1..] {
+            pod["status"]["conditions"][0]["status"] = "False".into();
+        }
+    });
+    let ready = changed("value-target-runs-away", |_| ());
+
+    assert_says("explain -f", &unready, phrase);
+    assert!(!unwrapped(&output("explain -f", &ready)).contains(phrase));
+}

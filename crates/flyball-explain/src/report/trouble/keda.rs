@@ -481,7 +481,7 @@ impl<'a> Scaled<'a> {
             Some(_) => {
                 "Correct the trigger, or repair the service that it queries. This shows the triggers and all errors:"
             }
-            None => "Correct the cause of the error. Its events can say more:",
+            None => "Correct the cause of the error. This shows the ScaledObject:",
         };
         self.describe(Next::new(id, advice))
     }

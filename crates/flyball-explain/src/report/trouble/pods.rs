@@ -4,6 +4,7 @@ use flyball_api::pod::Pod;
 use flyball_bridge::lower;
 use flyball_bridge::pod::{PodDetail, requests};
 use flyball_core::groups::Class;
+use flyball_core::metric::Aim;
 use flyball_core::pod::ReadyState;
 use flyball_core::time::Span;
 use serde_json::Value;
@@ -104,6 +105,28 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
     let text = format!("{} has {total}, and {} {what}.", subject.name, all.len());
     let said = Statement::new(id, text).pods(&names);
     Some(Finding::of(State::Failing, said, Some(next)))
+}
+
+/// A `Value` target multiplies only the ready pods, so a metric far above it can recommend fewer replicas than there are.
+pub(super) fn too_few_ready(subject: &Subject<'_>) -> Option<Finding> {
+    const ID: &str = "too-few-ready-pods";
+
+    let view = subject.present;
+    let metric = view.winner()?;
+    let is_above_value = matches!(metric.metric.aim(), Aim::Value(_)) && metric.ratio()? > 1.0;
+    let pods = own(subject);
+    let unready = pods.iter().find(|pod| !usage::is_ready(pod))?;
+    if !is_above_value || view.recommended? >= view.from() {
+        return None;
+    }
+
+    let text = "The metric is above its target, but a target of type Value counts only ready pods.";
+    let next = Next::new(ID, "This shows why a pod is not ready:");
+    let next = subject.kubectl(
+        next,
+        &["describe", &format!("pod/{}", unready.metadata.name)],
+    );
+    Some(Finding::risk(Statement::new(ID, text), Some(next)))
 }
 
 /// The target's controller has not created the pods of a scale-up, and no pod is starting or terminating.

@@ -311,7 +311,7 @@ pub(crate) fn text(value: &Value) -> &str {
 
 /// A message in brackets, with a space in front; nothing if there is none.
 pub(crate) fn quoted(message: &Value) -> String {
-    match text(message).trim() {
+    match text(message).trim().replace('\n', " ").as_str() {
         "" => String::new(),
         message => format!(" (\"{message}\")"),
     }
