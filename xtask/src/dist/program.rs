@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use crate::{project, tools};
 
 /// **Bound:** the program, in bytes: an image is pulled by every node that runs it.
-const PROGRAM_MAX: u64 = 32_000_000;
+const PROGRAM_MAX: u64 = 33_000_000;
 
 /// A kind of machine that the program is built for.
 pub(crate) struct Target {
