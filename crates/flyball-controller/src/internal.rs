@@ -1,5 +1,6 @@
 //! Items that only Flyball's own crates use. They promise nothing, and can change in any release.
 
+pub use crate::cache::pod_watch::WatchedPods;
 pub use crate::client::transport::impersonation::connect_as;
 pub use crate::leader::lifecycle::run_replica;
 pub use crate::metrics::rules::values::{RuleValue, RuleValues};

@@ -1,7 +1,6 @@
 //! Connects all parts, from top to bottom: clients, caches, queue, syncs, and the background loops.
 
 mod assisting;
-mod feed;
 pub(crate) mod reading;
 mod rounds;
 mod scale_watches;
@@ -20,8 +19,10 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use crate::cache::feed::{self, Feed};
 use crate::cache::hpa_cache::{HpaCache, HpaHandler, Records};
-use crate::cache::pod_index::SharedPodIndex;
+use crate::cache::pod_index::IndexedPod;
+use crate::cache::pod_watch::{PodWatcher, WatchedPods};
 use crate::cache::selector_store::{Search, SelectorStore};
 use crate::cache::watch::{Change, Sink, Source};
 use crate::client::api_client::{ApiClient, ClientMetrics, Rate};
@@ -49,7 +50,6 @@ use crate::sync::report::Observer;
 use crate::sync::status_pace::StatusPace;
 use crate::telemetry::monitor::Monitor;
 use assisting::AssistParts;
-use feed::Feed;
 pub use flyball_bridge::assist::Way;
 use rounds::Rounds;
 use scale_watches::ScaleWatches;
@@ -149,7 +149,7 @@ struct Parts {
     client_metrics: ClientMetrics,
     health: Health,
     handler: HpaHandler,
-    pods: SharedPodIndex,
+    pods_of_sources: Option<WatchedPods>,
     assisting: Option<AssistParts>,
     mapper: RestMapper,
     metrics: MetricsClient,
@@ -186,7 +186,6 @@ impl Parts {
 
         let records = handler.records.clone();
         let gatherer = reading::gatherer(&setup, client, records.clone(), &clock);
-        let pods = gatherer.pods.clone();
         let mapper = gatherer.mapper.clone();
         let metrics = gatherer.metrics.clone();
 
@@ -229,7 +228,7 @@ impl Parts {
             client_metrics,
             health,
             handler,
-            pods,
+            pods_of_sources: setup.pods,
             assisting,
             mapper,
             metrics,
@@ -347,6 +346,12 @@ impl Parts {
         for _ in 0..self.config.workers.div_ceil(2).max(1) {
             loops.until_stop(actor.clone().write_waiting_statuses(client.clone()));
         }
+
+        let gauge = self.handler.monitor.status_wait_seconds.clone();
+        loops.every(self.config.sync_period / REPORTS_A_PERIOD, move || {
+            let wait = actor.pace.waiting.longest_wait(actor.clock.elapsed());
+            gauge.set(wait.as_secs() as i64);
+        });
     }
 
     fn rounds(&self) -> Option<Rounds> {
@@ -419,8 +424,9 @@ impl Parts {
                 feeds.push(self.follow_hpas(handler.clone(), namespace, loops));
             }
             self.follow_scaled_objects(namespace, loops);
-            feeds.push(self.follow_pods(namespace, loops));
         }
+
+        feeds.extend(self.follow_pods(loops));
         feeds
     }
 
@@ -434,7 +440,7 @@ impl Parts {
 
         // The twin's definition may not exist yet; then its list is tried again until it does.
         let feed = Feed::new(Some(handler.kind));
-        let client = self.client_of(&feed, |_| {});
+        let client = self.client_of(&feed);
         let source = Source::new(client, self.clock.clone(), path, name_in_log);
 
         let namespace = namespace.to_owned();
@@ -451,33 +457,31 @@ impl Parts {
 
     fn follow_scaled_objects(&self, namespace: &str, loops: &Loops) {
         let cache = &self.handler.cache.scaled_objects;
-        let client = self.client_of(&Feed::new(None), |_| {});
+        let client = self.client_of(&Feed::new(None));
         let watch = cache.follow(client, self.clock.clone(), namespace, loops.stop.clone());
         loops.tasks.spawn(watch);
     }
 
-    fn follow_pods(&self, namespace: &str, loops: &Loops) -> Feed {
-        // Until the pods are listed, a sync that needs them fails with the latest reason.
-        let note_missing = {
-            let pods = self.pods.clone();
-            let namespace = namespace.to_owned();
-            move |why| pods.lock().miss(&namespace, why)
+    fn follow_pods(&self, loops: &Loops) -> Vec<Feed> {
+        if let Some(pods) = &self.pods_of_sources {
+            return pods.feeds.clone();
+        }
+
+        let watcher = PodWatcher {
+            index: self.reconciler.gatherer.pods.clone(),
+            transport: self.transport.clone(),
+            rate: self.config.rate,
+            metrics: self.client_metrics.clone(),
+            clock: self.clock.clone(),
+            stop: loops.stop.clone(),
         };
-        note_missing("they have not been listed yet".to_owned());
-
-        let feed = Feed::new(None);
-        let client = self.client_of(&feed, note_missing);
-        let path = path::collection("", "v1", namespace, "pods");
-        let source = Source::new(client, self.clock.clone(), path, "pods");
-
-        let sink = feed.noting(self.pods.sink(namespace));
-        loops.tasks.spawn(source.run(sink, loops.stop.clone()));
-        feed
+        let follow = |namespace: &String| watcher.follow::<IndexedPod>(namespace);
+        self.namespaces().iter().map(follow).collect()
     }
 
     /// The client for one list and its watch, with its own rate limit.
-    fn client_of(&self, feed: &Feed, failed: impl Fn(String) + Send + Sync + 'static) -> ApiClient {
-        let transport = feed.through(self.transport.clone(), failed);
+    fn client_of(&self, feed: &Feed) -> ApiClient {
+        let transport = feed.through(self.transport.clone(), |_| {});
         let metrics = self.client_metrics.clone();
         ApiClient::new(transport, self.clock.clone(), self.config.rate, metrics)
     }

@@ -1,4 +1,4 @@
-//! The pods of the cluster with the fields that decisions read, by namespace and name.
+//! The pods of the cluster with the fields that decisions and scrapes read, by namespace and name.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -9,6 +9,7 @@ use flyball_bridge::pod::PodDetail;
 use flyball_core::pod::{Phase, PodFacts};
 
 use crate::cache::labelled::Labelled;
+use crate::cache::scrape_target::{self, Target};
 use crate::cache::watch::{Change, FromProtobuf, Sink, Watched};
 
 pub use crate::cache::labelled::Labels;
@@ -55,7 +56,35 @@ impl Watched for IndexedPod {
     }
 }
 
-fn share<T: PartialEq>(own: &mut Arc<T>, other: &Arc<T>) {
+/// A pod on its way into the index. Only a process with MetricSources reads its target.
+pub(crate) struct PodWithTarget {
+    pod: IndexedPod,
+    target: Option<Target>,
+}
+
+impl From<IndexedPod> for PodWithTarget {
+    fn from(pod: IndexedPod) -> Self {
+        Self { pod, target: None }
+    }
+}
+
+impl Watched for PodWithTarget {
+    const FROM_PROTOBUF: Option<FromProtobuf<Self>> = Some(|pod| {
+        Ok(Self {
+            pod: Pod::from_protobuf(pod)?.into(),
+            target: Some(scrape_target::from_protobuf(pod)?),
+        })
+    });
+
+    fn decode(json: &str) -> Result<Self, serde_json::Error> {
+        Ok(Self {
+            pod: IndexedPod::decode(json)?,
+            target: Some(Target::decode(json)?),
+        })
+    }
+}
+
+fn share<T: PartialEq + ?Sized>(own: &mut Arc<T>, other: &Arc<T>) {
     if own == other {
         own.clone_from(other);
     }
@@ -84,8 +113,41 @@ pub(crate) struct Census {
 #[derive(Debug, Default)]
 struct Namespace {
     /// In boxes, because a map has room for eleven values even if it has only one, as for each pod of a Job.
-    pods: Labelled<Box<IndexedPod>>,
+    pods: Labelled<Box<StoredPod>>,
     by_name: BTreeMap<Arc<str>, PodEntry>,
+}
+
+#[derive(Debug)]
+struct StoredPod {
+    pod: IndexedPod,
+    target: Option<Arc<Target>>,
+}
+
+impl StoredPod {
+    /// It shares memory with `other`, a pod with the same labels.
+    fn new(
+        PodWithTarget {
+            mut pod,
+            mut target,
+        }: PodWithTarget,
+        other: Option<&Self>,
+    ) -> Self {
+        if let Some(other) = other {
+            pod.share(&other.pod);
+        }
+
+        if let Some(target) = &mut target {
+            target.name = pod.facts.name.clone();
+            target.labels = pod.labels.clone();
+
+            if let Some(other) = other.and_then(|other| other.target.as_ref()) {
+                share(&mut target.ports, &other.ports);
+            }
+        }
+
+        let target = target.map(Arc::new);
+        Self { pod, target }
+    }
 }
 
 #[derive(Debug)]
@@ -96,20 +158,23 @@ struct PodEntry {
 }
 
 impl Namespace {
-    fn apply(&mut self, mut pod: IndexedPod) {
+    fn apply(&mut self, mut new: PodWithTarget) {
+        let pod = &mut new.pod;
         if let Some((name, known)) = self.by_name.get_key_value(&pod.facts.name) {
             pod.facts.name = name.clone();
             if known.labels != pod.labels {
                 self.pods.remove(&known.labels, name);
             }
         }
+
         let group = self.pods.group(&pod.labels);
-        if let Some((_, other)) = group.and_then(BTreeMap::first_key_value) {
-            pod.share(other);
-        }
-        let name = pod.facts.name.clone();
-        let labels = pod.labels.clone();
-        self.pods.insert(&labels, name.clone(), Box::new(pod));
+        let other = group.and_then(|group| group.values().next());
+        let stored = StoredPod::new(new, other.map(Box::as_ref));
+
+        let name = stored.pod.facts.name.clone();
+        let labels = stored.pod.labels.clone();
+        self.pods.insert(&labels, name.clone(), Box::new(stored));
+
         let is_doubted = false;
         self.by_name.insert(name, PodEntry { labels, is_doubted });
     }
@@ -137,6 +202,24 @@ impl PodIndex {
         namespace: &str,
         selector: &'a Selector,
     ) -> impl Iterator<Item = &'a IndexedPod> {
+        self.stored(namespace, selector).map(|stored| &stored.pod)
+    }
+
+    /// The same pods for scrapes. There are none until the first list is complete, because a sum over some of them would be too low.
+    pub(crate) fn targets(&self, namespace: &str, selector: &Selector) -> Vec<Arc<Target>> {
+        if self.unlisted(namespace).is_some() {
+            return Vec::new();
+        }
+
+        let pods = self.stored(namespace, selector);
+        pods.filter_map(|stored| stored.target.clone()).collect()
+    }
+
+    fn stored<'a>(
+        &'a self,
+        namespace: &str,
+        selector: &'a Selector,
+    ) -> impl Iterator<Item = &'a StoredPod> {
         let namespace = self.namespaces.get(namespace).into_iter();
         let pods = namespace.flat_map(|namespace| namespace.pods.select(selector));
         pods.map(|(_, pod)| &**pod)
@@ -182,8 +265,12 @@ impl PodIndex {
 
     /// Adds or replaces a pod.
     pub fn apply(&mut self, pod: IndexedPod) {
-        let namespace = self.namespaces.entry(pod.namespace.clone());
-        namespace.or_default().apply(pod);
+        self.store(pod.into());
+    }
+
+    fn store(&mut self, new: PodWithTarget) {
+        let namespace = self.namespaces.entry(new.pod.namespace.clone());
+        namespace.or_default().apply(new);
     }
 
     /// Removes a pod.
@@ -227,7 +314,7 @@ impl SharedPodIndex {
     pub fn take_from(&self, namespace: &str, change: Change<IndexedPod>) {
         let mut sink = self.sink(namespace);
         if matches!(change, Change::Replaced(_)) {
-            sink.listing();
+            sink.doubt_all();
         }
         sink.take(change, "");
     }
@@ -249,21 +336,27 @@ pub(crate) struct PodSink {
     list: String,
 }
 
-impl Sink<IndexedPod> for PodSink {
-    fn listing(&mut self) {
+impl PodSink {
+    fn doubt_all(&self) {
         for namespace in self.index.lock().of_list(&self.list) {
             for known in namespace.by_name.values_mut() {
                 known.is_doubted = true;
             }
         }
     }
+}
 
-    fn take_early(&mut self, pods: &mut Vec<IndexedPod>) {
-        let mut index = self.index.lock();
-        pods.drain(..).for_each(|pod| index.apply(pod));
+impl<T: Into<PodWithTarget>> Sink<T> for PodSink {
+    fn listing(&mut self) {
+        self.doubt_all();
     }
 
-    fn take(&mut self, change: Change<IndexedPod>, _version: &str) {
+    fn take_early(&mut self, pods: &mut Vec<T>) {
+        let mut index = self.index.lock();
+        pods.drain(..).for_each(|pod| index.store(pod.into()));
+    }
+
+    fn take(&mut self, change: Change<T>, _version: &str) {
         match change {
             Change::Replaced(mut rest) => {
                 self.take_early(&mut rest);
@@ -274,8 +367,11 @@ impl Sink<IndexedPod> for PodSink {
                 index.namespaces.retain(|_, pods| !pods.by_name.is_empty());
                 index.unlisted.remove(&self.list);
             }
-            Change::Applied(pod) => self.index.lock().apply(pod),
-            Change::Deleted(pod) => self.index.lock().delete(&pod.namespace, &pod.facts.name),
+            Change::Applied(pod) => self.index.lock().store(pod.into()),
+            Change::Deleted(pod) => {
+                let PodWithTarget { pod, .. } = pod.into();
+                self.index.lock().delete(&pod.namespace, &pod.facts.name);
+            }
             Change::Reached => {}
         }
     }
@@ -344,6 +440,24 @@ mod tests {
     }
 
     #[test]
+    fn scrapes_get_the_same_pods_once_the_first_list_is_complete() {
+        let json = r#"{"metadata": {"namespace": "ns", "name": "a", "labels": {"app": "web"}}}"#;
+        let everything = Selector::everything();
+        let shared = SharedPodIndex::default();
+        shared.lock().miss("", "not yet".to_owned());
+
+        let mut sink = shared.sink("");
+        sink.take_early(&mut vec![PodWithTarget::decode(json).unwrap()]);
+        assert!(shared.lock().targets("ns", &everything).is_empty());
+
+        sink.take(Change::<PodWithTarget>::Replaced(Vec::new()), "1");
+        let index = shared.lock();
+        let pod = index.select("ns", &everything).next().unwrap();
+        let targets = index.targets("ns", &everything);
+        assert!(Arc::ptr_eq(&targets[0].labels, &pod.labels));
+    }
+
+    #[test]
     fn a_new_list_replaces_everything() {
         let mut shared = SharedPodIndex::default();
         shared.take(Change::Applied(pod("a", "web")), "1");
@@ -360,9 +474,9 @@ mod tests {
             "1",
         );
         // A list that fails.
-        sink.listing();
+        sink.doubt_all();
         sink.take_early(&mut vec![pod("c", "web")]);
-        sink.listing();
+        sink.doubt_all();
         let mut page = vec![pod("b", "web"), pod("d", "web")];
         sink.take_early(&mut page);
         assert!(page.is_empty());

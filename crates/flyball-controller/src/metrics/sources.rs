@@ -45,6 +45,9 @@ use thiserror::Error;
 use tokio::sync::{Semaphore, watch};
 use tokio_util::sync::CancellationToken;
 
+use crate::cache::feed::Feed;
+use crate::cache::pod_index::{PodIndex, PodWithTarget, SharedPodIndex};
+use crate::cache::pod_watch::{PodWatcher, WatchedPods};
 use crate::cache::watch::Source;
 use crate::client::api_client::{ApiClient, ClientMetrics, Rate};
 use crate::client::path;
@@ -56,7 +59,6 @@ use crate::schedule::lanes;
 use catalog::{Catalog, CatalogSink, Entry, Offer};
 use extension::{SourcesExt as _, not_ready_gauge};
 pub(crate) use pod_loads::{Freshness, LoadValues};
-use targets::{TargetSink, Targets};
 use trouble::Trouble;
 
 /// For this time after the start, a read waits for the first lists. Later it does not, because the definition may not be installed.
@@ -166,7 +168,7 @@ struct Shared {
     client: ApiClient,
     started_ms: UnixMs,
     catalog: Mutex<Catalog>,
-    targets: Mutex<Targets>,
+    pods: WatchedPods,
     /// Those of prometheus-adapter, if the operator has given any.
     rules: OnceLock<Rules>,
     /// The resource and namespace of each list that has not been read yet. An empty namespace means all.
@@ -187,6 +189,10 @@ fn covers(list: &str, namespace: &str) -> bool {
 }
 
 impl Shared {
+    fn pods(&self) -> MutexGuard<'_, PodIndex> {
+        self.pods.index.lock()
+    }
+
     /// Waits until the sources and pods of a namespace are known.
     async fn listed(&self, namespace: &str) {
         let mut unlisted = self.unlisted.subscribe();
@@ -198,6 +204,12 @@ impl Shared {
     fn mark_listed(&self, resource: &'static str, namespace: &str) {
         let list = (resource, namespace.to_owned());
         self.unlisted.send_if_modified(|lists| lists.remove(&list));
+    }
+
+    async fn mark_pods_when_listed(self: Arc<Self>, feed: Feed, namespace: String) {
+        if self.stop.run_until_cancelled(feed.listed()).await.is_some() {
+            self.mark_listed("pods", &namespace);
+        }
     }
 
     /// The result of a request, unless it takes too long.
@@ -230,11 +242,25 @@ impl Sources {
             .iter()
             .flat_map(|list| [PLURAL, "pods"].map(|resource| (resource, list.clone())));
 
+        let watcher = PodWatcher {
+            index: SharedPodIndex::default(),
+            transport: transport.clone(),
+            rate: settings.rate,
+            metrics: metrics.clone(),
+            clock: clock.clone(),
+            stop: stop.clone(),
+        };
+        let follow = |list: &String| watcher.follow::<PodWithTarget>(list);
+        let feeds: Vec<_> = lists.iter().map(follow).collect();
+
         let shared = Arc::new(Shared {
             client: ApiClient::new(transport, clock.clone(), settings.rate, metrics),
             started_ms: clock.now_ms(),
             catalog: Mutex::default(),
-            targets: Mutex::default(),
+            pods: WatchedPods {
+                index: watcher.index,
+                feeds: feeds.clone(),
+            },
             rules: OnceLock::new(),
             unlisted: watch::Sender::new(unlisted.collect()),
             connections: Arc::new(Semaphore::new(settings.connections_max)),
@@ -245,16 +271,14 @@ impl Sources {
             stop,
         });
 
-        for list in lists {
-            let watch = |group, version, resource| {
-                let client = shared.client.with_rate(shared.settings.rate);
-                let path = path::collection(group, version, &list, resource);
-                Source::new(client, shared.clock.clone(), path, resource)
-            };
-            let sources = CatalogSink::new(shared.clone(), list.clone());
-            tokio::spawn(watch(GROUP, VERSION, PLURAL).run(sources, shared.stop.clone()));
-            let pods = TargetSink::new(shared.clone(), list.clone());
-            tokio::spawn(watch("", "v1", "pods").run(pods, shared.stop.clone()));
+        for (list, feed) in lists.into_iter().zip(feeds) {
+            let client = shared.client.with_rate(shared.settings.rate);
+            let path = path::collection(GROUP, VERSION, &list, PLURAL);
+            let source = Source::new(client, shared.clock.clone(), path, PLURAL);
+            let catalog = CatalogSink::new(shared.clone(), list.clone());
+
+            tokio::spawn(source.run(catalog, shared.stop.clone()));
+            tokio::spawn(shared.clone().mark_pods_when_listed(feed, list));
         }
 
         let sources = Self {
@@ -321,11 +345,11 @@ impl Sources {
             metric,
             series: series.clone(),
         };
-        let label_sets = lock(&self.shared.targets).label_sets(namespace, pods);
+        let label_sets = self.shared.pods().label_sets(namespace, pods);
         let offers = lock(&self.shared.catalog).offers(&request, &label_sets);
         self.freshen(&offers).await;
 
-        let targets = lock(&self.shared.targets).select(namespace, pods);
+        let targets = self.shared.pods().targets(namespace, pods);
         choice::of_pods(&offers, &request, pods, targets, self.shared.clock.now_ms())
     }
 

@@ -4,7 +4,6 @@ use flyball_clock::Clock;
 
 use super::{Setup, UNLIMITED};
 use crate::cache::hpa_cache::Records;
-use crate::cache::pod_index::SharedPodIndex;
 use crate::client::api_client::{ApiClient, Rate};
 use crate::client::rest_mapper::RestMapper;
 use crate::metrics::apis::MetricsClient;
@@ -26,11 +25,13 @@ pub(crate) fn gatherer(
     if config.shares_reads() {
         metrics = metrics.with_shared_reads(clock, config.rate, config.namespaces.is_empty());
     }
+
+    let pods = setup.pods.as_ref().map(|pods| pods.index.clone());
     Gatherer {
         mapper,
         scales: ScaleClient::new(client(UNLIMITED)),
         metrics,
-        pods: SharedPodIndex::default(),
+        pods: pods.unwrap_or_default(),
         records,
         clock: clock.clone(),
     }

@@ -1,6 +1,7 @@
 //! Everything that a controller is started with. A new flag gets a field here.
 
 use super::{HistoryPlace, Way};
+use crate::cache::pod_watch::WatchedPods;
 use crate::client::api_client::Rate;
 use crate::client::transport::Transport;
 use crate::config::Config;
@@ -23,6 +24,8 @@ pub struct Setup {
     pub adapter_rate: Option<Rate>,
     /// The MetricSources, which are asked before the metrics APIs.
     pub sources: Option<Sources>,
+    /// The pods that the MetricSources watch. Without them, the controller starts its own watch.
+    pub pods: Option<WatchedPods>,
     /// Renew the condition `Synced` of twins. The built-in controller has no such writes.
     pub heartbeats: bool,
     /// Look for twins without a controller through this connection. The permission for that is optional, so the connection

@@ -48,6 +48,7 @@ pub struct Monitor {
     stale_skips: IntCounterVec,
     troubles: IntGaugeVec,
     unsynced: IntGaugeVec,
+    pub(crate) status_wait_seconds: IntGauge,
     pub(crate) scale_downs: ScaleDowns,
     /// The HPAs that have finished a sync since [`Self::take_finished`].
     finished: Arc<Mutex<BTreeSet<ObjectKey>>>,
@@ -134,6 +135,10 @@ impl Monitor {
                 ),
                 &["cause"],
             )?,
+            status_wait_seconds: IntGauge::with_opts(options(
+                "oldest_waiting_status_seconds",
+                "[ALPHA] How long the oldest status has waited that only has new metric values. Scaling does not wait for it.",
+            ))?,
             finished: Arc::default(),
         };
 
@@ -234,6 +239,7 @@ impl Monitor {
             Box::new(self.stale_skips.clone()),
             Box::new(self.troubles.clone()),
             Box::new(self.unsynced.clone()),
+            Box::new(self.status_wait_seconds.clone()),
             Box::new(self.scale_downs.gauge.clone()),
         ]
     }

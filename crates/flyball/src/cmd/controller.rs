@@ -16,7 +16,7 @@ use flyball_cluster::Cluster;
 use flyball_controller::admin::Readers;
 use flyball_controller::api_client::Rate;
 use flyball_controller::config::{Config, Detail, Kind, Mode};
-use flyball_controller::internal::Setup;
+use flyball_controller::internal::{Setup, SourcesExt as _};
 use flyball_controller::lease::Ended;
 use flyball_controller::ownership::Ownership;
 use flyball_controller::rights::{MissingRights, Reach, Role};
@@ -93,8 +93,7 @@ pub(crate) struct Args {
     take_over: bool,
 
     /// Delay the first periodic sync of each autoscaler by up to this percentage of its period,
-    /// depending on the namespace, so that not all of them are always due at the same time; with hundreds of
-    /// autoscalers, syncs also start in small batches
+    /// depending on the namespace, so that not all of them are always due at the same time
     #[arg(long, value_name = "PERCENT", default_value = "0", value_parser = spread, hide_default_value = true)]
     spread: Spread,
 
@@ -239,6 +238,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
         if let Some(rules) = rules {
             rules.serve(&sources, &clock);
         }
+        setup.pods = Some(sources.watched_pods());
         setup.sources = Some(sources);
     }
 

@@ -3,8 +3,8 @@
 use flyball_api::selector::Selector;
 use flyball_series::internal::{Request, Subject};
 
+use super::Sources;
 use super::extension::SourcesExt as _;
-use super::{Sources, lock};
 use crate::metrics::rules::RuleError;
 use crate::metrics::rules::values::RuleValues;
 use crate::schedule::lanes;
@@ -33,7 +33,7 @@ pub(super) async fn read(
     }
 
     let pods = match request.subject {
-        Subject::Pods => lock(&shared.targets).select(request.namespace, pods),
+        Subject::Pods => shared.pods().targets(request.namespace, pods),
         Subject::Object { .. } | Subject::External => Vec::new(),
     };
     let names: Vec<_> = pods.iter().map(|pod| &*pod.name).collect();

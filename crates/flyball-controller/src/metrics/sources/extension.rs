@@ -6,6 +6,7 @@ use flyball_series::internal::Request;
 use prometheus::IntGauge;
 
 use super::{Sources, Unavailable, Value, by_rule, choice, covers, lock};
+use crate::cache::pod_watch::WatchedPods;
 use crate::metrics::rules::values::RuleValues;
 use crate::metrics::rules::{RuleError, RuleSettings, Rules};
 
@@ -32,6 +33,9 @@ pub trait SourcesExt {
 
     /// False while the first list of a namespace's sources or pods is still missing.
     fn is_listed(&self, namespace: &str) -> bool;
+
+    /// Their pods, for a controller with the same namespaces that stops no later than they do.
+    fn watched_pods(&self) -> WatchedPods;
 
     /// Their [`not_ready_gauge`].
     fn not_ready(&self) -> IntGauge;
@@ -80,6 +84,10 @@ impl SourcesExt for Sources {
     fn is_listed(&self, namespace: &str) -> bool {
         let unlisted = self.shared.unlisted.borrow();
         !unlisted.iter().any(|(_, list)| covers(list, namespace))
+    }
+
+    fn watched_pods(&self) -> WatchedPods {
+        self.shared.pods.clone()
     }
 
     fn not_ready(&self) -> IntGauge {

@@ -49,9 +49,9 @@ impl Sources {
     ) -> Option<LoadValues> {
         let shared = &self.shared;
         self.first_lists(request.namespace).await;
-        let label_sets = lock(&shared.targets).label_sets(request.namespace, pods);
+        let label_sets = shared.pods().label_sets(request.namespace, pods);
         let offers = lock(&shared.catalog).offers(request, &label_sets);
-        let targets = lock(&shared.targets).select(request.namespace, pods);
+        let targets = shared.pods().targets(request.namespace, pods);
         let read = LoadRead {
             offers,
             request,

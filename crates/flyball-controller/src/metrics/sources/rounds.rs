@@ -75,7 +75,9 @@ fn select(
     pods: &Pods,
     links: &mut Links,
 ) -> Vec<(PodId, Link, SocketAddr)> {
-    let targets = lock(&shared.targets).select(&entry.source.metadata.namespace, &entry.selector);
+    let targets = shared
+        .pods()
+        .targets(&entry.source.metadata.namespace, &entry.selector);
     let mut before = std::mem::take(links);
     let mut due = Vec::new();
     let running = targets.iter().filter_map(|target| {

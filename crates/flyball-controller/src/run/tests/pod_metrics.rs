@@ -8,6 +8,7 @@ use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
 
 use super::*;
+use crate::internal::SourcesExt as _;
 use crate::metrics::sources::{Settings, Sources};
 use crate::sync::report::Unobserved;
 use workload::{Fault, REQUESTS_PER_JOB, Workload};
@@ -145,7 +146,7 @@ struct Run {
     clock: Clock,
     workload: Arc<Workload>,
     flyball: Option<(Controller, CancellationToken)>,
-    /// The controller and the sources each watch the pods, and a scripted server has one watch for each path.
+    /// Only this one has the pods, so the controller must use those of the sources.
     sources_server: Scripted,
     source: Value,
     seed: u64,
@@ -188,9 +189,7 @@ impl Run {
         let list = |items| json!({"metadata": {"resourceVersion": "10"}, "items": items});
         let pods = self.workload.numbers().into_iter();
         let pods = list(pods.map(|pod| self.workload.object(pod)).collect());
-        for server in [&self.server, &self.sources_server] {
-            server.serve(&format!("GET {PODS}"), pods.clone());
-        }
+        self.sources_server.serve(&format!("GET {PODS}"), pods);
         (self.sources_server).serve(&format!("GET {SOURCES}"), list(vec![self.source.clone()]));
         let settings = Settings {
             scripted: Some(self.workload.clone()),
@@ -198,8 +197,11 @@ impl Run {
         };
         let transport = self.sources_server.transport();
         let stop = CancellationToken::new();
+        let sources =
+            Sources::start(settings, transport, self.clock.clone(), stop.clone()).unwrap();
         let setup = Setup {
-            sources: Sources::start(settings, transport, self.clock.clone(), stop.clone()).ok(),
+            pods: Some(sources.watched_pods()),
+            sources: Some(sources),
             config: Config {
                 sync_period: Duration::from_secs(3),
                 ..Config::default()
@@ -223,9 +225,8 @@ impl Run {
 
     fn announce(&self, kind: &str, pod: u32) {
         if self.flyball.is_some() {
-            for server in [&self.server, &self.sources_server] {
-                server.send(PODS, kind, &self.workload.object(pod));
-            }
+            self.sources_server
+                .send(PODS, kind, &self.workload.object(pod));
         }
     }
 

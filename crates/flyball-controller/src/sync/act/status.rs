@@ -59,10 +59,13 @@ impl Actor {
         let now = self.clock.elapsed();
         if can_wait && self.pace.waiting.is_on() {
             let due = self.pace.due(&key, now);
-            let hpa = hpa.clone();
-            self.pace
-                .waiting
-                .add(WaitingStatus { key, hpa, status }, due);
+            let waiting = WaitingStatus {
+                key,
+                hpa: hpa.clone(),
+                status,
+                since: now,
+            };
+            self.pace.waiting.add(waiting, due);
             return Ok(());
         }
 
@@ -134,15 +137,23 @@ impl Actor {
             // A status stays in the queue during this wait, where a newer one can replace it.
             limited.wait_for_token().await;
 
-            let (WaitingStatus { key, hpa, status }, lock) =
-                self.pace.waiting.next(&self.clock).await;
+            let (waiting, lock) = self.pace.waiting.next(&self.clock).await;
+            let WaitingStatus {
+                key,
+                hpa,
+                status,
+                since,
+            } = waiting;
+
             let mut writes = lock.lock().await;
             let read = &hpa.metadata.resource_version;
 
             match put_status(&client, &hpa, writes.version_for(read), &status).await {
                 Ok(written) => {
                     writes.wrote(read, written.metadata.resource_version);
-                    tracing::debug!(hpa = %key, "Successfully updated status");
+
+                    let waited_seconds = self.clock.elapsed().saturating_sub(since).as_secs_f64();
+                    tracing::debug!(hpa = %key, waited_seconds, "Successfully updated status");
                 }
                 // The HPA has changed since its sync, so the next sync makes another status.
                 Err(error) if error.is_conflict() || error.is_not_found() => {}

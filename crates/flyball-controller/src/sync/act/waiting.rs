@@ -41,6 +41,8 @@ pub(super) struct WaitingStatus {
     /// The version that its sync has read.
     pub(super) hpa: Arc<HorizontalPodAutoscaler>,
     pub(super) status: HorizontalPodAutoscalerStatus,
+    /// Since when the HPA has had a waiting status, as the time since the start.
+    pub(super) since: Duration,
 }
 
 /// The resourceVersion that a sync has read, and those that background writes have made of it. The cache may have any of them.
@@ -80,12 +82,15 @@ impl WaitingStatuses {
     }
 
     /// Adds a status. If one of the same HPA waits already, it takes the place of that one.
-    pub(super) fn add(&self, waiting: WaitingStatus, due: Duration) {
+    pub(super) fn add(&self, mut waiting: WaitingStatus, due: Duration) {
         let mut state = self.state();
         state.last_order += 1;
 
         let new = (due, state.last_order);
         let place = *state.places.entry(waiting.key.clone()).or_insert(new);
+        if let Some(earlier) = state.statuses.get(&place) {
+            waiting.since = earlier.since;
+        }
         state.statuses.insert(place, waiting);
 
         drop(state);
@@ -99,6 +104,12 @@ impl WaitingStatuses {
             state.statuses.remove(&place);
         }
         state.locks.get(key).cloned()
+    }
+
+    /// How long the oldest status has waited by `now`; zero if none waits.
+    pub(crate) fn longest_wait(&self, now: Duration) -> Duration {
+        let oldest = self.state().statuses.values().map(|one| one.since).min();
+        now.saturating_sub(oldest.unwrap_or(now))
     }
 
     /// The HPA is gone.
@@ -154,6 +165,27 @@ impl WaitingStatuses {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_newer_status_continues_the_wait_of_the_one_that_it_replaces() {
+        let statuses = WaitingStatuses::default();
+        let key = ObjectKey::new("shop", "web");
+        let now = Duration::from_secs(40);
+
+        for since in [10, 25].map(Duration::from_secs) {
+            let waiting = WaitingStatus {
+                key: key.clone(),
+                hpa: Arc::default(),
+                status: HorizontalPodAutoscalerStatus::default(),
+                since,
+            };
+            statuses.add(waiting, since);
+        }
+        assert_eq!(statuses.longest_wait(now), Duration::from_secs(30));
+
+        statuses.withdraw(&key);
+        assert_eq!(statuses.longest_wait(now), Duration::ZERO);
+    }
 
     #[test]
     fn a_write_steps_over_background_writes_only() {

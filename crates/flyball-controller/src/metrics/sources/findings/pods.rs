@@ -291,7 +291,6 @@ mod tests {
     use serde_json::{Value as Json, from_value, json};
 
     use super::*;
-    use crate::cache::watch::Watched as _;
     use crate::metrics::sources::findings::{Filter, Findings};
 
     const READY: (&str, &str) = ("True", "2000-01-01T00:00:09Z");

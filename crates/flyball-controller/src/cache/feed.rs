@@ -29,28 +29,29 @@ enum First {
     Listed,
 }
 
-/// One list that syncs wait for.
-pub(super) struct Feed {
+/// One list that syncs wait for. Cheap to clone.
+#[derive(Clone, Debug)]
+pub(crate) struct Feed {
     /// The kind of HPA; `None` for pods.
-    pub(super) kind: Option<Kind>,
+    kind: Option<Kind>,
     first: watch::Sender<First>,
 }
 
 impl Feed {
-    pub(super) fn new(kind: Option<Kind>) -> Self {
+    pub(crate) fn new(kind: Option<Kind>) -> Self {
         let (first, _) = watch::channel(First::Awaited);
         Self { kind, first }
     }
 
     /// The sink, which also records when the first list has arrived.
-    pub(super) fn noting<S>(&self, sink: S) -> FeedSink<S> {
+    pub(crate) fn noting<S>(&self, sink: S) -> FeedSink<S> {
         let first = self.first.clone();
         FeedSink { sink, first }
     }
 
     /// The transport, which also records refused lists. `failed` is called with the reason whenever
     /// a list fails.
-    pub(super) fn through(
+    pub(crate) fn through(
         &self,
         transport: Transport,
         failed: impl Fn(String) + Send + Sync + 'static,
@@ -87,6 +88,11 @@ impl Feed {
         }))
     }
 
+    /// Waits until the first list has arrived.
+    pub(crate) async fn listed(&self) {
+        self.reached(&[First::Listed]).await;
+    }
+
     async fn reached(&self, wanted: &[First]) {
         let mut first = self.first.subscribe();
         // `self` owns the sender, so this cannot fail.
@@ -96,7 +102,7 @@ impl Feed {
 
 /// Waits until syncs can begin: at least one list of each kind has arrived, and every other one has
 /// arrived, was refused, or has had enough time.
-pub(super) async fn begun(feeds: &[Feed], clock: &Clock) {
+pub(crate) async fn begun(feeds: &[Feed], clock: &Clock) {
     let answered = feeds.iter().map(async |feed| {
         feed.reached(&[First::Failed, First::Refused, First::Listed])
             .await;
@@ -109,9 +115,7 @@ pub(super) async fn begun(feeds: &[Feed], clock: &Clock) {
     join_all(answered).await;
     for kind in [Kind::Native, Kind::Twin] {
         let of_kind = feeds.iter().filter(|feed| feed.kind == Some(kind));
-        let listed: Vec<_> = of_kind
-            .map(|feed| Box::pin(feed.reached(&[First::Listed])))
-            .collect();
+        let listed: Vec<_> = of_kind.map(|feed| Box::pin(feed.listed())).collect();
         if !listed.is_empty() {
             select_all(listed).await;
         }
@@ -133,7 +137,7 @@ async fn read(
 }
 
 /// A sink that records when it has received its first list.
-pub(super) struct FeedSink<S> {
+pub(crate) struct FeedSink<S> {
     sink: S,
     first: watch::Sender<First>,
 }
