@@ -14,6 +14,7 @@ mod assisted_hpa;
 mod backoff;
 mod built_in_syncs;
 mod estimate;
+mod hpa_task;
 mod managers;
 mod metrics;
 mod read_limit;
@@ -34,7 +35,6 @@ use flyball_bridge::internal::assisted_period;
 use flyball_bridge::settings::Controller;
 use flyball_clock::Clock;
 use flyball_core::time::Instant;
-use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -46,7 +46,7 @@ use crate::key::ObjectKey;
 use crate::sync::gather::Gatherer;
 use crate::sync::idle::Marker;
 use crate::sync::reconcile::Reconciler;
-use assisted_hpa::AssistedHpa;
+use hpa_task::HpaTask;
 pub use metrics::AssistMetrics;
 pub(crate) use read_limit::ReadRateLimit;
 
@@ -80,24 +80,29 @@ impl Assistant {
     /// Keeps a loop running for each HPA that needs one. After `stop` it waits until they have removed their marks.
     pub(crate) async fn run(self: Arc<Self>, stop: CancellationToken) {
         tracing::info!(way = ?self.way, "Assisting the built-in controller");
-        let mut loops: BTreeMap<ObjectKey, JoinHandle<()>> = BTreeMap::new();
+        let mut loops: BTreeMap<ObjectKey, HpaTask> = BTreeMap::new();
         let mut next_search = Duration::ZERO;
         while !stop.is_cancelled() {
             let is_search = self.clock.elapsed() >= next_search;
             if is_search {
                 next_search = self.clock.elapsed() + SEARCH;
             }
-            loops.retain(|_, task| !task.is_finished());
+
+            loops.retain(|_, task| !task.handle.is_finished());
+            for (key, task) in &mut loops {
+                task.wake_if_changed(&self.hpas, key);
+            }
+
             for hpa in self.hpas.all(Kind::Native) {
                 if self.has_options(&hpa) || (is_search && mark::is_waking(&hpa)) {
-                    loops.entry(key_of(&hpa)).or_insert_with(|| {
-                        tokio::spawn(AssistedHpa::new(self.clone(), &hpa).run(stop.clone()))
-                    });
+                    loops
+                        .entry(key_of(&hpa))
+                        .or_insert_with(|| HpaTask::start(self.clone(), &hpa, stop.clone()));
                 }
             }
             stop.run_until_cancelled(self.clock.sleep(NOTICE)).await;
         }
-        futures::future::join_all(loops.into_values()).await;
+        futures::future::join_all(loops.into_values().map(|task| task.handle)).await;
     }
 
     /// The HPAs whose metrics it is asked to read.

@@ -21,8 +21,10 @@ use flyball_bridge::lower;
 use flyball_core::Policy;
 use flyball_core::time::{Instant, Span};
 use siphasher::sip::SipHasher13;
+use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
+use super::Assistant;
 use super::backoff::{RetryBackoff, UnansweredWakes};
 use super::built_in_syncs::BuiltInSyncTimes;
 use super::estimate::{EstimatedHistory, EstimatedSync, NoEstimate};
@@ -31,7 +33,6 @@ use super::scale_down::ScaleDownManager;
 use super::wake::{MarkChange, PatchResult};
 use super::warnings::warnings;
 use super::zero::ScaleToZeroGuard;
-use super::{Assistant, NOTICE};
 use crate::cache::hpa_cache::key_of;
 use crate::client::api_error::ApiError;
 use crate::events::event::{Event, EventType};
@@ -61,6 +62,8 @@ pub(super) struct AssistedHpa {
     shared: Arc<Assistant>,
     key: ObjectKey,
     uid: String,
+    /// Ends the wait for the next turn, because the period may be another one now.
+    changed: Arc<Notify>,
     /// The start of the last turn, or the time of its write.
     last_turn: Instant,
     estimated: EstimatedHistory,
@@ -80,12 +83,17 @@ pub(super) struct AssistedHpa {
 }
 
 impl AssistedHpa {
-    pub(super) fn new(shared: Arc<Assistant>, hpa: &HorizontalPodAutoscaler) -> Self {
+    pub(super) fn new(
+        shared: Arc<Assistant>,
+        hpa: &HorizontalPodAutoscaler,
+        changed: Arc<Notify>,
+    ) -> Self {
         Self {
             last_turn: shared.now(),
             shared,
             key: key_of(hpa),
             uid: hpa.metadata.uid.clone(),
+            changed,
             estimated: EstimatedHistory::default(),
             backoff: RetryBackoff::default(),
             built_in_syncs: BuiltInSyncTimes::default(),
@@ -142,8 +150,11 @@ impl AssistedHpa {
 
             let due = self.last_turn.plus(period);
             if now < due {
-                let notice = now.plus(Span(NOTICE.as_millis() as i64));
-                self.shared.clock.sleep_until(due.min(notice).0).await;
+                tokio::select! {
+                    biased;
+                    () = self.changed.notified() => {}
+                    () = self.shared.clock.sleep_until(due.0) => {}
+                }
             } else {
                 self.last_turn = due.max(now.minus(Span(period.0 / 10)));
                 self.turn(&hpa, period).await;
