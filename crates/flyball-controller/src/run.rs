@@ -272,7 +272,7 @@ impl Parts {
         let sharing = self.config.shares_reads().then(|| self.sharing(&loops));
         let rounds = self.rounds();
         let assist = self.assist(&loops);
-        self.write_waiting_statuses(&loops);
+        let status_writer = self.write_waiting_statuses(&loops);
         self.write_statuses_of_sources(&loops);
         self.report_unserved_options(&loops);
         self.report_managed_scale_downs(&loops);
@@ -323,6 +323,9 @@ impl Parts {
         loops.tasks.close();
         loops.tasks.wait().await;
         self.reconciler.shut_down().await;
+
+        // Last, because the marks on pods and the history must not wait for a slow write.
+        status_writer.wait().await;
     }
 
     /// Starts the loops that remove old marks from pods, and that refresh the stored history.
@@ -338,13 +341,15 @@ impl Parts {
     }
 
     /// Starts the background writer of statuses. It has its own rate limit, so that no sync waits behind it.
-    fn write_waiting_statuses(&self, loops: &Loops) {
+    fn write_waiting_statuses(&self, loops: &Loops) -> TaskTracker {
         let actor = self.reconciler.actor.clone();
         actor.pace.use_writer(false);
 
+        let tasks = TaskTracker::new();
         let client = actor.statuses.with_rate(self.config.rate);
         for _ in 0..self.config.workers.div_ceil(2).max(1) {
-            loops.until_stop(actor.clone().write_waiting_statuses(client.clone()));
+            let stop = loops.stop.clone();
+            tasks.spawn(actor.clone().write_waiting_statuses(client.clone(), stop));
         }
 
         let gauge = self.handler.monitor.status_wait_seconds.clone();
@@ -352,6 +357,9 @@ impl Parts {
             let wait = actor.pace.waiting.longest_wait(actor.clock.elapsed());
             gauge.set(wait.as_secs() as i64);
         });
+
+        tasks.close();
+        tasks
     }
 
     fn rounds(&self) -> Option<Rounds> {

@@ -8,11 +8,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use flyball_clock::Clock;
+use thiserror::Error;
 
 use super::all_pods::AllPods;
 use crate::cache::pod_index::Census;
 use crate::client::api_client::ApiClient;
-use crate::client::api_error::Asked;
+use crate::client::api_error::{ApiError, Asked};
 use crate::client::path;
 use crate::key::ObjectKey;
 
@@ -32,6 +33,18 @@ pub(crate) struct SharedLists {
     is_cluster_wide: bool,
     /// By namespace, which is empty for all. A round is removed after its last sync.
     rounds: Arc<Mutex<BTreeMap<String, Round>>>,
+    /// The scopes whose last list has failed, so that this is logged only once.
+    failing: Arc<Mutex<BTreeSet<String>>>,
+}
+
+#[derive(Debug, Error)]
+enum ListError {
+    #[error(transparent)]
+    Api(#[from] ApiError),
+    #[error("the response is incomplete, or has no pod with labels")]
+    Unusable,
+    #[error("it takes longer than a sync period")]
+    TooSlow,
 }
 
 #[derive(Debug)]
@@ -54,6 +67,7 @@ impl SharedLists {
             clock,
             is_cluster_wide,
             rounds: Arc::default(),
+            failing: Arc::default(),
         }
     }
 
@@ -66,15 +80,28 @@ impl SharedLists {
     pub(crate) async fn read(&self, scope: &str, time_limit: Duration) -> Option<AllPods> {
         let twice = async {
             match self.request(scope).await {
-                None => self.request(scope).await,
+                Err(_) => self.request(scope).await,
                 pods => pods,
             }
         };
 
-        tokio::select! {
+        let pods = tokio::select! {
             biased;
             pods = twice => pods,
-            () = self.clock.sleep(time_limit) => None,
+            () = self.clock.sleep(time_limit) => Err(ListError::TooSlow),
+        };
+
+        match pods {
+            Ok(pods) => {
+                self.failing().remove(scope);
+                Some(pods)
+            }
+            Err(error) => {
+                if self.failing().insert(scope.to_owned()) {
+                    tracing::warn!(namespace = scope, %error, "cannot list the metrics of all pods; until that works, each sync sends its own request");
+                }
+                None
+            }
         }
     }
 
@@ -109,8 +136,7 @@ impl SharedLists {
         }
     }
 
-    /// `None` if the request fails, or if there are no pods with labels.
-    async fn request(&self, scope: &str) -> Option<AllPods> {
+    async fn request(&self, scope: &str) -> Result<AllPods, ListError> {
         let path = path::collection("metrics.k8s.io", "v1beta1", scope, "pods");
         let asked = Asked {
             resource: "pods.metrics.k8s.io",
@@ -118,7 +144,12 @@ impl SharedLists {
         };
 
         self.client.wait_for_token().await;
-        AllPods::read(self.client.stream(&path, asked).await.ok()?).await
+        let body = self.client.stream(&path, asked).await?;
+        AllPods::read(body).await.ok_or(ListError::Unusable)
+    }
+
+    fn failing(&self) -> MutexGuard<'_, BTreeSet<String>> {
+        self.failing.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn rounds(&self) -> MutexGuard<'_, BTreeMap<String, Round>> {

@@ -37,19 +37,44 @@ impl<K: Ord + Clone> Queue<K> {
         }
     }
 
-    /// Whether a key takes part in a round that begins now. It doesn't right after another turn, because the limit of a scale-up
-    /// without `behavior` counts for each sync.
-    pub(crate) fn is_due_in_round(&self, key: &K, now_ms: UnixMs) -> bool {
-        let has_just_run = self.items.get(key).is_some_and(|item| {
-            item.running
-                || item
-                    .turn_ms
-                    .is_some_and(|at_ms| now_ms - at_ms < self.period_ms / 2)
-        });
-        self.is_member(key) && !has_just_run
+    /// Whether a key takes part in a round that begins now.
+    pub(crate) fn is_due_in_round(&self, key: &K) -> bool {
+        self.is_member(key) && !self.items.get(key).is_some_and(|item| item.running)
     }
 
-    /// Makes these members ready, and returns how many were not ready yet. A round has a whole period for its runs, so others go first
+    /// Whether a key's last turn was at `since_ms` or later, and it is too early for another one.
+    pub(crate) fn has_just_had_turn(&self, key: &K, since_ms: UnixMs, now_ms: UnixMs) -> bool {
+        self.last_turn_ms(key) >= Some(since_ms) && self.next_turn_ms(key, now_ms) > now_ms
+    }
+
+    /// `wanted_ms`, but at least half a period after the last turn: the limit of a scale-up without `behavior` counts for each sync.
+    fn next_turn_ms(&self, key: &K, wanted_ms: UnixMs) -> UnixMs {
+        let earliest_ms = self
+            .last_turn_ms(key)
+            .map(|at_ms| at_ms.saturating_add(self.period_ms / 2));
+        earliest_ms.map_or(wanted_ms, |earliest_ms| earliest_ms.max(wanted_ms))
+    }
+
+    fn last_turn_ms(&self, key: &K) -> Option<UnixMs> {
+        self.items.get(key)?.turn_ms
+    }
+
+    /// Lets a member run a whole period after the end of its last run, as other keys do. Returns false if that time has come already.
+    pub(crate) fn wait_whole_period(&mut self, key: &K, now_ms: UnixMs) -> bool {
+        let next_ms = self.items.get(key).and_then(|item| item.next_ms);
+        let Some(next_ms) = next_ms.filter(|next_ms| *next_ms > now_ms) else {
+            return false;
+        };
+
+        self.wait_until(key, next_ms, self.period_ms, PeriodSource::Global);
+        true
+    }
+
+    pub(crate) fn has_run_for_event_since(&self, key: &K, since_ms: UnixMs) -> bool {
+        self.items.get(key).and_then(|item| item.event_ms) > Some(since_ms)
+    }
+
+    /// Lets these members run, and returns how many have become ready. A round has a whole period for its runs, so others go first
     /// until then.
     pub(crate) fn add_round(&mut self, keys: &BTreeSet<K>, now_ms: UnixMs) -> usize {
         let run = PendingRun {
@@ -60,7 +85,13 @@ impl<K: Ord + Clone> Queue<K> {
         let mut added = 0;
         for key in keys {
             self.cancel_delay(key);
-            added += usize::from(self.want(key, run));
+
+            let due_ms = self.next_turn_ms(key, now_ms);
+            if due_ms > now_ms {
+                self.wait_until(key, due_ms, self.period_ms, PeriodSource::Global);
+            } else {
+                added += usize::from(self.want(key, run));
+            }
         }
         added
     }
@@ -68,10 +99,12 @@ impl<K: Ord + Clone> Queue<K> {
     /// Lets these members run one after the other, the one with the oldest turn first. The next round takes over those that still wait.
     pub(crate) fn add_slow_round(&mut self, keys: &BTreeSet<K>, gap: Duration, now_ms: UnixMs) {
         let mut keys: Vec<_> = keys.iter().collect();
-        keys.sort_by_cached_key(|key| self.items.get(key).and_then(|item| item.turn_ms));
+        keys.sort_by_cached_key(|key| self.last_turn_ms(key));
 
         for (place, key) in (0..).zip(keys) {
             let due_ms = now_ms.saturating_add(millis(gap.saturating_mul(place)));
+            let due_ms = self.next_turn_ms(key, due_ms);
+
             self.cancel_delay(key);
             self.wait_until(key, due_ms, self.period_ms, PeriodSource::Global);
         }
@@ -135,14 +168,15 @@ mod tests {
     }
 
     #[test]
-    fn a_member_is_not_due_again_within_half_a_period() {
+    fn a_round_right_after_another_waits_for_half_a_period() {
         let (mut queue, members) = queue();
 
         queue.add_round(&members, 0);
         run_all(&mut queue, 4000);
 
-        let due = [4999, 5000].map(|now_ms| queue.is_due_in_round(&1, now_ms));
-        assert_eq!(due, [false, true]);
+        queue.add_round(&members, 4500);
+        assert!(run_all(&mut queue, 4999).is_empty());
+        assert_eq!(run_all(&mut queue, 5000), [1, 2, 3]);
     }
 
     #[test]

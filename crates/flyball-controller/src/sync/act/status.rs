@@ -12,6 +12,7 @@ use flyball_core::outcome::Outcome;
 use http::Method;
 use serde::Deserialize;
 use tokio::sync::OwnedMutexGuard;
+use tokio_util::sync::CancellationToken;
 
 use super::waiting::{BackgroundWrites, WaitingStatus};
 use super::{Actor, StatusError, regarding};
@@ -90,7 +91,10 @@ impl Actor {
             .map_or(read, |writes| writes.version_for(read));
 
         let lane = Backend::WriteStatus.lane(&key.namespace);
-        let written = lanes::ask(lane, || put_status(&self.statuses, hpa, version, &status)).await;
+        let written = lanes::ask(lane, || {
+            put_status(&self.statuses, hpa, version, status.clone())
+        })
+        .await;
         let written = written
             .map_err(|unanswered| unanswered.to_string())
             .and_then(|written| written.map_err(|error| error.to_string()));
@@ -130,14 +134,17 @@ impl Actor {
         })
     }
 
-    /// Writes waiting statuses, one at a time. Never returns.
-    pub(crate) async fn write_waiting_statuses(self, limited: ApiClient) {
+    /// Writes waiting statuses, one at a time, until `stop`. It finishes a write that has begun: the Lease is released only
+    /// after the writes in flight, and a cancelled one could arrive later.
+    pub(crate) async fn write_waiting_statuses(self, limited: ApiClient, stop: CancellationToken) {
         let client = self.statuses.with_time_limit(BACKGROUND_TIME_LIMIT);
-        loop {
+        let next = || async {
             // A status stays in the queue during this wait, where a newer one can replace it.
             limited.wait_for_token().await;
+            self.pace.waiting.next(&self.clock).await
+        };
 
-            let (waiting, lock) = self.pace.waiting.next(&self.clock).await;
+        while let Some((waiting, lock)) = stop.run_until_cancelled(next()).await {
             let WaitingStatus {
                 key,
                 hpa,
@@ -148,7 +155,7 @@ impl Actor {
             let mut writes = lock.lock().await;
             let read = &hpa.metadata.resource_version;
 
-            match put_status(&client, &hpa, writes.version_for(read), &status).await {
+            match put_status(&client, &hpa, writes.version_for(read), status).await {
                 Ok(written) => {
                     writes.wrote(read, written.metadata.resource_version);
 
@@ -185,14 +192,16 @@ async fn put_status(
     client: &ApiClient,
     hpa: &HorizontalPodAutoscaler,
     version: &str,
-    status: &HorizontalPodAutoscalerStatus,
+    status: HorizontalPodAutoscalerStatus,
 ) -> Result<StatusResponse, ApiError> {
     let kind = kind_of(hpa);
     let mut object = HorizontalPodAutoscaler {
         api_version: kind.api_version().to_owned(),
         kind: KIND.to_owned(),
-        status: status.clone(),
-        ..hpa.clone()
+        metadata: hpa.metadata.clone(),
+        spec: hpa.spec.clone(),
+        rest: hpa.rest.clone(),
+        status,
     };
     // The cached `managedFields` are incomplete. The server keeps its own if none are sent.
     object.metadata.managed_fields.clear();

@@ -68,6 +68,8 @@ pub(super) struct State {
     pub(super) list_faults: Vec<Fault>,
     /// What happens to each write of a status.
     pub(super) status_fault: Option<Fault>,
+    /// What happens to each request for a scale.
+    pub(super) scale_fault: Option<Fault>,
     pub(super) status_writes: usize,
     /// Writes of a status that named an old resourceVersion.
     pub(super) conflicts: usize,
@@ -131,7 +133,7 @@ impl State {
         }
     }
 
-    pub(super) fn change_spec(&mut self, app: usize, field: &str, value: usize) {
+    pub(super) fn change_spec(&mut self, app: usize, field: &str, value: impl Into<Value>) {
         let mut hpa = self.hpa(app).clone();
         hpa["spec"][field] = value.into();
         hpa["metadata"]["generation"] = 2.into();
@@ -274,6 +276,7 @@ impl flyball_testkit::Cluster for Cluster {
                 state.list_faults.pop()
             }
             ([.., "status"], _) => state.status_fault.clone(),
+            ([.., "scale"], _) => state.scale_fault.clone(),
             (_, Watches::Fail(fault)) if is_affected => Some(fault.clone()),
             _ => None,
         }

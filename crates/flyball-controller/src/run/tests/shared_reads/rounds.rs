@@ -138,21 +138,18 @@ async fn a_replica_count_is_written_at_once_and_no_waiting_status_replaces_it() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn no_waiting_status_is_written_after_the_controller_has_stopped() {
+async fn a_controller_that_stops_finishes_its_writes_and_begins_no_more() {
     let day = Day::after_first_round().await;
     day.cluster.state().status_fault = Some(Fault::Delay(Duration::from_millis(900)));
     day.measure(0..WORKLOADS, 840);
     day.pass(4).await;
 
+    let before = day.cluster.state().status_writes;
     day.controller.stop().await;
-    day.pass(1).await;
     let written = day.cluster.state().status_writes;
     day.pass(60).await;
 
-    assert!(
-        (WORKLOADS + 1..2 * WORKLOADS).contains(&written),
-        "{written}"
-    );
+    assert!((before + 1..2 * WORKLOADS).contains(&written), "{written}");
     assert_eq!(day.cluster.state().status_writes, written);
 }
 
@@ -166,4 +163,50 @@ async fn a_tenth_of_all_workloads_scale_in_one_round_with_one_list() {
     let expected = (0..WORKLOADS / 10).map(|app| (4, app, 16)).collect();
     assert_eq!(day.cluster.state().writes, expected);
     assert_eq!(day.reads(), (1, 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_scaling_policy_allows_a_step_in_each_of_its_periods() {
+    for (period, seconds) in [(4, [4, 8, 12]), (8, [4, 12, 20])] {
+        let day = Day::after_first_round().await;
+        let policy = json!({"type": "Pods", "value": 1, "periodSeconds": period});
+        let rules =
+            json!({"selectPolicy": "Max", "stabilizationWindowSeconds": 0, "policies": [policy]});
+        let behavior = json!({"scaleUp": rules, "scaleDown": rules});
+
+        day.cluster.state().change_spec(0, "behavior", behavior);
+        day.cluster.state().scale_fault = Some(Fault::Delay(Duration::from_millis(20)));
+        day.pass(1).await;
+        day.measure(0..1, 1600);
+        day.pass(20).await;
+
+        let state = day.cluster.state();
+        let steps: Vec<_> = state.writes.iter().take(3).map(|write| write.0).collect();
+        assert_eq!(steps, seconds);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_list_that_was_requested_before_the_sync_of_a_changed_spec_is_not_used_after_it() {
+    let day = Day::after_first_round().await;
+    day.cluster.state().list_faults = vec![Fault::Delay(Duration::from_millis(1500))];
+
+    day.pass(4).await;
+    day.cluster.state().change_spec(0, "maxReplicas", 30);
+    day.pass(2).await;
+
+    assert_eq!(day.reads(), (1, 2));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_fast_list_after_a_slow_one_has_its_round() {
+    let day = Day::after_first_round().await;
+    day.cluster.state().list_faults = vec![Fault::Delay(Duration::from_secs(3))];
+
+    day.clock.sleep(Duration::from_millis(6500)).await;
+    day.measure(0..1, 1600);
+    day.pass(3).await;
+
+    assert_eq!(day.reads(), (2, 0));
+    assert_eq!(day.cluster.state().writes.first(), Some(&(9, 0, 16)));
 }
