@@ -153,7 +153,7 @@ impl PodMetricsList {
 impl PodMetrics<()> {
     /// Reads the protobuf message `PodMetrics`, except for its metadata. Names of containers are shared with `sibling` if it has the same.
     pub fn from_protobuf(message: &[u8], sibling: Option<&Self>) -> Result<Self, Malformed> {
-        let mut containers = Vec::with_capacity(1);
+        let mut containers = Vec::with_capacity(sibling.map_or(1, |pod| pod.containers.len()));
         for container in protobuf::repeated(message, 4) {
             let container = container?;
             let mut usage = Usage::default();

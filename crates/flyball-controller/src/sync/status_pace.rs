@@ -107,14 +107,26 @@ impl StatusPace {
 
 /// Whether `new` differs from `old` only in the values of its metrics. A metric that has failed has an entry without a type.
 pub(crate) fn has_only_new_values(old: &Status, new: &Status) -> bool {
-    let with_old_values = Status {
-        current_metrics: old.current_metrics.clone(),
-        ..new.clone()
-    };
+    let Status {
+        observed_generation,
+        last_scale_time,
+        current_replicas,
+        desired_replicas,
+        current_metrics,
+        conditions,
+        rest,
+    } = new;
 
     let [old_types, new_types] =
-        [old, new].map(|it| it.current_metrics.iter().map(|metric| &metric.r#type));
-    with_old_values == *old && old_types.eq(new_types)
+        [&old.current_metrics, current_metrics].map(|all| all.iter().map(|metric| &metric.r#type));
+
+    old_types.eq(new_types)
+        && old.observed_generation == *observed_generation
+        && old.last_scale_time == *last_scale_time
+        && old.current_replicas == *current_replicas
+        && old.desired_replicas == *desired_replicas
+        && old.conditions == *conditions
+        && old.rest == *rest
 }
 
 #[cfg(test)]

@@ -57,7 +57,7 @@ impl Frames {
             return is_whole
                 .then(|| Frame::Protobuf(self.buffer.split_to(4 + length).freeze().slice(4..)));
         }
-        let end = self.buffer.iter().position(|byte| *byte == b'\n')?;
+        let end = memchr::memchr(b'\n', &self.buffer)?;
         Some(Frame::Json(self.buffer.split_to(end + 1).freeze()))
     }
 }
