@@ -5,15 +5,17 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 pub mod decode;
+mod definition;
 mod go_type;
 pub mod node;
 pub mod order;
 pub mod published;
 pub mod zero;
 
+use definition::Definition;
 pub use node::{Node, Shape, Strategy};
 
 /// Generated from upstream's published OpenAPI v3 documents by `tools/gen-schema.py`.
@@ -26,6 +28,8 @@ const DEFINITIONS: &str = include_str!(concat!(env!("OUT_DIR"), "/definitions.js
 const METRICS: &str = include_str!("schema/metrics.json");
 /// Fields that upstream has only proposed, by the definition they belong to: `syncPeriodSeconds` of KEP-6003.
 const PROPOSED: &str = include_str!("schema/proposed.json");
+/// The key of the kinds that a definition describes.
+const KINDS: &str = "x-kubernetes-group-version-kind";
 /// How a definition names another.
 pub const REFERENCE_PREFIX: &str = "#/components/schemas/";
 
@@ -62,7 +66,7 @@ impl<'a> Gvk<'a> {
 /// All definitions by name, and the definition of each kind.
 #[derive(Debug)]
 pub struct Schema {
-    definitions: Map<String, Value>,
+    definitions: BTreeMap<&'static str, Definition>,
     kinds: BTreeMap<(String, String, String), String>,
 }
 
@@ -71,8 +75,8 @@ impl Schema {
     pub fn builtin() -> &'static Self {
         static BUILTIN: OnceLock<Schema> = OnceLock::new();
         BUILTIN.get_or_init(|| {
-            let mut definitions = parse(DEFINITIONS);
-            definitions.extend(parse(METRICS));
+            let mut definitions = Definition::all(DEFINITIONS);
+            definitions.extend(Definition::all(METRICS));
             Self::new(definitions)
         })
     }
@@ -82,23 +86,23 @@ impl Schema {
         static PROPOSAL: OnceLock<Schema> = OnceLock::new();
         PROPOSAL.get_or_init(|| {
             let mut definitions = Self::builtin().definitions.clone();
-            for (name, fields) in parse(PROPOSED) {
+            for (name, fields) in Definition::all(PROPOSED) {
                 if let (Some(definition), Value::Object(fields)) =
-                    (definitions.get_mut(&name), fields)
+                    (definitions.get_mut(name), fields.value())
                 {
-                    crate::object::child(definition, "properties").extend(fields);
+                    definition.add_properties(fields);
                 }
             }
             Self::new(definitions)
         })
     }
 
-    fn new(definitions: Map<String, Value>) -> Self {
+    fn new(definitions: BTreeMap<&'static str, Definition>) -> Self {
         let mut kinds = BTreeMap::new();
-        for (name, definition) in &definitions {
-            for gvk in gvks(definition) {
+        for (name, definition) in definitions.iter().filter(|(_, one)| one.mentions(KINDS)) {
+            for gvk in gvks(definition.value()) {
                 let key = (gvk.group.into(), gvk.version.into(), gvk.kind.into());
-                kinds.insert(key, name.clone());
+                kinds.insert(key, (*name).to_owned());
             }
         }
         Self { definitions, kinds }
@@ -108,7 +112,7 @@ impl Schema {
     pub fn kind(&self, gvk: Gvk<'_>) -> Option<Node<'_>> {
         let key = (gvk.group.into(), gvk.version.into(), gvk.kind.into());
         let name = self.kinds.get(&key)?;
-        Some(Node::definition(self, name, self.definitions.get(name)?))
+        Some(Node::definition(self, name, self.definition(name)?))
     }
 
     /// Whether a group has a kind of that name in any version.
@@ -120,7 +124,7 @@ impl Schema {
 
     /// The definition with this name in the OpenAPI documents: `io.k8s.api.apps.v1.Deployment`.
     pub fn definition(&self, name: &str) -> Option<&Value> {
-        self.definitions.get(name)
+        self.definitions.get(name).map(Definition::value)
     }
 
     /// The name of a kind's definition.
@@ -132,13 +136,13 @@ impl Schema {
     fn referenced(&self, reference: &str) -> Option<(&str, &Value)> {
         let name = reference.strip_prefix(REFERENCE_PREFIX)?;
         let (name, definition) = self.definitions.get_key_value(name)?;
-        Some((name, definition))
+        Some((name, definition.value()))
     }
 }
 
 /// The kinds of a definition.
 fn gvks(definition: &Value) -> impl Iterator<Item = Gvk<'_>> {
-    let list = definition["x-kubernetes-group-version-kind"].as_array();
+    let list = definition[KINDS].as_array();
     list.into_iter().flatten().filter_map(|gvk| {
         Some(Gvk::new(
             gvk["group"].as_str()?,
@@ -146,10 +150,6 @@ fn gvks(definition: &Value) -> impl Iterator<Item = Gvk<'_>> {
             gvk["kind"].as_str()?,
         ))
     })
-}
-
-fn parse(text: &str) -> Map<String, Value> {
-    serde_json::from_str(text).expect("the committed definitions are a JSON object")
 }
 
 #[cfg(test)]

@@ -107,7 +107,7 @@ fn every_reference_has_a_definition() {
     schema
         .definitions
         .values()
-        .for_each(|one| walk(schema, one));
+        .for_each(|one| walk(schema, one.value()));
 }
 
 #[test]
