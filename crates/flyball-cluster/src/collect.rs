@@ -1,6 +1,7 @@
 //! Reads what decides autoscalers from a cluster, as objects that `flyball-explain` understands: the autoscalers with their
 //! targets, the pods, and the answers of the metrics APIs. A viewer's rights are enough. It explains nothing itself.
 
+pub(crate) mod all_autoscalers;
 mod lists;
 mod metrics;
 pub(crate) mod sources;
@@ -18,6 +19,7 @@ use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use crate::{Cluster, ClusterError};
+pub use all_autoscalers::autoscalers;
 use lists::{EVENTS, Kind, Lists, OWNERS, PODS, USAGE, VERTICALS};
 pub use trouble::without_autoscaler;
 
@@ -53,39 +55,6 @@ struct Target {
     selector: Option<Selector>,
     /// The autoscalers that scale it.
     autoscalers: Vec<Value>,
-}
-
-/// All autoscalers, of one namespace or of the cluster.
-///
-/// # Errors
-/// The server doesn't answer, or may not be asked, or there is no such namespace.
-pub async fn autoscalers(
-    cluster: &Cluster,
-    namespace: Option<&str>,
-) -> Result<Vec<Value>, ClusterError> {
-    let mut all = Vec::new();
-    let keep = |mut item: Value| {
-        // The lists of managed fields are larger than the rest of the object, and nothing reads them.
-        let entries = item
-            .pointer_mut("/metadata/managedFields")
-            .and_then(Value::as_array_mut);
-        for entry in entries
-            .into_iter()
-            .flatten()
-            .filter_map(Value::as_object_mut)
-        {
-            entry.remove("fieldsV1");
-        }
-        all.push(item);
-    };
-
-    let mut failure = None;
-    let skipped = |_, error| {
-        // Without the definition of twins, few users may list them, so a refusal says nothing.
-        failure = Some(error).filter(|error| !matches!(error, ClusterError::Refused(_)));
-    };
-    crate::list::autoscalers_with(cluster, namespace, &[], keep, skipped).await?;
-    failure.map_or(Ok(all), Err)
 }
 
 /// Everything that decides an autoscaler, beginning with itself.

@@ -1,6 +1,7 @@
 //! Items that only Flyball's own crates use. They promise nothing, and can change in any release.
 
 pub use crate::adapter::switch::{SwitchError, prefers_flyball, switch_back, switch_to_flyball};
+pub use crate::collect::all_autoscalers::autoscalers_and_scaled_objects;
 pub use crate::dependents::{KeptMetrics, on_scale_down, on_served_metrics, switched_adapter};
 pub use crate::diagnosis::{diagnose, selected};
 pub use crate::doctor::examination::examination;

@@ -16,13 +16,20 @@ const WATCHED_FROM: usize = 20;
 /// The kinds that it can watch, all in the API group `apps`.
 const WATCHED: [&str; 3] = ["Deployment", "ReplicaSet", "StatefulSet"];
 
+pub(super) const CUSTOM_METRICS: &str = "custom metrics";
+pub(super) const EXTERNAL_METRICS: &str = "external metrics";
+
 /// What the arithmetic needs of an autoscaler.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Autoscaler {
     /// Whether it is of Flyball's own kind, which kube-controller-manager does not know.
     pub(super) is_twin: bool,
     /// Its own sync period, which only Flyball reads.
     pub(super) own_period: Option<Duration>,
+    /// How often assist mode reads its metrics, if at all.
+    pub(super) assisted_period: Option<Duration>,
+    /// Whether its status says that the target has no replicas.
+    pub(super) is_at_zero: bool,
     /// `apiVersion` and `kind` of what it scales.
     pub(super) target: (String, String),
     /// `type` of each metric.
@@ -62,35 +69,62 @@ impl Demand {
     /// `period` is the sync period of autoscalers that don't set their own.
     pub(super) fn new(controller: Controller, all: &[Autoscaler], period: Duration) -> Self {
         let is_upstream = controller == Controller::Genuine;
-        let mut targets: BTreeMap<&str, usize> = BTreeMap::new();
-        for autoscaler in all {
-            *targets.entry(&autoscaler.target.1).or_default() += usize::from(can_watch(autoscaler));
-        }
+        let scale_request = scale_requests(all.iter());
 
-        let mut demand = Self {
-            controller,
-            periods: BTreeMap::new(),
-            requests: BTreeMap::new(),
-        };
+        let mut demand = Self::empty(controller);
         for autoscaler in all.iter().filter(|one| !is_upstream || !one.is_twin) {
             let own = autoscaler.own_period.filter(|_| !is_upstream);
             let period = own.unwrap_or(period);
-            *demand.periods.entry(period).or_default() += 1;
+            demand.add_syncs(autoscaler, period);
 
-            let kind = &autoscaler.target.1;
-            let is_watched = can_watch(autoscaler) && targets[kind.as_str()] >= WATCHED_FROM;
             let scale = match controller {
                 Controller::Genuine => Some("scales".to_owned()),
-                Controller::Flyball => (!is_watched).then(|| format!("scales of {kind}")),
+                Controller::Flyball => scale_request(autoscaler),
             };
+            demand.add_requests(scale, period);
+            demand.add_requests(["statuses".to_owned()], period);
+        }
 
-            let metrics = autoscaler.metrics.iter().map(|of| api(of).to_owned());
-            for what in metrics.chain(scale).chain(["statuses".to_owned()]) {
-                *demand.requests.entry(what).or_default() += 1.0 / period.as_secs_f64();
+        demand
+    }
+
+    /// What Flyball asks for in assist mode, where it writes no status. It reads only the scale of a workload that doesn't run.
+    pub(super) fn assisting(all: &[Autoscaler], runs: impl Fn(&Autoscaler) -> bool) -> Self {
+        let native = all.iter().filter(|one| !one.is_twin);
+        let assisted = native.filter_map(|one| Some((one, one.assisted_period?)));
+        let scale_request = scale_requests(assisted.clone().map(|(one, _)| one));
+
+        let mut demand = Self::empty(Controller::Flyball);
+        for (autoscaler, period) in assisted {
+            demand.add_requests(scale_request(autoscaler), period);
+            if runs(autoscaler) {
+                demand.add_syncs(autoscaler, period);
             }
         }
 
         demand
+    }
+
+    const fn empty(controller: Controller) -> Self {
+        Self {
+            controller,
+            periods: BTreeMap::new(),
+            requests: BTreeMap::new(),
+        }
+    }
+
+    /// Adds an autoscaler with the requests for its metrics.
+    fn add_syncs(&mut self, autoscaler: &Autoscaler, period: Duration) {
+        *self.periods.entry(period).or_default() += 1;
+
+        let metrics = autoscaler.metrics.iter().map(|of| api(of).to_owned());
+        self.add_requests(metrics, period);
+    }
+
+    fn add_requests(&mut self, requests: impl IntoIterator<Item = String>, period: Duration) {
+        for what in requests {
+            *self.requests.entry(what).or_default() += 1.0 / period.as_secs_f64();
+        }
     }
 
     pub(super) fn autoscalers(&self) -> usize {
@@ -120,6 +154,12 @@ impl Demand {
         whole(self.busiest())
     }
 
+    /// The least rate limit for some kinds of requests.
+    pub(super) fn needed_for(&self, is_limited: impl Fn(&str) -> bool) -> u32 {
+        let limited = self.requests.iter().filter(|(what, _)| is_limited(what));
+        whole(limited.map(|(_, rate)| *rate).fold(0.0, f64::max))
+    }
+
     /// The least `--concurrent-horizontal-pod-autoscaler-syncs`.
     pub(super) fn needed_workers(&self, request: Duration) -> u32 {
         whole(self.busy_workers(request))
@@ -146,6 +186,22 @@ fn whole(number: f64) -> u32 {
     (number - ROUNDING).ceil().max(1.0) as u32
 }
 
+/// Returns a function that names Flyball's request for the scale of one of these autoscalers, unless a watch reports it.
+fn scale_requests<'a>(
+    all: impl Iterator<Item = &'a Autoscaler>,
+) -> impl Fn(&Autoscaler) -> Option<String> {
+    let mut targets: BTreeMap<&str, usize> = BTreeMap::new();
+    for autoscaler in all {
+        *targets.entry(&autoscaler.target.1).or_default() += usize::from(can_watch(autoscaler));
+    }
+
+    move |autoscaler| {
+        let kind = &autoscaler.target.1;
+        let is_watched = can_watch(autoscaler) && targets[kind.as_str()] >= WATCHED_FROM;
+        (!is_watched).then(|| format!("scales of {kind}"))
+    }
+}
+
 fn can_watch(autoscaler: &Autoscaler) -> bool {
     let (version, kind) = &autoscaler.target;
     version.starts_with("apps/") && WATCHED.contains(&kind.as_str())
@@ -154,8 +210,8 @@ fn can_watch(autoscaler: &Autoscaler) -> bool {
 /// The API that has metrics of this type.
 fn api(metric_type: &str) -> &'static str {
     match metric_type {
-        "Pods" | "Object" => "custom metrics",
-        "External" => "external metrics",
+        "Pods" | "Object" => CUSTOM_METRICS,
+        "External" => EXTERNAL_METRICS,
         _ => "resource metrics",
     }
 }
@@ -174,10 +230,10 @@ mod tests {
         metrics: &str,
     ) -> Vec<Autoscaler> {
         let autoscaler = Autoscaler {
-            is_twin: false,
             own_period: own_seconds.map(Duration::from_secs),
             target: ("apps/v1".to_owned(), kind.to_owned()),
             metrics: metrics.split(' ').map(str::to_owned).collect(),
+            ..Autoscaler::default()
         };
         vec![autoscaler; count]
     }

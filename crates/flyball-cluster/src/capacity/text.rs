@@ -6,6 +6,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use super::arithmetic::{Controller, Demand, Limits};
+use super::chart::ChartLimits;
 
 pub(super) fn text(demands: &[Demand], limits: Limits, request: Duration) -> String {
     let parts: Vec<_> = demands
@@ -29,16 +30,7 @@ fn one(demand: &Demand, limits: Limits, request: Duration) -> String {
         return format!("{name}: no autoscalers\n");
     }
 
-    let periods = demand.periods.iter();
-    let periods: Vec<_> = periods
-        .map(|(period, count)| format!("{count} / {} s", period.as_secs_f64()))
-        .collect();
-    let mut text = format!(
-        "{name}: {} = {:.1} syncs a second\n  requests a second\n",
-        periods.join(" + "),
-        demand.syncs()
-    );
-
+    let mut text = format!("{name}: {}\n  requests a second\n", syncs(demand));
     for (what, rate) in &demand.requests {
         let most = match (what.as_str(), demand.controller) {
             ("statuses", _) => "  at most; only changed ones are written",
@@ -80,17 +72,32 @@ fn one(demand: &Demand, limits: Limits, request: Duration) -> String {
     text
 }
 
-/// The chart has a higher limit than the flag, and one for adapters. A user who copied the flag would lower the first.
-fn in_chart(demand: &Demand) -> String {
-    let adapters = ["custom metrics", "external metrics"].map(|api| demand.requests.get(api));
-    let most = adapters.into_iter().flatten().copied().reduce(f64::max);
-    let adapters = most.map_or_else(String::new, |most| {
-        format!(", and .adapters (--adapter-qps) at least {}", most.ceil())
-    });
-    let server = demand.needed_requests();
+/// Such as `50 / 3 s + 950 / 15 s = 80.0 syncs a second`.
+pub(super) fn syncs(demand: &Demand) -> String {
+    if demand.periods.is_empty() {
+        return "no syncs".to_owned();
+    }
+
+    let periods = demand.periods.iter();
+    let periods: Vec<_> = periods
+        .map(|(period, count)| format!("{count} / {} s", period.as_secs_f64()))
+        .collect();
     format!(
-        "  with the Helm chart, set no flag: requestsPerSecond.apiServer must be at least {server}{adapters}\n"
+        "{} = {:.1} syncs a second",
+        periods.join(" + "),
+        demand.syncs()
     )
+}
+
+fn in_chart(demand: &Demand) -> String {
+    let limits = ChartLimits::needed(demand);
+    let mut text = format!("  with the Helm chart, instead of flags: {limits}\n");
+
+    // Whether there are rounds also depends on the pods, which are not read.
+    if limits.raises_api_server() {
+        text += "  autoscalers that share one list of metrics are on time with less, but their statuses wait\n";
+    }
+    text
 }
 
 /// The same figures for programs.
@@ -132,10 +139,10 @@ mod tests {
     #[test]
     fn a_reader_can_check_the_arithmetic() {
         let autoscaler = |own_seconds: Option<u64>| Autoscaler {
-            is_twin: false,
             own_period: own_seconds.map(Duration::from_secs),
             target: ("apps/v1".to_owned(), "Deployment".to_owned()),
             metrics: vec!["Resource".to_owned()],
+            ..Autoscaler::default()
         };
         let mut all = vec![autoscaler(None); 950];
         all.extend(vec![autoscaler(Some(3)); 50]);

@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use flyball_cluster::capacity::Capacity;
-use flyball_cluster::collect;
+use flyball_cluster::internal::autoscalers_and_scaled_objects;
 use serde_json::Value;
 
 use crate::connection::ClusterArgs;
 use crate::flags::{FileArgs, OutputArgs};
-use crate::go_flag;
 use crate::manifest_files::{self, RenderArgs};
+use crate::{go_flag, output};
 
 /// Add up the requests that all autoscalers cause, and say which limits a controller needs for them.
 ///
@@ -69,5 +69,11 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
 async fn of_cluster(args: &Args) -> crate::Result<Vec<Value>> {
     let cluster = args.cluster.config.connect()?;
     let namespace = args.cluster.scope(&cluster, args.all_namespaces);
-    Ok(collect::autoscalers(&cluster, namespace).await?)
+
+    let unlisted = |error| {
+        output::to_stderr(format_args!(
+            "flyball: options that only a ScaledObject has are not counted: {error}"
+        ));
+    };
+    Ok(autoscalers_and_scaled_objects(&cluster, namespace, unlisted).await?)
 }

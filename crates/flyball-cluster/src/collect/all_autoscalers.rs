@@ -1,0 +1,81 @@
+//! Collects all autoscalers, without the objects that they scale.
+
+use serde_json::Value;
+
+use crate::list::{Resource, SCALED_OBJECTS, autoscalers_with};
+use crate::{Cluster, ClusterError};
+
+/// All autoscalers, of one namespace or of the cluster.
+///
+/// # Errors
+/// The server doesn't answer, or may not be asked, or there is no such namespace.
+pub async fn autoscalers(
+    cluster: &Cluster,
+    namespace: Option<&str>,
+) -> Result<Vec<Value>, ClusterError> {
+    with_others(cluster, namespace, &[], |_| {}).await
+}
+
+/// The same with the ScaledObjects, which have the options of KEDA's HPAs. If there are such HPAs but their ScaledObjects can't be
+/// listed, `unlisted` gets the reason.
+///
+/// # Errors
+/// As for [`autoscalers`].
+pub async fn autoscalers_and_scaled_objects(
+    cluster: &Cluster,
+    namespace: Option<&str>,
+    unlisted: impl FnOnce(ClusterError),
+) -> Result<Vec<Value>, ClusterError> {
+    let mut failure = None;
+    let all = with_others(cluster, namespace, &[SCALED_OBJECTS], |error| {
+        failure = Some(error)
+    })
+    .await?;
+
+    let mut owners = all
+        .iter()
+        .filter_map(|one| one["metadata"]["ownerReferences"].as_array())
+        .flatten();
+    if let Some(error) = failure
+        && owners.any(|owner| owner["kind"] == "ScaledObject")
+    {
+        unlisted(error);
+    }
+    Ok(all)
+}
+
+/// `unlisted` gets the reason why one of the `others` can't be listed.
+async fn with_others(
+    cluster: &Cluster,
+    namespace: Option<&str>,
+    others: &[Resource],
+    mut unlisted: impl FnMut(ClusterError),
+) -> Result<Vec<Value>, ClusterError> {
+    let mut all = Vec::new();
+    let keep = |mut item: Value| {
+        // The lists of managed fields are larger than the rest of the object, and nothing reads them.
+        let entries = item
+            .pointer_mut("/metadata/managedFields")
+            .and_then(Value::as_array_mut);
+        for entry in entries
+            .into_iter()
+            .flatten()
+            .filter_map(Value::as_object_mut)
+        {
+            entry.remove("fieldsV1");
+        }
+        all.push(item);
+    };
+
+    let mut failure = None;
+    let skipped = |resource, error| {
+        if others.contains(&resource) {
+            return unlisted(error);
+        }
+
+        // Without the definition of twins, few users may list them, so a refusal says nothing.
+        failure = Some(error).filter(|error| !matches!(error, ClusterError::Refused(_)));
+    };
+    autoscalers_with(cluster, namespace, others, keep, skipped).await?;
+    failure.map_or(Ok(all), Err)
+}
