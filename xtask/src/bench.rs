@@ -1,6 +1,7 @@
 //! `cargo xtask bench cluster`: compares `flyball controller` with the real kube-controller-manager. Both sync the same
 //! autoscalers on the real etcd and API server. Flyball runs as the chart installs it.
 
+mod assist;
 mod chart;
 mod cluster;
 mod controller;
@@ -8,6 +9,8 @@ mod large;
 mod options;
 mod periods;
 mod pod_metrics;
+mod population;
+mod statistics;
 mod table;
 mod window;
 
@@ -19,7 +22,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::{Value, json};
 
 use crate::{golang, project, realplane};
-use cluster::Cluster;
+use cluster::{Cluster, Contender};
 use controller::{Controller, PERIOD_SECONDS};
 use options::{Options, USAGE};
 
@@ -30,6 +33,14 @@ struct Configuration {
     what: &'static str,
     /// Flags of `population`.
     flags: &'static [&'static str],
+    /// The share of the workloads that are at zero replicas.
+    idle_percent: u32,
+    /// The values of the chart.
+    chart: &'static str,
+    /// The controllers of each turn. kube-controller-manager is first, because only the creation of the autoscalers spreads its syncs.
+    turn: &'static [Contender<'static>],
+    /// Whether they log each sync. That shows their periods, but adds to their costs.
+    logs_syncs: bool,
     /// Flags of Flyball after those of the chart.
     flyball: &'static [&'static str],
     /// Flags of kube-controller-manager that raise its limits.
@@ -46,10 +57,24 @@ const DEFAULT_LIMITS: [&str; 3] = [
     "--concurrent-horizontal-pod-autoscaler-syncs=5",
 ];
 
+const GENUINE: Contender<'_> = Contender {
+    controller: Controller::Genuine,
+    flags: &[],
+    has_rises: false,
+};
+const FLYBALL: Contender<'_> = Contender {
+    controller: Controller::Flyball,
+    ..GENUINE
+};
+
 const STEADY: Configuration = Configuration {
     name: "steady",
     what: "a namespace for each, steady load",
     flags: &[],
+    idle_percent: 0,
+    chart: "mode=replace,crds.install=false",
+    turn: &[GENUINE, FLYBALL],
+    logs_syncs: false,
     flyball: &[],
     genuine: NO_RATE_LIMIT,
 };
@@ -58,6 +83,17 @@ const REALISTIC: Configuration = Configuration {
     name: "realistic",
     what: "cpu of pods with a sidecar",
     flags: &["-moving", "-uneven"],
+    turn: &[
+        GENUINE,
+        Contender {
+            flags: &[FEWER_STATUSES],
+            ..FLYBALL
+        },
+        Contender {
+            has_rises: true,
+            ..FLYBALL
+        },
+    ],
     ..STEADY
 };
 
@@ -111,6 +147,7 @@ const CONFIGURATIONS: [Configuration; 8] = [
             DEFAULT_LIMITS[2],
         ],
         genuine: &[],
+        ..STEADY
     },
 ];
 
@@ -124,6 +161,7 @@ pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
     match args {
         ["cluster", rest @ ..] => compare(&Options::parse(rest)?)?,
         ["large", rest @ ..] => large::run(&Options::parse(&[&large::DEFAULTS, rest].concat())?)?,
+        ["assist", rest @ ..] => assist::run(&Options::parse(rest)?)?,
         ["pod-metrics", rest @ ..] => pod_metrics::run(rest)?,
         ["page"] => table::write_page(&results(&CONFIGURATIONS.each_ref()[..PUBLISHED])?)?,
         _ => bail!(USAGE),
@@ -179,10 +217,7 @@ fn compare(options: &Options) -> Result<()> {
         eprintln!("{}: {}", configuration.name, configuration.what);
         realplane::measured(|processes, run| {
             let mut cluster = Cluster::fill((processes, run), &bin, configuration, options)?;
-            let mut record = |controller: &str, mut window: Value| {
-                window["configuration"] = configuration.name.into();
-                window["controller"] = controller.into();
-                eprintln!("{window}");
+            let mut record = |window: Value| {
                 windows.push(window);
 
                 // After each window, so that an interrupted measurement has a result.
@@ -192,10 +227,10 @@ fn compare(options: &Options) -> Result<()> {
 
             // In turns, because the speed of a machine changes over minutes.
             for _ in 0..options.windows {
-                for controller in Controller::BOTH {
-                    record(controller.name(), cluster.costs(controller)?)?;
+                for contender in configuration.turn {
+                    record(cluster.costs(*contender)?)?;
                 }
-                record(NO_CONTROLLER, cluster.costs_without_controller()?)?;
+                record(cluster.costs_without_controller()?)?;
             }
             Ok(())
         })?;
@@ -210,6 +245,24 @@ fn programs() -> Result<PathBuf> {
     let kube = realplane::modules().join("kube");
     golang::build(&kube, "./population", "-s -w", &bin.join("population"))?;
     Ok(bin)
+}
+
+/// Prints the windows of a configuration that has its own command, and stores them.
+fn report(
+    configuration: &Configuration,
+    options: &Options,
+    windows: &[Value],
+    figures: &[table::Figure],
+) -> Result<()> {
+    print!("{}", table::by_controller(windows, figures));
+
+    let result = json!({
+        "machine": machine()?,
+        "autoscalers": options.autoscalers,
+        "windowSeconds": options.seconds,
+        "rows": windows,
+    });
+    write(&file(configuration), &result)
 }
 
 fn write(file: &Path, result: &Value) -> Result<()> {

@@ -2,7 +2,7 @@
 //! same objects for kubectl and Kustomize, without the definition of twins, which must outlive them. The tests fail while either differs. Not here: how the chart behaves (`flyball-e2e`).
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Command, ExitCode};
 
 use anyhow::{Context as _, Result, ensure};
@@ -70,10 +70,9 @@ fn files() -> Result<Vec<(PathBuf, String)>> {
     let definition = fs::read_to_string(deploy.join(METRIC_SOURCE))?;
     let copy = deploy.join("crds/metricsources.metrics.flyball.dev.yaml");
     files.push((copy, format!("{HEAD}{definition}")));
-    let helm = tools::helm()?;
     for mode in MODES {
         let folder = deploy.join("yaml").join(mode);
-        let text = rendered(&helm, &deploy.join("chart"), mode)?;
+        let text = rendered(&format!("crds.install=false,mode={mode}"))?;
         files.push((folder.join("flyball.yaml"), text));
         files.push((
             folder.join("kustomization.yaml"),
@@ -83,16 +82,14 @@ fn files() -> Result<Vec<(PathBuf, String)>> {
     Ok(files)
 }
 
-/// The objects of a mode, without what only Helm reads.
-fn rendered(helm: &Path, chart: &Path, mode: &str) -> Result<String> {
-    let mut command = Command::new(helm);
+/// The objects for these values of `--set`, without what only Helm reads.
+pub(crate) fn rendered(values: &str) -> Result<String> {
+    let mut command = Command::new(tools::helm()?);
     command
         .args(["template", "flyball"])
-        .arg(chart)
+        .arg(project::root().join("deploy/chart"))
         .args(["--namespace=flyball", "--no-hooks", "--set-json", NAMESPACE])
-        .arg(format!(
-            "--set=image.repository=flyball,crds.install=false,mode={mode}"
-        ));
+        .arg(format!("--set=image.repository=flyball,{values}"));
     let text = project::stdout(&mut command)?;
     let is_helms = |line: &&str| {
         let line = line.trim_start();

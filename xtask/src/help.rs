@@ -48,7 +48,8 @@ Comparisons with Kubernetes:
 
 Benchmarks and costs:
   bench cluster --flyball FILE  compare the controller's CPU time, requests and memory with those of the upstream one
-  bench large --flyball FILE  measure both with 5,000 autoscalers, and find the largest number that is on time
+  bench large --flyball FILE  measure both with 10,000 autoscalers
+  bench assist --flyball FILE  measure assist mode with 1,000 ScaledObjects, of which 200 are above zero
   bench pod-metrics     measure how fast workloads scale up on metrics straight from their pods, and through Prometheus
   bench page            write the result into docs/benchmarks.md
   recorder              check that an unused recorder costs no instructions

@@ -1,4 +1,4 @@
-//! Flyball as the chart installs it with `mode=replace`: its arguments, its ServiceAccount and its Lease. There is no kubelet, so a
+//! Flyball as the chart installs it: its arguments, its ServiceAccount and its Lease. There is no kubelet, so a
 //! process stands in for the pod.
 
 use std::fs;
@@ -9,15 +9,16 @@ use anyhow::Result;
 use serde_json::{Value, json};
 
 use super::cluster::kubectl;
-use crate::project;
 
 const KUBECONFIG: &str = "flyball.kubeconfig";
 const NAMESPACE: &str = "--namespace=flyball";
 
-/// Creates the chart's objects, and a kubeconfig for its ServiceAccount in the folder `run`.
-pub(super) fn install(run: &Path) -> Result<()> {
-    let objects = project::root().join("deploy/yaml/replace/flyball.yaml");
+/// Creates the chart's objects for these values, and a kubeconfig for its ServiceAccount in the folder `run`.
+pub(super) fn install(run: &Path, values: &str) -> Result<()> {
+    let objects = run.join("flyball.yaml");
+    fs::write(&objects, crate::chart::rendered(values)?)?;
     kubectl(run, &["apply", "-f", &objects.to_string_lossy()])?;
+
     let token = ["create", "token", "flyball", NAMESPACE, "--duration=24h"];
     let token = kubectl(run, &token)?;
     let mut config: Value = serde_json::from_slice(&fs::read(run.join("kubeconfig"))?)?;

@@ -16,12 +16,18 @@ pub(super) enum Controller {
 }
 
 impl Controller {
-    pub(super) const BOTH: [Self; 2] = [Self::Genuine, Self::Flyball];
-
     pub(super) fn name(self) -> &'static str {
         match self {
             Self::Genuine => "kube-controller-manager",
             Self::Flyball => "flyball",
+        }
+    }
+
+    /// Its name for the API server.
+    pub(super) fn user(self) -> &'static str {
+        match self {
+            Self::Genuine => "system:kube-controller-manager",
+            Self::Flyball => "system:serviceaccount:flyball:flyball",
         }
     }
 
@@ -85,7 +91,7 @@ impl Controller {
                 "--token=none",
                 "--insecure-skip-tls-verify",
             ])
-            .args(["--request-timeout=10s", "get", "--raw", "/metrics"]);
+            .args(["--request-timeout=60s", "get", "--raw", "/metrics"]);
         project::stdout(&mut ask)
     }
 }

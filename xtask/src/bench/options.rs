@@ -8,12 +8,12 @@ use super::{CONFIGURATIONS, Configuration, PUBLISHED};
 
 pub(super) const USAGE: &str = "\
 usage: cargo xtask bench cluster --flyball FILE [OPTIONS] [-- FLAGS]
-       cargo xtask bench large --flyball FILE [--hpas N] [--windows N] [--seconds N] [-- FLAGS]
+       cargo xtask bench large|assist --flyball FILE [--hpas N] [--windows N] [--seconds N] [-- FLAGS]
        cargo xtask bench page
        cargo xtask bench pod-metrics [OPTIONS]
 
-  --flyball FILE  the program to measure, such as target/release/flyball
-  --hpas N        number of autoscalers (default: 1000, and 5000 for large)
+  --flyball FILE  the program to measure, such as dist/image/amd64/flyball
+  --hpas N        number of autoscalers (default: 1000, and 10000 for large)
   --windows N     turns of each controller, with one window each (default: 3)
   --seconds N     length of a window, best a multiple of 15 (default: 60, and 45 for large)
   --only NAME,... configurations, such as steady,moving; docs/benchmarks.md lists them (default: realistic,external)

@@ -1,17 +1,18 @@
-//! The times between two syncs of an autoscaler, from the log of a controller.
+//! The times between two syncs of an autoscaler, and the waits of its statuses, from the log of a controller.
 
 use std::collections::BTreeMap;
 
-use anyhow::{Result, ensure};
 use serde_json::{Value, json};
+
+use super::statistics::percentile;
 
 /// Both controllers log one of these in each sync that reaches a decision.
 const DECISIONS: [&str; 2] = ["Decided not to scale", "Successfully rescaled"];
 const SECONDS_A_DAY: f64 = 86_400.0;
 
 /// The median and the 99th percentile of the periods that end after the first `earlier` lines of the log. The first period of an
-/// autoscaler doesn't count, because `--spread` lengthens it on purpose.
-pub(super) fn of(log: &str, earlier: usize) -> Result<Value> {
+/// autoscaler doesn't count, because `--spread` lengthens it on purpose. So they are null if no autoscaler was synced three times.
+pub(super) fn of(log: &str, earlier: usize) -> Value {
     let mut last = BTreeMap::new();
     let periods = log.lines().enumerate().filter_map(|(number, line)| {
         let (name, at) = sync(line)?;
@@ -19,16 +20,20 @@ pub(super) fn of(log: &str, earlier: usize) -> Result<Value> {
         let (before, was_first) = last.insert(name, (at, is_first))?;
         (!was_first && number >= earlier).then(|| (at - before).rem_euclid(SECONDS_A_DAY))
     });
-    let mut periods: Vec<f64> = periods.collect();
-    ensure!(
-        !periods.is_empty(),
-        "no autoscaler was synced three times: use more --seconds"
-    );
-    periods.sort_by(f64::total_cmp);
-    let percentile = |percent: usize| periods[(periods.len() * percent).div_ceil(100) - 1];
-    Ok(
-        json!({"periods": periods.len(), "periodSecondsP50": percentile(50), "periodSecondsP99": percentile(99)}),
-    )
+    let periods: Vec<f64> = periods.collect();
+    let waits: Vec<f64> = log.lines().skip(earlier).filter_map(status_wait).collect();
+
+    json!({
+        "periods": periods.len(),
+        "periodSecondsP50": percentile(&periods, 50),
+        "periodSecondsP99": percentile(&periods, 99),
+        "statusWaitSecondsMax": percentile(&waits, 100),
+    })
+}
+
+/// The seconds that a status has waited, if the line is one of Flyball's background writer.
+fn status_wait(line: &str) -> Option<f64> {
+    line.split_once(" waited_seconds=")?.1.parse().ok()
 }
 
 /// The number in the name of the autoscaler and the second of the day, if the line is that of a decision.
@@ -54,13 +59,13 @@ I0101 23:59:21.000000    7 horizontal.go:1059] "Decided not to scale" scaleTarge
 2026-01-01T23:59:26.000000Z DEBUG flyball_controller::sync::reconcile: Decided not to scale hpa=population/app-00002 desired=10
 I0101 23:59:50.000000    7 horizontal.go:1059] "Decided not to scale" scaleTarget="Deployment/population/app-00001" desiredReplicas=10
 2026-01-01T23:59:55.000000Z DEBUG flyball_controller::sync::reconcile: Decided not to scale hpa=population/app-00002 desired=10
-2026-01-01T23:59:56.000000Z DEBUG flyball_controller::sync::act: Successfully updated status hpa=population/app-00002
+2026-01-01T23:59:56.000000Z DEBUG flyball_controller::sync::act: Successfully updated status hpa=population/app-00002 waited_seconds=0.75
 I0102 00:00:05.500000    7 horizontal.go:1059] "Decided not to scale" scaleTarget="Deployment/population/app-00001" desiredReplicas=10
 2026-01-02T00:00:12.000000Z DEBUG flyball_controller::sync::reconcile: Decided not to scale hpa=population/app-00002 desired=10
 "#;
-        let wanted = json!({"periods": 2, "periodSecondsP50": 15.5, "periodSecondsP99": 17.0});
-        assert_eq!(of(log, 0).unwrap(), wanted);
-        assert_eq!(of(log, 7).unwrap()["periods"], 1);
-        assert!(of("", 0).is_err());
+        let wanted = json!({"periods": 2, "periodSecondsP50": 15.5, "periodSecondsP99": 17.0, "statusWaitSecondsMax": 0.75});
+        assert_eq!(of(log, 0), wanted);
+        assert_eq!(of(log, 7)["periods"], 1);
+        assert_eq!(of("", 0)["periodSecondsP99"], Value::Null);
     }
 }

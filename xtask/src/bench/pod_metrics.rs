@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use super::cluster::{kubectl, register_metrics};
 use super::controller::{Controller, PERIOD_SECONDS};
 use super::options::number;
+use super::statistics::percentile;
 use super::window::{cpu_ms, idle_seconds, memory_mib, uptime_seconds};
 use super::{NO_RATE_LIMIT, PODS, machine, programs, write};
 use crate::realplane::{self, Processes};
@@ -263,10 +264,9 @@ impl<'a> Cluster<'a> {
         })?;
         let idle = (idle_seconds()? - idle_before) / (uptime_seconds()? - before);
         let jumps: Value = serde_json::from_str(&printed)?;
-        let mut reactions: Vec<f64> = serde_json::from_value(jumps["reactions"].clone())?;
+        let reactions: Vec<f64> = serde_json::from_value(jumps["reactions"].clone())?;
         let missing = self.autoscalers as usize - reactions.len();
         ensure!(missing == 0, "{missing} Deployments did not grow");
-        reactions.sort_by(f64::total_cmp);
         Ok(json!({
             "autoscalers": self.autoscalers,
             "pods": PODS,
@@ -282,23 +282,5 @@ impl<'a> Cluster<'a> {
             "idleCores": idle,
             "memoryMib": memory,
         }))
-    }
-}
-
-/// The smallest of the sorted values that this percentage of them does not exceed.
-fn percentile(sorted: &[f64], percent: usize) -> Option<f64> {
-    let rank = (sorted.len() * percent).div_ceil(100);
-    sorted.get(rank.checked_sub(1)?).copied()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::percentile;
-
-    #[test]
-    fn a_percentile_is_a_measured_value_and_never_rounded_down() {
-        let values = [1.0, 2.0, 3.0, 9.0];
-        let found = [50, 51, 99].map(|percent| percentile(&values, percent));
-        assert_eq!(found, [Some(2.0), Some(3.0), Some(9.0)]);
     }
 }

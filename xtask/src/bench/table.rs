@@ -1,12 +1,13 @@
 //! The result as a table, for the terminal and for `docs/benchmarks.md`.
 
+use std::fmt::Write as _;
 use std::fs;
 
 use anyhow::{Context as _, Result};
 use serde_json::Value;
 
-use super::controller::Controller;
-use super::{CONFIGURATIONS, NO_CONTROLLER};
+use super::statistics::median;
+use super::{CONFIGURATIONS, GENUINE, NO_CONTROLLER};
 use crate::project;
 
 const PAGE: &str = "docs/benchmarks.md";
@@ -15,75 +16,130 @@ const BEGIN: &str = "<!-- Written by `cargo xtask bench page`. -->\n";
 const END: &str = "<!-- End -->\n";
 
 /// Key in the result, heading, and digits after the point.
-pub(super) type Column = (&'static str, &'static str, usize);
+pub(super) type Figure = (&'static str, &'static str, usize);
 
-const COLUMNS: [Column; 4] = [
+/// Each of these also gets a row with its ratio to kube-controller-manager.
+const COSTS: &[Figure] = &[
     ("cpuMsPerSync", "CPU per sync, ms", 2),
-    ("serverCpuMsPerSync", "CPU of the API server, ms", 2),
-    ("requestsPerSync", "requests per sync", 2),
+    (
+        "serverCpuMsPerSync",
+        "CPU of the API server per sync, ms",
+        2,
+    ),
     ("memoryMib", "memory, MiB", 0),
 ];
 
-/// The medians and ranges of all windows, and those of the ratios of the two controllers in each turn.
+pub(super) const REQUESTS: &[Figure] = &[
+    ("metricLists", "lists of all metrics in the window", 0),
+    (
+        "metricReadsPerSecond",
+        "reads of single metrics a second",
+        1,
+    ),
+    ("readsPerSecond", "all reads a second", 1),
+    ("writesPerSecond", "writes a second", 1),
+];
+
+pub(super) const REACTIONS: &[Figure] = &[
+    ("reactionSecondsMean", "mean time to a scale-up, s", 1),
+    ("tenthSeconds", "time to scale a tenth, s", 1),
+    ("missedScaleUps", "missed scale-ups", 0),
+];
+
+/// A table for each configuration.
 pub(super) fn text(result: &Value) -> String {
-    let mut text = head(["autoscalers", "controller"], &COLUMNS);
+    let mut text = String::new();
 
     for configuration in &CONFIGURATIONS {
-        let of = |controller: &str| -> Vec<&Value> {
-            let windows = result["windows"].as_array().into_iter().flatten();
-            windows
-                .filter(|window| {
-                    window["configuration"] == configuration.name
-                        && window["controller"] == controller
-                })
-                .collect()
-        };
-        let [genuine, own] = Controller::BOTH.map(Controller::name);
-        if of(own).is_empty() {
-            continue;
+        let all = result["windows"].as_array().into_iter().flatten();
+        let own = all.filter(|window| window["configuration"] == configuration.name);
+        let windows: Vec<_> = own.cloned().collect();
+
+        if !windows.is_empty() {
+            let table = by_controller(&windows, &[COSTS, REQUESTS, REACTIONS].concat());
+            let _ = writeln!(
+                text,
+                "`{}`: {}\n\n{table}",
+                configuration.name, configuration.what
+            );
         }
-
-        let ratios = COLUMNS.map(|(key, ..)| {
-            let turns = of(own).into_iter().zip(of(genuine));
-            let ratios = turns
-                .filter_map(|(own, genuine)| Some(own[key].as_f64()? / genuine[key].as_f64()?));
-            cell(ratios.collect(), 2)
-        });
-
-        let what = format!("`{}`: {}", configuration.name, configuration.what);
-        text += &row([&what, genuine], &cells(&of(genuine), &COLUMNS));
-        text += &row(["", own], &cells(&of(own), &COLUMNS));
-        text += &row(["", "ratio"], &ratios);
-        text += &row(["", NO_CONTROLLER], &cells(&of(NO_CONTROLLER), &COLUMNS));
     }
-    text + "\n" + &circumstances(result)
+    text + &circumstances(result)
 }
 
-/// The headings, and the line below them.
-pub(super) fn head(labels: [&str; 2], columns: &[Column]) -> String {
-    let headings: Vec<_> = columns
+/// The medians and ranges of these windows, with a column for each controller. Windows without a result are listed below it.
+pub(super) fn by_controller(windows: &[Value], figures: &[Figure]) -> String {
+    let mut names = Vec::new();
+    for name in windows
         .iter()
-        .map(|(_, heading, _)| (*heading).to_owned())
-        .collect();
-    row(labels, &headings) + &"|---".repeat(labels.len() + columns.len()) + "|\n"
-}
+        .filter_map(|window| window["controller"].as_str())
+    {
+        if !names.contains(&name) {
+            names.push(name);
+        }
+    }
 
-pub(super) fn row(labels: [&str; 2], cells: &[String]) -> String {
-    format!("| {} | {} |\n", labels.join(" | "), cells.join(" | "))
-}
+    let mut text = format!(
+        "| | {} |\n{}|\n",
+        names.join(" | "),
+        "|---".repeat(names.len() + 1)
+    );
 
-/// The median and the range of each column over these windows.
-pub(super) fn cells(windows: &[&Value], columns: &[Column]) -> Vec<String> {
-    let values = |key: &str| {
-        windows
-            .iter()
-            .filter_map(|window| window[key].as_f64())
-            .collect()
-    };
-    columns
+    for figure @ (key, heading, digits) in figures {
+        let own = |name: &&str| values(windows, name, key).flatten().collect();
+        text += &row(heading, names.iter().map(own).collect(), *digits);
+
+        if COSTS.contains(figure) {
+            let ratios = names.iter().map(|name| ratios(windows, name, key));
+            text += &row("as a ratio", ratios.collect(), 2);
+        }
+    }
+
+    for window in windows
         .iter()
-        .map(|(key, _, digits)| cell(values(key), *digits))
+        .filter(|window| window["failure"].is_string())
+    {
+        let _ = writeln!(
+            text,
+            "\n{} failed in one turn: {}",
+            window["controller"], window["failure"]
+        );
+    }
+    text
+}
+
+/// One figure of a controller in each turn.
+fn values(windows: &[Value], name: &str, key: &str) -> impl Iterator<Item = Option<f64>> {
+    let own = windows
+        .iter()
+        .filter(move |window| window["controller"] == name);
+    own.map(move |window| window[key].as_f64())
+}
+
+/// The same, divided by that of kube-controller-manager in the same turn.
+fn ratios(windows: &[Value], name: &str, key: &str) -> Vec<f64> {
+    let genuine = GENUINE.controller.name();
+    if [genuine, NO_CONTROLLER].contains(&name) {
+        return Vec::new();
+    }
+
+    let turns = values(windows, name, key).zip(values(windows, genuine, key));
+    turns
+        .filter_map(|(own, genuine)| Some(own? / genuine?))
         .collect()
+}
+
+/// Empty if no column has a value.
+fn row(heading: &str, columns: Vec<Vec<f64>>, digits: usize) -> String {
+    if columns.iter().all(Vec::is_empty) {
+        return String::new();
+    }
+
+    let cells: Vec<_> = columns
+        .into_iter()
+        .map(|values| cell(values, digits))
+        .collect();
+    format!("| {heading} | {} |\n", cells.join(" | "))
 }
 
 fn cell(mut values: Vec<f64>, digits: usize) -> String {
@@ -154,17 +210,6 @@ fn replaced(page: &str, table: &str) -> Result<String> {
     Ok(format!("{before}{BEGIN}\n{table}\n{END}{after}"))
 }
 
-/// The value in the middle, or the mean of the two there; 0 without values.
-pub(super) fn median(mut values: Vec<f64>) -> f64 {
-    values.sort_by(f64::total_cmp);
-    let middle = values.len() / 2;
-    match values.get(middle) {
-        None => 0.0,
-        Some(upper) if values.len() % 2 == 1 => *upper,
-        Some(upper) => f64::midpoint(values[middle - 1], *upper),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use serde_json::json;
@@ -181,12 +226,25 @@ mod tests {
         let text = text(&json!({"windows": windows}));
 
         for row in [
-            "| kube-controller-manager | 0.60 (0.50 to 1.00) | – | – | 40 |",
-            "| flyball | 0.20 (0.10 to 0.30) | – | – | 40 |",
-            "| ratio | 0.40 (0.10 to 0.50) | – | – | 1.00 |",
+            "| | kube-controller-manager | flyball |",
+            "| CPU per sync, ms | 0.60 (0.50 to 1.00) | 0.20 (0.10 to 0.30) |",
+            "| as a ratio | – | 0.40 (0.10 to 0.50) |",
         ] {
             assert!(text.contains(row), "{text}");
         }
+    }
+
+    #[test]
+    fn a_turn_in_which_a_controller_has_failed_is_named() {
+        let windows = [
+            json!({"controller": "flyball", "failure": "a process has ended"}),
+            json!({"controller": "flyball", "memoryMib": 40.0}),
+        ];
+
+        let text = by_controller(&windows, COSTS);
+
+        assert!(text.contains("| memory, MiB | 40 |"), "{text}");
+        assert!(text.contains("a process has ended"), "{text}");
     }
 
     #[test]

@@ -4,13 +4,14 @@ use std::fs;
 use std::thread::sleep;
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
 
 use super::options::Options;
-use super::table::median;
+use super::statistics::{median, numbers, percentile};
 
 const SYNCS: &str = "horizontal_pod_autoscaler_controller_reconciliations_total";
+const SUCCEEDED: &str = "error=\"none\"";
 const REQUESTS: &str = "rest_client_requests_total";
 
 /// The unit of CPU time in /proc, for all processors that Linux supports.
@@ -20,9 +21,16 @@ const TICK_MS: f64 = 10.0;
 pub(super) struct Metrics(pub(super) String);
 
 impl Metrics {
-    /// The sum of all series whose name and labels begin so.
-    fn total(&self, series: &str) -> f64 {
-        self.series(series).map(|(_, value)| value).sum()
+    pub(super) fn syncs(&self) -> f64 {
+        self.total(SYNCS, "")
+    }
+
+    /// The sum of a metric's series whose labels contain this text.
+    fn total(&self, name: &str, label: &str) -> f64 {
+        let series = self
+            .series(name)
+            .filter(|(labels, _)| labels.contains(label));
+        series.map(|(_, value)| value).sum()
     }
 
     /// The labels and values of these series.
@@ -34,48 +42,55 @@ impl Metrics {
     }
 }
 
-/// Measures a controller and its API server, whose process ids are given, for one window.
+/// Measures a controller and its API server, whose process ids are given, for one window. `served` returns the controller's requests
+/// for metrics since its last call. Without any sync, the costs of one are null.
 pub(super) fn measure(
     ids: [u32; 2],
     options: &Options,
     read: &dyn Fn() -> Result<Metrics>,
+    served: &dyn Fn() -> Result<Value>,
 ) -> Result<Value> {
-    let seconds = options.seconds;
     let before = read()?;
+    served()?;
     let [own, server] = [cpu_ms(ids[0])?, cpu_ms(ids[1])?];
-    let mut memory = Vec::new();
     let began = uptime_seconds()?;
     let idle = idle_seconds()?;
-    for _ in 0..seconds {
+
+    let mut memory = Vec::new();
+    for _ in 0..options.seconds {
         sleep(Duration::from_secs(1));
         memory.push(memory_mib(ids[0])?);
     }
+
     let [own, server] = [cpu_ms(ids[0])? - own, cpu_ms(ids[1])? - server];
     let elapsed = uptime_seconds()? - began;
     let idle = idle_seconds()? - idle;
+    let served = served()?;
     let after = read()?;
-    let counted = |series: &str| after.total(series) - before.total(series);
-    let syncs = counted(SYNCS);
-    ensure!(syncs > 0.0, "there was no sync in {seconds} s");
+
+    let counted = |name, label| after.total(name, label) - before.total(name, label);
+    let syncs = counted(SYNCS, "");
+    let requests = counted(REQUESTS, "");
+    let reads = counted(REQUESTS, "method=\"GET\"");
+
     Ok(json!({
         "syncs": syncs,
-        "failedSyncs": syncs - succeeded(&after) + succeeded(&before),
+        "failedSyncs": syncs - counted(SYNCS, SUCCEEDED),
         "cpuMsPerSync": own / syncs,
         "serverCpuMsPerSync": server / syncs,
-        "requestsPerSync": counted(REQUESTS) / syncs,
+        "requestsPerSync": requests / syncs,
         "syncsPerSecond": syncs / elapsed,
+        "readsPerSecond": reads / elapsed,
+        "writesPerSecond": (requests - reads) / elapsed,
+        "metricLists": served["lists"],
+        "metricReadsPerSecond": served["singles"].as_f64().map(|count| count / elapsed),
+        "metricPeriodSecondsP99": percentile(&numbers(&served["periods"]), 99),
         "cores": own / 1000.0 / elapsed,
         "serverCores": server / 1000.0 / elapsed,
         "idleCores": idle / elapsed,
         "memoryMib": median(memory),
         "peakMemoryMib": status_mib(ids[0], "VmHWM:")?,
     }))
-}
-
-fn succeeded(metrics: &Metrics) -> f64 {
-    let syncs = metrics.series(SYNCS);
-    let succeeded = syncs.filter(|(labels, _)| labels.contains("error=\"none\""));
-    succeeded.map(|(_, count)| count).sum()
 }
 
 /// CPU time of a process, in user mode and in the kernel.
@@ -127,10 +142,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn series_are_added_by_the_begin_of_their_name_and_labels() {
+    fn series_are_added_by_their_name_and_a_label() {
         let page = Metrics(format!(
             "# TYPE {SYNCS} counter\n{SYNCS}{{action=\"none\",error=\"none\"}} 7\n{SYNCS}{{action=\"none\",error=\"spec\"}} 2e+00\n"
         ));
-        assert_eq!((page.total(SYNCS), succeeded(&page)), (9.0, 7.0));
+        assert_eq!((page.syncs(), page.total(SYNCS, SUCCEEDED)), (9.0, 7.0));
     }
 }

@@ -65,16 +65,24 @@ func (p population) each(over time.Duration, change func(context.Context, int) e
 	return group.Wait()
 }
 
-func (p population) createApp(ctx context.Context, app int) error {
+// create makes all objects but the autoscalers. The state file has the address of etcd.
+func (p population) create(stateFile string) error {
+	store, err := p.newPodStore(context.Background(), stateFile)
+	if err != nil {
+		return err
+	}
+	return p.each(0, func(ctx context.Context, app int) error { return p.createApp(ctx, store, app) })
+}
+
+func (p population) createApp(ctx context.Context, store *podStore, app int) error {
 	if err := p.createNamespace(ctx, p.namespace(app)); err != nil {
 		return err
 	}
 	if err := p.createDeployment(ctx, app); err != nil {
 		return err
 	}
-	for pod := range p.pods {
-		// Long enough ago for its usage to count.
-		if err := p.createPod(ctx, app, pod, time.Now().Add(-time.Hour)); err != nil {
+	for pod := range p.replicas(app) {
+		if err := store.add(ctx, app, pod); err != nil {
 			return err
 		}
 	}
@@ -107,6 +115,11 @@ func (p population) createAutoscaler(ctx context.Context, app int) error {
 			},
 		}}
 	}
+	if p.hasKeda {
+		if err := p.createScaledObject(ctx, app, autoscaler); err != nil {
+			return err
+		}
+	}
 	_, err := p.client.AutoscalingV2().HorizontalPodAutoscalers(p.namespace(app)).Create(ctx, autoscaler, metav1.CreateOptions{})
 	return err
 }
@@ -131,7 +144,7 @@ func (p population) createNamespace(ctx context.Context, name string) error {
 }
 
 func (p population) createDeployment(ctx context.Context, app int) error {
-	replicas := int32(p.pods)
+	replicas := int32(p.replicas(app))
 	deployment := p.deployment.DeepCopy()
 	deployment.Name = appName(app)
 	deployment.Spec.Replicas = &replicas
@@ -151,24 +164,27 @@ func (p population) createDeployment(ctx context.Context, app int) error {
 }
 
 // createPod makes a pod that has been ready since it started.
-func (p population) createPod(ctx context.Context, app, number int, started time.Time) error {
+func (p population) createPod(ctx context.Context, app, number int, started time.Time) (*corev1.Pod, error) {
 	pod := p.pod.DeepCopy()
 	pod.Name = podName(app, number)
 	pod.Labels = labels(pod.Labels, app)
 	all := p.client.CoreV1().Pods(p.namespace(app))
 	created, err := all.Create(ctx, pod, metav1.CreateOptions{})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	created.Status = *p.pod.Status.DeepCopy()
-	if p.port != 0 {
-		created.Status.PodIP = podAddress(app, number)
-		created.Status.PodIPs = []corev1.PodIP{{IP: created.Status.PodIP}}
-	}
+	p.setAddress(created, app, number)
 	created.Status.StartTime = &metav1.Time{Time: started}
 	for i := range created.Status.Conditions {
 		created.Status.Conditions[i].LastTransitionTime.Time = started
 	}
-	_, err = all.UpdateStatus(ctx, created, metav1.UpdateOptions{})
-	return err
+	return all.UpdateStatus(ctx, created, metav1.UpdateOptions{})
+}
+
+func (p population) setAddress(pod *corev1.Pod, app, number int) {
+	if p.port != 0 {
+		pod.Status.PodIP = podAddress(app, number)
+		pod.Status.PodIPs = []corev1.PodIP{{IP: pod.Status.PodIP}}
+	}
 }

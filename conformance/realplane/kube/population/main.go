@@ -5,6 +5,9 @@
 //	population serve        serves their metrics
 //	population autoscalers  creates the autoscalers
 //	population remove       deletes the autoscalers
+//	population rise         doubles the load of some Deployments, and prints how long they took to grow
+//	population calm         undoes that
+//	population requests     prints the requests for metrics that a user has sent since the last call
 //
 // With -port, the pods export a gauge themselves, and the autoscalers read it:
 //
@@ -20,6 +23,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"path/filepath"
 
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
@@ -27,8 +31,10 @@ import (
 
 // A population is the same in all commands, because all names follow from it.
 type population struct {
-	autoscalers, pods, port                       int
-	oneNamespace, isMoving, isUneven, hasExternal bool
+	autoscalers, pods, port, idle                          int
+	oneNamespace, isMoving, isUneven, hasExternal, hasKeda bool
+	// Where `population serve` listens.
+	address string
 	templates
 	client kubernetes.Interface
 }
@@ -40,13 +46,20 @@ func (p population) namespace(app int) string {
 	return fmt.Sprintf("population-%05d", app)
 }
 
+func (p population) replicas(app int) int {
+	if app >= p.autoscalers-p.idle {
+		return 0
+	}
+	return p.pods
+}
+
 func appName(app int) string { return fmt.Sprintf("app-%05d", app) }
 
 func podName(app, pod int) string { return fmt.Sprintf("%s-%05d", appName(app), pod) }
 
 func main() {
 	if len(os.Args) < 2 {
-		log.Fatal("usage: population create | serve | autoscalers | remove | export | sources | targets | settle | jump [FLAGS]")
+		log.Fatal("usage: population create | serve | autoscalers | remove | rise | calm | requests | export | sources | targets | settle | jump [FLAGS]")
 	}
 	if err := run(os.Args[1], os.Args[2:]); err != nil {
 		log.Fatal(err)
@@ -63,8 +76,11 @@ func run(command string, args []string) (err error) {
 	flags.BoolVar(&p.isUneven, "uneven", false, "pods have a sidecar, are measured at different times, and are replaced")
 	flags.BoolVar(&p.hasExternal, "external", false, "each autoscaler reads an external metric instead of cpu")
 	flags.IntVar(&p.port, "port", 0, "pods are on loopback, and export a gauge on this port")
+	flags.BoolVar(&p.hasKeda, "keda", false, "each autoscaler belongs to a ScaledObject that Flyball assists")
+	flags.IntVar(&p.idle, "idle", 0, "so many Deployments have no pods")
+	flags.StringVar(&p.address, "address", "", "where the metrics are served")
 	kubeconfig := flags.String("kubeconfig", "", "the cluster")
-	address := flags.String("address", "", "serve: where to listen")
+	user := flags.String("user", "", "requests: whose")
 	over := flags.Duration("over", 0, "autoscalers, jump: spread them over this time")
 	flags.Parse(args)
 	if p.templates, err = readTemplates(p.isUneven); err != nil {
@@ -80,9 +96,15 @@ func run(command string, args []string) (err error) {
 	}
 	switch command {
 	case "create":
-		return p.each(0, p.createApp)
+		return p.create(filepath.Join(filepath.Dir(*kubeconfig), "state.json"))
 	case "serve":
-		return serve(p, *address)
+		return serve(p)
+	case "rise":
+		return p.rise()
+	case "calm":
+		return p.calm()
+	case "requests":
+		return p.control("/requests/"+*user, os.Stdout)
 	case "autoscalers":
 		return p.each(*over, p.createAutoscaler)
 	case "remove":

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -26,13 +27,14 @@ type app struct {
 	labels    map[string]string
 	lock      sync.Mutex
 	pods      []pod
+	hasRisen  atomic.Bool
 }
 
 func (p population) apps() []app {
 	apps := make([]app, p.autoscalers)
 	for i := range apps {
 		apps[i].namespace, apps[i].labels = p.namespace(i), labels(p.pod.Labels, i)
-		for number := range p.pods {
+		for number := range p.replicas(i) {
 			apps[i].pods = append(apps[i].pods, pod{number: number, name: podName(i, number)})
 		}
 	}
@@ -55,14 +57,15 @@ func (p population) replacePods(apps []app) {
 			break
 		}
 	}
-	for range time.Tick(turnover / time.Duration(p.autoscalers*p.pods)) {
+	apps = apps[:p.autoscalers-p.idle]
+	for range time.Tick(turnover / time.Duration(len(apps)*p.pods)) {
 		i := random.IntN(len(apps))
 		old := apps[i].running()
 		number := old[len(old)-1].number + 1
 		young := pod{number, podName(i, number), time.Now()}
 		err := p.client.CoreV1().Pods(apps[i].namespace).Delete(ctx, old[0].name, *metav1.NewDeleteOptions(0))
 		if err == nil {
-			err = p.createPod(ctx, i, young.number, young.started)
+			_, err = p.createPod(ctx, i, young.number, young.started)
 		}
 		if err != nil {
 			log.Fatal(err)

@@ -2,6 +2,8 @@ package main
 
 import (
 	"crypto/tls"
+	"fmt"
+	"io"
 	"math/rand/v2"
 	"net/http"
 	"time"
@@ -34,21 +36,25 @@ const (
 	messagesAPod = 1000
 )
 
+// The server is on loopback, and makes a new certificate at each start.
+var controlClient = http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+
 // A metricsServer computes the load from the number of the app and the time.
 type metricsServer struct {
 	population
 	apps        []app
 	byNamespace map[string][]int
 	codecs      runtime.NegotiatedSerializer
+	requests    *requestLog
 }
 
-func serve(p population, address string) error {
+func serve(p population) error {
 	scheme := runtime.NewScheme()
 	metav1.AddToGroupVersion(scheme, schema.GroupVersion{Version: "v1"})
 	if err := (&runtime.SchemeBuilder{v1beta1.AddToScheme, external.AddToScheme}).AddToScheme(scheme); err != nil {
 		return err
 	}
-	s := metricsServer{p, p.apps(), map[string][]int{}, serializer.NewCodecFactory(scheme).WithoutConversion()}
+	s := metricsServer{p, p.apps(), map[string][]int{}, serializer.NewCodecFactory(scheme).WithoutConversion(), &requestLog{}}
 	for i := range s.apps {
 		for _, namespace := range []string{"", p.namespace(i)} {
 			s.byNamespace[namespace] = append(s.byNamespace[namespace], i)
@@ -68,8 +74,25 @@ func serve(p population, address string) error {
 	routes := http.NewServeMux()
 	s.route(routes, v1beta1.SchemeGroupVersion, metav1.APIResource{Name: "pods", Kind: "PodMetrics"}, s.podMetrics)
 	s.route(routes, external.SchemeGroupVersion, metav1.APIResource{Name: queueLength, Kind: "ExternalMetricValueList"}, s.queues)
-	listener := http.Server{Addr: address, Handler: routes, TLSConfig: &tls.Config{Certificates: []tls.Certificate{pair}}}
+	routes.HandleFunc("POST /requests/{user}", s.requests.report)
+	routes.HandleFunc("POST /rise/{from}/{to}", s.double)
+	routes.HandleFunc("POST /calm", s.restore)
+	listener := http.Server{Addr: p.address, Handler: routes, TLSConfig: &tls.Config{Certificates: []tls.Certificate{pair}}}
 	return listener.ListenAndServeTLS("", "")
+}
+
+// control sends a request to `population serve`, and copies its response.
+func (p population) control(path string, out io.Writer) error {
+	response, err := controlClient.Post("https://"+p.address+path, "", nil)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s: %s", path, response.Status)
+	}
+	_, err = io.Copy(out, response.Body)
+	return err
 }
 
 // route serves an API with one resource. list gets the apps that a request selects.
@@ -84,6 +107,7 @@ func (s metricsServer) route(routes *http.ServeMux, api schema.GroupVersion, of 
 		respond(w, r, &metav1.APIResourceList{GroupVersion: api.String(), APIResources: []metav1.APIResource{of}})
 	})
 	selected := func(w http.ResponseWriter, r *http.Request) {
+		s.requests.add(r)
 		selector, err := selectors.Parse(r.URL.Query().Get("labelSelector"))
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
@@ -117,8 +141,13 @@ func (s metricsServer) queues(apps []int) runtime.Object {
 func (s metricsServer) podMetrics(apps []int) runtime.Object {
 	list, now := v1beta1.PodMetricsList{Items: []v1beta1.PodMetrics{}}, time.Now()
 	scraped := now.Truncate(resolution)
-	for _, i := range apps {
-		load := s.load(i, scraped)
+	// A long list takes seconds, but all its values are those of its start.
+	loads := make([]int64, len(apps))
+	for place, i := range apps {
+		loads[place] = s.load(i, scraped)
+	}
+	for place, i := range apps {
+		load := loads[place]
 		for _, pod := range s.apps[i].running() {
 			// A usage needs two scrapes.
 			if scraped.Sub(pod.started) < resolution {
@@ -160,6 +189,9 @@ func (s metricsServer) measure(load int64, scraped time.Time, random *rand.Rand)
 
 // load is in thousandths of the target.
 func (s metricsServer) load(app int, measured time.Time) int64 {
+	if s.apps[app].hasRisen.Load() {
+		return 2000
+	}
 	if !s.isMoving {
 		return 1000
 	}
