@@ -79,13 +79,13 @@ fn autoscalers(objects: Vec<Value>, period: Duration) -> Result<Vec<Autoscaler>,
     let scaled_objects = bundle.objects().filter(|one| one["kind"] == "ScaledObject");
     let options: BTreeMap<_, _> = scaled_objects
         .filter_map(|one| Owner::deserialize(one).ok())
-        .map(|owner| ((owner.namespace, owner.name), owner.options))
+        .map(|owner| (key(&owner.namespace, &owner.name), owner.options))
         .collect();
 
     let with_options = |hpa: &HorizontalPodAutoscaler| {
-        let owner = (
-            hpa.metadata.namespace.clone(),
-            flyball_api::keda::owner(&hpa.metadata)?.to_owned(),
+        let owner = key(
+            &hpa.metadata.namespace,
+            flyball_api::keda::owner(&hpa.metadata)?,
         );
         keda::with_options(hpa, options.get(&owner)?)
     };
@@ -100,6 +100,14 @@ fn autoscalers(objects: Vec<Value>, period: Duration) -> Result<Vec<Autoscaler>,
         ));
     }
     Ok(all)
+}
+
+/// A manifest may have no namespace.
+fn key(namespace: &str, name: &str) -> String {
+    match namespace {
+        "" => format!("default/{name}"),
+        namespace => format!("{namespace}/{name}"),
+    }
 }
 
 /// What of an autoscaler decides how many requests it causes. `with_options` has the options of its ScaledObject, if any.

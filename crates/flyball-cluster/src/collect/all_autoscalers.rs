@@ -28,7 +28,7 @@ pub async fn autoscalers_and_scaled_objects(
 ) -> Result<Vec<Value>, ClusterError> {
     let mut failure = None;
     let all = with_others(cluster, namespace, &[SCALED_OBJECTS], |error| {
-        failure = Some(error)
+        failure = Some(error);
     })
     .await?;
 
