@@ -21,8 +21,9 @@ use crate::{project, tools};
 const READY_TRIES: usize = 240;
 /// How long it gets to list the pods, before there are autoscalers.
 const START: Duration = Duration::from_secs(10);
-/// Caches fill, connections are made, and `--spread` lengthens the first period of each autoscaler.
-const WARM_UP: Duration = Duration::from_secs(2 * PERIOD_SECONDS as u64);
+/// Caches fill, connections are made, and `--spread` lengthens the first period of each autoscaler. The extra seconds put both
+/// ends of a window between two rounds, so that it counts whole ones.
+const WARM_UP: Duration = Duration::from_secs(2 * PERIOD_SECONDS as u64 + 6);
 
 /// The API server finishes its last requests.
 const COOL_DOWN: Duration = Duration::from_secs(2);

@@ -36,6 +36,8 @@ func (p population) rise() error {
 		return err
 	}
 
+	// Until the present round has ended, its few syncs with their own request would see the rise a period before the others.
+	time.Sleep(resolution / 3)
 	together, err := p.reactions([][2]int{{running - tenth, running}})
 	if err != nil {
 		return err
