@@ -42,16 +42,16 @@ impl Metrics {
     }
 }
 
-/// Measures a controller and its API server, whose process ids are given, for one window. `served` returns the controller's requests
+/// Measures a controller and its API server, whose process ids are given, for one window. `of_metrics` returns the controller's requests
 /// for metrics since its last call. Without any sync, the costs of one are null.
 pub(super) fn measure(
     ids: [u32; 2],
     options: &Options,
     read: &dyn Fn() -> Result<Metrics>,
-    served: &dyn Fn() -> Result<Value>,
+    of_metrics: &dyn Fn() -> Result<Value>,
 ) -> Result<Value> {
     let before = read()?;
-    served()?;
+    of_metrics()?;
     let [own, server] = [cpu_ms(ids[0])?, cpu_ms(ids[1])?];
     let began = uptime_seconds()?;
     let idle = idle_seconds()?;
@@ -65,7 +65,7 @@ pub(super) fn measure(
     let [own, server] = [cpu_ms(ids[0])? - own, cpu_ms(ids[1])? - server];
     let elapsed = uptime_seconds()? - began;
     let idle = idle_seconds()? - idle;
-    let served = served()?;
+    let of_metrics = of_metrics()?;
     let after = read()?;
 
     let counted = |name, label| after.total(name, label) - before.total(name, label);
@@ -82,9 +82,9 @@ pub(super) fn measure(
         "syncsPerSecond": syncs / elapsed,
         "readsPerSecond": reads / elapsed,
         "writesPerSecond": (requests - reads) / elapsed,
-        "metricLists": served["lists"],
-        "metricReadsPerSecond": served["singles"].as_f64().map(|count| count / elapsed),
-        "metricPeriodSecondsP99": percentile(&numbers(&served["periods"]), 99),
+        "metricLists": of_metrics["lists"],
+        "metricReadsPerSecond": of_metrics["singles"].as_f64().map(|count| count / elapsed),
+        "metricPeriodSecondsP99": percentile(&numbers(&of_metrics["periods"]), 99),
         "cores": own / 1000.0 / elapsed,
         "serverCores": server / 1000.0 / elapsed,
         "idleCores": idle / elapsed,
