@@ -169,6 +169,9 @@ impl Expected {
     }
 }
 
+/// Only Flyball has this metric. Its other own ones have labels, and so no series here.
+const OWN_METRIC: &str = "oldest_waiting_status_seconds";
+
 /// Every metric with its kind and stability, and the buckets of the histograms.
 fn inventory(prefix: &str) -> prometheus::Result<Value> {
     let registry = Registry::new();
@@ -182,7 +185,8 @@ fn inventory(prefix: &str) -> prometheus::Result<Value> {
     let mut stability = Map::new();
     let mut buckets = Value::Null;
     for family in registry.gather() {
-        let Some(name) = family.name().strip_prefix(prefix) else {
+        let name = family.name().strip_prefix(prefix);
+        let Some(name) = name.filter(|name| *name != OWN_METRIC) else {
             continue;
         };
         let kind = match family.get_field_type() {
