@@ -28,8 +28,6 @@ const DEFINITIONS: &str = include_str!(concat!(env!("OUT_DIR"), "/definitions.js
 const METRICS: &str = include_str!("schema/metrics.json");
 /// Fields that upstream has only proposed, by the definition they belong to: `syncPeriodSeconds` of KEP-6003.
 const PROPOSED: &str = include_str!("schema/proposed.json");
-/// The key of the kinds that a definition describes.
-const KINDS: &str = "x-kubernetes-group-version-kind";
 /// How a definition names another.
 pub const REFERENCE_PREFIX: &str = "#/components/schemas/";
 
@@ -67,7 +65,8 @@ impl<'a> Gvk<'a> {
 #[derive(Debug)]
 pub struct Schema {
     definitions: BTreeMap<&'static str, Definition>,
-    kinds: BTreeMap<(String, String, String), String>,
+    /// By the last part of the name, such as `Deployment`.
+    names_by_type: BTreeMap<&'static str, Vec<&'static str>>,
 }
 
 impl Schema {
@@ -98,28 +97,26 @@ impl Schema {
     }
 
     fn new(definitions: BTreeMap<&'static str, Definition>) -> Self {
-        let mut kinds = BTreeMap::new();
-        for (name, definition) in definitions.iter().filter(|(_, one)| one.mentions(KINDS)) {
-            for gvk in gvks(definition.value()) {
-                let key = (gvk.group.into(), gvk.version.into(), gvk.kind.into());
-                kinds.insert(key, (*name).to_owned());
-            }
+        let mut names_by_type = BTreeMap::<_, Vec<_>>::new();
+        for name in definitions.keys() {
+            let go_type = name.rsplit('.').next().unwrap_or(name);
+            names_by_type.entry(go_type).or_default().push(*name);
         }
-        Self { definitions, kinds }
+        Self {
+            definitions,
+            names_by_type,
+        }
     }
 
     /// The root node of a kind, or `None` for a kind that is not built in.
     pub fn kind(&self, gvk: Gvk<'_>) -> Option<Node<'_>> {
-        let key = (gvk.group.into(), gvk.version.into(), gvk.kind.into());
-        let name = self.kinds.get(&key)?;
+        let name = self.definition_name(gvk)?;
         Some(Node::definition(self, name, self.definition(name)?))
     }
 
     /// Whether a group has a kind of that name in any version.
     pub fn has_kind(&self, group: &str, kind: &str) -> bool {
-        self.kinds
-            .keys()
-            .any(|(of, _, name)| of == group && name == kind)
+        self.find(kind, |gvk| gvk.group == group).is_some()
     }
 
     /// The definition with this name in the OpenAPI documents: `io.k8s.api.apps.v1.Deployment`.
@@ -129,8 +126,13 @@ impl Schema {
 
     /// The name of a kind's definition.
     pub fn definition_name(&self, gvk: Gvk<'_>) -> Option<&str> {
-        let key = (gvk.group.into(), gvk.version.into(), gvk.kind.into());
-        self.kinds.get(&key).map(String::as_str)
+        self.find(gvk.kind, |other| other == gvk)
+    }
+
+    /// The name of a definition of this kind. It parses only those whose Go type is called so.
+    fn find(&self, kind: &str, is_wanted: impl Fn(Gvk<'_>) -> bool) -> Option<&str> {
+        let mut names = self.names_by_type.get(kind)?.iter().copied();
+        names.find(|name| gvks(self.definitions[name].value()).any(&is_wanted))
     }
 
     fn referenced(&self, reference: &str) -> Option<(&str, &Value)> {
@@ -142,7 +144,7 @@ impl Schema {
 
 /// The kinds of a definition.
 fn gvks(definition: &Value) -> impl Iterator<Item = Gvk<'_>> {
-    let list = definition[KINDS].as_array();
+    let list = definition["x-kubernetes-group-version-kind"].as_array();
     list.into_iter().flatten().filter_map(|gvk| {
         Some(Gvk::new(
             gvk["group"].as_str()?,

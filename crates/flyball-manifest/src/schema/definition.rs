@@ -34,11 +34,6 @@ impl Definition {
             .get_or_init(|| serde_json::from_str(self.text).expect(VALID))
     }
 
-    /// False if it is sure not to have this key.
-    pub(super) fn mentions(&self, key: &str) -> bool {
-        self.text.contains(key)
-    }
-
     pub(super) fn add_properties(&mut self, properties: &Map<String, Value>) {
         let mut value = self.value().clone();
         crate::object::child(&mut value, "properties").extend(properties.clone());

@@ -111,6 +111,17 @@ fn every_reference_has_a_definition() {
 }
 
 #[test]
+fn each_kind_is_found_by_the_name_of_its_go_type() {
+    let schema = Schema::builtin();
+
+    for (name, definition) in &schema.definitions {
+        for gvk in gvks(definition.value()) {
+            assert_eq!(schema.definition_name(gvk), Some(*name));
+        }
+    }
+}
+
+#[test]
 fn a_kind_that_is_not_built_in_has_no_node() {
     let gvk = Gvk::new("autoscaling.flyball.dev", "v2", "HorizontalPodAutoscaler");
     assert!(Schema::builtin().kind(gvk).is_none());
