@@ -13,3 +13,4 @@ pub use crate::tune::selection::{full_name, is_manifest_of, is_selected};
 pub use crate::tune::study::score::OVERLOAD_WEIGHT;
 pub use crate::tune::study::start::Start;
 pub use crate::tune::study::text::FirstScreen;
+pub use crate::tune::study::verdict::search_for_first_screen;

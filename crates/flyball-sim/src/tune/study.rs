@@ -27,7 +27,7 @@ mod surge;
 pub(crate) mod text;
 mod tradeoffs;
 mod trials;
-mod verdict;
+pub(crate) mod verdict;
 
 use std::collections::BTreeMap;
 

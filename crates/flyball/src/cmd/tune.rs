@@ -15,7 +15,7 @@ use clap::ValueEnum;
 use flyball_api::gates::{Gate, Gates};
 use flyball_lint::internal::unified_diff;
 use flyball_sim::Scenario;
-use flyball_sim::internal::FirstScreen;
+use flyball_sim::internal::{FirstScreen, search_for_first_screen};
 use flyball_sim::part::{Part, WHOLE};
 use flyball_sim::tune::{Fields, Found, Goal, Options, Pain, Problem, Study, Verdict, search};
 
@@ -287,16 +287,25 @@ fn goal(args: &Args, source: Option<&Source>) -> Goal {
 fn verdict(args: &Args, study: &Study, found: Option<&Found>) -> crate::Result<Verdict> {
     let usual = study.usual_candidates();
     let candidates = args.candidates.map_or(usual, |count| count as usize);
+    let prints_all = args.has_details() || !args.output.is_text();
+
     let mut verdict = progress::watch("settings", candidates, |tried| {
-        study.search_from(found, candidates, &mut |count| {
+        let mut go_on = |count| {
             tried.store(count, Ordering::Relaxed);
             true
-        })
+        };
+
+        if prints_all || args.point.is_some() {
+            study.search_from(found, candidates, &mut go_on)
+        } else {
+            search_for_first_screen(study, candidates, &mut go_on)
+        }
     });
+
     if let Some(point) = args.point {
         verdict = study.select(verdict, point as usize - 1)?;
     }
-    if args.has_details() || !args.output.is_text() {
+    if prints_all {
         verdict.levers = study.levers();
     }
     Ok(verdict)

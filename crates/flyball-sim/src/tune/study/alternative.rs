@@ -4,6 +4,7 @@
 use flyball_api::internal::CommandLine;
 use serde::Serialize;
 
+use super::choices::amount;
 use super::difference::Difference;
 use super::limits::{Rule, adds_overload};
 use super::score::is_slight;
@@ -11,7 +12,7 @@ use super::text::settings;
 use super::{Fields, Study, Tested};
 use crate::engine::figures::Usage;
 use crate::number::integer;
-use crate::tune::knob::Part;
+use crate::tune::knob::{Part, Way};
 
 /// Next to advice, an alternative is only named if it lowers the score by this part once more.
 const FAR_BETTER: f64 = 0.15;
@@ -114,6 +115,22 @@ impl Study {
             ),
             flag,
         })
+    }
+
+    /// False for settings that need no run to know that they won't be named next to advice. Of those that need a day of load, only
+    /// savings are named, and neither a lower target nor a longer scale-down window is one.
+    pub(super) fn can_be_alternative(&self, other: &Fields, advice: &Fields) -> bool {
+        let adds_pods = self.knobs.iter().any(|knob| {
+            let [new, old] = [other, advice].map(|set| set.get(&knob.field).unwrap_or(&knob.today));
+
+            match knob.part {
+                Part::Target(_) => amount(new) < amount(old),
+                Part::Window(Way::Down) => amount(new) > amount(old),
+                _ => false,
+            }
+        });
+
+        !adds_pods || self.bar(other, advice) != Some(Rule::ShortLoad)
     }
 
     fn is_worth_naming(&self, other: &Tested, advice: &Tested) -> bool {

@@ -34,30 +34,51 @@ impl<'s> Descent<'s> {
     }
 
     /// Returns the advice, and the settings that differ from it in one field. It ends, because each round lowers the score by 3%.
-    pub(super) fn run(&mut self) -> (Tested, Vec<Tested>) {
+    pub(super) fn run(&mut self) -> (Tested, Vec<Fields>) {
         let study = self.study;
         let mut current = study.today.clone();
 
         loop {
             let steps = study.steps(&current);
             let is_open = |step: &&Fields| study.bar(step, &current.set).is_none();
-            let (open, barred): (Vec<_>, Vec<_>) = steps.iter().partition(is_open);
+            let open: Vec<_> = steps.iter().filter(is_open).collect();
             self.attempt(&open);
 
-            if let Some(better) = self.best(&open, &current) {
-                current = better;
-                continue;
+            match self.best(&open, &current) {
+                Some(better) => current = better,
+                None => return (current, steps),
             }
-
-            // The barred ones become trade-offs. The first is the likeliest alternative, so it is tried with any budget.
-            self.attempt(&barred);
-            if let Some(first) = barred.first() {
-                self.tested(first);
-            }
-
-            let neighbours = steps.iter().filter_map(|step| self.find(step));
-            return (current, neighbours.cloned().collect());
         }
+    }
+
+    /// The results of the `steps` from the advice. This tries the barred ones, which become trade-offs.
+    pub(super) fn neighbours(&mut self, advice: &Tested, steps: &[Fields]) -> Vec<Tested> {
+        let is_barred = |step: &&Fields| self.study.bar(step, &advice.set).is_some();
+        let barred: Vec<_> = steps.iter().filter(is_barred).collect();
+        self.attempt(&barred);
+
+        // The first is the likeliest alternative, so it is tried with any budget.
+        if let Some(first) = barred.first() {
+            self.tested(first);
+        }
+
+        steps
+            .iter()
+            .filter_map(|step| self.find(step))
+            .cloned()
+            .collect()
+    }
+
+    /// Whether one of the `steps` is worth naming next to the advice. It leaves `tried` as it is, whose order numbers the trade-offs.
+    pub(super) fn has_alternative(&mut self, advice: &Tested, steps: &[Fields]) -> bool {
+        let mut possible = steps.to_vec();
+        possible.retain(|step| self.study.can_be_alternative(step, &advice.set));
+
+        let count = self.tried.len();
+        let neighbours = self.neighbours(advice, &possible);
+        self.tried.truncate(count);
+
+        self.study.alternative(advice, &neighbours).is_some()
     }
 
     /// The results of settings, even if the budget is used up.

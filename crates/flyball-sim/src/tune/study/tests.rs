@@ -271,3 +271,28 @@ fn a_cost_that_depends_on_the_day_is_stated_as_a_range() {
     assert!(notes(1).contains("between +0% and +"), "{}", notes(1));
     assert!(!notes(2).contains("depends on the day"), "{}", notes(2));
 }
+
+#[test]
+fn the_first_screen_is_the_same_without_the_trade_offs() {
+    let mut shortened = 0;
+
+    for (maximum, peak) in [(4, "3"), (4, "8"), (6, "12"), (30, "3"), (30, "12")] {
+        let load = json!({"points": [[0, "2"], [60, "2"], [360, peak]]});
+        let changes = [
+            ("duration", json!("30m")),
+            ("load.cpu", load),
+            ("hpa.spec.maxReplicas", json!(maximum)),
+        ];
+        let study = Study::new(scenario(&changes).world().unwrap(), &Goal::default()).unwrap();
+
+        let whole = search(&study, 100);
+        let short = verdict::search_for_first_screen(&study, 100, &mut |_| true);
+
+        assert_eq!(
+            text::FirstScreen(&short).to_string(),
+            text::FirstScreen(&whole).to_string()
+        );
+        shortened += usize::from(short.points.is_empty());
+    }
+    assert!((1..5).contains(&shortened), "{shortened}");
+}

@@ -96,6 +96,26 @@ pub struct Judged {
     pub advised: Usage,
 }
 
+/// Like [`Study::search`], for a caller that only prints the first screen. Trade-offs can take most of the time, so the verdict has
+/// them only if that screen refers to one.
+pub fn search_for_first_screen(
+    study: &Study,
+    candidates: usize,
+    go_on: &mut dyn FnMut(usize) -> bool,
+) -> Verdict {
+    let mut descent = Descent::new(study, candidates, go_on);
+    let (advice, steps) = descent.run();
+
+    let needs_tradeoffs = advice.set.is_empty()
+        || has_many_flaps(&advice.results.given)
+        || descent.has_alternative(&advice, &steps);
+    if needs_tradeoffs {
+        study.with_tradeoffs(descent, &advice, &steps, None, candidates)
+    } else {
+        study.verdict(&advice, |set| descent.tested(set))
+    }
+}
+
 impl Study {
     /// Tries at most `candidates` settings. `go_on` gets the number so far after each few; if it
     /// returns false, the best until then is judged.
@@ -111,21 +131,35 @@ impl Study {
         go_on: &mut dyn FnMut(usize) -> bool,
     ) -> Verdict {
         let mut descent = Descent::new(self, candidates, go_on);
-        let (advice, neighbours) = descent.run();
+        let (advice, steps) = descent.run();
 
-        let mut verdict = self.verdict(&advice, |set| descent.tested(set));
+        self.with_tradeoffs(descent, &advice, &steps, found, candidates)
+    }
+
+    /// The verdict at the end of a descent. `steps` differ from the advice in one field.
+    fn with_tradeoffs(
+        &self,
+        mut descent: Descent<'_>,
+        advice: &Tested,
+        steps: &[Fields],
+        found: Option<&Found>,
+        candidates: usize,
+    ) -> Verdict {
+        let neighbours = descent.neighbours(advice, steps);
+
+        let mut verdict = self.verdict(advice, |set| descent.tested(set));
         verdict.tried = descent.tried.len() - 1;
         verdict.points = match found {
             Some(found) => {
                 let sets = found.points.iter().map(|point| point.set.clone());
-                self.measured(sets.collect(), &advice)
+                self.measured(sets.collect(), advice)
             }
-            None => self.around(&advice, &descent.tried),
+            None => self.around(advice, &descent.tried),
         };
 
-        verdict.alternative = self.alternative(&advice, &neighbours);
+        verdict.alternative = self.alternative(advice, &neighbours);
         if let Some(other) = &mut verdict.alternative {
-            let point = self.tradeoff(&descent.tested(&other.set), &advice);
+            let point = self.tradeoff(&descent.tested(&other.set), advice);
             let number = add(&mut verdict.points, point) + 1;
             if other.flag.is_empty() {
                 other.flag = format!("--point {number}");
@@ -133,8 +167,8 @@ impl Study {
         }
 
         if candidates >= FEW && has_many_flaps(&verdict.advised) {
-            for calmer in self.calmer(&advice) {
-                let index = add(&mut verdict.points, self.tradeoff(&calmer, &advice));
+            for calmer in self.calmer(advice) {
+                let index = add(&mut verdict.points, self.tradeoff(&calmer, advice));
                 verdict.calmer.get_or_insert(index);
             }
             verdict.notes.extend(verdict.remedy_for_flaps());
