@@ -38,6 +38,8 @@ for (const [screen, options] of Object.entries(SCREENS)) {
       await page.locator('.drop').waitFor()
       await seen('drop')
       await press('Try an example')
+      await curved(page)
+      await seen('example', true)
       await press('Find better settings')
       await page.getByRole('radio', { name: 'Advised' }).check()
       await curved(page)
