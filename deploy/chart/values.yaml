@@ -43,10 +43,11 @@ watchNamespace: ""
 
 # Rate limits. If extraArgs has --kube-api-qps, that flag replaces `apiServer` and the default of `adapters`.
 requestsPerSecond:
-  # For each kind of request, such as writes of statuses. 5,000 HPAs with a sync period of 15 seconds need 334.
+  # For each kind of request, such as writes of statuses. That is enough for 10,000 HPAs on CPU and memory.
   apiServer: 500
   # For each of the custom and external metrics APIs. Priority and Fairness doesn't protect an adapter, or the queues behind KEDA.
-  # The default of 20 is enough for 300 metrics with a sync period of 15 seconds, or 60 with 3 seconds.
+  # The default of 20 is enough for 300 metrics with a sync period of 15 seconds, or 60 with 3 seconds. Workloads at zero
+  # read none, and `flyball capacity -A` prints what yours need.
   adapters: null
 
 # Feature gates, such as HPAConfigurableSyncPeriod=true.
@@ -162,7 +163,7 @@ serviceAccount:
   annotations: {}
   automountServiceAccountToken: true
 
-# 5,000 HPAs with 50,000 pods take about 135 MiB and 0.3 cores; the limit is enough for 150,000 pods (docs/operations.md).
+# 10,000 HPAs with 100,000 pods take about 260 MiB and 0.3 cores; the limit is enough for 150,000 pods (docs/operations.md).
 resources:
   requests:
     cpu: 100m
