@@ -21,7 +21,7 @@ RELEASES = {
     "twin": "podMetrics.enabled=true,podMetrics.hostNetwork=true,history.enabled=true,idlePodsFirst.enabled=true,"
     f"extraArgs={{{PERIOD},--explain-events,--record=records}}",
     "assist": f"crds.install=false,assist.manageScaleDown=true,extraArgs={{{PERIOD}}}",
-    "shadow": f"crds.install=false,extraArgs={{{PERIOD}}}",
+    "shadow": "crds.install=false",
 }
 OPTIONS = {
     f"{PREFIX}fallback-replicas": "6",
@@ -39,6 +39,16 @@ WARM_UP = 12
 """Samples until windows and caches are full."""
 
 Series = dict[tuple[str, str], list[float]]
+
+
+def chart_values(mode: str, minutes: float) -> str:
+    """In a shorter run, a shadow syncs more often. Otherwise its buffer would fill until the end, like a leak."""
+    values = f"mode={mode},{RELEASES[mode]}"
+    if mode != "shadow":
+        return values
+
+    seconds = max(1, int(minutes / 9))
+    return f"{values},extraArgs={{--horizontal-pod-autoscaler-sync-period={seconds}s}}"
 
 
 def populate(fleet: Fleet) -> None:
@@ -79,7 +89,7 @@ def measure(replica: Container) -> dict[str, float]:
 
 def growth(values: list[float], noise: float, has_leaders: bool) -> str:
     """How a value has grown, in words; empty if it has not. Growth that ends is no leak: the buffer of recent decisions
-    takes 4 MiB, and a shadow fills it in about 50 minutes."""
+    takes 4 MiB, and a shadow fills it in about half of the run."""
     steady = values[WARM_UP : LEADERS_CHANGE[0] if has_leaders else SAMPLES]
     third = len(steady) // 3
     parts = [statistics.median(steady[start : start + third]) for start in (0, third, 2 * third)]
@@ -105,7 +115,7 @@ def nothing_leaks(cluster: Cluster, *, minutes: float = 90.0) -> None:
     cluster.start_built_in("10s")
     releases = {mode: Release(cluster, f"flyball-{mode}") for mode in RELEASES}
     for mode, release in releases.items():
-        release.install(f"mode={mode},{RELEASES[mode]}").roll_out()
+        release.install(chart_values(mode, minutes)).roll_out()
 
     populate(fleet)
     fleet.move()
