@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use flyball_clock::UnixMs;
 
-use super::{Origin, PendingRun, PeriodSource, Queue, millis};
+use super::{Origin, PendingRun, PeriodSource, Queue, ScheduledRun, millis};
 
 impl<K: Ord + Clone> Queue<K> {
     /// From now on, these keys run periodically only in rounds. Those that are no members any more run at once, because their last
@@ -59,9 +59,11 @@ impl<K: Ord + Clone> Queue<K> {
         self.items.get(key)?.turn_ms
     }
 
-    /// Lets a member run a whole period after the end of its last run, as other keys do. Returns false if that time has come already.
+    /// Lets a member run a whole period after the end of its last periodic run, as other keys do. Returns false if that time has
+    /// come already.
     pub(crate) fn wait_whole_period(&mut self, key: &K, now_ms: UnixMs) -> bool {
-        let next_ms = self.items.get(key).and_then(|item| item.next_ms);
+        let scheduled = self.items.get(key).and_then(|item| item.scheduled);
+        let next_ms = scheduled.map(ScheduledRun::due_ms);
         let Some(next_ms) = next_ms.filter(|next_ms| *next_ms > now_ms) else {
             return false;
         };
