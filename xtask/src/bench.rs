@@ -57,14 +57,14 @@ const DEFAULT_LIMITS: [&str; 3] = [
     "--concurrent-horizontal-pod-autoscaler-syncs=5",
 ];
 
-const GENUINE: Contender<'_> = Contender {
+const UPSTREAM: Contender<'_> = Contender {
     controller: Controller::Genuine,
     flags: &[],
     has_rises: false,
 };
 const FLYBALL: Contender<'_> = Contender {
     controller: Controller::Flyball,
-    ..GENUINE
+    ..UPSTREAM
 };
 
 const STEADY: Configuration = Configuration {
@@ -73,7 +73,7 @@ const STEADY: Configuration = Configuration {
     flags: &[],
     idle_percent: 0,
     chart: "mode=replace,crds.install=false",
-    turn: &[GENUINE, FLYBALL],
+    turn: &[UPSTREAM, FLYBALL],
     logs_syncs: false,
     flyball: &[],
     genuine: NO_RATE_LIMIT,
@@ -84,7 +84,7 @@ const REALISTIC: Configuration = Configuration {
     what: "cpu of pods with a sidecar",
     flags: &["-moving", "-uneven"],
     turn: &[
-        GENUINE,
+        UPSTREAM,
         Contender {
             flags: &[FEWER_STATUSES],
             ..FLYBALL
@@ -252,9 +252,9 @@ fn report(
     configuration: &Configuration,
     options: &Options,
     windows: &[Value],
-    figures: &[table::Figure],
+    rows: &[table::Row],
 ) -> Result<()> {
-    print!("{}", table::by_controller(windows, figures));
+    print!("{}", table::by_controller(windows, rows));
 
     let result = json!({
         "machine": machine()?,

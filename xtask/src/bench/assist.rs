@@ -9,8 +9,8 @@ use serde_json::Value;
 
 use super::cluster::{Cluster, Contender, kubectl};
 use super::options::Options;
-use super::table::{Figure, REQUESTS};
-use super::{Configuration, FLYBALL, GENUINE, STEADY, programs, report};
+use super::table::{REQUESTS, Row};
+use super::{Configuration, FLYBALL, STEADY, UPSTREAM, programs, report};
 use crate::{project, realplane};
 
 const DEFINITION: &str = "crates/flyball-e2e/tests/e2e/manifests/scaled-object-definition.yaml";
@@ -23,7 +23,7 @@ const ASSIST: Configuration = Configuration {
     ..STEADY
 };
 
-const FIGURES: &[Figure] = &[
+const ROWS: &[Row] = &[
     ("metricPeriodSecondsP99", "period, 99%, s", 1),
     ("reactionSecondsMean", "mean time to a scale-up, s", 1),
     ("missedScaleUps", "missed scale-ups", 0),
@@ -40,8 +40,8 @@ pub(super) fn run(options: &Options) -> Result<()> {
         kubectl(run, &["apply", "-f", &definition.to_string_lossy()])?;
         let mut cluster = Cluster::fill((processes, run), &bin, &ASSIST, options)?;
 
-        cluster.start(GENUINE)?;
-        cluster.wait_for_syncs(GENUINE.controller, 2 * options.autoscalers)?;
+        cluster.start(UPSTREAM)?;
+        cluster.wait_for_syncs(UPSTREAM.controller, 2 * options.autoscalers)?;
         let advised = advised_limit(&options.flyball, run)?;
 
         for _ in 0..options.windows {
@@ -56,7 +56,7 @@ pub(super) fn run(options: &Options) -> Result<()> {
         Ok(())
     })?;
 
-    report(&ASSIST, options, &windows, &[FIGURES, REQUESTS].concat())
+    report(&ASSIST, options, &windows, &[ROWS, REQUESTS].concat())
 }
 
 fn advised_limit(flyball: &Path, run: &Path) -> Result<String> {

@@ -4,7 +4,7 @@ use anyhow::Result;
 
 use super::cluster::Cluster;
 use super::options::Options;
-use super::table::{Figure, REACTIONS, REQUESTS};
+use super::table::{REACTIONS, REQUESTS, Row};
 use super::{Configuration, FLYBALL, REALISTIC, programs, report};
 use crate::realplane;
 
@@ -16,7 +16,7 @@ const LARGE: Configuration = Configuration {
     ..REALISTIC
 };
 
-const FIGURES: &[Figure] = &[
+const ROWS: &[Row] = &[
     ("syncsPerSecond", "syncs a second", 0),
     ("periodSecondsP50", "period, median, s", 1),
     ("periodSecondsP99", "period, 99%, s", 1),
@@ -49,6 +49,6 @@ pub(super) fn run(options: &Options) -> Result<()> {
         &LARGE,
         options,
         &windows,
-        &[FIGURES, REQUESTS, REACTIONS].concat(),
+        &[ROWS, REQUESTS, REACTIONS].concat(),
     )
 }

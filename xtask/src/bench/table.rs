@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result};
 use serde_json::Value;
 
 use super::statistics::median;
-use super::{CONFIGURATIONS, GENUINE, NO_CONTROLLER};
+use super::{CONFIGURATIONS, NO_CONTROLLER, UPSTREAM};
 use crate::project;
 
 const PAGE: &str = "docs/benchmarks.md";
@@ -16,10 +16,10 @@ const BEGIN: &str = "<!-- Written by `cargo xtask bench page`. -->\n";
 const END: &str = "<!-- End -->\n";
 
 /// Key in the result, heading, and digits after the point.
-pub(super) type Figure = (&'static str, &'static str, usize);
+pub(super) type Row = (&'static str, &'static str, usize);
 
 /// Each of these also gets a row with its ratio to kube-controller-manager.
-const COSTS: &[Figure] = &[
+const COSTS: &[Row] = &[
     ("cpuMsPerSync", "CPU per sync, ms", 2),
     (
         "serverCpuMsPerSync",
@@ -29,7 +29,7 @@ const COSTS: &[Figure] = &[
     ("memoryMib", "memory, MiB", 0),
 ];
 
-pub(super) const REQUESTS: &[Figure] = &[
+pub(super) const REQUESTS: &[Row] = &[
     ("metricLists", "lists of all metrics in the window", 0),
     (
         "metricReadsPerSecond",
@@ -40,7 +40,7 @@ pub(super) const REQUESTS: &[Figure] = &[
     ("writesPerSecond", "writes a second", 1),
 ];
 
-pub(super) const REACTIONS: &[Figure] = &[
+pub(super) const REACTIONS: &[Row] = &[
     ("reactionSecondsMean", "mean time to a scale-up, s", 1),
     ("tenthSeconds", "time to scale a tenth, s", 1),
     ("missedScaleUps", "missed scale-ups", 0),
@@ -68,7 +68,7 @@ pub(super) fn text(result: &Value) -> String {
 }
 
 /// The medians and ranges of these windows, with a column for each controller. Windows without a result are listed below it.
-pub(super) fn by_controller(windows: &[Value], figures: &[Figure]) -> String {
+pub(super) fn by_controller(windows: &[Value], rows: &[Row]) -> String {
     let mut names = Vec::new();
     for name in windows
         .iter()
@@ -85,11 +85,11 @@ pub(super) fn by_controller(windows: &[Value], figures: &[Figure]) -> String {
         "|---".repeat(names.len() + 1)
     );
 
-    for figure @ (key, heading, digits) in figures {
+    for measure @ (key, heading, digits) in rows {
         let own = |name: &&str| values(windows, name, key).flatten().collect();
         text += &row(heading, names.iter().map(own).collect(), *digits);
 
-        if COSTS.contains(figure) {
+        if COSTS.contains(measure) {
             let ratios = names.iter().map(|name| ratios(windows, name, key));
             text += &row("as a ratio", ratios.collect(), 2);
         }
@@ -108,7 +108,7 @@ pub(super) fn by_controller(windows: &[Value], figures: &[Figure]) -> String {
     text
 }
 
-/// One figure of a controller in each turn.
+/// One value of a controller in each turn.
 fn values(windows: &[Value], name: &str, key: &str) -> impl Iterator<Item = Option<f64>> {
     let own = windows
         .iter()
@@ -118,7 +118,7 @@ fn values(windows: &[Value], name: &str, key: &str) -> impl Iterator<Item = Opti
 
 /// The same, divided by that of kube-controller-manager in the same turn.
 fn ratios(windows: &[Value], name: &str, key: &str) -> Vec<f64> {
-    let genuine = GENUINE.controller.name();
+    let genuine = UPSTREAM.controller.name();
     if [genuine, NO_CONTROLLER].contains(&name) {
         return Vec::new();
     }

@@ -88,7 +88,7 @@ impl Demand {
         demand
     }
 
-    /// What Flyball asks for in assist mode, where it writes no status. It reads only the scale of a workload that doesn't run.
+    /// Flyball's requests in assist mode, where it writes no status. It reads only the scale of a workload that doesn't run.
     pub(super) fn assisting(all: &[Autoscaler], runs: impl Fn(&Autoscaler) -> bool) -> Self {
         let native = all.iter().filter(|one| !one.is_twin);
         let assisted = native.filter_map(|one| Some((one, one.assisted_period?)));

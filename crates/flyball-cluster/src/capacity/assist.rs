@@ -33,7 +33,7 @@ pub(super) fn period(hpa: &HorizontalPodAutoscaler, built_in: Duration) -> Optio
 }
 
 impl AssistDemand {
-    /// `None` if no autoscaler asks for assist mode.
+    /// `None` if no autoscaler has an option for assist mode.
     pub(super) fn new(all: &[Autoscaler]) -> Option<Self> {
         let today = Demand::assisting(all, |one| !one.is_at_zero);
         let peak = Demand::assisting(all, |_| true);

@@ -16,7 +16,7 @@ pub async fn autoscalers(
     with_others(cluster, namespace, &[], |_| {}).await
 }
 
-/// The same with the ScaledObjects, which have the options of KEDA's HPAs. If there are such HPAs but their ScaledObjects can't be
+/// All autoscalers and the ScaledObjects, which have the options of KEDA's HPAs. If there are such HPAs but their ScaledObjects can't be
 /// listed, `unlisted` gets the reason.
 ///
 /// # Errors

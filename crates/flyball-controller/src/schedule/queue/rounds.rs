@@ -1,4 +1,4 @@
-//! The members of rounds. They have no delay: their periodic runs begin when a round is added.
+//! The members of rounds. Only a round schedules their periodic runs: at once, or later if the last one is too recent.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
