@@ -9,8 +9,8 @@ mod text;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use flyball_api::autoscaling::is_scaling_disabled;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::internal::reports_scaling_disabled;
 use flyball_bridge::keda::{self, Owner};
 use flyball_controller::config::Kind;
 use flyball_controller::gates::{Gate, Gates};
@@ -119,7 +119,6 @@ fn requests_of(
     let gates = Gates::default().with(Gate::ConfigurableSyncPeriod, true);
     let target = &hpa.spec.scale_target_ref;
     let metrics = hpa.spec.metrics.iter();
-    let mut conditions = hpa.status.conditions.iter();
 
     Autoscaler {
         is_twin: kind_of(hpa) == Kind::Twin,
@@ -127,7 +126,7 @@ fn requests_of(
             .into_iter()
             .find_map(|one| period::sync_period(one, gates)),
         assisted_period: assist::period(with_options, default_period),
-        is_at_zero: conditions.any(|one| is_scaling_disabled(&one.reason)),
+        is_at_zero: reports_scaling_disabled(&hpa.status),
         target: (target.api_version.clone(), target.kind.clone()),
         metrics: metrics.map(|metric| metric.r#type.clone()).collect(),
     }

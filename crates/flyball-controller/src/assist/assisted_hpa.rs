@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::ManagedScaleDown;
+use flyball_api::internal::{ManagedScaleDown, reports_scaling_disabled};
 use flyball_api::options::Annotated;
 use flyball_bridge::assist::{ASSISTED, FAILED, Limit, Way, mark};
 use flyball_bridge::internal::{
@@ -284,7 +284,11 @@ impl AssistedHpa {
         let watched = scales.get(&hpa.metadata.namespace, &hpa.spec.scale_target_ref);
         let watched = watched.map(|scale| scale.replicas.spec);
 
-        let is_at_zero = watched.or(self.estimated.size) == Some(0);
+        // After a start, only the status shows which workloads are at zero.
+        let is_at_zero = match watched.or(self.estimated.size) {
+            Some(replicas) => replicas == 0,
+            None => reports_scaling_disabled(&hpa.status),
+        };
         if !is_at_zero && self.backoff.may_read(&hpa.status, self.shared.now()) {
             return Some(self.shared.read_limit.wait(hpa).await);
         }

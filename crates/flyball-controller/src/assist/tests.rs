@@ -277,3 +277,22 @@ async fn a_period_that_the_rate_limit_does_not_allow_is_reported_unless_the_work
         assert_eq!(world.sent("/reason"), reasons);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_first_turn_of_a_workload_at_zero_takes_no_share_of_the_adapter_limit() {
+    let setup = Setup {
+        assist: Some(Way::Wake),
+        adapter_rate: Some(Rate {
+            per_second: 0.01,
+            burst: 0,
+        }),
+        ..Setup::default()
+    };
+    let mut at_zero = hpa("False");
+    at_zero["status"]["conditions"][0]["reason"] = "ScalingDisabled".into();
+    let world = World::with_setup(setup, at_zero).await;
+
+    world.set(0, 20);
+
+    assert_eq!(world.count(&format!("GET {SCALE}"), 30).await, 10);
+}

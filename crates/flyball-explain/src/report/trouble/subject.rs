@@ -1,7 +1,7 @@
 //! The autoscaler with the objects around it, as the checks read them, and how kubectl names them. It judges nothing.
 
-use flyball_api::autoscaling::is_scaling_disabled;
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition};
+use flyball_api::internal::reports_scaling_disabled;
 use flyball_api::time;
 use flyball_bridge::reading::group_of;
 use flyball_core::time::{Instant, Span};
@@ -99,10 +99,7 @@ impl<'a> Subject<'a> {
         let situation = self.case.situation;
         match &situation.scale {
             Ok(scale) if !situation.around.lacks_targets => scale.spec.replicas == 0,
-            _ => {
-                (self.hpa.status.conditions.iter()).any(|one| is_scaling_disabled(&one.reason))
-                    && !self.lacks_scale()
-            }
+            _ => reports_scaling_disabled(&self.hpa.status) && !self.lacks_scale(),
         }
     }
 
