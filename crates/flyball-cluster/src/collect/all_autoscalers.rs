@@ -1,5 +1,6 @@
 //! Collects all autoscalers, without the objects that they scale.
 
+use flyball_api::keda;
 use serde_json::Value;
 
 use crate::list::{Resource, SCALED_OBJECTS, autoscalers_with};
@@ -32,12 +33,8 @@ pub async fn autoscalers_and_scaled_objects(
     })
     .await?;
 
-    let mut owners = all
-        .iter()
-        .filter_map(|one| one["metadata"]["ownerReferences"].as_array())
-        .flatten();
     if let Some(error) = failure
-        && owners.any(|owner| owner["kind"] == "ScaledObject")
+        && all.iter().any(|one| keda::owner_of_object(one).is_some())
     {
         unlisted(error);
     }
