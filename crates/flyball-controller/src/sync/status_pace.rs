@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::{
-    HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus as Status,
+    HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus as Status, MetricStatus,
 };
 use flyball_bridge::internal::Heartbeat;
 use flyball_clock::UnixMs;
@@ -105,7 +105,7 @@ impl StatusPace {
     }
 }
 
-/// Whether `new` differs from `old` only in the values of its metrics. A metric that has failed has an entry without a type.
+/// Whether `new` differs from `old` only in the values of its metrics.
 pub(crate) fn has_only_new_values(old: &Status, new: &Status) -> bool {
     let Status {
         observed_generation,
@@ -117,16 +117,30 @@ pub(crate) fn has_only_new_values(old: &Status, new: &Status) -> bool {
         rest,
     } = new;
 
-    let [old_types, new_types] =
-        [&old.current_metrics, current_metrics].map(|all| all.iter().map(|metric| &metric.r#type));
+    let old_metrics = old.current_metrics.iter().map(identity);
 
-    old_types.eq(new_types)
+    old_metrics.eq(current_metrics.iter().map(identity))
         && old.observed_generation == *observed_generation
         && old.last_scale_time == *last_scale_time
         && old.current_replicas == *current_replicas
         && old.desired_replicas == *desired_replicas
         && old.conditions == *conditions
         && old.rest == *rest
+}
+
+/// What a metric measures, without its value. A metric that has failed has no type.
+fn identity(metric: &MetricStatus) -> impl PartialEq {
+    let object = metric.object.as_ref();
+    let container = metric.container_resource.as_ref();
+
+    (
+        &metric.r#type,
+        object.map(|one| (&one.metric, &one.described_object)),
+        metric.pods.as_ref().map(|one| &one.metric),
+        metric.resource.as_ref().map(|one| &one.name),
+        container.map(|one| (&one.name, &one.container)),
+        metric.external.as_ref().map(|one| &one.metric),
+    )
 }
 
 #[cfg(test)]
@@ -142,14 +156,18 @@ mod tests {
     }
 
     #[test]
-    fn a_new_replica_count_and_a_failed_metric_are_more_than_new_values() {
+    fn a_new_replica_count_and_a_failed_or_other_metric_are_more_than_new_values() {
         let mut failed = status(50, 2);
         failed.current_metrics[0].r#type.clear();
+
+        let mut other = status(50, 2);
+        other.current_metrics[0].resource.as_mut().unwrap().name = "memory".to_owned();
 
         for (new, expected) in [
             (status(51, 2), true),
             (status(51, 3), false),
             (failed, false),
+            (other, false),
         ] {
             assert_eq!(
                 has_only_new_values(&status(50, 2), &new),
