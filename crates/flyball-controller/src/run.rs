@@ -175,7 +175,7 @@ impl Parts {
         let monitor = Monitor::register(&registry)?;
         let client_metrics = ClientMetrics::register(&registry)?;
         let queue_metrics = QueueMetrics::register(&registry)?;
-        let health = Health::new(clock.clone(), monitor.clone());
+        let health = Health::new(clock.clone(), monitor.clone()).with_rounds(config.sync_period);
         let client = |rate| {
             let transport = health.watch(transport.clone());
             ApiClient::new(transport, clock.clone(), rate, client_metrics.clone())

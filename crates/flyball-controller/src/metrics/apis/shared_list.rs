@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use flyball_clock::Clock;
+use http::Uri;
 use thiserror::Error;
 
 use super::all_pods::AllPods;
@@ -58,6 +59,12 @@ pub(crate) fn is_list_cheaper(hpas: usize, census: Census) -> bool {
     census.pods <= hpas * PODS_A_REQUEST
         && census.namespaces <= hpas * NAMESPACES_AN_HPA
         && census.label_sets <= LABEL_SETS_MAX
+}
+
+/// Whether this is a request for such a list. Any other request for the metrics of pods has a selector.
+pub(crate) fn is_shared_list(uri: &Uri) -> bool {
+    let path = uri.path();
+    uri.query().is_none() && path.starts_with("/apis/metrics.k8s.io/") && path.ends_with("/pods")
 }
 
 impl SharedLists {

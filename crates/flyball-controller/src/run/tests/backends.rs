@@ -74,8 +74,10 @@ impl flyball_testkit::Cluster for Cluster {
                 "spec": {"replicas": 1}, "status": {"replicas": 1, "selector": format!("app={name}")}})
             }
             ["metrics.k8s.io", ..] => {
-                json!({"items": [{"metadata": {"name": name}, "timestamp": now,
-                "window": "30s", "containers": [{"name": "app", "usage": {"cpu": "100m"}}]}]})
+                let hpas = self.hpas.iter();
+                let selected =
+                    hpas.filter(|hpa| name.is_empty() || hpa["metadata"]["name"] == name);
+                json!({"items": selected.map(usage_of).collect::<Vec<_>>()})
             }
             ["custom.metrics.k8s.io", ..] => {
                 json!({"items": [{"timestamp": now, "value": "100m",
@@ -97,6 +99,15 @@ fn pod_of(hpa: &Value) -> Value {
     pod["metadata"]["namespace"] = hpa["metadata"]["namespace"].clone();
     pod["metadata"]["labels"]["app"] = name.clone();
     pod
+}
+
+fn usage_of(hpa: &Value) -> Value {
+    json!({
+        "metadata": pod_of(hpa)["metadata"],
+        "timestamp": "2000-01-01T00:00:00Z",
+        "window": "30s",
+        "containers": [{"name": "app", "usage": {"cpu": "100m"}}],
+    })
 }
 
 /// A controller with such a cluster.
@@ -327,6 +338,45 @@ async fn an_api_that_fails_at_once_uses_up_nobody_elses_rate() {
         stage.troubles(),
         ["{backend=\"external.metrics.k8s.io\",namespace=\"\",trouble=\"failing\"} 1"]
     );
+}
+
+fn is_list_of_all(path: &str) -> bool {
+    path == "/apis/metrics.k8s.io/v1beta1/pods"
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_list_of_a_round_is_slow_only_if_it_takes_half_a_period() {
+    let stage = Stage::new(&rows(30, "shop", "Resource"), 5).await;
+    let usual: Faults =
+        |_, path| is_list_of_all(path).then_some(Fault::Delay(Duration::from_secs(7)));
+    let slow: Faults =
+        |_, path| is_list_of_all(path).then_some(Fault::Delay(Duration::from_secs(8)));
+
+    for (faults, troubles) in [(usual, 0), (slow, 1), (usual, 0)] {
+        stage.hurt(faults, Duration::from_secs(30)).await;
+
+        for _ in 0..12 {
+            stage.pass(Duration::from_secs(5)).await;
+            assert_eq!(stage.troubles().len(), troubles);
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_problem_of_a_namespace_ends_when_lists_serve_it_again() {
+    let rows = ["bank", "mail", "shop"].map(|namespace| rows(10, namespace, "Resource"));
+    let stage = Stage::new(&rows.concat(), 5).await;
+    let refusals: Faults = |_, path| {
+        let fails = is_list_of_all(path) || path.ends_with("/namespaces/shop/pods");
+        fails.then(|| Fault::Refusal(Reply::failure(503)))
+    };
+
+    stage.hurt(refusals, Duration::from_secs(55)).await;
+    let troubles = stage.troubles().concat();
+    assert!(troubles.contains("namespace=\"shop\""), "{troubles}");
+
+    stage.hurt(|_, _| None, Duration::from_mins(3)).await;
+    assert_eq!(stage.troubles(), [] as [&str; 0]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -3,18 +3,23 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use flyball_clock::{Clock, UnixMs};
-use http::{Method, Request, Response};
+use http::{Method, Request, Response, Uri};
 use tower::{BoxError, service_fn};
 
 use super::record::PROMPT_MS;
 use crate::client::transport::{Body, Transport};
+use crate::metrics::apis::shared_list::is_shared_list;
 use crate::telemetry::monitor::Monitor;
 pub use crate::telemetry::monitor::Trouble;
 
 /// **Bound:** namespaces that are reported by name.
 const NAMESPACES_MAX: usize = 1_000;
+
+/// The problem of a namespace ends if only others are asked for so long. Its HPAs may be gone, or be served by one list again.
+const UNCONFIRMED_MAX_MS: i64 = 120_000;
 
 /// The name of a backend for operators, and a namespace; an empty one means all.
 pub(super) type Place = (String, String);
@@ -25,6 +30,8 @@ pub struct Health {
     tally: Arc<Mutex<Tally>>,
     clock: Clock,
     monitor: Monitor,
+    /// From when the list of a round is slow.
+    slow_list_ms: i64,
 }
 
 #[derive(Debug, Default)]
@@ -32,11 +39,20 @@ struct Tally {
     /// Responses since the last report.
     counts: BTreeMap<Place, Counts>,
     /// Requests without a response so far, by number.
-    in_flight: BTreeMap<u64, (Place, UnixMs)>,
+    in_flight: BTreeMap<u64, SentRequest>,
     sent: u64,
     /// The last good responses. Older requests are no longer counted as a problem.
     good_ms: BTreeMap<Place, UnixMs>,
     troubles: BTreeMap<Place, Trouble>,
+    /// For the problems of single namespaces: the last report in which requests have shown them.
+    confirmed_ms: BTreeMap<Place, UnixMs>,
+}
+
+#[derive(Debug)]
+struct SentRequest {
+    place: Place,
+    sent_ms: UnixMs,
+    slow_from_ms: UnixMs,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -64,6 +80,16 @@ impl Health {
             tally: Arc::default(),
             clock,
             monitor,
+            slow_list_ms: PROMPT_MS,
+        }
+    }
+
+    /// A list of all pods takes seconds in a healthy large cluster. It is slow only if it leaves its round less than half of `period`.
+    pub(crate) fn with_rounds(self, period: Duration) -> Self {
+        let half_ms = i64::try_from(period.as_millis() / 2).unwrap_or(i64::MAX);
+        Self {
+            slow_list_ms: half_ms.max(PROMPT_MS),
+            ..self
         }
     }
 
@@ -76,7 +102,7 @@ impl Health {
             let transport = transport.clone();
             async move {
                 let place = place(request.method(), request.uri().path());
-                let watched = place.map(|place| health.sent(place));
+                let watched = place.map(|place| health.sent(place, request.uri()));
                 let answer = transport.send(request).await;
                 if let Some(watched) = watched {
                     watched.answered(&answer);
@@ -118,12 +144,23 @@ impl Health {
         }
     }
 
-    fn sent(&self, place: Place) -> ObservedRequest {
+    fn sent(&self, place: Place, uri: &Uri) -> ObservedRequest {
+        let slow_ms = if is_shared_list(uri) {
+            self.slow_list_ms
+        } else {
+            PROMPT_MS
+        };
         let sent_ms = self.clock.now_ms();
+        let request = SentRequest {
+            place,
+            sent_ms,
+            slow_from_ms: sent_ms.saturating_add(slow_ms),
+        };
+
         let mut tally = self.lock();
         tally.sent += 1;
         let number = tally.sent;
-        tally.in_flight.insert(number, (place, sent_ms));
+        tally.in_flight.insert(number, request);
         ObservedRequest {
             health: self.clone(),
             number,
@@ -137,19 +174,23 @@ impl Health {
 
 impl Tally {
     fn ended(&mut self, number: u64, failed: bool, now_ms: UnixMs) {
-        let Some((mut place, sent_ms)) = self.in_flight.remove(&number) else {
+        let Some(request) = self.in_flight.remove(&number) else {
             return;
         };
+
+        let mut place = request.place;
         if self.counts.len() >= NAMESPACES_MAX && !self.counts.contains_key(&place) {
             place.1.clear();
         }
-        let is_late = now_ms - sent_ms >= PROMPT_MS;
+
+        let is_late = now_ms >= request.slow_from_ms;
         if !failed && !is_late {
             if self.good_ms.len() >= NAMESPACES_MAX {
                 self.good_ms.clear();
             }
             self.good_ms.insert(place.clone(), now_ms);
         }
+
         let counts = self.counts.entry(place).or_default();
         if failed {
             counts.failed += 1;
@@ -163,10 +204,10 @@ impl Tally {
     /// The present problems. A backend without new requests keeps its state.
     fn troubles(&mut self, now_ms: UnixMs) -> BTreeMap<Place, Trouble> {
         let mut counts = std::mem::take(&mut self.counts);
-        for (place, sent_ms) in self.in_flight.values() {
-            let is_old_news = self.good_ms.get(place) > Some(sent_ms);
-            if now_ms - sent_ms >= PROMPT_MS && !is_old_news {
-                counts.entry(place.clone()).or_default().slow += 1;
+        for request in self.in_flight.values() {
+            let is_old_news = self.good_ms.get(&request.place) > Some(&request.sent_ms);
+            if now_ms >= request.slow_from_ms && !is_old_news {
+                counts.entry(request.place.clone()).or_default().slow += 1;
             }
         }
 
@@ -181,8 +222,10 @@ impl Tally {
         let mut troubles = self.troubles.clone();
         for (backend, namespaces) in backends {
             let asked: BTreeSet<_> = namespaces.iter().map(|(namespace, _)| namespace).collect();
-            troubles.retain(|(other, namespace), _| {
-                *other != backend || !namespace.is_empty() && !asked.contains(namespace)
+            troubles.retain(|place @ (other, namespace), _| {
+                let is_judged_anew = namespace.is_empty() || asked.contains(namespace);
+                let is_recent = self.confirmed_ms.get(place) > Some(&(now_ms - UNCONFIRMED_MAX_MS));
+                *other != backend || !is_judged_anew && is_recent
             });
 
             let bad = namespaces
@@ -196,12 +239,16 @@ impl Tally {
                 let worst = bad.iter().map(|(_, trouble)| *trouble).max();
                 troubles.extend(worst.map(|trouble| ((backend, String::new()), trouble)));
             } else {
-                let bad = bad.into_iter();
-                troubles.extend(
-                    bad.map(|(namespace, trouble)| ((backend.clone(), namespace.clone()), trouble)),
-                );
+                for (namespace, trouble) in bad {
+                    let place = (backend.clone(), namespace.clone());
+                    self.confirmed_ms.insert(place.clone(), now_ms);
+                    troubles.insert(place, trouble);
+                }
             }
         }
+
+        self.confirmed_ms
+            .retain(|place, _| troubles.contains_key(place));
         troubles
     }
 }
