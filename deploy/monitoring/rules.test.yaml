@@ -53,6 +53,10 @@ tests:
         values: 1+0x60
       - series: workqueue_queue_duration_seconds_sum{job="flyball",name="horizontalpodautoscaler"}
         values: 0+101x60
+      - series: horizontal_pod_autoscaler_controller_sync_interval_ratio_sum{job="flyball"}
+        values: 0+111x60
+      - series: horizontal_pod_autoscaler_controller_sync_interval_ratio_count{job="flyball"}
+        values: 0+100x60
       - series: workqueue_queue_duration_seconds_count{job="flyball",name="horizontalpodautoscaler"}
         values: 0+100x60
       - series: workqueue_longest_running_processor_seconds{job="flyball",name="horizontalpodautoscaler"}
@@ -112,6 +116,22 @@ tests:
         exp_samples:
           - labels: ALERTS{alertname="FlyballLate",alertstate="firing",job="flyball",period_source="global",severity="warning"}
             value: 1
+
+  - name: syncs that wait within their round but keep their period are no alert
+    interval: 1m
+    input_series:
+      - series: horizontal_pod_autoscaler_controller_num_horizontal_pod_autoscalers{job="flyball"}
+        values: 0+0x60
+      - series: workqueue_queue_duration_seconds_sum{job="flyball",name="horizontalpodautoscaler"}
+        values: 0+300x60
+      - series: workqueue_queue_duration_seconds_count{job="flyball",name="horizontalpodautoscaler"}
+        values: 0+100x60
+      - series: horizontal_pod_autoscaler_controller_sync_interval_ratio_sum{job="flyball"}
+        values: 0+109x60
+      - series: horizontal_pod_autoscaler_controller_sync_interval_ratio_count{job="flyball"}
+        values: 0+100x60
+    promql_expr_test:
+      - *nothing
 
   - name: a backend is named at once, and no longer than its trouble lasts
     interval: 15s

@@ -16,6 +16,11 @@ groups:
         expr: |
           sum by (job) (rate(workqueue_queue_duration_seconds_sum{job="flyball",name="horizontalpodautoscaler"}[10m]))
             / (sum by (job) (rate(workqueue_queue_duration_seconds_count{job="flyball",name="horizontalpodautoscaler"}[10m])) > 0)
+      # The time between the ends of two syncs of an HPA, divided by its sync period.
+      - record: flyball:interval_ratio:mean10m
+        expr: |
+          sum by (job) (rate(horizontal_pod_autoscaler_controller_sync_interval_ratio_sum{job="flyball"}[10m]))
+            / (sum by (job) (rate(horizontal_pod_autoscaler_controller_sync_interval_ratio_count{job="flyball"}[10m])) > 0)
       - record: flyball:metric_errors:share10m
         expr: |
           sum by (job, metric_type) (rate(horizontal_pod_autoscaler_controller_metric_computation_total{job="flyball",error!="none"}[10m]))
@@ -75,9 +80,9 @@ groups:
             requestsPerSecond.adapters{{ else }}Raise requestsPerSecond.apiServer{{ end }} in the Helm chart, or else the flag.
             `flyball capacity -A` prints the requests per second that your HPAs need.
 
-      # One third of the shortest sync period.
+      # One third of the shortest sync period. The syncs of a large round wait for each other, but each HPA keeps its period.
       - alert: FlyballSaturated
-        expr: flyball:queue_seconds:mean10m > 1
+        expr: flyball:queue_seconds:mean10m > 1 unless flyball:interval_ratio:mean10m < 1.1
         for: 10m
         labels:
           severity: warning
