@@ -363,6 +363,26 @@ async fn the_list_of_a_round_is_slow_only_if_it_takes_half_a_period() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_list_that_keeps_failing_is_reported_without_gaps_while_single_requests_work() {
+    let refused: Faults =
+        |_, path| is_list_of_all(path).then(|| Fault::Refusal(Reply::failure(503)));
+    let silent: Faults = |_, path| is_list_of_all(path).then_some(Fault::Silence);
+
+    for faults in [refused, silent] {
+        let stage = Stage::new(&rows(300, "shop", "Resource"), 5).await;
+        stage.hurt(faults, Duration::from_secs(30)).await;
+
+        for _ in 0..12 {
+            stage.pass(Duration::from_secs(5)).await;
+            assert_eq!(stage.troubles().len(), 1);
+        }
+
+        stage.hurt(|_, _| None, Duration::from_secs(30)).await;
+        assert_eq!(stage.troubles(), [] as [&str; 0]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_problem_of_a_namespace_ends_when_lists_serve_it_again() {
     let rows = ["bank", "mail", "shop"].map(|namespace| rows(10, namespace, "Resource"));
     let stage = Stage::new(&rows.concat(), 5).await;

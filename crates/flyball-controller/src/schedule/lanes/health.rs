@@ -11,7 +11,6 @@ use tower::{BoxError, service_fn};
 
 use super::record::PROMPT_MS;
 use crate::client::transport::{Body, Transport};
-use crate::metrics::apis::shared_list::is_shared_list;
 use crate::telemetry::monitor::Monitor;
 pub use crate::telemetry::monitor::Trouble;
 
@@ -44,7 +43,7 @@ struct Tally {
     /// The last good responses. Older requests are no longer counted as a problem.
     good_ms: BTreeMap<Place, UnixMs>,
     troubles: BTreeMap<Place, Trouble>,
-    /// For the problems of single namespaces: the last report in which requests have shown them.
+    /// The last report in which the requests of a place itself have shown its problem. For an empty namespace, those are the lists.
     confirmed_ms: BTreeMap<Place, UnixMs>,
 }
 
@@ -145,7 +144,7 @@ impl Health {
     }
 
     fn sent(&self, place: Place, uri: &Uri) -> ObservedRequest {
-        let slow_ms = if is_shared_list(uri) {
+        let slow_ms = if is_list_of_round(uri) {
             self.slow_list_ms
         } else {
             PROMPT_MS
@@ -223,15 +222,19 @@ impl Tally {
         for (backend, namespaces) in backends {
             let asked: BTreeSet<_> = namespaces.iter().map(|(namespace, _)| namespace).collect();
             troubles.retain(|place @ (other, namespace), _| {
-                let is_judged_anew = namespace.is_empty() || asked.contains(namespace);
                 let is_recent = self.confirmed_ms.get(place) > Some(&(now_ms - UNCONFIRMED_MAX_MS));
-                *other != backend || !is_judged_anew && is_recent
+                *other != backend || is_recent && !asked.contains(namespace)
             });
 
             let bad = namespaces
                 .iter()
                 .filter_map(|(namespace, counts)| Some((namespace, counts.trouble()?)));
             let bad: Vec<_> = bad.collect();
+            for (namespace, _) in &bad {
+                let place = (backend.clone(), (*namespace).clone());
+                self.confirmed_ms.insert(place, now_ms);
+            }
+
             if bad.len() * 2 > namespaces.len() {
                 // If most namespaces are affected, the backend itself has the problem. The worst
                 // one is reported.
@@ -240,9 +243,7 @@ impl Tally {
                 troubles.extend(worst.map(|trouble| ((backend, String::new()), trouble)));
             } else {
                 for (namespace, trouble) in bad {
-                    let place = (backend.clone(), namespace.clone());
-                    self.confirmed_ms.insert(place.clone(), now_ms);
-                    troubles.insert(place, trouble);
+                    troubles.insert((backend.clone(), namespace.clone()), trouble);
                 }
             }
         }
@@ -274,6 +275,12 @@ impl Drop for ObservedRequest {
         let now_ms = self.health.clock.now_ms();
         self.health.lock().ended(self.number, false, now_ms);
     }
+}
+
+/// Any other request for the metrics of pods has a selector.
+fn is_list_of_round(uri: &Uri) -> bool {
+    let path = uri.path();
+    uri.query().is_none() && path.starts_with("/apis/metrics.k8s.io/") && path.ends_with("/pods")
 }
 
 /// The backend and namespace of a request; `None` if no sync waits for it.
