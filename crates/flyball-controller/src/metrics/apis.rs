@@ -138,7 +138,7 @@ impl MetricsClient {
         self.sources.as_ref()
     }
 
-    /// The same client, which can read for many HPAs with one request, see [`Self::share`]. Lists of pod metrics have the limit
+    /// The same client, which can share equal external queries and the lists of rounds. Lists of pod metrics have the limit
     /// `rate`, and are of all namespaces or else of each.
     #[must_use]
     pub fn with_shared_reads(mut self, clock: &Clock, rate: Rate, is_cluster_wide: bool) -> Self {

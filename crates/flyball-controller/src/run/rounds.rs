@@ -2,14 +2,14 @@
 //!
 //! A slow list delays the round, and adds no request. HPAs with other metrics or their own period keep their timers.
 
+mod earliest_sync;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::lower;
 use flyball_core::release::Change;
-use flyball_core::time::Instant;
 use futures::future::{join, join_all};
 
 use crate::cache::hpa_cache::key_of;
@@ -17,6 +17,7 @@ use crate::key::ObjectKey;
 use crate::metrics::apis::shared_list::{SharedLists, is_list_cheaper};
 use crate::schedule::workqueue::WorkQueue;
 use crate::sync::reconcile::Reconciler;
+pub(super) use earliest_sync::earliest_sync;
 
 pub(super) struct Rounds {
     pub(super) reconciler: Arc<Reconciler>,
@@ -67,15 +68,7 @@ impl Rounds {
         let requested_ms = self.reconciler.clock.now_ms();
         let pods = self.lists.read(&scope, self.period).await;
 
-        let limited = keys.iter().filter(|key| self.is_in_policy_period(key));
-        let limited: BTreeSet<_> = limited.cloned().collect();
-
         self.queue.change(|queue, now_ms| {
-            for key in &limited {
-                if queue.wait_whole_period(key, now_ms) {
-                    keys.remove(key);
-                }
-            }
             keys.retain(|key| queue.is_due_in_round(key));
 
             let Some(pods) = pods else {
@@ -87,34 +80,11 @@ impl Rounds {
             keys.retain(|key| !queue.has_just_had_turn(key, requested_ms, now_ms));
             let added = queue.add_round(&keys, now_ms);
 
-            // The sync of a changed spec may have read newer values than this list has.
-            keys.retain(|key| !queue.has_run_for_event_since(key, requested_ms));
+            // After a long wait, the values of this list would be too old.
+            keys.retain(|key| !queue.waits_over_half_a_period(key, now_ms));
             self.lists.share(scope, pods, keys);
             added
         });
-    }
-
-    /// Whether a scaling policy of an HPA still counts one of its changes. A change is written a moment after its round begins, so in
-    /// the next round it would not be a period old yet, and a policy of 15 seconds would allow a step only every 30.
-    fn is_in_policy_period(&self, key: &ObjectKey) -> bool {
-        self.end_of_policy_period(key) > Some(Instant(self.reconciler.clock.now_ms()))
-    }
-
-    fn end_of_policy_period(&self, key: &ObjectKey) -> Option<Instant> {
-        let last_change = {
-            let remembered = self.reconciler.remembered();
-            let history = &remembered.get(key)?.history;
-            let changes = history.ups.iter().chain(&history.downs);
-            changes.map(|change| change.at).max()?
-        };
-
-        let hpa = self.reconciler.cache.get(key)?;
-        let behavior = lower::policy(&hpa, &self.reconciler.settings).behavior?;
-        let longest = behavior
-            .up
-            .longest_period()
-            .max(behavior.down.longest_period());
-        Some(last_change.plus(longest))
     }
 
     /// The HPAs of the next round; none if their own requests cost less than a list.

@@ -3,9 +3,11 @@
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
+use flyball_core::time::Span;
 use futures::FutureExt as _;
 
 use super::Loops;
+use super::rounds::earliest_sync;
 use crate::cache::hpa_cache::HpaHandler;
 use crate::config::Mode;
 use crate::key::ObjectKey;
@@ -74,6 +76,10 @@ impl Syncs {
 
         if let Some(lists) = gatherer.metrics.lists() {
             lists.synced(&run.key);
+
+            let earliest = earliest_sync(&self.reconciler, &run.key, Span(due.period_ms));
+            let earliest_ms = earliest.map(|earliest| earliest.0);
+            self.handler.queue.set_earliest_turn(&run.key, earliest_ms);
         }
         if throttled.total_ms() > 0 {
             self.handler.queue.throttled(&run.key, throttled.total_ms());

@@ -120,8 +120,8 @@ struct Item {
     throttled_ms: i64,
     /// When its last periodic run, or else its first one, became ready.
     turn_ms: Option<UnixMs>,
-    /// When its last run for an event began.
-    event_ms: Option<UnixMs>,
+    /// No round runs it before this time.
+    earliest_turn_ms: Option<UnixMs>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -282,9 +282,6 @@ impl<K: Ord + Clone> Queue<K> {
         let wanted = item.wanted.take()?;
         let delay = item.delay_sample(wanted, now_ms);
         item.running = true;
-        if wanted.by_event {
-            item.event_ms = Some(now_ms);
-        }
         if wanted.origin != Origin::Event || item.turn_ms.is_none() {
             item.turn_ms = Some(wanted.since_ms);
         }

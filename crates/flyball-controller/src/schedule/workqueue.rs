@@ -166,6 +166,11 @@ impl<K: Ord + Clone + fmt::Display> WorkQueue<K> {
         self.state().queue.throttled(key, waited_ms);
     }
 
+    /// See [`Queue::set_earliest_turn`].
+    pub(crate) fn set_earliest_turn(&self, key: &K, earliest_ms: Option<UnixMs>) {
+        self.state().queue.set_earliest_turn(key, earliest_ms);
+    }
+
     /// When a run should have taken place.
     pub fn due(&self, run: &Run<K>) -> Due {
         self.state().queue.due(run)

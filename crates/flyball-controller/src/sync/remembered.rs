@@ -85,6 +85,10 @@ impl Gist {
         self.from
     }
 
+    pub(crate) fn scales_up(self) -> bool {
+        self.from.zip(self.to).is_some_and(|(from, to)| to > from)
+    }
+
     /// Whether the replica count was known and was to stay as it is.
     pub(crate) fn keeps_size(self) -> bool {
         self.from.is_some() && self.to.is_none()

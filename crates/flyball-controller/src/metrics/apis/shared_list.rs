@@ -2,13 +2,13 @@
 //! once in each sync period.
 //!
 //! Each HPA uses a list for one sync. Any other sync sends its own request, so none gets older values than those of its round.
+//! An HPA that has done so while a list was on its way doesn't get that list, whose values could be older.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use flyball_clock::Clock;
-use http::Uri;
 use thiserror::Error;
 
 use super::all_pods::AllPods;
@@ -34,6 +34,8 @@ pub(crate) struct SharedLists {
     is_cluster_wide: bool,
     /// By namespace, which is empty for all. A round is removed after its last sync.
     rounds: Arc<Mutex<BTreeMap<String, Round>>>,
+    /// For each scope whose list is on its way: the HPAs that have synced without a list meanwhile.
+    synced_alone: Arc<Mutex<BTreeMap<String, BTreeSet<ObjectKey>>>>,
     /// The scopes whose last list has failed, so that this is logged only once.
     failing: Arc<Mutex<BTreeSet<String>>>,
 }
@@ -61,12 +63,6 @@ pub(crate) fn is_list_cheaper(hpas: usize, census: Census) -> bool {
         && census.label_sets <= LABEL_SETS_MAX
 }
 
-/// Whether this is a request for such a list. Any other request for the metrics of pods has a selector.
-pub(crate) fn is_shared_list(uri: &Uri) -> bool {
-    let path = uri.path();
-    uri.query().is_none() && path.starts_with("/apis/metrics.k8s.io/") && path.ends_with("/pods")
-}
-
 impl SharedLists {
     pub(super) fn new(client: ApiClient, clock: Clock, is_cluster_wide: bool) -> Self {
         Self {
@@ -74,6 +70,7 @@ impl SharedLists {
             clock,
             is_cluster_wide,
             rounds: Arc::default(),
+            synced_alone: Arc::default(),
             failing: Arc::default(),
         }
     }
@@ -85,6 +82,9 @@ impl SharedLists {
 
     /// Reads a list; `None` if that fails twice or exceeds `time_limit`.
     pub(crate) async fn read(&self, scope: &str, time_limit: Duration) -> Option<AllPods> {
+        self.synced_alone()
+            .insert(scope.to_owned(), BTreeSet::new());
+
         let twice = async {
             match self.request(scope).await {
                 Err(_) => self.request(scope).await,
@@ -104,6 +104,7 @@ impl SharedLists {
                 Some(pods)
             }
             Err(error) => {
+                self.synced_alone().remove(scope);
                 if self.failing().insert(scope.to_owned()) {
                     tracing::warn!(namespace = scope, %error, "cannot list the metrics of all pods; until that works, each sync sends its own request");
                 }
@@ -113,7 +114,10 @@ impl SharedLists {
     }
 
     /// Gives a list to the next sync of each of these HPAs, in place of the last one.
-    pub(crate) fn share(&self, scope: String, pods: AllPods, unsynced: BTreeSet<ObjectKey>) {
+    pub(crate) fn share(&self, scope: String, pods: AllPods, mut unsynced: BTreeSet<ObjectKey>) {
+        let synced_alone = self.synced_alone().remove(&scope).unwrap_or_default();
+        unsynced.retain(|hpa| !synced_alone.contains(hpa));
+
         let pods = Arc::new(pods);
         self.rounds().insert(scope, Round { pods, unsynced });
     }
@@ -137,9 +141,12 @@ impl SharedLists {
 
         if let Some(round) = rounds.get_mut(scope)
             && round.unsynced.remove(hpa)
-            && round.unsynced.is_empty()
         {
-            rounds.remove(scope);
+            if round.unsynced.is_empty() {
+                rounds.remove(scope);
+            }
+        } else if let Some(synced_alone) = self.synced_alone().get_mut(scope) {
+            synced_alone.insert(hpa.clone());
         }
     }
 
@@ -153,6 +160,12 @@ impl SharedLists {
         self.client.wait_for_token().await;
         let body = self.client.stream(&path, asked).await?;
         AllPods::read(body).await.ok_or(ListError::Unusable)
+    }
+
+    fn synced_alone(&self) -> MutexGuard<'_, BTreeMap<String, BTreeSet<ObjectKey>>> {
+        self.synced_alone
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 
     fn failing(&self) -> MutexGuard<'_, BTreeSet<String>> {

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use flyball_clock::UnixMs;
 
-use super::{Origin, PendingRun, PeriodSource, Queue, ScheduledRun, millis};
+use super::{Origin, PendingRun, PeriodSource, Queue, millis};
 
 impl<K: Ord + Clone> Queue<K> {
-    /// From now on, these keys run periodically only in rounds. Those that are no members any more run at once, because their last
-    /// round was a period ago. Returns how many have become ready.
+    /// From now on, these keys run periodically only in rounds. Those that are no members any more run as in a round that begins
+    /// now. Returns how many have become ready.
     pub(crate) fn set_members(&mut self, members: &BTreeSet<K>, now_ms: UnixMs) -> usize {
         if self.members == *members {
             return 0;
@@ -22,7 +22,7 @@ impl<K: Ord + Clone> Queue<K> {
 
         let run = PendingRun::new(self.global_period(), now_ms);
         let left = before.difference(members);
-        left.filter(|key| !self.has_own_interval(key) && self.want(key, run))
+        left.filter(|key| self.needs_round(key) && self.add_in_turn(key, run, now_ms))
             .count()
     }
 
@@ -39,7 +39,12 @@ impl<K: Ord + Clone> Queue<K> {
 
     /// Whether a key takes part in a round that begins now.
     pub(crate) fn is_due_in_round(&self, key: &K) -> bool {
-        self.is_member(key) && !self.items.get(key).is_some_and(|item| item.running)
+        self.members.contains(key) && self.needs_round(key)
+    }
+
+    /// A key with its own interval has a timer, and one that is running needs no second run.
+    fn needs_round(&self, key: &K) -> bool {
+        !self.has_own_interval(key) && !self.items.get(key).is_some_and(|item| item.running)
     }
 
     /// Whether a key's last turn was at `since_ms` or later, and it is too early for another one.
@@ -47,33 +52,28 @@ impl<K: Ord + Clone> Queue<K> {
         self.last_turn_ms(key) >= Some(since_ms) && self.next_turn_ms(key, now_ms) > now_ms
     }
 
-    /// `wanted_ms`, but at least half a period after the last turn: the limit of a scale-up without `behavior` counts for each sync.
+    /// `wanted_ms`, but not before the key's earliest turn, and at least half a period after its last one.
     fn next_turn_ms(&self, key: &K, wanted_ms: UnixMs) -> UnixMs {
-        let earliest_ms = self
+        let after_last_ms = self
             .last_turn_ms(key)
             .map(|at_ms| at_ms.saturating_add(self.period_ms / 2));
-        earliest_ms.map_or(wanted_ms, |earliest_ms| earliest_ms.max(wanted_ms))
+        let earliest_ms = self.items.get(key).and_then(|item| item.earliest_turn_ms);
+
+        let limits = [after_last_ms, earliest_ms].into_iter().flatten();
+        limits.fold(wanted_ms, UnixMs::max)
     }
 
     fn last_turn_ms(&self, key: &K) -> Option<UnixMs> {
         self.items.get(key)?.turn_ms
     }
 
-    /// Lets a member run a whole period after the end of its last periodic run, as other keys do. Returns false if that time has
-    /// come already.
-    pub(crate) fn wait_whole_period(&mut self, key: &K, now_ms: UnixMs) -> bool {
-        let scheduled = self.items.get(key).and_then(|item| item.scheduled);
-        let next_ms = scheduled.map(ScheduledRun::due_ms);
-        let Some(next_ms) = next_ms.filter(|next_ms| *next_ms > now_ms) else {
-            return false;
-        };
-
-        self.wait_until(key, next_ms, self.period_ms, PeriodSource::Global);
-        true
+    /// No round runs a key before this time. It replaces the last one.
+    pub(crate) fn set_earliest_turn(&mut self, key: &K, earliest_ms: Option<UnixMs>) {
+        self.edit(key, |item| item.earliest_turn_ms = earliest_ms);
     }
 
-    pub(crate) fn has_run_for_event_since(&self, key: &K, since_ms: UnixMs) -> bool {
-        self.items.get(key).and_then(|item| item.event_ms) > Some(since_ms)
+    pub(crate) fn waits_over_half_a_period(&self, key: &K, now_ms: UnixMs) -> bool {
+        self.next_turn_ms(key, now_ms) - now_ms > self.period_ms / 2
     }
 
     /// Lets these members run, and returns how many have become ready. A round has a whole period for its runs, so others go first
@@ -84,18 +84,21 @@ impl<K: Ord + Clone> Queue<K> {
             ..PendingRun::new(self.global_period(), now_ms)
         };
 
-        let mut added = 0;
-        for key in keys {
-            self.cancel_delay(key);
+        keys.iter()
+            .filter(|key| self.add_in_turn(key, run, now_ms))
+            .count()
+    }
 
-            let due_ms = self.next_turn_ms(key, now_ms);
-            if due_ms > now_ms {
-                self.wait_until(key, due_ms, self.period_ms, PeriodSource::Global);
-            } else {
-                added += usize::from(self.want(key, run));
-            }
+    /// Lets a key run now, or when it is its turn. Returns whether it has become ready.
+    fn add_in_turn(&mut self, key: &K, run: PendingRun, now_ms: UnixMs) -> bool {
+        self.cancel_delay(key);
+
+        let due_ms = self.next_turn_ms(key, now_ms);
+        if due_ms > now_ms {
+            self.wait_until(key, due_ms, self.period_ms, PeriodSource::Global);
+            return false;
         }
-        added
+        self.want(key, run)
     }
 
     /// Lets these members run one after the other, the one with the oldest turn first. The next round takes over those that still wait.
@@ -179,6 +182,28 @@ mod tests {
         queue.add_round(&members, 4500);
         assert!(run_all(&mut queue, 4999).is_empty());
         assert_eq!(run_all(&mut queue, 5000), [1, 2, 3]);
+    }
+
+    #[test]
+    fn neither_a_round_nor_the_end_of_rounds_runs_a_key_before_its_earliest_turn() {
+        type Start = fn(&mut Queue<u8>, &BTreeSet<u8>);
+        let starts: [Start; 3] = [
+            |queue, members| _ = queue.add_round(members, 10_000),
+            |queue, members| queue.add_slow_round(members, Duration::ZERO, 10_000),
+            |queue, _| _ = queue.set_members(&BTreeSet::new(), 10_000),
+        ];
+
+        for start in starts {
+            let (mut queue, members) = queue();
+            queue.add_round(&members, 0);
+            run_all(&mut queue, 0);
+            queue.set_earliest_turn(&2, Some(13_000));
+
+            start(&mut queue, &members);
+
+            assert_eq!(run_all(&mut queue, 12_999), [1, 3]);
+            assert_eq!(run_all(&mut queue, 13_000), [2]);
+        }
     }
 
     #[test]

@@ -210,3 +210,68 @@ async fn a_fast_list_after_a_slow_one_has_its_round() {
     assert_eq!(day.reads(), (2, 0));
     assert_eq!(day.cluster.state().writes.first(), Some(&(9, 0, 16)));
 }
+
+/// The rules of one direction of `behavior`, with a policy that allows any step.
+fn rules(window_seconds: u64, period_seconds: u64) -> Value {
+    let policy = json!({"type": "Pods", "value": 100, "periodSeconds": period_seconds});
+    json!({"selectPolicy": "Max", "stabilizationWindowSeconds": window_seconds, "policies": [policy]})
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_window_ends_in_its_round_although_that_list_is_faster_than_the_first() {
+    for (load, replicas) in [(1600, 16), (400, 4)] {
+        let day = Day::after_first_round().await;
+        let behavior = json!({"scaleUp": rules(8, 4), "scaleDown": rules(8, 4)});
+        day.cluster.state().change_spec(0, "behavior", behavior);
+        day.cluster.state().list_faults = vec![Fault::Delay(Duration::from_millis(200))];
+        day.pass(4).await;
+        day.reads();
+
+        day.measure(0..1, load);
+        day.pass(12).await;
+
+        assert_eq!(day.cluster.state().writes.first(), Some(&(12, 0, replicas)));
+        assert_eq!(day.reads(), (3, 0));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_autoscaler_keeps_the_list_while_a_long_policy_counts_its_change() {
+    let day = Day::after_first_round().await;
+    let behavior = json!({"scaleUp": rules(0, 4), "scaleDown": rules(0, 600)});
+    day.cluster.state().change_spec(0, "behavior", behavior);
+    day.cluster.state().scale_fault = Some(Fault::Delay(Duration::from_millis(20)));
+    day.pass(1).await;
+    day.reads();
+
+    day.measure(0..1, 1600);
+    day.pass(4).await;
+    day.measure(0..1, 1600);
+    day.pass(36).await;
+
+    assert_eq!(day.cluster.state().writes.first(), Some(&(4, 0, 16)));
+    assert_eq!(day.reads(), (10, 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn two_scale_ups_without_behavior_are_a_whole_period_apart_after_a_slow_list() {
+    let day = Day::after_first_round().await;
+    day.cluster.state().list_faults = vec![Fault::Delay(Duration::from_secs(3))];
+    day.measure(0..1, 6400);
+
+    day.pass(12).await;
+
+    let writes: Vec<_> = day.cluster.state().writes.iter().copied().collect();
+    assert_eq!(writes, [(7, 0, 16), (11, 0, 20)]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_list_that_was_requested_before_a_single_request_is_not_used_after_it() {
+    let day = Day::after_first_round().await;
+    day.cluster.state().list_faults = vec![Fault::Delay(Duration::from_secs(3)), Fault::Silence];
+
+    // The first list is given up at 8 s, when the single requests and the next list begin.
+    day.clock.sleep(Duration::from_millis(10_500)).await;
+
+    assert_eq!(day.reads(), (2, 2 * WORKLOADS));
+}
