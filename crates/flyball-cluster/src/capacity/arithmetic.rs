@@ -16,6 +16,7 @@ const WATCHED_FROM: usize = 20;
 /// The kinds that it can watch, all in the API group `apps`.
 const WATCHED: [&str; 3] = ["Deployment", "ReplicaSet", "StatefulSet"];
 
+pub(super) const RESOURCE_METRICS: &str = "resource metrics";
 pub(super) const CUSTOM_METRICS: &str = "custom metrics";
 pub(super) const EXTERNAL_METRICS: &str = "external metrics";
 
@@ -212,7 +213,7 @@ fn api(metric_type: &str) -> &'static str {
     match metric_type {
         "Pods" | "Object" => CUSTOM_METRICS,
         "External" => EXTERNAL_METRICS,
-        _ => "resource metrics",
+        _ => RESOURCE_METRICS,
     }
 }
 

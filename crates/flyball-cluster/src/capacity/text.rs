@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use super::arithmetic::{Controller, Demand, Limits};
+use super::arithmetic::{Controller, Demand, Limits, RESOURCE_METRICS};
 use super::chart::ChartLimits;
 
 pub(super) fn text(demands: &[Demand], limits: Limits, request: Duration) -> String {
@@ -34,7 +34,7 @@ fn one(demand: &Demand, limits: Limits, request: Duration) -> String {
     for (what, rate) in &demand.requests {
         let most = match (what.as_str(), demand.controller) {
             ("statuses", _) => "  at most; only changed ones are written",
-            ("resource metrics", Controller::Flyball) => "  at most; one list answers for many",
+            (RESOURCE_METRICS, Controller::Flyball) => "  at most; one list answers for many",
             _ => "",
         };
         let _ = writeln!(text, "    {what:<24}{rate:>8.1}{most}");
@@ -67,7 +67,14 @@ fn one(demand: &Demand, limits: Limits, request: Duration) -> String {
     );
 
     if matches!(demand.controller, Controller::Flyball) {
-        text += &in_chart(demand);
+        let chart = ChartLimits::needed(demand);
+        let _ = writeln!(text, "  with the Helm chart, instead of flags: {chart}");
+
+        // Whether there are rounds also depends on the pods, which are not read.
+        let is_too_many = fitting < count || chart.raises_api_server();
+        if is_too_many && demand.requests.contains_key(RESOURCE_METRICS) {
+            text += "  autoscalers that share one list of metrics are on time with less, but their statuses wait\n";
+        }
     }
     text
 }
@@ -87,17 +94,6 @@ pub(super) fn syncs(demand: &Demand) -> String {
         periods.join(" + "),
         demand.syncs()
     )
-}
-
-fn in_chart(demand: &Demand) -> String {
-    let limits = ChartLimits::needed(demand);
-    let mut text = format!("  with the Helm chart, instead of flags: {limits}\n");
-
-    // Whether there are rounds also depends on the pods, which are not read.
-    if limits.raises_api_server() {
-        text += "  autoscalers that share one list of metrics are on time with less, but their statuses wait\n";
-    }
-    text
 }
 
 /// The same figures for programs.
