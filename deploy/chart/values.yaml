@@ -3,7 +3,7 @@
 #   assist   makes it scale up sooner, for HPAs and ScaledObjects with a short sync period
 #   twin     scales the HPAs that `flyball adopt` hands to it; all other HPAs stay with the built-in autoscaler
 #   replace  scales every HPA; the built-in autoscaler must be off
-#   metrics  only serves the values of MetricSources to it, and may not scale; implies podMetrics.enabled and podMetrics.serve.enabled
+#   metrics  only serves the values of MetricSources and rules to it, and may not scale; implies podMetrics.enabled and podMetrics.serve.enabled
 mode: shadow
 
 # Only for a parent chart with `condition: flyball.enabled`.
@@ -44,6 +44,7 @@ watchNamespace: ""
 # Rate limits. If extraArgs has --kube-api-qps, that flag replaces `apiServer` and the default of `adapters`.
 requestsPerSecond:
   # For each kind of request, such as writes of statuses. That is enough for 10,000 HPAs on CPU and memory.
+  # A shadow shares no reads, so it is enough there for 7,500 HPAs with one metric.
   apiServer: 500
   # For each of the custom and external metrics APIs. Priority and Fairness doesn't protect an adapter, or the queues behind KEDA.
   # The default of 20 is enough for 300 metrics with a sync period of 15 seconds, or 60 with 3 seconds. Workloads at zero

@@ -51,9 +51,8 @@ groups:
         annotations:
           summary: Syncs of HPAs with period_source={{ $labels.period_source }} are later than usual.
           description: >-
-            The time between two syncs is {{ printf "%.2f" $value }} times the sync period. Check on the dashboard whether syncs also wait longer
-            before they start. If so, find the cause with "Late syncs" in docs/operations.md. If not, the controller gets too little CPU:
-            compare its usage with its limit.
+            The time between two syncs is {{ printf "%.2f" $value }} times the sync period. Find the cause with "Late syncs" in
+            docs/operations.md.
 
       # The controller sets this metric if more than half of the recent requests to a backend were slow or failed.
       - alert: FlyballBackend
@@ -89,7 +88,7 @@ groups:
         annotations:
           summary: Syncs start {{ $value | humanizeDuration }} after they are due.
           description: >-
-            A slow metrics API is not the cause, because other syncs start while one waits for it. Check on the dashboard what has become
+            If FlyballBackend or FlyballRateLimited fires too, begin there. Otherwise check on the dashboard what has become
             slower. If API requests are slower, check the API server. If neither requests nor syncs are, there are too many syncs: increase or
             remove short spec.syncPeriodSeconds, or raise --concurrent-horizontal-pod-autoscaler-syncs if the API servers can handle it.
 
@@ -161,8 +160,8 @@ groups:
         annotations:
           summary: Requests for the metrics that Flyball serves keep failing with status {{ $labels.code }}.
           description: >-
-            With 404, an HPA names a metric that no MetricSource serves. With 500, a source has no value, or its namespace can't be
-            read. `flyball doctor -A` names the HPAs.
+            With 404, no MetricSource or rule serves the metric of an HPA, or the rule's query has no value. With 500, a source has no value,
+            its namespace can't be read, or the query of a rule fails. `flyball doctor -A` names the HPAs.
 
       # 1%, as in common alerts for other clients of the API server.
       - alert: FlyballApiErrors

@@ -92,7 +92,7 @@ pub(crate) struct Args {
     #[arg(long)]
     take_over: bool,
 
-    /// Delay the first periodic sync of each autoscaler by up to this percentage of its period,
+    /// Delay the first periodic sync of each autoscaler that is in no round by up to this percentage of its period,
     /// depending on the namespace, so that not all of them are always due at the same time
     #[arg(long, value_name = "PERCENT", default_value = "0", value_parser = spread, hide_default_value = true)]
     spread: Spread,

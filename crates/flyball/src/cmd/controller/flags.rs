@@ -31,7 +31,7 @@ pub(crate) struct AutoscalerArgs {
     #[command(flatten)]
     decision: DecisionArgs,
 
-    /// From this number of autoscalers on, read for many of them with one request; 0 for never
+    /// From this number of autoscalers on, share reads, sync in rounds, and write new values in the background; 0 for never
     #[arg(long, value_name = "N", default_value_t = 20)]
     shared_reads_from: usize,
 
@@ -43,7 +43,7 @@ pub(crate) struct AutoscalerArgs {
 /// The flags that decisions depend on. `flyball explain` takes them, too.
 #[derive(Clone, Debug, clap::Args)]
 pub(crate) struct DecisionArgs {
-    /// Time from the end of a sync to the next one
+    /// Time from the end of a sync to the next one, or between two rounds
     #[arg(long, value_name = "DURATION", default_value = "15s", value_parser = go_flag::period)]
     horizontal_pod_autoscaler_sync_period: Duration,
 

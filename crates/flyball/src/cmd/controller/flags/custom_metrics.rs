@@ -6,7 +6,7 @@ use std::path::PathBuf;
 /// Serving `custom.metrics.k8s.io`.
 #[derive(Clone, Debug, clap::Args)]
 pub(crate) struct CustomMetricsArgs {
-    /// Serve the values of MetricSources as the custom and external metrics APIs on this address, for the built-in autoscaler. Every replica serves,
+    /// Serve the values of MetricSources and rules as the custom and external metrics APIs on this address, for the built-in autoscaler. Every replica serves,
     /// and only the cluster's aggregator has access. The chart registers the APIs
     #[arg(long, value_name = "ADDR:PORT", requires_all = ["pod_metrics", "custom_metrics_cert_dir"])]
     #[arg(required_if_eq("mode", "metrics"))]
