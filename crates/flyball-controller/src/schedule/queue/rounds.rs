@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use flyball_clock::UnixMs;
 
-use super::{Origin, PendingRun, PeriodSource, Queue, millis};
+use super::{Origin, PendingRun, PeriodSource, Queue, Run, millis};
 
 impl<K: Ord + Clone> Queue<K> {
     /// From now on, these keys run periodically only in rounds. Those that are no members any more run as in a round that begins
@@ -67,9 +67,12 @@ impl<K: Ord + Clone> Queue<K> {
         self.items.get(key)?.turn_ms
     }
 
-    /// No round runs a key before this time. It replaces the last one.
-    pub(crate) fn set_earliest_turn(&mut self, key: &K, earliest_ms: Option<UnixMs>) {
-        self.edit(key, |item| item.earliest_turn_ms = earliest_ms);
+    /// After this run, no round runs its key before `earliest_ms`. As upstream, a run for an event between two turns doesn't move
+    /// the next one.
+    pub(crate) fn set_earliest_turn(&mut self, run: &Run<K>, earliest_ms: Option<UnixMs>) {
+        if self.last_turn_ms(&run.key) == Some(run.ready_ms) {
+            self.edit(&run.key, |item| item.earliest_turn_ms = earliest_ms);
+        }
     }
 
     pub(crate) fn waits_over_half_a_period(&self, key: &K, now_ms: UnixMs) -> bool {
@@ -160,6 +163,13 @@ mod tests {
         keys
     }
 
+    fn run_one(queue: &mut Queue<u8>, now_ms: UnixMs, earliest_turn_ms: Option<UnixMs>) {
+        let run = queue.get(now_ms).unwrap();
+        queue.set_earliest_turn(&run, earliest_turn_ms);
+        queue.requeue(&run.key, now_ms);
+        queue.done(&run.key, now_ms);
+    }
+
     #[test]
     fn other_keys_and_changed_members_go_before_the_rest_of_a_round() {
         let (mut queue, members) = queue();
@@ -196,13 +206,29 @@ mod tests {
         for start in starts {
             let (mut queue, members) = queue();
             queue.add_round(&members, 0);
+            run_one(&mut queue, 0, Some(13_000));
             run_all(&mut queue, 0);
-            queue.set_earliest_turn(&2, Some(13_000));
 
             start(&mut queue, &members);
 
-            assert_eq!(run_all(&mut queue, 12_999), [1, 3]);
-            assert_eq!(run_all(&mut queue, 13_000), [2]);
+            assert_eq!(run_all(&mut queue, 12_999), [2, 3]);
+            assert_eq!(run_all(&mut queue, 13_000), [1]);
+        }
+    }
+
+    #[test]
+    fn only_the_first_run_for_an_event_sets_the_earliest_turn() {
+        for earliest_ms in [None, Some(19_000)] {
+            let (mut queue, members) = queue();
+            queue.add(&1, 3000);
+            run_one(&mut queue, 3000, Some(13_000));
+
+            queue.add(&1, 9000);
+            run_one(&mut queue, 9000, earliest_ms);
+            queue.add_round(&members, 10_000);
+
+            assert_eq!(run_all(&mut queue, 12_999), [2, 3]);
+            assert_eq!(run_all(&mut queue, 13_000), [1]);
         }
     }
 

@@ -83,6 +83,19 @@ async fn a_changed_spec_is_synced_at_once_and_not_with_the_last_list() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_scale_up_after_a_changed_spec_does_not_delay_the_next_round() {
+    let day = Day::after_first_round().await;
+    day.pass(2).await;
+    day.measure(0..1, 6400);
+
+    day.cluster.state().change_spec(0, "maxReplicas", 30);
+    day.pass(6).await;
+
+    let writes: Vec<_> = day.cluster.state().writes.iter().copied().collect();
+    assert_eq!(writes, [(3, 0, 16), (4, 0, 30)]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn an_autoscaler_with_its_own_period_waits_for_no_list() {
     let day = Day::after_first_round().await;
     day.cluster.state().list_faults = vec![Fault::Silence; 3];
