@@ -122,7 +122,7 @@ pub fn replay_release(release: Option<Release>, line: &str) -> (String, Verdict)
 fn replay_with(line: &str, savings: Savings) -> (String, Verdict) {
     let compared = |records| match savings {
         Savings::None => records,
-        Savings::SharedReads | Savings::FewerStatuses => compare::without_usage(records),
+        Savings::SharedReads | Savings::FewerStatuses => compare::decisions_only(records),
     };
     judge(line, |parsed| play::play(parsed, savings), compared)
 }

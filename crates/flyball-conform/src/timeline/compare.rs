@@ -14,16 +14,18 @@ pub(crate) fn first_difference(expected: &[Value], actual: &[Value]) -> Option<S
     let when = expected
         .get(index)
         .or_else(|| actual.get(index))
-        .map_or(&Value::Null, |record| &record["t"]);
+        .and_then(|record| record.get("t"))
+        .map_or_else(String::new, |ms| format!(", {ms} ms after the start"));
     let title = format!(
-        "sync {index} of {}, {when} ms after the start (- the upstream controller, + this one)\n",
+        "sync {index} of {}{when} (- the upstream controller, + this one)\n",
         expected.len()
     );
     Some(title + &difference(&lines(expected.get(index)), &lines(actual.get(index))))
 }
 
-/// The records without what depends on how often the usage is written to the status.
-pub(crate) fn without_usage(mut records: Vec<Value>) -> Vec<Value> {
+/// The records without what depends on how often the usage is written to the status, and without the times of the syncs: upstream's
+/// periods count from the end of a sync, and rounds don't. Each sync must still be in the same step.
+pub(crate) fn decisions_only(mut records: Vec<Value>) -> Vec<Value> {
     let mut last_events = BTreeMap::new();
     for record in records.iter_mut().filter_map(Value::as_object_mut) {
         // `=` stands for the last events of the same autoscaler.
@@ -37,7 +39,7 @@ pub(crate) fn without_usage(mut records: Vec<Value>) -> Vec<Value> {
         }
         record.retain(|key, value| match (key.as_str(), value) {
             // A failed write replaces other errors, which are also in the events.
-            ("w" | "cm" | "err", _) => false,
+            ("t" | "w" | "cm" | "err", _) => false,
             ("e", Value::Array(entries)) => {
                 entries.retain(|entry| entry[1] != "FailedUpdateStatus");
                 !entries.is_empty()
@@ -128,6 +130,20 @@ mod tests {
             text.contains("-spec.replicas after: 2\n+spec.replicas after: 4"),
             "{text}"
         );
+    }
+
+    #[test]
+    fn a_decision_may_have_another_time_but_no_other_step_or_replica_count() {
+        let expected = decisions_only(vec![json!({"k": 1, "t": 15_040, "a": 2})]);
+
+        for (actual, differs) in [
+            (json!({"k": 1, "t": 15_000, "a": 2}), false),
+            (json!({"k": 2, "t": 30_000, "a": 2}), true),
+            (json!({"k": 1, "t": 15_040, "a": 3}), true),
+        ] {
+            let difference = first_difference(&expected, &decisions_only(vec![actual]));
+            assert_eq!(difference.is_some(), differs, "{difference:?}");
+        }
     }
 
     #[test]
