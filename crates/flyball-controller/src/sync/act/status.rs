@@ -11,10 +11,9 @@ use flyball_core::message::Reason;
 use flyball_core::outcome::Outcome;
 use http::Method;
 use serde::Deserialize;
-use tokio::sync::OwnedMutexGuard;
 use tokio_util::sync::CancellationToken;
 
-use super::waiting::{BackgroundWrites, WaitingStatus};
+use super::waiting::{WaitingStatus, WriteGuard};
 use super::{Actor, StatusError, regarding};
 use crate::cache::hpa_cache::{key_of, kind_of};
 use crate::client::api_client::{ApiClient, Call};
@@ -122,10 +121,7 @@ impl Actor {
     }
 
     /// Drops the waiting status of an HPA, and waits for the end of a background write that has begun.
-    async fn take_over_from_background(
-        &self,
-        key: &ObjectKey,
-    ) -> Option<OwnedMutexGuard<BackgroundWrites>> {
+    async fn take_over_from_background(&self, key: &ObjectKey) -> Option<WriteGuard> {
         let lock = self.pace.waiting.withdraw(key)?;
 
         Some(match lock.clone().try_lock_owned() {
@@ -144,15 +140,13 @@ impl Actor {
             self.pace.waiting.next(&self.clock).await
         };
 
-        while let Some((waiting, lock)) = stop.run_until_cancelled(next()).await {
+        while let Some((waiting, mut writes)) = stop.run_until_cancelled(next()).await {
             let WaitingStatus {
                 key,
                 hpa,
                 status,
                 since,
             } = waiting;
-
-            let mut writes = lock.lock().await;
             let read = &hpa.metadata.resource_version;
 
             match put_status(&client, &hpa, writes.version_for(read), status).await {

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus};
 use flyball_clock::Clock;
-use tokio::sync::{Mutex as AsyncMutex, Notify};
+use tokio::sync::{Mutex as AsyncMutex, Notify, OwnedMutexGuard};
 
 use crate::key::ObjectKey;
 
@@ -18,6 +18,7 @@ type Place = (Duration, u64);
 
 /// Whoever writes the status of an HPA holds this lock, so that two writes don't conflict.
 pub(super) type WriteLock = Arc<AsyncMutex<BackgroundWrites>>;
+pub(super) type WriteGuard = OwnedMutexGuard<BackgroundWrites>;
 
 /// **Bound:** one status and one lock for each HPA, removed with it. Cheap to clone.
 #[derive(Clone, Debug, Default)]
@@ -118,8 +119,8 @@ impl WaitingStatuses {
         self.state().locks.remove(key);
     }
 
-    /// Waits until a status is due, and takes the oldest one.
-    pub(super) async fn next(&self, clock: &Clock) -> (WaitingStatus, WriteLock) {
+    /// Waits until a status is due, and takes the oldest one with the lock of its HPA.
+    pub(super) async fn next(&self, clock: &Clock) -> (WaitingStatus, WriteGuard) {
         loop {
             let wait = match self.take(clock.elapsed()) {
                 Ok(taken) => {
@@ -142,19 +143,24 @@ impl WaitingStatuses {
     }
 
     /// Fails with the time until the first status is due, if any waits.
-    fn take(&self, now: Duration) -> Result<(WaitingStatus, WriteLock), Option<Duration>> {
-        let mut state = self.state();
-        let first = state.statuses.first_entry().ok_or(None)?;
+    ///
+    /// A status stays while an earlier one of its HPA is being written. That writer finds it afterwards.
+    fn take(&self, now: Duration) -> Result<(WaitingStatus, WriteGuard), Option<Duration>> {
+        let state = &mut *self.state();
+        let first_unlocked = state.statuses.iter().find_map(|(place, waiting)| {
+            let lock = state.locks.entry(waiting.key.clone()).or_default();
+            Some((*place, lock.clone().try_lock_owned().ok()?))
+        });
+        let (place, guard) = first_unlocked.ok_or(None)?;
 
-        let (due, _) = *first.key();
+        let (due, _) = place;
         if due > now {
             return Err(Some(due.saturating_sub(now)));
         }
 
-        let waiting = first.remove();
+        let waiting = state.statuses.remove(&place).ok_or(None)?;
         state.places.remove(&waiting.key);
-        let lock = state.locks.entry(waiting.key.clone()).or_default().clone();
-        Ok((waiting, lock))
+        Ok((waiting, guard))
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
