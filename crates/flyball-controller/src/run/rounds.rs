@@ -90,7 +90,9 @@ impl Rounds {
     /// The HPAs of the next round; none if their own requests cost less than a list.
     fn choose_members(&self) -> BTreeSet<ObjectKey> {
         let served = self.reconciler.served();
-        let readers = served.iter().filter(|hpa| self.needs_only_list(hpa));
+        let readers = served
+            .iter()
+            .filter(|hpa| self.needs_only_list(hpa) && !self.needs_whole_periods(hpa));
         let mut members: BTreeSet<_> = readers.map(|hpa| key_of(hpa)).collect();
         let census = self.reconciler.gatherer.pods.lock().census();
 
@@ -102,6 +104,17 @@ impl Rounds {
             queue.set_members(&members, now_ms)
         });
         members
+    }
+
+    /// A scale-up window of one period has always ended at the next sync of a timer. Half of all rounds would come a moment too soon.
+    fn needs_whole_periods(&self, hpa: &HorizontalPodAutoscaler) -> bool {
+        let behavior = hpa.spec.behavior.as_ref();
+        let rules = behavior.and_then(|behavior| behavior.scale_up.as_ref());
+        let window = rules.and_then(|rules| rules.stabilization_window_seconds);
+
+        window.is_some_and(|seconds| {
+            u64::try_from(seconds).map(Duration::from_secs) == Ok(self.period)
+        })
     }
 
     /// HPAs with other metrics, too, would all ask their adapter at the same time, and wait for its rate limit.

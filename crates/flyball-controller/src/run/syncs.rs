@@ -79,7 +79,7 @@ impl Syncs {
 
             let earliest = earliest_sync(&self.reconciler, &run.key, Span(due.period_ms));
             let earliest_ms = earliest.map(|earliest| earliest.0);
-            self.handler.queue.set_earliest_turn(&run, earliest_ms);
+            self.handler.queue.set_earliest_turn(&run.key, earliest_ms);
         }
         if throttled.total_ms() > 0 {
             self.handler.queue.throttled(&run.key, throttled.total_ms());

@@ -118,7 +118,9 @@ struct Item {
     next_ms: Option<UnixMs>,
     /// How long its last run has waited for rate limits.
     throttled_ms: i64,
-    /// When its last periodic run, or else its first one, became ready.
+    /// Whether its last run was a turn: a periodic run, or its first one.
+    is_turn: bool,
+    /// When its last turn became ready.
     turn_ms: Option<UnixMs>,
     /// No round runs it before this time.
     earliest_turn_ms: Option<UnixMs>,
@@ -282,7 +284,8 @@ impl<K: Ord + Clone> Queue<K> {
         let wanted = item.wanted.take()?;
         let delay = item.delay_sample(wanted, now_ms);
         item.running = true;
-        if wanted.origin != Origin::Event || item.turn_ms.is_none() {
+        item.is_turn = wanted.origin != Origin::Event || item.turn_ms.is_none();
+        if item.is_turn {
             item.turn_ms = Some(wanted.since_ms);
         }
         if wanted.origin != Origin::Event {

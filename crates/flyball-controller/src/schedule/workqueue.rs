@@ -167,8 +167,8 @@ impl<K: Ord + Clone + fmt::Display> WorkQueue<K> {
     }
 
     /// See [`Queue::set_earliest_turn`].
-    pub(crate) fn set_earliest_turn(&self, run: &Run<K>, earliest_ms: Option<UnixMs>) {
-        self.state().queue.set_earliest_turn(run, earliest_ms);
+    pub(crate) fn set_earliest_turn(&self, key: &K, earliest_ms: Option<UnixMs>) {
+        self.state().queue.set_earliest_turn(key, earliest_ms);
     }
 
     /// When a run should have taken place.

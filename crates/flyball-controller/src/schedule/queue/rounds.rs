@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use flyball_clock::UnixMs;
 
-use super::{Origin, PendingRun, PeriodSource, Queue, Run, millis};
+use super::{Origin, PendingRun, PeriodSource, Queue, millis};
 
 impl<K: Ord + Clone> Queue<K> {
     /// From now on, these keys run periodically only in rounds. Those that are no members any more run as in a round that begins
@@ -42,14 +42,16 @@ impl<K: Ord + Clone> Queue<K> {
         self.members.contains(key) && self.needs_round(key)
     }
 
-    /// A key with its own interval has a timer, and one that is running needs no second run.
+    /// A key with its own interval has a timer, and one whose turn is still running needs no second one.
     fn needs_round(&self, key: &K) -> bool {
-        !self.has_own_interval(key) && !self.items.get(key).is_some_and(|item| item.running)
+        let item = self.items.get(key);
+        !self.has_own_interval(key) && !item.is_some_and(|item| item.running && item.is_turn)
     }
 
-    /// Whether a key's last turn was at `since_ms` or later, and it is too early for another one.
+    /// Whether a key's last turn was at `since_ms` or later, and less than half a period ago.
     pub(crate) fn has_just_had_turn(&self, key: &K, since_ms: UnixMs, now_ms: UnixMs) -> bool {
-        self.last_turn_ms(key) >= Some(since_ms) && self.next_turn_ms(key, now_ms) > now_ms
+        self.last_turn_ms(key)
+            .is_some_and(|at_ms| at_ms >= since_ms && now_ms - at_ms < self.period_ms / 2)
     }
 
     /// `wanted_ms`, but not before the key's earliest turn, and at least half a period after its last one.
@@ -67,11 +69,11 @@ impl<K: Ord + Clone> Queue<K> {
         self.items.get(key)?.turn_ms
     }
 
-    /// After this run, no round runs its key before `earliest_ms`. As upstream, a run for an event between two turns doesn't move
-    /// the next one.
-    pub(crate) fn set_earliest_turn(&mut self, run: &Run<K>, earliest_ms: Option<UnixMs>) {
-        if self.last_turn_ms(&run.key) == Some(run.ready_ms) {
-            self.edit(&run.key, |item| item.earliest_turn_ms = earliest_ms);
+    /// After its present run, no round runs a key before `earliest_ms`. As upstream, a run for an event between two turns doesn't
+    /// move the next one.
+    pub(crate) fn set_earliest_turn(&mut self, key: &K, earliest_ms: Option<UnixMs>) {
+        if let Some(item) = self.items.get_mut(key).filter(|item| item.is_turn) {
+            item.earliest_turn_ms = earliest_ms;
         }
     }
 
@@ -165,7 +167,7 @@ mod tests {
 
     fn run_one(queue: &mut Queue<u8>, now_ms: UnixMs, earliest_turn_ms: Option<UnixMs>) {
         let run = queue.get(now_ms).unwrap();
-        queue.set_earliest_turn(&run, earliest_turn_ms);
+        queue.set_earliest_turn(&run.key, earliest_turn_ms);
         queue.requeue(&run.key, now_ms);
         queue.done(&run.key, now_ms);
     }

@@ -288,3 +288,77 @@ async fn a_list_that_was_requested_before_a_single_request_is_not_used_after_it(
 
     assert_eq!(day.reads(), (2, 2 * WORKLOADS));
 }
+
+impl Day {
+    /// Lets the first workload scale by one pod in each period, with requests for its scale that take 200 ms.
+    fn allow_one_pod_a_period(&self) {
+        let mut rules = rules(0, 4);
+        rules["policies"][0]["value"] = 1.into();
+
+        let mut state = self.cluster.state();
+        state.change_spec(0, "behavior", json!({"scaleUp": rules, "scaleDown": rules}));
+        state.scale_fault = Some(Fault::Delay(Duration::from_millis(200)));
+    }
+
+    fn seconds_of_scaling(&self) -> Vec<u64> {
+        let state = self.cluster.state();
+        state.writes.iter().map(|write| write.0).collect()
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_round_that_begins_during_the_sync_of_a_changed_spec_follows_it() {
+    let day = Day::after_first_round().await;
+    day.clock.sleep(Duration::from_millis(2900)).await;
+    day.measure(0..1, 1600);
+
+    day.allow_one_pod_a_period();
+    day.pass(6).await;
+
+    assert_eq!(day.seconds_of_scaling(), [4, 8]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_growing_workload_loses_no_round_to_slow_lists() {
+    let day = Day::after_first_round().await;
+    day.allow_one_pod_a_period();
+    day.cluster.state().list_faults = vec![Fault::Delay(Duration::from_millis(3500)); 6];
+    day.pass(1).await;
+
+    day.measure(0..1, 1600);
+    day.pass(21).await;
+
+    assert_eq!(day.seconds_of_scaling(), [7, 12, 16, 20]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_scale_up_window_of_one_period_delays_nothing() {
+    let day = Day::after_first_round().await;
+    let behavior = json!({"scaleUp": rules(4, 4), "scaleDown": rules(8, 4)});
+    day.cluster.state().change_spec(0, "behavior", behavior);
+    day.cluster.state().list_faults = vec![Fault::Delay(Duration::from_millis(200))];
+    day.pass(4).await;
+
+    day.measure(0..1, 1600);
+    day.pass(8).await;
+
+    assert_eq!(day.cluster.state().writes.first(), Some(&(8, 0, 16)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn statuses_replace_each_other_while_a_write_of_their_autoscaler_is_slow() {
+    let day = Day::after_first_round().await;
+    day.cluster.state().status_fault = Some(Fault::Delay(Duration::from_secs(12)));
+    let before = day.cluster.state().status_writes;
+
+    for load in [816, 832, 848] {
+        day.measure(0..1, load);
+        day.pass(4).await;
+    }
+    day.pass(16).await;
+
+    let state = day.cluster.state();
+    let usage = &state.status(0)["currentMetrics"][0]["resource"]["current"];
+    assert_eq!(usage["averageValue"], "106m");
+    assert_eq!(state.status_writes, before + 2);
+}
