@@ -292,6 +292,12 @@ impl<K: Ord + Clone> Queue<K> {
             item.ran_periodically = true;
             item.lateness_ppm = 0;
         }
+
+        // A round that began while this turn waited for a worker must not add a second one.
+        if item.is_turn && self.is_member(&key) {
+            self.cancel_delay(&key);
+        }
+
         Some(Run {
             key,
             origin: wanted.origin,

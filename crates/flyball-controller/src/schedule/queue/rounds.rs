@@ -129,7 +129,7 @@ impl<K: Ord + Clone> Queue<K> {
         self.members.contains(key) && !self.has_own_interval(key)
     }
 
-    fn cancel_delay(&mut self, key: &K) {
+    pub(super) fn cancel_delay(&mut self, key: &K) {
         let waiting = self.items.get_mut(key).and_then(|item| item.waiting.take());
         if let Some(waiting) = waiting {
             self.waiting.remove(&(waiting.due_ms, waiting.order));
@@ -232,6 +232,16 @@ mod tests {
             assert_eq!(run_all(&mut queue, 12_999), [2, 3]);
             assert_eq!(run_all(&mut queue, 13_000), [1]);
         }
+    }
+
+    #[test]
+    fn a_turn_that_starts_late_also_counts_for_the_slow_round_that_has_begun() {
+        let (mut queue, members) = queue();
+        queue.add_round(&members, 0);
+        queue.add_slow_round(&members, Duration::from_secs(1), 10_000);
+
+        assert_eq!(run_all(&mut queue, 10_500), [1, 2, 3]);
+        assert_eq!(queue.next_due(), None);
     }
 
     #[test]
