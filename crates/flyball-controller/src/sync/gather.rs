@@ -237,14 +237,15 @@ impl Gatherer {
         }
         let resource = metric.resource()?;
         let container = metric.container().map(AsRef::as_ref);
-        let list = self.metrics.lists()?.of(&key_of(hpa))?;
 
-        // Without any sample, only a request of its own has the right error.
-        let samples = list.samples(&hpa.metadata.namespace, selector, resource, container)?;
-        let groups = self.groups(asked, metric, &samples);
+        self.metrics.lists()?.look_up(&key_of(hpa), |list| {
+            // Without any sample, only a request of its own has the right error.
+            let samples = list.samples(&hpa.metadata.namespace, selector, resource, container)?;
+            let groups = self.groups(asked, metric, &samples);
 
-        // The list may have pods that were deleted since it was read. A request would not return them.
-        (groups.stray().count == 0).then_some(Gathered::PerPod(groups))
+            // The list may have pods that were deleted since it was read. A request would not return them.
+            (groups.stray().count == 0).then_some(Gathered::PerPod(groups))
+        })
     }
 
     /// The reading of the only metric of an HPA, if a MetricSource serves it.

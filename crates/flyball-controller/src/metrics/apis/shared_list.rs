@@ -127,26 +127,48 @@ impl SharedLists {
         self.rounds().retain(|scope, _| is_kept(scope));
     }
 
-    /// The list for an HPA, if its sync of the present round has not ended yet.
-    pub(crate) fn of(&self, hpa: &ObjectKey) -> Option<Arc<AllPods>> {
+    /// What `find` finds in the list for an HPA, if its sync of the present round has not ended yet. After `None`, that sync
+    /// counts as one without a list.
+    pub(crate) fn look_up<T>(
+        &self,
+        hpa: &ObjectKey,
+        find: impl FnOnce(&AllPods) -> Option<T>,
+    ) -> Option<T> {
+        let list = self.of(hpa)?;
+
+        let found = find(&list);
+        if found.is_none() {
+            self.leave_round(hpa);
+        }
+        found
+    }
+
+    /// A sync of this HPA has ended.
+    pub(crate) fn synced(&self, hpa: &ObjectKey) {
+        if let Some(synced_alone) = self.synced_alone().get_mut(self.scope(&hpa.namespace))
+            && self.of(hpa).is_none()
+        {
+            synced_alone.insert(hpa.clone());
+        }
+
+        self.leave_round(hpa);
+    }
+
+    fn of(&self, hpa: &ObjectKey) -> Option<Arc<AllPods>> {
         let rounds = self.rounds();
         let round = rounds.get(self.scope(&hpa.namespace))?;
         round.unsynced.contains(hpa).then(|| round.pods.clone())
     }
 
-    /// A sync of this HPA has ended.
-    pub(crate) fn synced(&self, hpa: &ObjectKey) {
+    fn leave_round(&self, hpa: &ObjectKey) {
         let scope = self.scope(&hpa.namespace);
         let mut rounds = self.rounds();
 
         if let Some(round) = rounds.get_mut(scope)
             && round.unsynced.remove(hpa)
+            && round.unsynced.is_empty()
         {
-            if round.unsynced.is_empty() {
-                rounds.remove(scope);
-            }
-        } else if let Some(synced_alone) = self.synced_alone().get_mut(scope) {
-            synced_alone.insert(hpa.clone());
+            rounds.remove(scope);
         }
     }
 

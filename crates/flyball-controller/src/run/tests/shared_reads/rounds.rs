@@ -332,6 +332,26 @@ async fn a_growing_workload_loses_no_round_to_slow_lists() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_sync_that_cannot_use_its_list_does_not_get_the_one_that_is_on_its_way() {
+    let day = Day::after_first_round().await;
+    day.allow_one_pod_a_period();
+    day.cluster.state().list_faults = vec![Fault::Delay(Duration::from_millis(3800)); 4];
+    day.pass(1).await;
+    day.measure(0..1, 1600);
+
+    // At 12 s, the second list has arrived, and the sync still waits for a period after its scale-up.
+    day.pass(10).await;
+    day.reads();
+    day.cluster.state().resize(0, 7);
+
+    day.pass(2).await;
+    assert_eq!(day.reads().1, 1, "the second list has a deleted pod");
+
+    day.pass(4).await;
+    assert_eq!(day.reads().1, 1, "the third list was requested too early");
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_scale_up_window_of_one_period_delays_nothing() {
     let day = Day::after_first_round().await;
     let behavior = json!({"scaleUp": rules(4, 4), "scaleDown": rules(8, 4)});
