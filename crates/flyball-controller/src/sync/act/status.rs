@@ -131,7 +131,8 @@ impl Actor {
     }
 
     /// Writes waiting statuses, one at a time, until `stop`. It finishes a write that has begun: the Lease is released only
-    /// after the writes in flight, and a cancelled one could arrive later.
+    /// after the writes in flight, and a cancelled one could arrive later. If one arrives after its time limit, its
+    /// resourceVersion keeps it from replacing a newer status.
     pub(crate) async fn write_waiting_statuses(self, limited: ApiClient, stop: CancellationToken) {
         let client = self.statuses.with_time_limit(BACKGROUND_TIME_LIMIT);
         let next = || async {
