@@ -7,7 +7,12 @@ use std::process::Command;
 pub fn unpack(folder: &Path) {
     let archives = Path::new(env!("CARGO_MANIFEST_DIR")).join("files/upgrade");
 
-    for name in ["files.tar.gz", "records.tar.gz", "6cb816d3.tar.gz"] {
+    for name in [
+        "files.tar.gz",
+        "records.tar.gz",
+        "6cb816d3.tar.gz",
+        "a92ff04f.tar.gz",
+    ] {
         let mut tar = Command::new("tar");
         tar.args(["--extract", "--gzip", "--file"])
             .arg(archives.join(name));

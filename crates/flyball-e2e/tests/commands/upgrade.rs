@@ -92,11 +92,17 @@ fn parts_of_searches_and_sweeps_of_an_earlier_version_are_combined() {
 #[test]
 fn a_bundle_of_an_earlier_version_gets_the_same_answer() {
     let files = files();
-    let arguments = ["explain", "-f", "6cb816d3/bundle.json", "-o", "json"];
 
-    let (code, out, err) = run(flyball().args(arguments).current_dir(&files));
+    for (bundle, hold) in [
+        ("6cb816d3/bundle.json", "bound-min"),
+        ("a92ff04f/bundle.json", "stabilization-window"),
+    ] {
+        let arguments = ["explain", "-f", bundle, "-o", "json"];
 
-    assert_eq!(code, Some(0), "{err}");
-    let before = json!([{"autoscaler": "default/at-min", "from": 6, "to": 6, "hold": "bound-min"}]);
-    assert_keeps("", &before, &serde_json::from_str(&out).unwrap());
+        let (code, out, err) = run(flyball().args(arguments).current_dir(&files));
+
+        assert_eq!(code, Some(0), "{err}");
+        let before = json!([{"autoscaler": "default/at-min", "from": 6, "to": 6, "hold": hold}]);
+        assert_keeps("", &before, &serde_json::from_str(&out).unwrap());
+    }
 }

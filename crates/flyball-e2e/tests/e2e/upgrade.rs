@@ -29,12 +29,14 @@ fn a_data_directory_of_an_earlier_version_keeps_every_object() {
 }
 
 #[test]
-fn a_data_directory_of_6cb816d3_keeps_its_workloads_and_autoscalers() {
-    let cluster = cluster();
-    fs::remove_dir_all(cluster.data()).unwrap();
-    fs::rename(cluster.path("6cb816d3/data"), cluster.data()).unwrap();
+fn a_data_directory_of_a_later_release_keeps_its_workloads_and_autoscalers() {
+    for release in ["6cb816d3", "a92ff04f"] {
+        let cluster = cluster();
+        fs::remove_dir_all(cluster.data()).unwrap();
+        fs::rename(cluster.path(&format!("{release}/data")), cluster.data()).unwrap();
 
-    assert_serves(cluster, "deploy,hpa", "6cb816d3/objects.json");
+        assert_serves(cluster, "deploy,hpa", &format!("{release}/objects.json"));
+    }
 }
 
 /// Starts the API server, which must have exactly the objects of `file` for these kinds.

@@ -47,3 +47,4 @@ const _: fn(&flyball_backtest::Report, bool) -> String = flyball_backtest::outpu
 // New in bb5ceff8
 const _: () = { fn f(v: &flyball_backtest::Options) { match v { flyball_backtest::Options { until: a0, length: a1, labels: a2, controller: a3, profile: a4, metric_resolution: a5, keep: a6, peak_percent: a7, yardstick: a8, more_overload: a9, more_cost_percent: a10, parallel: a11, has_charts: a12, cache: a13, identity: a14, .. } => { let t = (a0, a1, a2, a3, a4, a5, a6, a7, a8, a9, a10, a11, a12, a13, a14); let _: (&i64, &std::time::Duration, &Vec<(String, String)>, &flyball_sim::scenario::Controller, &Option<String>, &Option<flyball_sim::scenario::unit::Seconds>, &Vec<String>, &Option<i64>, &flyball_sim::figures::Yardstick, &std::time::Duration, &f64, &usize, &bool, &Option<std::path::PathBuf>, &String) = t; } } } };
 // New in 6cb816d3
+// New in a92ff04f

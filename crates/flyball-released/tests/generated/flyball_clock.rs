@@ -21,3 +21,4 @@ const _: () = { fn f(v: *mut (flyball_clock::UnixMs,)) -> *mut (i64,) { v } };
 // New in c36b3652
 // New in bb5ceff8
 // New in 6cb816d3
+// New in a92ff04f

@@ -261,3 +261,4 @@ const _: fn(&flyball_explain::upgrade::Upgrade, &flyball_explain::Bundle, &str, 
 const _: fn(&mut flyball_explain::upgrade::Upgrade, flyball_explain::upgrade::Comparison) = <flyball_explain::upgrade::Upgrade>::add;
 const _: () = { fn f(v: flyball_explain::upgrade::Upgrade) -> impl Clone + Send + Sync + serde::Serialize + std::fmt::Debug + std::fmt::Display { v } };
 // New in 6cb816d3
+// New in a92ff04f

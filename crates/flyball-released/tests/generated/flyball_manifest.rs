@@ -441,3 +441,4 @@ const _: () = { fn f<'n>(a0: impl std::iter::IntoIterator<Item = &'n str>) -> fl
 const _: () = { fn f<'s>(a0: &'s flyball_manifest::target::SimilarNames, a1: &str) -> Vec<&'s str> { <flyball_manifest::target::SimilarNames>::meant_by(a0, a1) } };
 const _: () = { fn f(v: flyball_manifest::target::SimilarNames) -> impl Clone + Default + Send + Sync + std::fmt::Debug { v } };
 // New in 6cb816d3
+// New in a92ff04f

@@ -16,3 +16,4 @@ const _: fn(&str) -> std::result::Result<String, String> = flyball_page::scenari
 const _: () = { fn f() -> impl Iterator<Item = (&'static str, &'static str)> { flyball_page::scenarios() } };
 // New in bb5ceff8
 // New in 6cb816d3
+// New in a92ff04f

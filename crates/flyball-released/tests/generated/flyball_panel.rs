@@ -30,3 +30,4 @@ const _: () = { async fn f(a0: tokio::net::TcpListener, a1: flyball_panel::Sight
 const _: () = { fn f(a0: tokio::net::TcpListener, a1: flyball_panel::Sights, a2: &flyball_panel::Options) -> impl Send { flyball_panel::serve_with(a0, a1, a2) } }; // Send
 // New in bb5ceff8
 // New in 6cb816d3
+// New in a92ff04f

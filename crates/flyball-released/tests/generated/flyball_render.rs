@@ -24,3 +24,4 @@ const _: fn(&str) -> bool = flyball_render::mentions_autoscaler;
 const _: fn(&flyball_render::Reading, &std::path::Path, &str, &str) -> bool = <flyball_render::Reading>::ignores_replicas;
 use flyball_render::mentions_autoscaler as _;
 // New in 6cb816d3
+// New in a92ff04f

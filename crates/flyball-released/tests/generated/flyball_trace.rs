@@ -116,3 +116,4 @@ const _: () = { fn f(v: flyball_trace::journal::Writer) -> impl Send + Sync + st
 const _: fn(&flyball_trace::Inputs) -> Option<i32> = <flyball_trace::Inputs>::safe_replicas;
 const _: fn(flyball_trace::Inputs, Option<i32>) -> flyball_trace::Inputs = <flyball_trace::Inputs>::with_safe_replicas;
 // New in 6cb816d3
+// New in a92ff04f

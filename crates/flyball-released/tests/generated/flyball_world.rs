@@ -302,3 +302,4 @@ const _: () = { fn f(v: flyball_world::view::Write) -> impl Clone + PartialEq + 
 // New in c36b3652
 // New in bb5ceff8
 // New in 6cb816d3
+// New in a92ff04f
