@@ -5,3 +5,6 @@ pub use crate::command_line::CommandLine;
 pub use crate::gates::proposed::{has_sync_period_field, with_sync_period_field};
 pub use crate::keda::pauses::{KedaPauses, is_true_for_keda};
 pub use crate::options::scale_down::{MANAGE_SCALE_DOWN, ManagedScaleDown, disables_scale_down};
+pub use crate::screen::bar_chart::BarChart;
+pub use crate::screen::duration::duration_in_words;
+pub use crate::screen::{Emphasis, Screen};

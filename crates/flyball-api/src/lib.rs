@@ -67,6 +67,7 @@ pub mod printing;
 pub mod protobuf;
 pub mod quantity;
 pub mod scale;
+mod screen;
 pub mod selector;
 pub mod strategy;
 pub mod target;

@@ -4,7 +4,9 @@
 
 use std::fmt::Display;
 
-/// Columns of a line.
+use crate::screen::{Screen, between_words};
+
+/// The columns of a line of [`indented`].
 pub const WIDTH: usize = 80;
 
 /// The text without control characters. Names come from files and clusters, and must not send commands to a terminal.
@@ -24,28 +26,14 @@ pub fn for_shell(word: &str) -> String {
 
 /// Harmless lines of at most `width` characters. A longer word has a line of its own.
 pub fn wrap(text: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for word in harmless(text).split(' ') {
-        match lines.last_mut() {
-            Some(line) if line.chars().count() + 1 + word.chars().count() <= width => {
-                line.push(' ');
-                line.push_str(word);
-            }
-            _ => lines.push(word.to_owned()),
-        }
-    }
-    lines
+    let text = harmless(text);
+    let lines = textwrap::wrap(&text, between_words(width));
+    lines.into_iter().map(String::from).collect()
 }
 
 /// The text in lines of [`WIDTH`], each with a line end. The first line starts with `first`, the others with as many spaces.
 pub fn indented(first: &str, text: &str) -> String {
-    let indent = " ".repeat(first.chars().count());
-    let lines = wrap(text, WIDTH.saturating_sub(indent.len()));
-    let starts = std::iter::once(first).chain(std::iter::repeat(indent.as_str()));
-    let lines = starts.zip(lines);
-    lines
-        .map(|(start, line)| [start, &line, "\n"].concat())
-        .collect()
+    Screen::terminal(WIDTH).paragraph(first, text)
 }
 
 /// An integer with a comma before each group of three digits: `4,159`.
