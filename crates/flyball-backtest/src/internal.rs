@@ -1,3 +1,4 @@
 //! Items that only Flyball's own crates use. They promise nothing, and can change in any release.
 
+pub use crate::output::terminal::report_on_screen;
 pub use crate::read::scrapes::read_scrapes;

@@ -1,7 +1,7 @@
 //! Makes the row of an autoscaler from its past: first the replay, and only if that agrees with the record, advice or the verdict on
 //! a proposal. It reads nothing.
 
-use flyball_api::duration::human;
+use flyball_api::internal::duration_in_words;
 use flyball_sim::World;
 use flyball_sim::figures::{Basis, Capacity, Usage};
 use flyball_sim::run::Replay;
@@ -265,7 +265,7 @@ impl Judge<'_> {
             )],
         };
 
-        let time = |steps: usize| human(past.grid.step * steps as i64 * 1000);
+        let time = |steps: usize| duration_in_words(past.grid.step * steps as i64);
         if past.recorded * 10 < past.grid.count * 9 {
             notes.push(format!(
                 "Its record begins {} before the end.",

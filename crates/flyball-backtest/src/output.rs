@@ -2,10 +2,10 @@
 
 mod html;
 mod svg;
+pub(crate) mod terminal;
 
-use std::collections::BTreeMap;
-
-use flyball_api::words::{self, grouped, harmless, indented};
+use flyball_api::internal::{Screen, duration_in_words};
+use flyball_api::words::{grouped, harmless};
 use flyball_sim::tune::Surge;
 
 pub use html::html;
@@ -32,60 +32,7 @@ const UNSEARCHED: &str = "* Not searched: only about ten settings were tried. --
 
 /// The table with its notes, for a terminal. If it `is_wide`, a note names all its autoscalers.
 pub fn text(report: &Report, is_wide: bool) -> String {
-    let mut rows = vec![HEADS.map(str::to_owned).to_vec()];
-    rows.extend(report.rows().iter().map(|row| cells(row).to_vec()));
-    let widths = words::widths(&rows);
-
-    let mut text: String = totals(report).iter().map(|it| indented("", it)).collect();
-    text.extend(["\n", &indented("", &heading(report)), "\n"]);
-    for row in &rows {
-        text += words::row(row, &widths, HEADS.len()).trim_end();
-        text.push('\n');
-    }
-
-    text.push('\n');
-    for line in legend(report) {
-        text += &indented("", &line);
-    }
-
-    // Each note is printed once, under the names of the autoscalers that have it.
-    let mut notes: Vec<(String, Vec<String>)> = Vec::new();
-    let mut places = BTreeMap::new();
-    for row in report.rows() {
-        for note in notes_of(row) {
-            let place = *places.entry(note.clone()).or_insert(notes.len());
-            if place == notes.len() {
-                notes.push((note, Vec::new()));
-            }
-            notes[place].1.push(row.title());
-        }
-    }
-
-    // Shared notes come last, so that the notes of each single autoscaler stay together.
-    notes.sort_by_key(|(_, names)| names.len() > 1);
-    let mut last_names = Vec::new();
-    for (note, mut names) in notes {
-        if std::mem::replace(&mut last_names, names.clone()) == names {
-            text += &indented("  ", &note);
-            continue;
-        }
-
-        if !is_wide && names.len() > NAMED_MAX {
-            let more = names.split_off(NAMED_MAX).len();
-            names.push(format!("{more} more"));
-        }
-
-        text.push('\n');
-        text += &indented("", &format!("{}:", names.join(", ")));
-        text += &indented("  ", &note);
-    }
-
-    for note in missing(report) {
-        text.push('\n');
-        text += &indented("", &note);
-    }
-
-    text
+    terminal::report_on_screen(report, is_wide, Screen::PIPE)
 }
 
 /// A line for each autoscaler, with plain numbers.
@@ -262,16 +209,7 @@ fn cost(figures: &Figures) -> String {
 fn overload(figures: &Figures) -> String {
     match figures.overload_seconds {
         0 => format!("never {}", figures.overload),
-        seconds => format!("{} {}", time(seconds), figures.overload),
-    }
-}
-
-/// Spelled out, because `148m` looks like an amount of cpu.
-fn time(seconds: i64) -> String {
-    match seconds {
-        ..120 => format!("{seconds} s"),
-        120..7200 => format!("{} min", (seconds + 30) / 60),
-        _ => format!("{:.1} h", seconds as f64 / 3600.0),
+        seconds => format!("{} {}", duration_in_words(seconds), figures.overload),
     }
 }
 
@@ -284,7 +222,10 @@ fn gain(today: &Figures, changed: &Figures) -> String {
     let longer = changed.overload_seconds - today.overload_seconds;
     if longer != 0 {
         let sign = if longer > 0 { '+' } else { '-' };
-        parts.push(format!("{sign}{} overload", time(longer.abs())));
+        parts.push(format!(
+            "{sign}{} overload",
+            duration_in_words(longer.abs())
+        ));
     }
     // Fewer flaps or scaling actions can be the main gain.
     if percent > -4.0 && changed.flaps < today.flaps {

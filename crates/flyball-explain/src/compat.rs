@@ -92,7 +92,7 @@ pub fn text(explanation: &Explanation, style: Style) -> String {
         .field
         .iter()
         .map(|field| Fact::new("Field", field));
-    page(explanation, &field.collect::<Vec<_>>(), &[], style)
+    page(explanation, &field.collect::<Vec<_>>(), &[], style.screen())
 }
 
 /// A finding for each controller or tool that works against an autoscaler. `around` has their targets, and lists of

@@ -13,12 +13,13 @@ pub mod sources;
 
 use std::fmt::{self, Write as _};
 
+use flyball_api::internal::Screen;
 use flyball_api::words::harmless;
 use serde::Serialize;
 
 use crate::change::Next;
 use crate::report::group::DELAYED;
-use crate::style::{Style, paragraph};
+use crate::style::Style;
 
 /// Version of the JSON form. Fields may be added to a version, nothing else changes.
 const SCHEMA: u32 = 1;
@@ -184,6 +185,10 @@ impl Report {
 
     /// The report for a terminal, ending with a newline.
     pub fn text(&self, style: Style) -> String {
+        self.on_screen(style.screen())
+    }
+
+    fn on_screen(&self, screen: Screen) -> String {
         let mut out = String::new();
         for title in SECTIONS {
             let findings: Vec<_> = self
@@ -195,11 +200,11 @@ impl Report {
                 continue;
             }
             let gap = if out.is_empty() { "" } else { "\n" };
-            let _ = writeln!(out, "{gap}{}", style.bold(title));
+            let _ = writeln!(out, "{gap}{}", screen.bold(title));
             for finding in findings {
-                paragraph(&mut out, "- ", &finding.text);
+                out += &screen.paragraph("  - ", &finding.text);
                 if let Some(next) = &finding.next {
-                    out += &parsed(finding.id, next).print("    ");
+                    out += &parsed(finding.id, next).print("    ", screen);
                 }
             }
         }

@@ -7,6 +7,7 @@ pub use crate::input::trigger::trigger_without_secrets;
 pub use crate::input::unread::unread_resource;
 pub use crate::print::brief::{add_flags, brief_text, shown_facts, shown_steps};
 pub use crate::print::summary::{WebRow, headline, row_of_report, summary};
+pub use crate::print::text::detailed_text;
 pub use crate::replay::compare::{Difference, different_values};
 pub use crate::report::facts::Fact;
 pub use crate::report::group::Group;

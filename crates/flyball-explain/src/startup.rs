@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use flyball_api::duration::{format_millis, parse_millis};
+use flyball_api::internal::Screen;
 use flyball_api::time;
 use flyball_core::time::{Instant, Span};
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::style::{Style, paragraph};
 use crate::words::span;
 
 /// Starts that are measured, the newest ones.
@@ -257,18 +257,18 @@ fn moment(value: &Value) -> Option<i64> {
 }
 
 /// The section of an explanation.
-pub(crate) fn section(out: &mut String, dead: Option<&DeadTime>, style: Style) {
+pub(crate) fn section(out: &mut String, dead: Option<&DeadTime>, screen: Screen) {
     let shown = |seconds: i64| span(Span::seconds(seconds));
     let Some(dead) = dead else {
-        let _ = writeln!(out, "\n{}", style.bold("A new pod helps after ..."));
+        let _ = writeln!(out, "\n{}", screen.bold("A new pod helps after ..."));
         let text = format!(
             "not known: it is measured in a running cluster, in {STARTS_MIN} or more pods that became ready without a restart"
         );
-        return paragraph(out, "", &text);
+        return out.push_str(&screen.paragraph("  ", &text));
     };
 
     let title = format!("A new pod helps after {}", shown(dead.total.median_seconds));
-    let _ = writeln!(out, "\n{}", style.bold(&title));
+    let _ = writeln!(out, "\n{}", screen.bold(&title));
 
     let times = dead.parts.iter().map(|Part { took, .. }| {
         let median = shown(took.median_seconds);
@@ -280,7 +280,7 @@ pub(crate) fn section(out: &mut String, dead: Option<&DeadTime>, style: Style) {
     let times: Vec<_> = times.collect();
     let width = times.iter().map(String::len).max().unwrap_or(0);
     for (Part { part, what, .. }, time) in dead.parts.iter().zip(times) {
-        let _ = writeln!(out, "  {part:10}  {time:width$}  {what}");
+        out.push_str(&screen.line(&format!("  {part:10}  {time:width$}  "), what));
     }
 
     let text = format!(
@@ -289,24 +289,23 @@ pub(crate) fn section(out: &mut String, dead: Option<&DeadTime>, style: Style) {
         dead.longest,
         shown(dead.total.slowest_seconds)
     );
-    paragraph(out, "", &text);
+    out.push_str(&screen.paragraph("  ", &text));
 
     if let Some(first) = dead.first_metric {
         let text = format!(
             "The metrics of a new pod begin {} after its creation.",
             shown(first.median_seconds)
         );
-        paragraph(out, "", &text);
+        out.push_str(&screen.paragraph("  ", &text));
     }
 
-    paragraph(
-        out,
-        "",
+    out.push_str(&screen.paragraph(
+        "  ",
         &format!(
             "In a scenario of `flyball simulate`: startup: {}",
             dead.startup
         ),
-    );
+    ));
 }
 
 #[cfg(test)]
@@ -408,7 +407,7 @@ mod tests {
     fn two_starts_are_too_few() {
         assert_eq!(measured(&three()[..2]), None);
         let mut text = String::new();
-        section(&mut text, None, Style::Plain);
+        section(&mut text, None, Screen::PIPE);
         assert!(text.contains("in 3 or more pods"), "{text}");
     }
 
@@ -438,10 +437,10 @@ mod tests {
     #[test]
     fn the_section_fits_into_a_terminal() {
         let mut text = String::new();
-        section(&mut text, measured(&three()).as_ref(), Style::Plain);
+        section(&mut text, measured(&three()).as_ref(), Screen::PIPE);
         assert!(
             text.lines()
-                .all(|line| line.chars().count() <= crate::style::WIDTH),
+                .all(|line| line.chars().count() <= Screen::PIPE.width()),
             "{text}"
         );
         assert!(text.contains("startup: 25s..40s..1m40s"), "{text}");

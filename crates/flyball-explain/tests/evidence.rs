@@ -2,6 +2,7 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
 
+use flyball_api::internal::Screen;
 use flyball_core::History;
 use flyball_core::history::Recommendation;
 use flyball_core::policy::Settings;
@@ -207,7 +208,7 @@ fn the_status_says_what_happened_and_only_certain_causes_are_named() {
 fn a_healthy_autoscaler_gets_a_short_answer_without_warnings() {
     for objects in [vec![kept(4, 52)], with_pods(kept(4, 52), 4, 49)] {
         let found = report(objects);
-        let text = flyball_explain::internal::brief_text(&found, Style::Plain);
+        let text = flyball_explain::internal::brief_text(&found, Screen::PIPE);
         let explanation = &found.explanation;
         assert_eq!(explanation.state, State::Fine);
         assert!(

@@ -1,8 +1,8 @@
 //! Answers what kubectl printed, as `flyball explain -f` does. All sentences are those of
 //! `flyball-explain`.
 
+use flyball_api::internal::Screen;
 use flyball_explain::internal::{Fact, Group, brief_text, report_of_scaled_object, shown_facts};
-use flyball_explain::text::Style;
 use flyball_explain::{Bundle, BundleError, Controller, Options, Report, files};
 use flyball_manifest::resolve::read::FileOrigin;
 use serde::{Deserialize, Serialize};
@@ -93,7 +93,7 @@ pub(crate) fn explain(Question { file }: &Question) -> PasteResponse {
         .reports
         .extend(reports.into_iter().map(|report| Explained {
             facts: shown_facts(&report),
-            text: brief_text(&report, Style::Plain),
+            text: brief_text(&report, Screen::PIPE),
             state: Group::of(&report).to_string(),
             report,
         }));

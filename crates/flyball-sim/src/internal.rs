@@ -12,5 +12,5 @@ pub use crate::tune::patch::place_in_scaled_object;
 pub use crate::tune::selection::{full_name, is_manifest_of, is_selected};
 pub use crate::tune::study::score::OVERLOAD_WEIGHT;
 pub use crate::tune::study::start::Start;
-pub use crate::tune::study::text::FirstScreen;
+pub use crate::tune::study::text::{DetailedVerdict, FirstScreen};
 pub use crate::tune::study::verdict::search_for_first_screen;

@@ -2,16 +2,15 @@
 //! goes through here, so that no control character gets past [`filter`].
 
 mod filter;
-mod fit;
+mod terminal;
 
 use std::fmt;
-use std::io::{self, IsTerminal as _, Write as _};
+use std::io::{self, Write as _};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-pub(crate) use fit::fitted;
 pub(crate) use flyball_api::words::harmless;
+pub(crate) use terminal::{has_scrolled, is_piped, screen, stderr_screen};
 
-use flyball_explain::text::Style;
 use flyball_manifest::Problem;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -19,6 +18,8 @@ use serde_json::Value;
 use tracing::field::Field;
 use tracing_subscriber::field::MakeExt as _;
 use tracing_subscriber::fmt::format::{Writer, debug_fn};
+
+use crate::progress;
 
 static ENDS_WHEN_CLOSED: AtomicBool = AtomicBool::new(false);
 
@@ -28,13 +29,14 @@ pub(crate) fn end_when_closed() {
     ENDS_WHEN_CLOSED.store(true, Ordering::Relaxed);
 }
 
-/// With colours if stdout is a terminal.
-pub(crate) fn style() -> Style {
-    if io::stdout().is_terminal() {
-        Style::Colour
-    } else {
-        Style::Plain
-    }
+/// Writes one line for people, which is wrapped in a terminal.
+pub(crate) fn line(line: impl fmt::Display) -> io::Result<()> {
+    lines(&format!("{line}\n"))
+}
+
+/// The same for lines that have their line ends.
+pub(crate) fn lines(lines: &str) -> io::Result<()> {
+    text(&screen().lines(lines))
 }
 
 /// Writes one line of data.
@@ -42,20 +44,26 @@ pub(crate) fn data(line: impl fmt::Display) -> io::Result<()> {
     text(&format!("{line}\n"))
 }
 
-/// Writes data that contains its own line ends.
+/// Writes data that contains its own line ends, or text that was laid out for the [`screen`].
 pub(crate) fn text(text: &str) -> io::Result<()> {
     verbatim(&filter::without_commands(text))
 }
 
 /// The same for text whose lines must stay as they are: a user's own manifests, and annotations for GitHub.
 pub(crate) fn verbatim(text: &str) -> io::Result<()> {
-    let text = filter::printable(text, style() == Style::Colour);
-    let mut stdout = io::stdout().lock();
+    let screen = screen();
+    terminal::count_rows(screen, text);
+    write_stdout(&filter::printable(text, screen.has_colours))
+}
 
-    match stdout
-        .write_all(text.as_bytes())
-        .and_then(|()| stdout.flush())
-    {
+fn write_stdout(text: &str) -> io::Result<()> {
+    let written = progress::hidden_during(|| {
+        let mut stdout = io::stdout().lock();
+        stdout.write_all(text.as_bytes())?;
+        stdout.flush()
+    });
+
+    match written {
         Err(error)
             if error.kind() == io::ErrorKind::BrokenPipe
                 && !ENDS_WHEN_CLOSED.load(Ordering::Relaxed) =>
@@ -90,10 +98,17 @@ pub(crate) fn yaml_of_lines(lines: &str) -> io::Result<()> {
     })
 }
 
-/// Writes one line to stderr.
-pub(crate) fn to_stderr(line: impl fmt::Display) {
-    let line = filter::without_commands(&filter::printable(&line.to_string(), false));
-    let _ = writeln!(io::stderr().lock(), "{line}");
+/// Writes a message to stderr, with a line end. It is wrapped in a terminal.
+pub(crate) fn to_stderr(message: impl fmt::Display) {
+    text_to_stderr(&stderr_screen().lines(&format!("{message}\n")));
+}
+
+/// Writes text that was laid out for the [`stderr_screen`].
+pub(crate) fn text_to_stderr(text: &str) {
+    let text = filter::without_commands(&filter::printable(text, false));
+
+    terminal::count_rows(stderr_screen(), &text);
+    let _ = progress::hidden_during(|| io::stderr().write_all(text.as_bytes()));
 }
 
 /// `FILE:LINE:COLUMN: OBJECT: FIELD: MESSAGE`, which editors can parse, and what to do. Line 0 is left out.
@@ -147,7 +162,7 @@ pub(crate) fn log(voice: Voice, verbosity: u8) {
     let _ = tracing_subscriber::fmt()
         .with_env_filter(tracing_subscriber::EnvFilter::new(directives))
         .with_writer(io::stderr)
-        .with_ansi(io::stderr().is_terminal())
+        .with_ansi(stderr_screen().has_colours)
         .fmt_fields(debug_fn(log_field).delimited(" "))
         .try_init();
 }

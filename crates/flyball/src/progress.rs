@@ -1,6 +1,7 @@
 //! Shows the progress of long work on a terminal. Prints nothing if stderr is not a terminal.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 
@@ -8,6 +9,22 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 /// How often the line is updated.
 const EVERY: Duration = Duration::from_millis(100);
+
+static SHOWN: Mutex<Option<ProgressBar>> = Mutex::new(None);
+
+/// Takes the progress off the terminal while `print` runs, so that it doesn't stay between the results.
+pub(crate) fn hidden_during<T>(print: impl FnOnce() -> T) -> T {
+    let bar = shown().clone();
+
+    match bar {
+        Some(bar) => bar.suspend(print),
+        None => print(),
+    }
+}
+
+fn shown() -> MutexGuard<'static, Option<ProgressBar>> {
+    SHOWN.lock().unwrap_or_else(PoisonError::into_inner)
+}
 
 /// Runs `work`, which counts the finished parts of `all`, and shows the count.
 pub(crate) fn watch<T: Send>(
@@ -20,6 +37,7 @@ pub(crate) fn watch<T: Send>(
     if let Ok(style) = ProgressStyle::with_template("{wide_bar} {pos} of {len} {msg}, {eta} left") {
         bar.set_style(style);
     }
+    *shown() = Some(bar.clone());
 
     let result = thread::scope(|scope| {
         let work = scope.spawn(|| work(&done));
@@ -35,5 +53,6 @@ pub(crate) fn watch<T: Send>(
     });
 
     bar.finish_and_clear();
+    *shown() = None;
     result.unwrap_or_else(|panic| std::panic::resume_unwind(panic))
 }

@@ -574,7 +574,7 @@ pub(crate) fn with_assumptions<T>(work: impl FnOnce(&mut Vec<String>) -> T) -> T
 /// Prints lines that have names from files.
 fn print_notes(lines: &[String]) {
     for line in lines {
-        output::to_stderr(output::fitted(&output::harmless(line), std::io::stderr()));
+        output::to_stderr(output::harmless(line));
     }
 }
 

@@ -2,11 +2,9 @@
 
 use std::fmt::Write as _;
 
-use flyball_api::internal::CommandLine;
+use flyball_api::internal::{CommandLine, Screen};
 use flyball_api::words::harmless;
 use serde::Serialize;
-
-use crate::style::indented;
 
 /// What to do about one problem.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -47,8 +45,8 @@ impl Next {
     }
 
     /// The step for a terminal, ending with a newline. The command isn't wrapped, so that it can be pasted.
-    pub(crate) fn print(&self, indent: &str) -> String {
-        let mut out = indented(&format!("{indent}Next: "), &self.text);
+    pub(crate) fn print(&self, indent: &str, screen: Screen) -> String {
+        let mut out = screen.paragraph(&format!("{indent}Next: "), &self.text);
         if let Some(command) = &self.command {
             let _ = writeln!(out, "{indent}      {}", harmless(command));
         }
@@ -72,7 +70,7 @@ mod tests {
         let mut next = Next::new("a", "Look.").run(&["kubectl", "get", "it's $HOME", &long]);
         next.add_flags(&["--context".to_owned(), "my prod".to_owned()]);
         assert_eq!(
-            next.print("  "),
+            next.print("  ", Screen::PIPE),
             format!(
                 "  Next: Look.\n        kubectl --context 'my prod' get 'it'\\''s $HOME' {long}\n"
             )

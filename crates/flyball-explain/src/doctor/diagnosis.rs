@@ -1,5 +1,6 @@
 //! Joins the diagnosis of the autoscalers with the checks of the cluster, so that the two don't contradict each other.
 
+use flyball_api::internal::Screen;
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
 use serde_json::Value;
@@ -7,7 +8,6 @@ use serde_json::Value;
 use super::{Finding, Report, SCOPE, autoscalers, server};
 use crate::overview::Row;
 use crate::print::summary::{scope, summary};
-use crate::style::Style;
 use crate::{Controller, Options};
 
 /// The options of a diagnosis at `now`. `profile` is the release that the controller follows, if the user has given it.
@@ -77,12 +77,12 @@ impl Examination {
     }
 
     /// The checks of the cluster, and then the table of `flyball explain`.
-    pub fn text(&self, has_details: bool, style: Style) -> String {
-        let mut parts = vec![Report::new(self.of_cluster.clone()).text(style)];
+    pub fn text(&self, has_details: bool, screen: Screen) -> String {
+        let mut parts = vec![Report::new(self.of_cluster.clone()).on_screen(screen)];
         parts.extend(
             self.rows
                 .clone()
-                .map(|rows| summary(rows, self.namespace.as_deref(), has_details, style)),
+                .map(|rows| summary(rows, self.namespace.as_deref(), has_details, screen)),
         );
         parts.join("\n")
     }

@@ -1,24 +1,24 @@
 //! One autoscaler on one screen: the answer, the facts, and the next step.
 
-use flyball_api::words::{harmless, wrap};
+use flyball_api::internal::Screen;
+use flyball_api::words::harmless;
 
 use crate::change::safer::SET_RULE;
 use crate::change::{Kind, Next};
 use crate::report::Report;
 use crate::report::facts::Fact;
 use crate::report::group::Group;
-use crate::style::{Style, WIDTH, height, indented};
 use crate::words::shortened;
 
 /// The label of the command for what is older than the events.
 const EARLIER: &str = "Earlier";
 const LINES_MAX: usize = 24;
 /// Longer texts quote a long message, of which the middle is left out.
-const ANSWER_MAX: usize = 6 * WIDTH;
-const FACT_MAX: usize = 3 * WIDTH;
+const ANSWER_MAX: usize = 600;
+const FACT_MAX: usize = 300;
 
 /// The report without the arithmetic, ending with a newline. Only a list of pods makes it longer than a screen.
-pub fn brief_text(report: &Report, style: Style) -> String {
+pub fn brief_text(report: &Report, screen: Screen) -> String {
     let answer = shortened(&report.explanation.answer.text, ANSWER_MAX);
     let mut facts = shown_facts(report);
     for fact in &mut facts {
@@ -27,7 +27,7 @@ pub fn brief_text(report: &Report, style: Style) -> String {
     let mut steps = shown_steps(report);
 
     let all = facts.len() + steps.len();
-    while height(&first_paragraph(&answer, &facts, &steps, Style::Plain)) >= LINES_MAX {
+    while screen.height(&first_paragraph(&answer, &facts, &steps, screen)) >= LINES_MAX {
         if steps.len() > 1 {
             steps.pop();
         } else if let Some(index) = least_important(&facts) {
@@ -37,9 +37,9 @@ pub fn brief_text(report: &Report, style: Style) -> String {
         }
     }
 
-    let mut out = first_paragraph(&answer, &facts, &steps, style);
-    out += &last_line(report, all - facts.len() - steps.len());
-    super::text::pod_section(&mut out, &report.explanation, style);
+    let mut out = first_paragraph(&answer, &facts, &steps, screen);
+    out += &screen.lines(&last_line(report, all - facts.len() - steps.len()));
+    super::text::pod_section(&mut out, &report.explanation, screen);
     out
 }
 
@@ -99,14 +99,9 @@ pub(super) fn first_paragraph(
     answer: &str,
     facts: &[Fact],
     steps: &[&Next],
-    style: Style,
+    screen: Screen,
 ) -> String {
-    let mut out = String::new();
-    out.extend(
-        wrap(answer, WIDTH)
-            .iter()
-            .map(|line| style.bold(line) + "\n"),
-    );
+    let mut out = screen.bold(&screen.paragraph("", answer));
 
     for Fact { about, text } in facts {
         let label = format!("  {:11}", format!("{about}:"));
@@ -114,11 +109,11 @@ pub(super) fn first_paragraph(
         out += &if *about == EARLIER {
             label + &harmless(text) + "\n"
         } else {
-            indented(&label, text)
+            screen.paragraph(&label, text)
         };
     }
 
-    out.extend(steps.iter().map(|next| next.print("")));
+    out.extend(steps.iter().map(|next| next.print("", screen)));
     out
 }
 

@@ -1,5 +1,6 @@
 //! Many autoscalers in one table: present harm first, and each cause once.
 
+use flyball_api::internal::Screen;
 use flyball_api::words::{harmless, row, widths};
 
 use super::summary::headline;
@@ -7,7 +8,7 @@ use crate::change::Next;
 use crate::report::explanation::Explanation;
 use crate::report::facts::Cells;
 use crate::report::group::Group;
-use crate::style::{Style, WIDTH, height, indented};
+use crate::style::Style;
 use crate::words::shortened;
 
 /// A longer table gets shorter steps without commands, so that it fits on a screen with its last line.
@@ -98,12 +99,12 @@ impl Row {
 
 /// The overview, ending with a newline.
 pub fn overview(rows: Vec<Row>, style: Style) -> String {
-    page(rows, true, style)
+    page(rows, true, style.screen())
 }
 
 /// Without `has_details`, autoscalers without a finding are only counted.
-pub(super) fn page(mut rows: Vec<Row>, has_details: bool, style: Style) -> String {
-    let headline = indented("", &headline(rows.iter().map(|row| row.group)));
+pub(super) fn page(mut rows: Vec<Row>, has_details: bool, screen: Screen) -> String {
+    let headline = screen.paragraph("", &headline(rows.iter().map(|row| row.group)));
     rows.retain(|row| has_details || row.group != Group::Healthy);
     rows.sort();
     if rows.is_empty() {
@@ -112,15 +113,15 @@ pub(super) fn page(mut rows: Vec<Row>, has_details: bool, style: Style) -> Strin
 
     let length = if has_details {
         Length::EachAutoscaler
-    } else if height(&table(&rows, Length::WithCommands, Style::Plain)) <= LINES_MAX {
+    } else if screen.height(&table(&rows, Length::WithCommands, Screen::PIPE)) <= LINES_MAX {
         Length::WithCommands
     } else {
         Length::Short
     };
-    headline + &table(&rows, length, style)
+    headline + &table(&rows, length, screen)
 }
 
-fn table(rows: &[Row], length: Length, style: Style) -> String {
+fn table(rows: &[Row], length: Length, screen: Screen) -> String {
     let heading = ["AUTOSCALER", "STATE", "REPLICAS"]
         .map(str::to_owned)
         .to_vec();
@@ -128,8 +129,11 @@ fn table(rows: &[Row], length: Length, style: Style) -> String {
     let widths = widths(cells.iter().chain([&heading]));
     let line = |cells: &[String], metrics: &str| {
         let begin = row(cells, &widths, cells.len()) + "  ";
-        let room = WIDTH.saturating_sub(begin.chars().count()).max(METRICS_MIN);
-        style.bold(harmless(&(begin + &shortened(metrics, room))).trim_end()) + "\n"
+        let room = screen
+            .width()
+            .saturating_sub(begin.chars().count())
+            .max(METRICS_MIN);
+        screen.bold(harmless(&(begin + &shortened(metrics, room))).trim_end()) + "\n"
     };
 
     let mut out = line(&heading, "METRICS");
@@ -141,13 +145,13 @@ fn table(rows: &[Row], length: Length, style: Style) -> String {
                 .iter()
                 .map(|row| line(&row.first_cells(), &row.cells.metrics)),
         );
-        out += &cause(alike, length);
+        out += &cause(alike, length, screen);
     }
     out
 }
 
 /// The cause that these rows share, and its step.
-fn cause(rows: &[Row], length: Length) -> String {
+fn cause(rows: &[Row], length: Length, screen: Screen) -> String {
     let first = &rows[0];
     let text = if rows.iter().all(|row| row.finding == first.finding) {
         first.finding.clone()
@@ -158,17 +162,17 @@ fn cause(rows: &[Row], length: Length) -> String {
 
     if length == Length::Short {
         let step = next.map(|next| format!(" Next: {}.", first_sentence(&gist(&next.text))));
-        return indented("  ", &(gist(&text) + &step.unwrap_or_default()));
+        return screen.paragraph("  ", &(gist(&text) + &step.unwrap_or_default()));
     }
 
-    let mut out = indented("  ", &text);
-    out.extend(next.map(|next| next.print("  ")));
+    let mut out = screen.paragraph("  ", &text);
+    out.extend(next.map(|next| next.print("  ", screen)));
     if length == Length::EachAutoscaler {
         out.extend(
             first
                 .others
                 .iter()
-                .map(|(_, text)| indented("  Also: ", text)),
+                .map(|(_, text)| screen.paragraph("  Also: ", text)),
         );
     }
     out
@@ -231,9 +235,9 @@ mod tests {
         ];
 
         assert_eq!(Report::new(autoscalers::findings(rows.clone())).problems, 2);
-        assert!(page(rows.clone(), true, Style::Plain).contains("shop/a"));
+        assert!(page(rows.clone(), true, Screen::PIPE).contains("shop/a"));
         assert_eq!(
-            page(rows, false, Style::Plain),
+            page(rows, false, Screen::PIPE),
             "\
 4 autoscalers: 2 with problems, 1 at risk, 1 with no problem found
 AUTOSCALER  STATE       REPLICAS  METRICS
@@ -257,9 +261,9 @@ shop/b      Risk
             .zip(0..18)
             .map(|(cause, number)| row(Group::Risk, cause, &format!("web-{number}")));
 
-        let text = summary(rows.collect(), None, false, Style::Plain);
+        let text = summary(rows.collect(), None, false, Screen::PIPE);
 
-        assert!(height(&text) <= 40, "{text}");
+        assert!(Screen::PIPE.height(&text) <= 40, "{text}");
         assert_eq!(text.matches("Next: End").count(), 7, "{text}");
     }
 
@@ -268,7 +272,7 @@ shop/b      Risk
         let mut row = row(Group::Healthy, "", "a");
         row.unread.push("events".to_owned());
 
-        let text = summary(vec![row], Some("shop"), false, Style::Plain);
+        let text = summary(vec![row], Some("shop"), false, Screen::PIPE);
 
         assert!(
             text.contains("only namespace shop") && text.contains("events."),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use flyball_api::internal::Screen;
 use serde::Serialize;
 
 use super::brief::shown_steps;
@@ -10,7 +11,6 @@ use crate::State;
 use crate::report::Report;
 use crate::report::facts::Cells;
 use crate::report::group::Group;
-use crate::style::{Style, indented};
 use crate::words::count;
 
 /// The row of an autoscaler with its worst finding, and the step for that.
@@ -117,12 +117,17 @@ pub fn headline(groups: impl Iterator<Item = Group>) -> String {
 }
 
 /// The overview of one namespace or of all, ending with a newline.
-pub fn summary(rows: Vec<Row>, namespace: Option<&str>, has_details: bool, style: Style) -> String {
+pub fn summary(
+    rows: Vec<Row>,
+    namespace: Option<&str>,
+    has_details: bool,
+    screen: Screen,
+) -> String {
     let mut end = scope(&rows, namespace);
     if !rows.is_empty() {
         end += " `flyball explain NAME` has the facts.";
     }
-    page(rows, has_details, style) + &indented("", &end)
+    page(rows, has_details, screen) + &screen.paragraph("", &end)
 }
 
 pub(crate) fn scope(rows: &[Row], namespace: Option<&str>) -> String {

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use flyball_api::internal::Screen;
 use flyball_api::words::harmless;
 
 use super::brief::{first_paragraph, shown_facts};
@@ -14,7 +15,6 @@ use crate::report::facts::Fact;
 use crate::startup;
 use crate::statement::Statement;
 pub use crate::style::Style;
-use crate::style::{indented, paragraph};
 
 /// The widest name in front of a step; longer ones get a line of their own.
 const NAME_MAX: usize = 14;
@@ -22,33 +22,38 @@ const NAME_MAX: usize = 14;
 impl Report {
     /// The report, ending with a newline.
     pub fn text(&self, style: Style) -> String {
-        // These have sections of their own.
-        let mut facts = shown_facts(self);
-        facts.retain(|fact| !["Change", "Not known"].contains(&fact.about));
-
-        let mut out = page(&self.explanation, &facts, &self.next, style);
-        if !self.assumed.is_empty() {
-            let flags = self.assumed.join(" ");
-            out.push('\n');
-            out.push_str(&indented("Assumed flags: ", &flags));
-        }
-        out
+        detailed_text(self, style.screen())
     }
+}
+
+/// The report with the arithmetic, ending with a newline.
+pub fn detailed_text(report: &Report, screen: Screen) -> String {
+    // These have sections of their own.
+    let mut facts = shown_facts(report);
+    facts.retain(|fact| !["Change", "Not known"].contains(&fact.about));
+
+    let mut out = page(&report.explanation, &facts, &report.next, screen);
+    if !report.assumed.is_empty() {
+        let flags = report.assumed.join(" ");
+        out.push('\n');
+        out.push_str(&screen.paragraph("Assumed flags: ", &flags));
+    }
+    out
 }
 
 pub(crate) fn page(
     explanation: &Explanation,
     facts: &[Fact],
     next: &[Next],
-    style: Style,
+    screen: Screen,
 ) -> String {
-    let bold = |text: &str| style.bold(text);
+    let bold = |text: &str| screen.bold(text);
     let (of_rules, next): (Vec<_>, Vec<_>) = next.iter().partition(|next| next.id == SET_RULE);
-    let mut out = first_paragraph(&explanation.answer.text, facts, &next, style);
+    let mut out = first_paragraph(&explanation.answer.text, facts, &next, screen);
 
     if !explanation.steps.is_empty() {
         let _ = writeln!(out, "\n{}", bold("How it was decided"));
-        steps(&mut out, explanation);
+        steps(&mut out, explanation, screen);
     }
 
     let changes: Vec<_> = explanation
@@ -63,7 +68,7 @@ pub(crate) fn page(
             let _ = writeln!(out, "\n{}", bold(title));
         }
         for said in statements {
-            item(&mut out, said);
+            item(&mut out, said, screen);
         }
     }
 
@@ -74,36 +79,35 @@ pub(crate) fn page(
             bold("With a safer rule of Flyball's controller")
         );
         for safer in &explanation.safer {
-            paragraph(
-                &mut out,
-                "- ",
+            out.push_str(&screen.paragraph(
+                "  - ",
                 &format!("--safer-rules {} gives {}", safer.rule, safer.replicas),
-            );
+            ));
         }
-        out.extend(of_rules.iter().map(|next| next.print("    ")));
+        out.extend(of_rules.iter().map(|next| next.print("    ", screen)));
     }
 
-    pod_section(&mut out, explanation, style);
+    pod_section(&mut out, explanation, screen);
 
     if !explanation.missing.is_empty() {
         let _ = writeln!(out, "\n{}", bold("Not known"));
         for one in &explanation.missing {
-            paragraph(&mut out, "- ", one);
+            out.push_str(&screen.paragraph("  - ", one));
         }
     }
 
     out
 }
 
-pub(super) fn pod_section(out: &mut String, explanation: &Explanation, style: Style) {
+pub(super) fn pod_section(out: &mut String, explanation: &Explanation, screen: Screen) {
     if !explanation.pods.is_empty() {
-        let _ = writeln!(out, "\n{}", style.bold("Pods"));
-        pods(out, explanation);
-        startup::section(out, explanation.dead_time.as_ref(), style);
+        let _ = writeln!(out, "\n{}", screen.bold("Pods"));
+        pods(out, explanation, screen);
+        startup::section(out, explanation.dead_time.as_ref(), screen);
     }
 }
 
-fn steps(out: &mut String, explanation: &Explanation) {
+fn steps(out: &mut String, explanation: &Explanation, screen: Screen) {
     let names = explanation
         .steps
         .iter()
@@ -119,12 +123,12 @@ fn steps(out: &mut String, explanation: &Explanation) {
         } else {
             format!("  {about:width$}  ")
         };
-        out.push_str(&indented(&first, &step.said.text));
+        out.push_str(&screen.paragraph(&first, &step.said.text));
     }
 }
 
-/// One line for each pod: the usage is what people look for, so it isn't wrapped.
-fn pods(out: &mut String, explanation: &Explanation) {
+/// One line for each pod.
+fn pods(out: &mut String, explanation: &Explanation, screen: Screen) {
     let names = explanation.pods.iter().map(|row| row.pod.chars().count());
     let width = names.max().unwrap_or(0);
     for row in &explanation.pods {
@@ -133,15 +137,15 @@ fn pods(out: &mut String, explanation: &Explanation) {
             None => format!("{}: {}", one.metric, one.counts),
         });
         let metrics = metrics.collect::<Vec<_>>().join("; ");
-        let line = format!("  {:width$}  {metrics}", row.pod);
-        let _ = writeln!(out, "{}", harmless(&line).trim_end());
+        let name = format!("  {:width$}  ", harmless(&row.pod));
+        out.push_str(&screen.line(&name, &metrics));
     }
 }
 
-fn item(out: &mut String, said: &Statement) {
+fn item(out: &mut String, said: &Statement, screen: Screen) {
     let mut text = said.text.clone();
     if let Some(field) = said.field.as_ref().filter(|field| !text.contains(*field)) {
         let _ = write!(text, " [{field}]");
     }
-    paragraph(out, "- ", &text);
+    out.push_str(&screen.paragraph("  - ", &text));
 }

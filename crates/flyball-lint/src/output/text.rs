@@ -1,30 +1,35 @@
-//! For people: the place, what is wrong, the line, and what to do, in 80 columns.
+//! For people: the place, what is wrong, the line, and what to do.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use flyball_api::words::{WIDTH, indented};
+use flyball_api::internal::{Emphasis, Screen};
 
 use super::harmless;
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::rules::folder_not_checked::is_unchecked_folder;
 
 /// The findings, with an empty line between them. A help text that repeats is only printed the first time. So is a whole finding,
 /// as for the objects of a loop in a template.
 pub fn text(findings: &[Finding]) -> String {
+    findings_on_screen(findings, Screen::PIPE)
+}
+
+/// [`text`] for this screen.
+pub fn findings_on_screen(findings: &[Finding], screen: Screen) -> String {
     let mut repeats = BTreeMap::<_, usize>::new();
     for finding in findings {
-        *repeats.entry(one(finding)).or_default() += 1;
+        *repeats.entry(one(finding, screen)).or_default() += 1;
     }
 
     let mut helps = BTreeSet::new();
     let texts = findings.iter().filter_map(|finding| {
-        let (mut text, count) = repeats.remove_entry(&one(finding))?;
+        let (mut text, count) = repeats.remove_entry(&one(finding, screen))?;
         if count > 1 {
             let _ = writeln!(text, "  found {count} times");
         }
         if helps.insert((finding.rule.id, &finding.help)) && !finding.help.is_empty() {
-            text += &indented("  help: ", &finding.help);
+            text += &screen.paragraph("  help: ", &finding.help);
         }
         Some(text)
     });
@@ -32,7 +37,7 @@ pub fn text(findings: &[Finding]) -> String {
 }
 
 /// A finding without its help.
-fn one(finding: &Finding) -> String {
+fn one(finding: &Finding, screen: Screen) -> String {
     let Finding {
         severity,
         rule,
@@ -55,18 +60,25 @@ fn one(finding: &Finding) -> String {
         format!("{}:{line}:{column}", finding.file)
     };
 
-    let mut text = format!("{}: {severity}[{}]\n", harmless(&place), rule.id);
-    text += &indented("  ", &finding.message);
+    let emphasis = match severity {
+        Severity::Error => Emphasis::Red,
+        Severity::Warning => Emphasis::Yellow,
+        Severity::Info => Emphasis::Bold,
+    };
+    let kind = screen.emphasized(emphasis, &format!("{severity}[{}]", rule.id));
+
+    let mut text = screen.lines(&format!("{}: {kind}\n", harmless(&place)));
+    text += &screen.paragraph("  ", &finding.message);
     if !finding.source.trim().is_empty() {
         let source: String = harmless(finding.source.trim_end())
             .chars()
-            .take(WIDTH - 8)
+            .take(screen.width().saturating_sub(8))
             .collect();
         let _ = writeln!(text, "{line:5} | {source}");
     }
 
     if let Some(folders) = super::rendered_in(finding) {
-        text += &indented("  ", &harmless(&folders));
+        text += &screen.paragraph("  ", &harmless(&folders));
     }
     text
 }

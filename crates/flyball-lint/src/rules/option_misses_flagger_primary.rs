@@ -47,7 +47,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
              options",
             canary.title()
         );
-        Violation::new("metadata.annotations", text).help(format!("also set them with {command}"))
+        Violation::new("metadata.annotations", text).help(format!("also set them there: {command}"))
     });
     found.into_iter().collect()
 }

@@ -21,7 +21,7 @@ use crate::number::{self, float, integer, signed};
 pub use capacity::{Basis, Capacity, Given, Line, Yardstick};
 pub(crate) use empty_queue::EmptyQueue;
 pub use usage::{Usage, above_target};
-pub(crate) use words::{duration, name};
+pub(crate) use words::name;
 
 /// Longest time in seconds between two opposite changes of the replica count that count as a flap.
 pub const FLAP_SECONDS: Second = 600;

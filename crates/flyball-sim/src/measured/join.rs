@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use flyball_api::internal::duration_in_words;
 use flyball_api::words::harmless;
 use flyball_world::load::curve::{MILLI, Nano, UNIT};
 
@@ -212,20 +213,10 @@ fn sum(parts: &[Vec<Sample>], usual_ms: i64) -> Vec<Sample> {
         .collect()
 }
 
-/// A duration in its largest fitting units, for people.
+/// The samples of a file can be less than a second apart.
 pub(super) fn span(ms: i64) -> String {
-    let seconds = ms / 1000;
-    let parts = [
-        (seconds / 86_400, "d"),
-        (seconds / 3600 % 24, "h"),
-        (seconds / 60 % 60, "min"),
-        (seconds % 60, "s"),
-    ];
-    let parts = parts.into_iter().filter(|(count, _)| *count > 0);
-    let parts: Vec<String> = parts.map(|(count, it)| format!("{count} {it}")).collect();
-    if parts.is_empty() {
-        format!("{ms} ms")
-    } else {
-        parts.join(" ")
+    match ms {
+        ..1000 => format!("{ms} ms"),
+        _ => duration_in_words(ms / 1000),
     }
 }

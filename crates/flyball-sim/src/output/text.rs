@@ -7,6 +7,7 @@ pub mod grid;
 
 use std::fmt::{self, Write as _};
 
+use flyball_api::internal::duration_in_words;
 use flyball_api::words::{grouped, harmless};
 use flyball_core::policy::Profile;
 use flyball_core::release::Release;
@@ -14,13 +15,17 @@ use jiff::Timestamp;
 
 use crate::Second;
 pub use crate::compat::{part, report};
-use crate::engine::figures::{Basis, duration};
+use crate::engine::figures::Basis;
 use crate::number::{index, integer};
 use crate::output::report::{
     AutoscalerReport, FiguresReport, MetricReport, Rated, Report, Results, SyncReport,
 };
 pub use brief::brief;
 use chart::Chart;
+
+/// The heights of the charts. With them, the short form of a report and its assumptions fit into 24 rows.
+const LOAD_ROWS: u8 = 4;
+const POD_ROWS: u8 = 3;
 
 /// Which syncs are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -247,12 +252,12 @@ fn write_head(
     more: More<'_>,
     log: Log,
 ) -> fmt::Result {
-    writeln!(text, "{}\n", harmless(&autoscaler.summary))?;
+    writeln!(text, "{}", harmless(&autoscaler.summary))?;
     if let Some(cause) = more
         .results
         .and_then(|results| results.empty_queue.as_ref())
     {
-        writeln!(text, "{cause}\n")?;
+        writeln!(text, "{cause}")?;
     }
 
     let pace = more.results.and_then(|results| results.pace.clone());
@@ -304,7 +309,7 @@ fn results(results: &Results) -> Vec<(String, &'static str, String)> {
         "the cost".to_owned(),
     ));
     if let Some(cost) = results.cost {
-        let time = duration((usage.seconds - 1).max(0));
+        let time = duration_in_words((usage.seconds - 1).max(0));
         rows.push((
             amount(cost),
             "cost",
@@ -418,21 +423,18 @@ fn write_charts(
     width: usize,
     start_ms: Option<i64>,
 ) -> fmt::Result {
-    let utilization: Vec<f64> = autoscaler
-        .utilization_percent
-        .iter()
-        .map(|percent| percent.unwrap_or(0.0))
-        .collect();
+    writeln!(text)?;
     if autoscaler.target_percent.is_some() {
         let load = harmless(autoscaler.load.as_deref().unwrap_or("load"));
         let title = format!("{load} per ready pod, in percent of request or target");
         let chart = Chart {
             title: &title,
-            values: &utilization,
+            values: &autoscaler.utilization_percent,
             line: autoscaler.target_percent,
             width,
+            height: LOAD_ROWS,
         };
-        write!(text, "\n{chart}")?;
+        write!(text, "{chart}")?;
     }
 
     let spans = &report.workloads[autoscaler.workload].pods;
@@ -444,14 +446,16 @@ fn write_charts(
             .map_or(0, |span| span.pods.ready)
     };
     let seconds = (0..=report.seconds).step_by(index(report.step_seconds));
-    let pods: Vec<f64> = seconds.map(|at| f64::from(ready(at))).collect();
+    let pods: Vec<_> = seconds.map(|at| Some(f64::from(ready(at)))).collect();
     let chart = Chart {
         title: "ready pods",
         values: &pods,
         line: None,
         width,
+        height: POD_ROWS,
     };
-    write!(text, "\n{chart}")?;
+    write!(text, "{chart}")?;
+    writeln!(text, "    0 └{}", "─".repeat(width))?;
 
     let first = time(start_ms, 0);
     let last = time(start_ms, report.seconds);

@@ -1,6 +1,7 @@
 //! The two times that decide most of a result, although neither manifests nor a load in short form state them: how fast the load
 //! changes, and how long a pod takes to start. The CLI and the web UI print the same list.
 
+use flyball_api::internal::duration_in_words;
 use flyball_world::pod_life::probes;
 use serde_json::Value;
 
@@ -34,8 +35,8 @@ impl Assumption {
         // The simulator takes one second to start the containers, and another one if they have no probes.
         let seconds = probed.iter().map(|ready| 1 + ready.unwrap_or(1));
         let time = match (seconds.clone().min()?, seconds.max()?) {
-            (least, most) if least == most => format!("{most} s"),
-            (least, most) => format!("{least} to {most} s"),
+            (least, most) if least == most => duration_in_words(most),
+            (least, most) => [least, most].map(duration_in_words).join(" to "),
         };
 
         let has_probes = probed.iter().any(Option::is_some);
@@ -100,9 +101,5 @@ fn length(curve: &Value) -> Option<String> {
     };
     let seconds = second("end")? - second("start")?;
 
-    Some(if seconds > 0 && seconds % 60 == 0 {
-        format!("{} min", seconds / 60)
-    } else {
-        format!("{seconds} s")
-    })
+    Some(duration_in_words(seconds))
 }

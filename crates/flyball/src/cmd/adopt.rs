@@ -137,7 +137,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     while let Some(result) = handovers.next().await {
         match result.map_err(crate::CommandError::from) {
             Ok(done) => {
-                output::data(done.line)?;
+                output::line(done.line)?;
                 let warnings = done.warning.iter().flat_map(|text| text.lines());
                 warnings.for_each(output::to_stderr);
             }

@@ -6,6 +6,7 @@ mod flags;
 
 use std::collections::BTreeSet;
 
+use flyball_backtest::internal::report_on_screen;
 use flyball_backtest::{Backtest, Outcome, Report, Subject, cluster, output as render};
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
@@ -81,7 +82,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     if files::prints_csv(&args) {
         output::text(&render::csv(&report))?;
     } else {
-        let text = || render::text(&report, args.output.is_wide());
+        let text = |screen| report_on_screen(&report, args.output.is_wide(), screen);
         args.output.print(&report, text)?;
     }
 

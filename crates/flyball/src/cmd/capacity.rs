@@ -63,7 +63,9 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     let period = args.horizontal_pod_autoscaler_sync_period;
     let limits = (args.kube_api_qps, workers);
     let capacity = Capacity::new(found, period, limits, args.request_duration)?;
-    Ok(args.output.print(&capacity.json(), || capacity.text())?)
+    Ok(args
+        .output
+        .print(&capacity.json(), |screen| screen.lines(&capacity.text()))?)
 }
 
 async fn of_cluster(args: &Args) -> crate::Result<Vec<Value>> {

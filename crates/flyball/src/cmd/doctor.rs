@@ -5,7 +5,6 @@ use thiserror::Error;
 
 use crate::connection::ClusterArgs;
 use crate::flags::OutputArgs;
-use crate::output;
 use crate::release::{self, Choice, Named};
 
 /// Check whether a cluster is ready for autoscalers: metrics, permissions, other scalers, clocks.
@@ -70,7 +69,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     found.add_flags(&args.cluster.config.kubectl_flags());
     let report = found.report();
     args.output
-        .print(&report, || found.text(args.details, output::style()))?;
+        .print(&report, |screen| found.text(args.details, screen))?;
 
     if report.problems > 0 {
         let of_cluster = found

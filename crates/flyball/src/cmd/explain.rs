@@ -13,7 +13,7 @@ use std::path::PathBuf;
 use flyball_api::selector::Selector;
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
-use flyball_explain::internal::brief_text;
+use flyball_explain::internal::{brief_text, detailed_text};
 use flyball_explain::{Options, Report};
 use serde_json::Value;
 use thiserror::Error;
@@ -167,11 +167,11 @@ impl Args {
         let mut namespaces = reports.iter().filter_map(Report::namespace);
         let first = namespaces.next();
         let has_headings = self.all_namespaces || namespaces.any(|other| Some(other) != first);
-        let section = |one: &Report| {
+        let section = |one: &Report, screen| {
             let text = if self.has_details() {
-                one.text(output::style())
+                detailed_text(one, screen)
             } else {
-                brief_text(one, output::style())
+                brief_text(one, screen)
             };
             if has_headings && one.namespace().is_some() {
                 format!("{}:\n{text}", output::harmless(&one.explanation.autoscaler))
@@ -179,7 +179,14 @@ impl Args {
                 text
             }
         };
-        let sections = || reports.iter().map(section).collect::<Vec<_>>();
-        Ok(self.output.print(&reports, || sections().join("\n"))?)
+        let sections = |screen| {
+            reports
+                .iter()
+                .map(|one| section(one, screen))
+                .collect::<Vec<_>>()
+        };
+        Ok(self
+            .output
+            .print(&reports, |screen| sections(screen).join("\n"))?)
     }
 }

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use clap::ValueEnum;
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
-use flyball_lint::internal::is_unchecked_folder;
+use flyball_lint::internal::{findings_on_screen, is_unchecked_folder};
 use flyball_lint::output as forms;
 use flyball_lint::{CLUSTER, CONFIG_FILE, Config, RULES, Report, Severity};
 use thiserror::Error;
@@ -204,7 +204,7 @@ async fn of_cluster(cluster: &Cluster, args: &Args) -> crate::Result<Vec<u8>> {
 
 fn list_rules() -> crate::Result<()> {
     for rule in RULES {
-        output::data(format_args!(
+        output::line(format_args!(
             "{:8} {}: {}",
             rule.severity, rule.id, rule.summary
         ))?;
@@ -259,7 +259,7 @@ fn print(report: &Report, files: &[String], form: Form) -> io::Result<()> {
                 let said = output::harmless(&one.message);
                 output::to_stderr(format_args!("{place}: {said}\n  help: {}", one.help));
             }
-            output::text(&forms::text(&report.findings))
+            output::text(&findings_on_screen(&report.findings, output::screen()))
         }
         Form::Json => output::json(&forms::json(report)),
         Form::Yaml => output::yaml(&forms::json(report)),

@@ -166,7 +166,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
         .map(|(field, amount)| format!("{field} {amount}"))
         .collect();
     let Workload { kind, name, .. } = &workload;
-    output::data(format_args!(
+    output::line(format_args!(
         "{kind}/{name} now has the load {}",
         fields.join(", ")
     ))?;

@@ -91,8 +91,9 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         }
     };
 
-    args.output
-        .print(&outcome, || words(&outcome, args.with.is_some()))?;
+    args.output.print(&outcome, |screen| {
+        screen.lines(&words(&outcome, args.with.is_some()))
+    })?;
 
     if outcome.same + outcome.without_inputs + outcome.different.len() == 0 {
         return Err(choice.nothing().into());

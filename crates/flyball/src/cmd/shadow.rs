@@ -88,7 +88,9 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         None => served(&args.address).await?,
     };
     let shown = output::harmless_copy(&page)?;
-    Ok(args.output.print(&page, || shown.to_string())?)
+    Ok(args
+        .output
+        .print(&page, |screen| screen.lines(&shown.to_string()))?)
 }
 
 fn saved(file: &Path) -> Result<Page, NoReport> {

@@ -4,7 +4,7 @@ mod assist;
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use clap::ValueEnum;
 use clap::builder::PossibleValuesParser;
@@ -25,8 +25,9 @@ use crate::{drawing, output, progress, text_file};
 /// **Bound:** points of a sweep in memory. They are printed before the next ones are computed.
 const AT_ONCE: usize = 4096;
 
-/// The width of charts in characters. With the scale they fit into 80 columns.
-const WIDTH: usize = 72;
+/// The most columns of a chart, and those that its scale takes of them.
+const CHART_COLUMNS: usize = 80;
+const SCALE_COLUMNS: usize = 8;
 
 /// The longest run, in seconds, whose syncs `--details` prints.
 const SHORT: Second = 2 * 3600;
@@ -107,12 +108,18 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
     }
 
     // The assumptions follow the results, so that the verdict is the first line.
-    scenario_file::with_assumptions(|assumed| {
+    let verdicts = scenario_file::with_assumptions(|assumed| {
         run_once(args, &args.scenario.source(assumed, &mut [])?)
-    })
+    })?;
+
+    if !verdicts.is_empty() && output::has_scrolled() {
+        output::lines(&format!("\n{}", output::screen().bold(&verdicts)))?;
+    }
+    Ok(())
 }
 
-fn run_once(args: &Args, source: &Source) -> crate::Result<()> {
+/// Returns a line for each verdict that was printed as text.
+fn run_once(args: &Args, source: &Source) -> crate::Result<String> {
     let mut scenario = source.scenario()?;
     if let Some(way) = args.assist {
         flyball_sim::internal::assist(&mut scenario, way)?
@@ -148,6 +155,7 @@ fn run_once(args: &Args, source: &Source) -> crate::Result<()> {
 
     let mut printed = 0;
     let mut gains = String::new();
+    let mut verdicts = String::new();
     for (index, part) in parts.iter().enumerate() {
         let mut rated = rate(part)?;
         let report = &rated.report;
@@ -156,7 +164,8 @@ fn run_once(args: &Args, source: &Source) -> crate::Result<()> {
                 .map_err(|error| UsageError(format!("--svg {}: {error}", file.display())))?;
         }
         if let Some(other) = &args.compare {
-            return compare(args, &rated, &rate(&args.scenario.other(other)?)?);
+            compare(args, &rated, &rate(&args.scenario.other(other)?)?)?;
+            return Ok(verdicts);
         }
 
         match args.output {
@@ -178,21 +187,27 @@ fn run_once(args: &Args, source: &Source) -> crate::Result<()> {
                 } else {
                     text::brief
                 };
-                let text = form(&rated, (log, WIDTH), printed, all);
-                output::text(&output::fitted(&text, std::io::stdout()))?;
+                let columns = output::screen().width().min(CHART_COLUMNS);
+                let width = columns.saturating_sub(SCALE_COLUMNS);
+                output::lines(&form(&rated, (log, width), printed, all))?;
+
+                for autoscaler in &rated.report.autoscalers {
+                    let verdict = format!("{}: {}", autoscaler.name, autoscaler.summary);
+                    verdicts.extend([&output::harmless(&verdict), "\n"]);
+                }
             }
         }
         printed += rated.report.autoscalers.len();
     }
 
     if !gains.is_empty() {
-        output::text(&format!("\n{gains}"))?;
+        output::lines(&format!("\n{gains}"))?;
     } else if args.log.is_none() && args.output == Form::Text && !args.details {
-        output::text("\n--details prints all results, and --log all each sync\n")?;
+        output::line("--details prints all results, and --log all each sync")?;
     } else if args.log.is_none() && args.output == Form::Text && is_long {
-        output::text("\n--log all prints each sync\n")?;
+        output::line("\n--log all prints each sync")?;
     }
-    Ok(())
+    Ok(verdicts)
 }
 
 /// Keeps the items for which `wanted` has true.
@@ -214,7 +229,7 @@ fn compare(args: &Args, one: &Rated, other: &Rated) -> crate::Result<()> {
     match args.output {
         Form::Json => output::json_lines(&json!([one, other]).to_string())?,
         Form::Yaml => output::yaml(&[one, other])?,
-        Form::Text | Form::Csv => output::text(&text::compared_rated(one, other))?,
+        Form::Text | Form::Csv => output::lines(&text::compared_rated(one, other))?,
     }
     Ok(())
 }
@@ -236,7 +251,7 @@ fn run_sweep(args: &Args) -> crate::Result<()> {
 
     if let Some((axes, figure)) = map {
         let results = sweep.run(points).map_err(explained)?;
-        return Ok(output::text(&grid::map(axes, &results, figure))?);
+        return Ok(output::lines(&grid::map(axes, &results, figure))?);
     }
 
     if args.output == Form::Text && !args.details {
@@ -248,9 +263,9 @@ fn run_sweep(args: &Args) -> crate::Result<()> {
             yardstick,
         };
 
-        output::text(&table.head())?;
+        output::lines(&table.head())?;
         return in_batches(points, |batch| {
-            Ok(output::text(&table.rows(batch).map_err(explained)?)?)
+            Ok(output::lines(&table.rows(batch).map_err(explained)?)?)
         });
     }
 
@@ -261,7 +276,8 @@ fn run_sweep(args: &Args) -> crate::Result<()> {
     };
     let print = |lines: &str| match args.output {
         Form::Yaml => output::yaml_of_lines(lines),
-        _ => output::text(lines),
+        Form::Text => output::lines(lines),
+        Form::Json | Form::Csv => output::text(lines),
     };
 
     print(&rows.head_with(&axes, &grid::FIGURES))?;
@@ -280,14 +296,21 @@ fn in_batches(
     points: Range<usize>,
     run: impl Fn(Range<usize>) -> crate::Result<()> + Sync,
 ) -> crate::Result<()> {
-    progress::watch("runs", points.len(), |ran| {
+    let work = |ran: &AtomicUsize| {
         for from in points.clone().step_by(AT_ONCE) {
             let batch = from..points.end.min(from + AT_ONCE);
             run(batch.clone())?;
             ran.fetch_add(batch.len(), Ordering::Relaxed);
         }
         Ok(())
-    })
+    };
+
+    // A program such as `tee` would print the rows into the line of the progress.
+    if output::is_piped() {
+        work(&AtomicUsize::new(0))
+    } else {
+        progress::watch("runs", points.len(), work)
+    }
 }
 
 /// Prints the problems of an invalid scenario. The type of the returned error determines the exit

@@ -45,10 +45,10 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
 
     let server = if args.back { &args.adapter } else { "Flyball" };
     if changed.is_empty() {
-        output::data(format_args!("{server} already serves these APIs"))?;
+        output::line(format_args!("{server} already serves these APIs"))?;
     }
     for name in changed {
-        output::data(format_args!("{server} now serves {name}"))?;
+        output::line(format_args!("{server} now serves {name}"))?;
     }
 
     if args.back && prefers_flyball(&cluster).await {

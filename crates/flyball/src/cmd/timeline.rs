@@ -98,8 +98,8 @@ async fn of_records(args: &Args) -> crate::Result<()> {
     match args.output {
         Form::Text | Form::Wide => {
             let mut runs = Runs::new(args.output == Form::Wide);
-            each(&choice, |record| Ok(output::text(&runs.add(record)?)?))?;
-            Ok(output::text(&runs.finish())?)
+            each(&choice, |record| Ok(output::lines(&runs.add(record)?)?))?;
+            Ok(output::lines(&runs.finish())?)
         }
         Form::Json => each(&choice, |record| {
             Ok(output::json_lines(&record.to_json_line())?)

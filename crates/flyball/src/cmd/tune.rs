@@ -15,7 +15,7 @@ use clap::ValueEnum;
 use flyball_api::gates::{Gate, Gates};
 use flyball_lint::internal::unified_diff;
 use flyball_sim::Scenario;
-use flyball_sim::internal::{FirstScreen, search_for_first_screen};
+use flyball_sim::internal::{DetailedVerdict, FirstScreen, search_for_first_screen};
 use flyball_sim::part::{Part, WHOLE};
 use flyball_sim::tune::{Fields, Found, Goal, Options, Pain, Problem, Study, Verdict, search};
 
@@ -155,12 +155,12 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
     }
 
     let changes = changes(args, sources, &study, &verdict.set)?;
+    let screen = output::screen();
     if args.has_details() {
-        output::text(&format!("{verdict}{}", changes.text))?;
+        output::text(&(DetailedVerdict(&verdict, screen).to_string() + &changes.text))?;
     } else {
-        let more = "--details prints the trade-offs, and how the advice was checked";
-        let screen = FirstScreen(&verdict);
-        output::text(&format!("{screen}{}\n{more}\n", changes.text))?;
+        output::text(&(FirstScreen(&verdict, screen).to_string() + &changes.text))?;
+        output::line("\n--details prints the trade-offs, and how the advice was checked")?;
     }
 
     for note in &changes.notes {

@@ -1,10 +1,11 @@
 //! `flyball up`: a small cluster with an autoscaler and something to scale, in one process.
 
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
-use std::{fmt, io};
 
+use flyball_api::internal::Screen;
 use flyball_api::internal::with_sync_period_field;
 use flyball_clock::{Clock, UnixMs};
 use flyball_cluster::{Cluster, ClusterError, collect, lease, staging};
@@ -135,7 +136,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         readers: Readers::Loopback,
         observer: recorded(Arc::new(printer), journal),
     };
-    output::to_stderr(Introduction {
+    let introduction = Introduction {
         server: format!("https://{address}"),
         panel: live_panel.address()?,
         metrics: format!("http://{}/metrics", metrics.local_addr()?),
@@ -143,7 +144,8 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         gates,
         story,
         is_sample: scenario.is_none(),
-    });
+    };
+    output::text_to_stderr(&introduction.text(output::stderr_screen()));
     let troubles = live_panel.find_troubles(config.controller());
     let mut showing = tokio::spawn(live_panel.serve(args.page.page_url));
     let mut scaling = tokio::spawn(replica.serve(setup(config), metrics, None));
@@ -195,7 +197,10 @@ async fn populate(
         return sample::begin(cluster, clock).await;
     };
     staging::begin(cluster, scenario).await?;
-    let mut story = folded(&scenario.description);
+    let description: Vec<_> = scenario.description.split_whitespace().collect();
+    let mut story = vec![description.join(" ")];
+    story.retain(|line| !line.is_empty());
+
     let all = collect::autoscalers(cluster, None).await?.len();
     let earlier = all.saturating_sub(scenario.autoscalers().len());
     if earlier > 0 {
@@ -219,12 +224,9 @@ async fn print(
         }
 
         let second = Second::try_from((record.at_ms - start_ms) / 1000).unwrap_or(Second::MAX);
-        let line = format!(
-            "{}  {}",
-            flyball_sim::text::clock(second),
-            text::line(&record)
-        );
-        if let Err(closed) = output::data(output::harmless(&line)) {
+        let time = format!("{}  ", flyball_sim::text::clock(second));
+        let line = output::screen().line(&time, &text::line(&record).to_string());
+        if let Err(closed) = output::text(&line) {
             return closed;
         }
     }
@@ -287,8 +289,8 @@ struct Introduction {
     is_sample: bool,
 }
 
-impl fmt::Display for Introduction {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Introduction {
+    fn text(&self, screen: Screen) -> String {
         let Self {
             server,
             panel,
@@ -298,49 +300,44 @@ impl fmt::Display for Introduction {
             story,
             is_sample,
         } = self;
-        writeln!(f, "cluster   {server}, kept in {}", folder.display())?;
-        writeln!(f, "web UI    {panel}")?;
-        writeln!(f, "metrics   {metrics}")?;
+        let mut text = String::new();
+        let mut add = |label: &str, line: &str| text += &screen.line(&format!("{label:<10}"), line);
+
+        add(
+            "cluster",
+            &format!("{server}, kept in {}", folder.display()),
+        );
+        add("web UI", panel);
+        add("metrics", metrics);
+
         let mut label = if *is_sample { "sample" } else { "scenario" };
         for line in story {
-            writeln!(f, "{label:<10}{line}")?;
+            add(label, line);
             label = "";
         }
         if gates.enabled(Gate::ConfigurableSyncPeriod) {
-            writeln!(
-                f,
-                "gates     HPAConfigurableSyncPeriod is on: spec.syncPeriodSeconds is an"
-            )?;
-            writeln!(
-                f,
-                "          autoscaler's own period, which no Kubernetes up to 1.38 has"
-            )?;
+            add(
+                "gates",
+                "HPAConfigurableSyncPeriod is on: spec.syncPeriodSeconds is an autoscaler's own \
+                 period, which no Kubernetes up to 1.38 has",
+            );
         }
-        let kubeconfig = folder.join("kubeconfig");
-        writeln!(f, "try       export KUBECONFIG={}", kubeconfig.display())?;
-        writeln!(f, "          kubectl get hpa -w")?;
-        if *is_sample {
-            writeln!(f, "          kubectl describe hpa web")?;
-            writeln!(f, "          flyball load deploy/web --cpu 6")?;
-        }
-        write!(
-            f,
-            "end       Ctrl-C; objects are kept, and --reset deletes them at the next start"
-        )
-    }
-}
 
-/// Wraps the text so that it fits beside a label of ten characters.
-fn folded(text: &str) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split_whitespace() {
-        match lines.last_mut() {
-            Some(line) if line.len() + word.len() < 77 => {
-                line.push(' ');
-                line.push_str(word);
-            }
-            _ => lines.push(word.to_owned()),
+        let kubeconfig = folder.join("kubeconfig");
+        add(
+            "try",
+            &format!("export KUBECONFIG={}", kubeconfig.display()),
+        );
+        add("", "kubectl get hpa -w");
+        if *is_sample {
+            add("", "kubectl describe hpa web");
+            add("", "flyball load deploy/web --cpu 6");
         }
+
+        add(
+            "end",
+            "Ctrl-C; objects are kept, and --reset deletes them at the next start",
+        );
+        text
     }
-    lines
 }

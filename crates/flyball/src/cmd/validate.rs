@@ -183,7 +183,7 @@ fn print(found: &[(String, Problem)], args: &Args) -> crate::Result<()> {
         return Ok(args.output.data(&listed)?);
     }
     for (file, problem) in found {
-        output::data(output::problem(file, problem))?;
+        output::line(output::problem(file, problem))?;
     }
     Ok(())
 }

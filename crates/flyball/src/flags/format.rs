@@ -3,6 +3,7 @@
 use std::io;
 
 use clap::ValueEnum;
+use flyball_api::internal::Screen;
 use serde::Serialize;
 
 use crate::output;
@@ -41,10 +42,10 @@ impl OutputArgs {
     pub(crate) fn print(
         &self,
         data: &impl Serialize,
-        text: impl FnOnce() -> String,
+        text: impl FnOnce(Screen) -> String,
     ) -> io::Result<()> {
         if self.is_text() {
-            output::text(&text())
+            output::text(&text(output::screen()))
         } else {
             self.data(data)
         }

@@ -3,15 +3,14 @@
 
 use std::fmt::Write as _;
 
-/// The only sequences that this program prints itself: bold on, and off.
-const STYLES: [&str; 2] = ["\u{1b}[1m", "\u{1b}[0m"];
+use flyball_api::internal::Emphasis;
 
-/// The text without control characters, except tabs, line ends, and bold type if it `has_styles`.
+/// The text without control characters, except tabs, line ends, and our own colours if it `has_styles`.
 pub(super) fn printable(text: &str, has_styles: bool) -> String {
     let is_kept = |at: usize, char: char| match char {
         '\n' | '\t' => true,
         '\r' => text[at..].starts_with("\r\n"),
-        '\u{1b}' => has_styles && STYLES.iter().any(|style| text[at..].starts_with(style)),
+        '\u{1b}' => has_styles && begins_with_style(&text[at..]),
         _ => !char.is_control(),
     };
     let chars = text.char_indices().map(|(at, char)| {
@@ -22,6 +21,11 @@ pub(super) fn printable(text: &str, has_styles: bool) -> String {
         }
     });
     chars.collect()
+}
+
+fn begins_with_style(text: &str) -> bool {
+    let starts = Emphasis::ALL.map(Emphasis::start);
+    text.starts_with(Emphasis::END) || starts.iter().any(|start| text.starts_with(start))
 }
 
 /// The text without lines that GitHub Actions would obey, such as `::error::text`. A name can be the first word of a line.

@@ -59,7 +59,7 @@ fn both_commands_and_the_web_ui_state_the_rise_and_the_start_up_time() {
         [
             "assuming the delays of metrics-server",
             "assuming that the load rises within 5 min",
-            "assuming that pods start in 61 s (from probes)",
+            "assuming that pods start in 1 min 1 s (from probes)",
         ]
     );
     assert_eq!(

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use flyball_api::internal::Screen;
 use flyball_api::time;
-use flyball_api::words::{harmless, row, widths};
 use flyball_core::time::Span;
 use serde::{Serialize, Serializer};
 
+use super::chart::Chart;
 use super::concern::{self, Concern, Episode};
 use super::moment::{self, Moment};
 use super::reason::Reason;
@@ -14,9 +15,8 @@ use super::scrape::{Scrape, Scrapes};
 use super::sentences::Narrator;
 use super::stretch::{self, Kind, Stretch};
 use super::times::{self, TimeFormat};
-use super::{PastQuestion, chart, fold, notes};
+use super::{PastQuestion, fold, notes};
 use crate::evidence::last_sync::Cause;
-use crate::style::Style;
 use crate::words::span;
 
 /// What happened to one autoscaler. `docs/reference/timeline.md` describes its JSON.
@@ -37,7 +37,7 @@ pub struct Timeline {
     #[serde(skip)]
     pub(super) origin: String,
     #[serde(skip)]
-    chart: Vec<String>,
+    chart: Option<Chart>,
     #[serde(skip)]
     format: TimeFormat,
 }
@@ -79,7 +79,7 @@ impl Timeline {
             syncs: Vec::new(),
             notes: Vec::new(),
             origin: String::new(),
-            chart: Vec::new(),
+            chart: None,
             format: TimeFormat::of(question),
         }
     }
@@ -130,7 +130,7 @@ impl Timeline {
             }
         } else {
             timeline.syncs.extend(shown.iter().map(SyncCauses::of));
-            timeline.chart = chart::lines(question, scrapes.interval_ms, shown);
+            timeline.chart = Some(Chart::new(question, scrapes.interval_ms, shown));
             worst(&stretches, &episodes, scrapes, timeline.format)
         };
         timeline.summary = format!("{}: {answer}.", question.hpa.metadata.name);
@@ -154,28 +154,24 @@ impl Timeline {
     }
 
     /// Returns the text for people.
-    pub fn text(&self, style: Style) -> String {
+    pub fn text(&self, screen: Screen) -> String {
         let cells = |line: &Line| {
             let time = self.format.interval(line.since_ms, line.until_ms);
-            vec![time, harmless(&line.title), harmless(&line.text)]
+            vec![time, line.title.clone(), line.text.clone()]
         };
         let rows: Vec<_> = self.lines.iter().map(cells).collect();
-        let widths = widths(&rows);
 
-        let paragraphs = [
-            vec![style.bold(&harmless(&self.summary)), self.origin.clone()],
-            self.chart.clone(),
-            rows.iter().map(|cells| row(cells, &widths, 3)).collect(),
-            self.notes.iter().map(|note| harmless(note)).collect(),
-        ];
-        let paragraphs = paragraphs.iter().filter(|lines| !lines.is_empty());
-        let text = |lines: &Vec<String>| -> String {
-            lines
+        let mut paragraphs = vec![
+            screen.bold(&screen.line("", &self.summary)) + &screen.line("", &self.origin),
+            self.chart.iter().map(|chart| chart.text(screen)).collect(),
+            screen.table(&rows),
+            self.notes
                 .iter()
-                .flat_map(|line| [line.trim_end(), "\n"])
-                .collect()
-        };
-        paragraphs.map(text).collect::<Vec<_>>().join("\n")
+                .map(|note| screen.line("", note))
+                .collect(),
+        ];
+        paragraphs.retain(|paragraph| !paragraph.is_empty());
+        paragraphs.join("\n")
     }
 }
 

@@ -5,9 +5,10 @@
 
 use std::ops::Range;
 
+use flyball_api::internal::duration_in_words;
 use serde::Serialize;
 
-use super::{Basis, Capacity, FLAP_SECONDS, Line, duration, larger};
+use super::{Basis, Capacity, FLAP_SECONDS, Line, larger};
 use crate::Second;
 use crate::engine::demand::Demand;
 use crate::engine::recording::Recording;
@@ -60,12 +61,12 @@ impl Usage {
         float(self.pod_seconds) / 3600.0
     }
 
-    /// The overload in words, such as `near the limit for 7 minutes` or `never overloaded`.
+    /// The overload in words, such as `near the limit for 7 min` or `never overloaded`.
     pub fn overload(&self) -> String {
         match (&self.line, self.overload_seconds) {
             (None, _) => "no metric has a load, so overload is unknown".to_owned(),
             (Some(line), 0) => format!("never {}", line.basis.words()),
-            (Some(line), time) => format!("{} for {}", line.basis.words(), duration(time)),
+            (Some(line), time) => format!("{} for {}", line.basis.words(), duration_in_words(time)),
         }
     }
 

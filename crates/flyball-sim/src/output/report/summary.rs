@@ -1,5 +1,6 @@
 //! The result of a run in one sentence, which is the first line of the output.
 
+use flyball_api::internal::duration_in_words;
 use flyball_core::internal::FinalReason;
 use flyball_core::request::{PodLevel, RequestProblem};
 use flyball_core::step::Hold;
@@ -7,7 +8,7 @@ use flyball_trace::internal::final_reason;
 use flyball_trace::step::{Failure, Step};
 
 use super::{SyncReport, Syncs};
-use crate::engine::figures::{Basis, Figures, MetricFigures, Usage, duration, name};
+use crate::engine::figures::{Basis, Figures, MetricFigures, Usage, name};
 use crate::engine::recording::Decided;
 use crate::engine::world::{Autoscaler, Workload, World};
 use crate::number::count;
@@ -15,7 +16,7 @@ use crate::number::count;
 /// The number of flaps from which the sentence mentions them.
 const FLAPS: i64 = 3;
 
-/// The sentence, such as `Scales up from 2 to 8 pods; overloaded for 7 minutes`.
+/// The sentence, such as `Scales up from 2 to 8 pods; overloaded for 7 min`.
 pub(super) fn sentence(
     world: &World,
     index: usize,
@@ -174,7 +175,7 @@ fn overload(autoscaler: &Autoscaler, figures: &Figures, usage: &Usage, is_stuck:
     let is_tolerated = figures
         .worst()
         .is_some_and(|it| it.peak_percent <= tolerated(it));
-    let time = duration(figures.seconds_above_target);
+    let time = duration_in_words(figures.seconds_above_target);
     match (usage.overload_seconds, line.basis) {
         _ if figures.seconds_above_target == 0 => text,
         (1.., Basis::Target) if is_tolerated => format!("{text}, but within the tolerance"),

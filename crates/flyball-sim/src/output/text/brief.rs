@@ -2,8 +2,6 @@
 
 use std::fmt::{self, Write as _};
 
-use flyball_api::words::harmless;
-
 use super::{Log, More, figures, results, write_charts, write_head, write_log, write_part};
 use crate::engine::figures::Basis;
 use crate::output::report::{AutoscalerReport, Rated, Report};
@@ -50,11 +48,6 @@ fn write(
         .chain(named("scaling actions"));
     for (value, name, what) in rows {
         writeln!(text, "{value:>10}  {name:<17}  {what}")?;
-    }
-
-    // A log may have pushed the first line off the screen.
-    if log != Log::None {
-        writeln!(text, "\n{}", harmless(&autoscaler.summary))?;
     }
     Ok(())
 }

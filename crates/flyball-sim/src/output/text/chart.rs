@@ -1,63 +1,54 @@
-//! Draws a chart with block characters and a horizontal line.
+//! Draws a bar chart with a title, a scale and a horizontal line.
 
 use std::fmt;
 
-use crate::number::{index, integer};
+use flyball_api::internal::BarChart;
 
-const HEIGHT: u8 = 6;
-const EIGHTHS: [char; 9] = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
-
-/// One series, scaled to the width of the chart. Each column shows the largest of its values.
+/// One series, scaled to the size of the chart.
 pub(super) struct Chart<'a> {
     pub title: &'a str,
-    pub values: &'a [f64],
+    pub values: &'a [Option<f64>],
     /// The value at which to draw a line.
     pub line: Option<f64>,
     pub width: usize,
+    pub height: u8,
 }
 
 impl fmt::Display for Chart<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let columns = self.columns();
-        let top = columns.iter().copied().chain(self.line).fold(1.0, f64::max);
-        let step = top / f64::from(HEIGHT);
+        let known = self.values.iter().flatten().copied();
+        let top = known.chain(self.line).fold(1.0, f64::max);
+        let step = top / f64::from(self.height);
+        let bars = BarChart {
+            values: self.values,
+            top,
+            width: self.width,
+            height: self.height.into(),
+        };
 
-        writeln!(f, "{}", self.title)?;
-        for row in (0..HEIGHT).rev() {
-            let floor = step * f64::from(row);
-            let is_line = self
-                .line
-                .is_some_and(|line| line >= floor && line < floor + step);
-            let label = match self.line.filter(|_| is_line) {
-                Some(line) => format!("{line:.0}"),
-                None if row == HEIGHT - 1 => format!("{top:.0}"),
-                None => String::new(),
-            };
-
-            let cell = |value: &f64| {
-                let eighths = ((value - floor) / step * 8.0).round().clamp(0.0, 8.0);
-                match EIGHTHS[index(integer(eighths))] {
-                    ' ' if is_line => '╌',
-                    cell => cell,
-                }
-            };
-            let cells: String = columns.iter().map(cell).collect();
-            writeln!(f, "{label:>5} │{}", cells.trim_end())?;
+        // A line in the top row takes the place of the highest value on the scale.
+        if self
+            .line
+            .is_some_and(|line| (top - step..top).contains(&line))
+        {
+            writeln!(f, "{}; highest {top:.0}", self.title)?;
+        } else {
+            writeln!(f, "{}", self.title)?;
         }
 
-        writeln!(f, "{:>5} └{}", 0, "─".repeat(columns.len()))
-    }
-}
+        for (level, row) in (0..self.height).rev().zip(bars.rows()) {
+            let floor = step * f64::from(level);
+            let line = self
+                .line
+                .filter(|line| (floor..floor + step).contains(line));
 
-impl Chart<'_> {
-    fn columns(&self) -> Vec<f64> {
-        let count = self.width.min(self.values.len()).max(1);
-        let column = |index: usize| {
-            let from = index * self.values.len() / count;
-            let to = (index + 1) * self.values.len() / count;
-            self.values[from..to].iter().copied().fold(0.0, f64::max)
-        };
-        (0..count).map(column).collect()
+            match line {
+                Some(line) => writeln!(f, "{line:>5.0} │{}", row.replace(' ', "╌"))?,
+                None if level + 1 == self.height => writeln!(f, "{top:>5.0} │{}", row.trim_end())?,
+                None => writeln!(f, "      │{}", row.trim_end())?,
+            }
+        }
+        Ok(())
     }
 }
 
@@ -67,12 +58,13 @@ mod tests {
 
     #[test]
     fn a_column_shows_its_largest_value_and_the_line_is_drawn_where_it_is_empty() {
-        let values: Vec<f64> = vec![0.0, 60.0, 120.0, 30.0, 0.0, 0.0];
+        let values = [0.0, 60.0, 120.0, 30.0, 0.0, 0.0].map(Some);
         let chart = Chart {
             title: "load",
             values: &values,
             line: Some(80.0),
             width: 3,
+            height: 6,
         };
         let expected = concat!(
             "load\n",
@@ -82,8 +74,10 @@ mod tests {
             "      │██\n",
             "      │██\n",
             "      │██\n",
-            "    0 └───\n",
         );
         assert_eq!(chart.to_string(), expected);
+
+        let low = Chart { height: 1, ..chart };
+        assert_eq!(low.to_string(), "load; highest 120\n   80 │▄█╌\n");
     }
 }

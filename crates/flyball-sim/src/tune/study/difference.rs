@@ -2,10 +2,11 @@
 
 use std::fmt;
 
+use flyball_api::internal::duration_in_words;
+
 use super::score::is_slight;
 use crate::engine::figures::Usage;
 use crate::number::{float, integer};
-use crate::output::text::amount;
 use crate::tune::cells::grouped;
 
 /// A smaller change of the overload, in percent, is not named.
@@ -50,9 +51,17 @@ impl Difference {
 
         if names_time {
             let sentence = match (seconds, before) {
-                (0, _) => format!("never {words} instead of for {}", time(before)),
-                (_, 0) => format!("{} for {} instead of never", overloaded(new), time(seconds)),
-                _ => format!("{words} for {} instead of {}", time(seconds), time(before)),
+                (0, _) => format!("never {words} instead of for {}", duration_in_words(before)),
+                (_, 0) => format!(
+                    "{} for {} instead of never",
+                    overloaded(new),
+                    duration_in_words(seconds)
+                ),
+                _ => format!(
+                    "{words} for {} instead of {}",
+                    duration_in_words(seconds),
+                    duration_in_words(before)
+                ),
             };
             self.add(seconds < before, sentence);
         }
@@ -63,7 +72,10 @@ impl Difference {
         if excess.abs() >= NOTICEABLE_PERCENT {
             self.add_percent(excess, &format!("load {}", above(old)));
         } else if !names_time {
-            self.add(false, format!("still {words} for {}", time(seconds)));
+            self.add(
+                false,
+                format!("still {words} for {}", duration_in_words(seconds)),
+            );
         }
     }
 
@@ -121,15 +133,6 @@ fn above(usage: &Usage) -> &'static str {
     }
 }
 
-/// A length of time, such as `45 s` or `12 min`.
-pub(super) fn time(seconds: i64) -> String {
-    match seconds {
-        ..600 => format!("{seconds} s"),
-        600..36_000 => format!("{} min", (seconds + 30) / 60),
-        _ => format!("{} h", amount(float(seconds) / 3600.0)),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -164,12 +167,12 @@ mod tests {
             (
                 week(900, 103, 1),
                 week(9000, 100, 7),
-                "overloaded for 15 min instead of 150 min, but 3% more cost",
+                "overloaded for 15 min instead of 2 h 30 min, but 3% more cost",
             ),
             (
                 week(9000, 80, 0),
                 week(9000, 100, 0),
-                "20% less cost, but still overloaded for 150 min",
+                "20% less cost, but still overloaded for 2 h 30 min",
             ),
             (
                 week(0, 103, 1),

@@ -1,5 +1,6 @@
 //! What the user should know besides the advice, and where the text says it.
 
+use flyball_api::internal::duration_in_words;
 use flyball_api::options::names::PAUSED;
 use flyball_api::words::harmless;
 
@@ -104,7 +105,10 @@ impl Study {
     fn delay_note(&self, new: &Tested) -> Option<String> {
         Some(match self.delay(&new.set)? {
             0 => "These settings delay some scale-ups.".to_owned(),
-            seconds => format!("These settings scale up {seconds} s later than today's."),
+            seconds => format!(
+                "These settings scale up {} later than today's.",
+                duration_in_words(seconds)
+            ),
         })
     }
 

@@ -4,10 +4,11 @@
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::internal::duration_in_words;
 use flyball_world::load::curve::{MILLI, Nano};
 use serde::Serialize;
 
-use super::difference::{overloaded, time};
+use super::difference::overloaded;
 use super::{Fields, Study, speed};
 use crate::engine::demand::Demand;
 use crate::engine::run::Replay;
@@ -94,8 +95,8 @@ impl Study {
         let is_lasting = last.overload_seconds > 0;
         let overload = match usage.overload_seconds {
             0 => format!("never {words}"),
-            _ if is_lasting => format!("still {words} after {}", time(LENGTH.into())),
-            seconds => format!("{words} for {}", time(seconds)),
+            _ if is_lasting => format!("still {words} after {}", duration_in_words(LENGTH)),
+            seconds => format!("{words} for {}", duration_in_words(seconds)),
         };
         let is_stuck = after >= world.autoscalers[at].policy.replicas_max;
         let bound = if is_stuck { " (the maximum)" } else { "" };

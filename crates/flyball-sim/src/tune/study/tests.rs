@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use flyball_api::internal::Screen;
 use serde_json::{Value, json};
 
 use super::*;
@@ -289,8 +290,8 @@ fn the_first_screen_is_the_same_without_the_trade_offs() {
         let short = verdict::search_for_first_screen(&study, 100, &mut |_| true);
 
         assert_eq!(
-            text::FirstScreen(&short).to_string(),
-            text::FirstScreen(&whole).to_string()
+            text::FirstScreen(&short, Screen::PIPE).to_string(),
+            text::FirstScreen(&whole, Screen::PIPE).to_string()
         );
         shortened += usize::from(short.points.is_empty());
     }

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use flyball_api::words::{self, harmless, indented};
+use flyball_api::internal::{Screen, duration_in_words};
+use flyball_api::words::{self, harmless};
 
-use super::difference::{Difference, overloaded, percent_more, time};
+use super::difference::{Difference, overloaded, percent_more};
 use super::notes::Place;
 use super::score::is_slight;
 use super::{Alternative, Changed, Fields, MINIMUM, Surge, Tradeoff, Verdict};
@@ -59,7 +60,11 @@ impl Verdict {
     /// that remains without a change.
     pub fn sentence(&self) -> String {
         let today = &self.today;
-        let overload = format!("{} for {}", overloaded(today), time(today.overload_seconds));
+        let overload = format!(
+            "{} for {}",
+            overloaded(today),
+            duration_in_words(today.overload_seconds)
+        );
 
         if !self.set.is_empty() {
             Difference::of(&self.advised, today).to_string()
@@ -106,7 +111,7 @@ impl Verdict {
         );
         let drawback = match point.scale_up_delay_seconds {
             Some(0) => "delays some scale-ups".to_owned(),
-            Some(seconds) => format!("scales up {seconds} s later"),
+            Some(seconds) => format!("scales up {} later", duration_in_words(seconds)),
             None => format!("costs {}% more", cost.max(1)),
         };
 
@@ -136,7 +141,7 @@ impl Verdict {
     fn row(&self, name: &str, usage: &Usage, columns: Columns) -> Vec<String> {
         let mut row = vec![
             name.to_owned(),
-            time(usage.overload_seconds),
+            duration_in_words(usage.overload_seconds),
             format!("{}%", amount(usage.overload_percent)),
             format!("{:.0}%", usage.peak()),
             amount(usage.pod_hours()),
@@ -149,13 +154,13 @@ impl Verdict {
     }
 
     /// The notes of one place, in lines that fit a terminal.
-    fn notes_at(&self, place: Place) -> String {
+    fn notes_at(&self, place: Place, screen: Screen) -> String {
         let notes = self.placed_notes.iter().filter(|note| note.place == place);
-        notes.map(|note| indented("", &note.text)).collect()
+        notes.map(|note| screen.paragraph("", &note.text)).collect()
     }
 
     /// What holds better settings back, and what stops many flaps. Each flag has its own line, so that it can be copied.
-    fn other_settings(&self) -> String {
+    fn other_settings(&self, screen: Screen) -> String {
         let mut lines = Vec::new();
 
         lines.extend(self.held_back());
@@ -166,7 +171,10 @@ impl Verdict {
                 .map(|index| format!("--point {} selects it.", index + 1)),
         );
 
-        lines.iter().map(|line| indented("", line)).collect()
+        lines
+            .iter()
+            .map(|line| screen.paragraph("", line))
+            .collect()
     }
 
     /// What the new settings are called.
@@ -208,20 +216,23 @@ impl Verdict {
         ))
     }
 
-    fn write_surge(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn write_surge(&self, f: &mut fmt::Formatter<'_>, screen: Screen) -> fmt::Result {
         let Some(Surge { today, advised }) = &self.surge else {
             let why = "What happens if the peak load doubles is unknown: that is only simulated \
                 for a load that the pods share, without a queue or retries.";
-            return write!(f, "\n{}", indented("", why));
+            return write!(f, "\n{}", screen.paragraph("", why));
         };
-        let mut rows = vec![vec!["today".to_owned(), today.summary.clone()]];
+        let mut rows = vec![vec!["    today".to_owned(), today.summary.clone()]];
         if !self.set.is_empty() {
-            rows.push(vec![self.title(), advised.summary.clone()]);
+            rows.push(vec![
+                format!("    {}", self.title()),
+                advised.summary.clone(),
+            ]);
         }
-        write!(f, "\n{}:\n\n{}", Surge::HEADING, table(rows.into_iter(), 2))
+        write!(f, "\n{}:\n\n{}", Surge::HEADING, screen.table(&rows))
     }
 
-    fn tradeoffs(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn tradeoffs(&self, f: &mut fmt::Formatter<'_>, screen: Screen) -> fmt::Result {
         let count = self.points.len();
         if count < 2 {
             return Ok(());
@@ -254,7 +265,8 @@ impl Verdict {
         writeln!(f, "\nTrade-offs{some}; --point N selects one:\n")?;
         let widths = words::widths(&rows);
         for (row, set) in rows.iter().zip(sets) {
-            writeln!(f, "    {}  {set}", words::row(row, &widths, 0))?;
+            let results = format!("    {}  ", words::row(row, &widths, 0));
+            f.write_str(&screen.line(&results, &set))?;
         }
         Ok(())
     }
@@ -262,24 +274,20 @@ impl Verdict {
 
 /// Prints a verdict without its details.
 #[derive(Debug)]
-pub struct FirstScreen<'v>(pub &'v Verdict);
+pub struct FirstScreen<'v>(pub &'v Verdict, pub Screen);
 
 impl fmt::Display for FirstScreen<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self(verdict) = self;
-        let answer = format!(
-            "{}: {}\n",
-            harmless(&verdict.autoscaler),
-            verdict.sentence()
-        );
+        let Self(verdict, screen) = *self;
+        let answer = format!("{}: {}", verdict.autoscaler, verdict.sentence());
 
-        let mut changes = verdict.notes_at(Place::BeforeChanges);
+        let mut changes = verdict.notes_at(Place::BeforeChanges, screen);
         for Changed {
             field, from, to, ..
         } in &verdict.changes
         {
             let change = format!("{field}: {} instead of {}", brief(to), brief(from));
-            changes += &indented("  ", &change);
+            changes += &screen.paragraph("  ", &change);
         }
 
         let mut rows = vec![
@@ -291,37 +299,48 @@ impl fmt::Display for FirstScreen<'_> {
         }
 
         let mut paragraphs = vec![
-            answer,
+            screen.bold(&screen.line("", &answer)),
             changes,
-            table(rows.into_iter(), 1),
-            verdict.notes_at(Place::AfterResults),
-            verdict.other_settings(),
+            screen.lines(&table(rows.into_iter(), 1)),
+            verdict.notes_at(Place::AfterResults, screen),
+            verdict.other_settings(screen),
         ];
         paragraphs.retain(|paragraph| !paragraph.is_empty());
         f.write_str(&paragraphs.join("\n"))
     }
 }
 
-impl fmt::Display for Verdict {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{}", FirstScreen(self))?;
+/// Prints a verdict with its details.
+#[derive(Debug)]
+pub struct DetailedVerdict<'v>(pub &'v Verdict, pub Screen);
 
-        for change in &self.changes {
-            writeln!(f, "  {}", change.brief())?;
-            f.write_str(&indented("    ", &change.gain))?;
+impl fmt::Display for DetailedVerdict<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self(verdict, screen) = *self;
+        writeln!(f, "{}", FirstScreen(verdict, screen))?;
+
+        for change in &verdict.changes {
+            f.write_str(&screen.line("  ", &change.brief()))?;
+            f.write_str(&screen.paragraph("    ", &change.gain))?;
         }
-        f.write_str(&self.notes_at(Place::Details))?;
-        if !self.changes.is_empty() {
+        f.write_str(&verdict.notes_at(Place::Details, screen))?;
+        if !verdict.changes.is_empty() {
             writeln!(f)?;
         }
 
-        f.write_str(&self.more_results())?;
-        if let Some(legend) = self.legend() {
-            write!(f, "\n{}", indented("", &legend))?;
+        f.write_str(&screen.lines(&verdict.more_results()))?;
+        if let Some(legend) = verdict.legend() {
+            write!(f, "\n{}", screen.paragraph("", &legend))?;
         }
 
-        self.write_surge(f)?;
-        self.tradeoffs(f)
+        verdict.write_surge(f, screen)?;
+        verdict.tradeoffs(f, screen)
+    }
+}
+
+impl fmt::Display for Verdict {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        DetailedVerdict(self, Screen::PIPE).fmt(f)
     }
 }
 

@@ -1,6 +1,7 @@
 //! The settings that are listed alongside the advice, each with the rule that keeps it from being
 //! advised.
 
+use flyball_api::internal::duration_in_words;
 use flyball_core::policy::{Gate, Profile};
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use serde::Serialize;
@@ -41,7 +42,7 @@ impl Tradeoff {
     /// Why they are not advised, in a few words.
     pub fn drawback(&self) -> Option<String> {
         if let Some(seconds @ 1..) = self.scale_up_delay_seconds {
-            return Some(format!("scales up {seconds} s later"));
+            return Some(format!("scales up {} later", duration_in_words(seconds)));
         }
 
         let rule = self.rule?;

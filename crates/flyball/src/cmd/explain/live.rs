@@ -120,7 +120,7 @@ async fn all(
         let gap = if reports.is_empty() { "" } else { "\n" };
         output::text(&format!(
             "{gap}{}",
-            summary(rows, namespace, args.has_details(), output::style())
+            summary(rows, namespace, args.has_details(), output::screen())
         ))?;
     }
 

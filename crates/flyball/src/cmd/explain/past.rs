@@ -5,7 +5,6 @@ use flyball_core::time::Instant;
 
 use super::Args;
 use crate::exit::UsageError;
-use crate::output;
 use crate::past::PastRequest;
 
 /// How much of the timeline is printed before and after the moment.
@@ -33,6 +32,6 @@ pub(super) async fn run(at: Instant, args: &Args) -> crate::Result<()> {
     };
     let timeline = request.timeline(&request.find().await?).await?;
 
-    let text = || output::fitted(&timeline.text(output::style()), std::io::stdout());
+    let text = |screen| timeline.text(screen);
     Ok(args.output.print(&timeline, text)?)
 }

@@ -2,6 +2,7 @@
 
 use flyball_api::time::Time;
 use flyball_explain::Report;
+use flyball_explain::internal::detailed_text;
 use flyball_trace::text;
 
 use super::Args;
@@ -27,11 +28,14 @@ pub(super) async fn run(source: Source, args: &Args) -> crate::Result<()> {
     let at = Time::from_millis(record.at_ms);
     let shown = output::harmless_copy(&record)?;
     let steps = format!("{}\n{}", text::line(&shown), text::steps(&shown));
-    let text = match Report::recorded(&record).map(|report| report.text(output::style())) {
-        Ok(text) if args.output.is_wide() => format!("At {at}:\n{text}\nAs recorded: {steps}"),
+    let screen = output::screen();
+    let text = match Report::recorded(&record).map(|report| detailed_text(&report, screen)) {
+        Ok(text) if args.output.is_wide() => {
+            format!("At {at}:\n{text}\n") + &screen.lines(&format!("As recorded: {steps}"))
+        }
         Ok(text) => format!("At {at}:\n{text}"),
         // An earlier version did not record what the sentences are made of.
-        Err(_) => format!("{at}  {steps}"),
+        Err(_) => screen.lines(&format!("{at}  {steps}")),
     };
     Ok(output::text(&text)?)
 }

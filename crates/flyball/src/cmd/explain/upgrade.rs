@@ -24,7 +24,9 @@ pub(super) fn of_files(
     for name in wanted {
         upgrade.add(upgrade.compare(bundle, name, &options)?);
     }
-    Ok(args.output.print(&upgrade, || upgrade.to_string())?)
+    Ok(args
+        .output
+        .print(&upgrade, |screen| screen.lines(&upgrade.to_string()))?)
 }
 
 pub(super) async fn of_cluster(
@@ -65,7 +67,8 @@ pub(super) async fn of_cluster(
         }
     }
 
-    args.output.print(&upgrade, || upgrade.to_string())?;
+    args.output
+        .print(&upgrade, |screen| screen.lines(&upgrade.to_string()))?;
     if unreadable > 0 {
         return Err(Unexplained(unreadable).into());
     }

@@ -51,10 +51,7 @@ pub(super) async fn run(autoscaler: NameArgs, args: Args) -> crate::Result<()> {
     let timeline = request.timeline(&found?).await?;
 
     match args.output {
-        Form::Text | Form::Wide => {
-            let text = timeline.text(output::style());
-            output::text(&output::fitted(&text, std::io::stdout()))?;
-        }
+        Form::Text | Form::Wide => output::text(&timeline.text(output::screen()))?,
         Form::Json => output::json(&timeline)?,
         Form::Yaml => output::yaml(&timeline)?,
         Form::Svg => output::text(&svg(&timeline)?)?,
