@@ -94,15 +94,7 @@ impl Screen {
 
     /// The label and then the text, wrapped, with a line end. Only the text is made [`harmless`], so the label can have colours.
     pub fn paragraph(self, label: &str, text: &str) -> String {
-        let text = harmless(text);
-        let label_width = display_width(label);
-
-        let lines = if label_width + TEXT_COLUMNS_MIN <= self.width() {
-            self.wrapped(&text, label, &" ".repeat(label_width))
-        } else {
-            self.wrapped(&format!("{label}{text}"), "", INDENT)
-        };
-        lines + "\n"
+        self.beside(label, &harmless(text)) + "\n"
     }
 
     /// A [`paragraph`](Self::paragraph) that stays one line in a pipe, for `grep` and `head`: a verdict, or a row of a table.
@@ -113,7 +105,8 @@ impl Screen {
         }
     }
 
-    /// Wraps each line of a message or a list, and indents its rest. In a pipe, the text is unchanged.
+    /// Wraps each line of a message or a list, and indents its rest. A line with columns continues in the last one.
+    /// In a pipe, the text is unchanged.
     pub fn lines(self, text: &str) -> String {
         if self.columns.is_none() {
             return text.to_owned();
@@ -122,7 +115,11 @@ impl Screen {
         let lines = text.split('\n').map(|line| {
             let words = line.trim_start();
             let indent = &line[..line.len() - words.len()];
-            self.wrapped(words, indent, &format!("{indent}{INDENT}"))
+
+            match words.trim_end().rsplit_once("  ") {
+                Some((columns, last)) => self.beside(&format!("{indent}{columns}  "), last),
+                None => self.wrapped(words, indent, &format!("{indent}{INDENT}")),
+            }
         });
         lines.collect::<Vec<_>>().join("\n")
     }
@@ -143,6 +140,16 @@ impl Screen {
     pub fn height(self, text: &str) -> usize {
         let rows = |line| display_width(line).div_ceil(self.width().max(1)).max(1);
         text.lines().map(rows).sum()
+    }
+
+    fn beside(self, label: &str, text: &str) -> String {
+        let label_width = display_width(label);
+
+        if label_width + TEXT_COLUMNS_MIN <= self.width() {
+            self.wrapped(text, label, &" ".repeat(label_width))
+        } else {
+            self.wrapped(&format!("{label}{text}"), "", INDENT)
+        }
     }
 
     fn wrapped(self, text: &str, first_indent: &str, indent: &str) -> String {
@@ -200,6 +207,17 @@ mod tests {
 
         assert_eq!(text, format!("save it:\n    {command}\n"));
         assert_eq!(NARROW.height(&text), 3);
+    }
+
+    #[test]
+    fn a_row_continues_in_its_last_column_and_a_chart_stays_whole() {
+        let chart = format!("   4 │  {}\n", "█".repeat(22));
+
+        assert_eq!(NARROW.lines(&chart), chart);
+        assert_eq!(
+            NARROW.lines(" 9 s  with the load above its request"),
+            " 9 s  with the load above its\n      request"
+        );
     }
 
     #[test]

@@ -29,8 +29,10 @@ fn write(
 ) -> fmt::Result {
     write_head(text, report, autoscaler, more, log)?;
     write_charts(text, report, autoscaler, width, more.start_ms)?;
-    write_log(text, &autoscaler.syncs, log, more.start_ms)?;
-    writeln!(text)?;
+    if log != Log::None {
+        write_log(text, &autoscaler.syncs, log, more.start_ms)?;
+        writeln!(text)?;
+    }
 
     let all = figures(&autoscaler.figures);
     let named = |wanted: &str| {
