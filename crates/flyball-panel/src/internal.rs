@@ -13,3 +13,8 @@ pub fn show_reports(live: &Live, reports: &[Report]) {
 pub fn show_as_service(options: &mut Options) {
     options.is_service = true;
 }
+
+/// Lets the live view open with this autoscaler, which is `namespace/name`. Only the first call has an effect.
+pub fn show_first(live: &Live, autoscaler: String) {
+    live.set_first(autoscaler);
+}

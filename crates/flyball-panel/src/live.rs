@@ -8,7 +8,7 @@ mod scenario;
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
 use axum::http::HeaderMap;
@@ -56,6 +56,8 @@ struct Shared {
     /// The latest decision of each autoscaler that has one in `decisions`.
     latest: Mutex<BTreeMap<String, Arc<Latest>>>,
     diagnoses: Mutex<Arc<Diagnoses>>,
+    /// The autoscaler that a page shows until the user chooses another one.
+    first: OnceLock<String>,
     /// Notified by each request of a page.
     looks: Notify,
     /// The number of decisions and complete diagnoses so far.
@@ -94,7 +96,7 @@ impl Diagnoses {
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct Look {
-    /// `namespace/name`. Default: the first of the rows
+    /// `namespace/name`. Default: the one that the command line names, or else the first of the rows
     autoscaler: Option<String>,
     /// The `count` of the last response.
     after: u64,
@@ -143,6 +145,7 @@ impl Live {
             decisions: Mutex::default(),
             latest: Mutex::default(),
             diagnoses: Mutex::default(),
+            first: OnceLock::new(),
             looks: Notify::new(),
             count: watch::Sender::new(0),
         }))
@@ -194,6 +197,10 @@ impl Live {
         }
     }
 
+    pub(crate) fn set_first(&self, autoscaler: String) {
+        self.0.first.get_or_init(|| autoscaler);
+    }
+
     /// Whether these headers have the token.
     pub(crate) fn lets_in(&self, headers: &HeaderMap) -> bool {
         self.0.token.is_shown_in(headers)
@@ -220,7 +227,8 @@ impl Live {
 
         let autoscalers: Vec<_> = latest.into_keys().collect();
         let first = || Some(rows.first()?.autoscaler.clone());
-        let autoscaler = look.autoscaler.clone().or_else(first);
+        let chosen = look.autoscaler.as_ref().or_else(|| self.0.first.get());
+        let autoscaler = chosen.cloned().or_else(first);
 
         let decisions = self.decisions();
         let shown = autoscaler

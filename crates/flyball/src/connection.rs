@@ -1,6 +1,7 @@
 //! Which cluster and namespace a command works on: the flags of kubectl, for all commands. It sends no request.
 
 use std::path::PathBuf;
+use std::sync::Once;
 
 use flyball_api::internal::CommandLine;
 use flyball_clock::Clock;
@@ -141,13 +142,17 @@ impl ClusterArgs {
             || self.config.as_user.is_some()
     }
 
-    /// The namespace of the flag, else that of the context. That one is named, because it is easy to forget.
+    /// The namespace of the flag, else that of the context. That one is named once, because it is easy to forget.
     pub(crate) fn namespace<'a>(&'a self, cluster: &'a Cluster) -> &'a str {
+        static NOTE: Once = Once::new();
+
         let own = cluster.transport().namespace();
         if self.namespace.is_none() && own != "default" {
-            output::to_stderr(format_args!(
-                "namespace {own}, from the kubeconfig's context"
-            ));
+            NOTE.call_once(|| {
+                output::to_stderr(format_args!(
+                    "namespace {own}, from the kubeconfig's context"
+                ));
+            });
         }
         self.namespace.as_deref().unwrap_or(own)
     }

@@ -1,6 +1,10 @@
 //! The flags that commands share, spelled as in kubectl: files, names of objects, and the output format. Those of the cluster are in
 //! [`crate::connection`], and those of recorded decisions in [`crate::journal`]. A command must not define these flags itself.
+//!
+//! A word becomes an autoscaler in three steps: `arguments.rs` tells names from paths, `names.rs` says what a name can mean, and
+//! `lookup.rs` finds it.
 
+mod arguments;
 mod files;
 mod format;
 mod lookup;
@@ -9,10 +13,15 @@ pub(crate) mod prometheus;
 
 use std::ffi::OsString;
 
+pub(crate) use arguments::{Arguments, TwoReadings};
 pub(crate) use files::{FileArgs, FilenameArgs};
 pub(crate) use format::OutputArgs;
-pub(crate) use lookup::{NotFound, is_in, key, metadata};
-pub(crate) use names::{NameArgs, autoscaler_name};
+pub(crate) use lookup::{Lookup, is_in, key, metadata, not_one};
+pub(crate) use names::{NameArgs, as_hpa, autoscaler_name, is_scaled_object};
+
+/// The help for the arguments of a command that takes names and also files.
+pub(crate) const NAME_OR_FILE: &str = "Which autoscaler: web, shop/web with its namespace, hpa/web, fhpa/web for a twin, or its target, \
+    such as deploy/web. A path such as web.yaml or ./k8s is read as with -f";
 
 /// The shared flags that have a value.
 const WITH_VALUE: [&str; 10] = [

@@ -78,12 +78,14 @@ impl LivePanel {
         self.live.clone()
     }
 
-    /// While a page is open, looks for trouble that the decisions of this controller don't show. It never ends.
+    /// While a page is open, looks for trouble that the decisions of this controller don't show, in one namespace or in all.
+    /// It never ends.
     pub(crate) fn find_troubles(
         &self,
         controller: Controller,
+        namespace: Option<String>,
     ) -> impl Future<Output = Infallible> + use<> {
-        troubles::find(self.cluster.clone(), self.live(), controller)
+        troubles::find(self.cluster.clone(), self.live(), controller, namespace)
     }
 
     /// The address of the page, with the token after the `#`, because browsers do not send that part to the server.

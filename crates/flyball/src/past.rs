@@ -13,11 +13,10 @@ use flyball_explain::internal::{PastQuestion, Timeline};
 use serde_json::Value;
 
 use crate::cmd::controller::flags::DecisionArgs;
-use crate::cmd::explain::stopped;
 use crate::connection::ClusterArgs;
 use crate::exit::{Context as _, Unexpected, UsageError};
 use crate::flags::prometheus::PrometheusArgs;
-use crate::flags::{NameArgs, key};
+use crate::flags::{Lookup, NameArgs, is_scaled_object, not_one};
 use crate::output;
 use crate::release::Choice;
 
@@ -47,32 +46,23 @@ pub(crate) struct FoundAutoscaler {
 
 impl PastRequest<'_> {
     pub(crate) async fn find(&self) -> crate::Result<FoundAutoscaler> {
-        let names = self.autoscaler.names()?;
-        if names.len() != 1 {
-            return Err(UsageError("name one autoscaler, such as hpa/web".to_owned()).into());
+        if self.autoscaler.names()?.len() != 1 {
+            return Err(not_one([]).into());
         }
 
         let cluster = self.cluster.config.connect()?;
-        let namespace = self.cluster.scope(&cluster, self.all_namespaces);
-        let (objects, has_hpa) = match self.autoscaler.find(&cluster, namespace).await {
-            Ok(autoscalers) => (autoscalers, true),
-            Err(error) => (
-                stopped::instead_of(error, &cluster, namespace, &names).await?,
-                false,
-            ),
-        };
+        let lookup = Lookup::new(&cluster, self.cluster, self.all_namespaces);
+        let objects = lookup.all(self.autoscaler).await?;
 
         let Ok([subject]) = <[_; 1]>::try_from(Subject::all(&objects, "default")) else {
-            let all: Vec<_> = objects.iter().map(key).collect();
-            let text = format!("name one of {} with hpa/NAME and -n", all.join(", "));
-            return Err(UsageError(output::harmless(&text)).into());
+            return Err(not_one(&objects).into());
         };
 
         // A paused ScaledObject has no HPA, but the subject has the one that KEDA would create.
-        let hpa = if has_hpa {
-            &objects[0]
-        } else {
+        let hpa = if is_scaled_object(&objects[0]) {
             subject.autoscaler()
+        } else {
+            &objects[0]
         };
         Ok(FoundAutoscaler {
             hpa: hpa.clone(),

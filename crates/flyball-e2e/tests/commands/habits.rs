@@ -107,7 +107,7 @@ fn an_argument_that_is_no_file_gets_a_hint_at_what_to_give_instead() {
         (
             "simulate hpa/web --kubeconfig none",
             5,
-            "hpa/web is no file",
+            "hpa/web can be an autoscaler or a path",
         ),
         ("tune k8s -n shop", 2, "such as hpa/web"),
         ("simulate ramp", 6, "; did you mean article-ramp?\n"),

@@ -1,5 +1,6 @@
 //! The habits of kubectl, in every command that reads a cluster: names of objects, records, and what may reach a terminal.
 
+mod every_name;
 mod names;
 mod records;
 mod terminal;

@@ -9,7 +9,7 @@ use thiserror::Error;
 
 use crate::connection::ClusterArgs;
 use crate::exit::{Exit, UsageError};
-use crate::flags::{self, NameArgs};
+use crate::flags::{self, Lookup, NameArgs};
 use crate::{leader, output};
 
 /// Handovers at the same time. They mostly wait for the controller.
@@ -86,19 +86,21 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         Target::Native => (Kind::Twin, Kind::Native),
     };
 
-    let namespace = args.cluster.scope(&cluster, args.all_namespaces);
+    let namespace = || args.cluster.scope(&cluster, args.all_namespaces);
     let mut names = if let Some(release) = &args.scaled_by {
         twins_of_release(
             &cluster,
-            namespace.unwrap_or_default(),
+            namespace().unwrap_or_default(),
             release,
             &args.except,
         )
         .await?
     } else if is_all {
-        every(&cluster, from, namespace).await?
+        every(&cluster, from, namespace()).await?
     } else {
-        let found = args.autoscaler.find(&cluster, namespace).await?;
+        let found = Lookup::new(&cluster, &args.cluster, false)
+            .hpas(&args.autoscaler)
+            .await?;
         let field = |one, field| flags::metadata(one, field).to_owned();
         let found = found.iter();
         found

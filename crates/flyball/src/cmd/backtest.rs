@@ -3,20 +3,16 @@
 
 mod files;
 mod flags;
-
-use std::collections::BTreeSet;
+mod subjects;
 
 use flyball_backtest::internal::report_on_screen;
-use flyball_backtest::{Backtest, Outcome, Report, Subject, cluster, output as render};
+use flyball_backtest::{Backtest, Outcome, Report, output as render};
 use flyball_clock::Clock;
-use flyball_cluster::Cluster;
-use serde_json::Value;
 use thiserror::Error;
 use tokio::runtime::Handle;
 
 pub(crate) use self::flags::Args;
 use crate::exit::Context as _;
-use crate::flags::{is_in, metadata};
 use crate::{output, progress};
 
 /// There is nothing to say about the autoscalers that were asked for.
@@ -26,7 +22,9 @@ pub(crate) struct Untested(String);
 
 crate::exit::exit_code!(Object: Untested);
 
-pub(crate) async fn run(args: Args) -> crate::Result<()> {
+pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
+    args.names.move_paths_to(&mut args.files);
+
     let clock = Clock::system();
     // Refuse wrong flags before anything is read or written.
     args.options(&clock, "")?;
@@ -36,8 +34,12 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     let needs_cluster = !has_files || !args.prometheus.is_direct();
     let live = needs_cluster
         .then(|| args.cluster.config.connect())
-        .transpose()?;
-    let subjects = subjects(&args, live.as_ref()).await?;
+        .transpose()
+        .map_err(|error| args.names.with_path_reading(error))?;
+
+    let source = if has_files { None } else { live.as_ref() };
+    let subjects = subjects::find(&args, source).await;
+    let subjects = subjects.map_err(|error| args.names.with_path_reading(error))?;
     let (client, address) = args.prometheus.connect(live.as_ref(), &clock).await?;
 
     let server = live.as_ref().map(|live| live.transport().server());
@@ -91,96 +93,6 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     } else {
         verdict(&report)
     }
-}
-
-async fn subjects(args: &Args, live: Option<&Cluster>) -> crate::Result<Vec<Subject>> {
-    let paths = args.files.paths();
-    let names = args.names.names()?;
-    let namespace = args.cluster.namespace.as_deref();
-    let live = live.filter(|_| paths.is_empty());
-    let default = match live {
-        Some(live) if !args.all_namespaces => args.cluster.namespace(live),
-        _ => namespace.unwrap_or("default"),
-    };
-
-    let mut proposal = Vec::new();
-    if !args.with.is_empty() {
-        proposal = crate::manifest_files::objects(&args.with, &args.render)?;
-    }
-
-    let mut objects = Vec::new();
-    if let Some(live) = live {
-        for scope in scopes(args, &proposal, default) {
-            let skipped = |resource: &str, why| {
-                output::to_stderr(format_args!("note: {resource} can't be read: {why}"));
-            };
-            objects.extend(cluster::objects(live, scope, skipped).await?);
-        }
-    } else {
-        objects = crate::manifest_files::objects(paths, &args.render)?;
-        objects.retain(|object| args.all_namespaces || is_in(object, namespace));
-    }
-
-    let mut subjects = if args.with.is_empty() {
-        Subject::all(&objects, default)
-    } else {
-        Subject::proposed(&objects, &proposal, default)
-    };
-
-    let place = if live.is_some() {
-        "the cluster"
-    } else {
-        "the files"
-    };
-    // A name that matches nothing is an error.
-    let all: Vec<_> = subjects.iter().flat_map(with_alias).collect();
-    for name in &names {
-        name.among(&all.iter().collect::<Vec<_>>(), None, place)?;
-    }
-    let is_named = |one: &Value| names.iter().any(|name| name.matches(one));
-    subjects.retain(|one| names.is_empty() || with_alias(one).iter().any(is_named));
-
-    if subjects.is_empty() {
-        return Err(Untested(match live {
-            _ if !args.with.is_empty() => {
-                "the files of --with change no autoscaler, and no target of one".to_owned()
-            }
-            Some(_) if !args.all_namespaces => {
-                format!("there is no autoscaler in the namespace {default}: -A looks in all")
-            }
-            _ => format!("there is no autoscaler in {place}"),
-        })
-        .into());
-    }
-    Ok(subjects)
-}
-
-/// The HPA, and for a KEDA HPA one with the name of its ScaledObject, which the table shows.
-fn with_alias(subject: &Subject) -> Vec<Value> {
-    let hpa = subject.autoscaler();
-    let namespace = subject.namespace();
-    let owner = hpa.pointer("/metadata/ownerReferences/0/name");
-    let alias =
-        owner.map(|name| serde_json::json!({"metadata": {"name": name, "namespace": namespace}}));
-    [hpa.clone()].into_iter().chain(alias).collect()
-}
-
-/// The namespaces to read; `None` means all. A proposal names its own.
-fn scopes<'s>(args: &Args, proposal: &'s [Value], default: &'s str) -> BTreeSet<Option<&'s str>> {
-    if args.all_namespaces {
-        return BTreeSet::from([None]);
-    }
-    let own = proposal.iter().map(|object| metadata(object, "namespace"));
-    let own = own.map(|namespace| {
-        if namespace.is_empty() {
-            default
-        } else {
-            namespace
-        }
-    });
-    own.chain(proposal.is_empty().then_some(default))
-        .map(Some)
-        .collect()
 }
 
 /// Fails unless each proposal is acceptable.

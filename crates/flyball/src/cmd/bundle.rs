@@ -6,9 +6,8 @@ use flyball_cluster::collect;
 use flyball_explain::share::{COLLECTED, redact, set_minor_version, share};
 use serde_json::json;
 
-use crate::cmd::explain::stopped;
 use crate::connection::ClusterArgs;
-use crate::flags::{self, NameArgs};
+use crate::flags::{self, Lookup, NameArgs};
 use crate::output;
 
 /// Print everything that decides an autoscaler, for `flyball explain -f FILE` and `flyball simulate FILE`.
@@ -42,14 +41,19 @@ enum Form {
 
 pub(crate) async fn run(args: Args) -> crate::Result<()> {
     let cluster = args.cluster.config.connect()?;
-    let namespace = args.cluster.namespace(&cluster);
-    let objects = match args.autoscaler.one(&cluster, namespace).await {
-        Ok(own) => collect::around(&cluster, &own).await,
-        Err(error) => {
-            stopped::instead_of(error, &cluster, Some(namespace), &args.autoscaler.names()?).await?
-        }
-    };
-    let name = objects.first().map(|own| flags::metadata(own, "name"));
+    let own = Lookup::new(&cluster, &args.cluster, false)
+        .one(&args.autoscaler)
+        .await?;
+    let name = flags::metadata(&own, "name");
+    let namespace = flags::metadata(&own, "namespace");
+
+    let hpa = flags::as_hpa(&own);
+    let mut objects = collect::around(&cluster, &hpa).await;
+    if flags::is_scaled_object(&own) {
+        // Without an HPA, nothing reads pods or metrics. A simulation still needs the target.
+        objects.retain(|one| one["kind"] == hpa["spec"]["scaleTargetRef"]["kind"]);
+        objects.insert(0, own.clone());
+    }
 
     let time = Time::from_millis(Clock::system().now_ms()).to_string();
     let mut collected = json!({

@@ -5,7 +5,6 @@ mod history;
 mod live;
 mod past;
 mod recorded;
-pub(crate) mod stopped;
 mod upgrade;
 
 use std::path::PathBuf;
@@ -21,7 +20,7 @@ use thiserror::Error;
 use crate::cmd::controller::flags::DecisionArgs;
 use crate::connection::ClusterArgs;
 use crate::flags::prometheus::PrometheusArgs;
-use crate::flags::{FilenameArgs, NameArgs, OutputArgs, key};
+use crate::flags::{self, FilenameArgs, NameArgs, OutputArgs, key};
 use crate::journal::source::SourceArgs;
 use crate::manifest_files::RenderArgs;
 use crate::release::{self, Choice};
@@ -32,6 +31,7 @@ use crate::{output, when};
 /// Without a name, it lists the autoscalers with a finding, present harm first. -o wide first explains all in full, and adds the pods to
 /// one that is named.
 #[derive(Debug, clap::Args)]
+#[command(mut_arg("autoscaler", |arg| arg.value_name("NAME|FILE").help(flags::NAME_OR_FILE)))]
 #[command(mut_arg("filename", |arg| arg.conflicts_with_all(["kubeconfig", "context"]).help(FILES)))]
 #[command(mut_group("source", |source| source.requires("autoscaler").conflicts_with_all(["filename", "kubeconfig", "context", "watch", "history"])))]
 #[command(mut_arg("helm_set", |arg| arg.visible_alias("set")))]
@@ -109,20 +109,35 @@ pub(crate) struct Unexplained(usize);
 
 crate::exit::exit_code!(Object: Unexplained);
 
-pub(crate) async fn run(args: Args) -> crate::Result<()> {
+pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     if let Some(source) = args.past.source() {
         return recorded::run(source, &args).await;
+    }
+
+    if !args.needs_cluster() {
+        args.autoscaler.move_paths_to(&mut args.files);
     }
     if !args.files.paths().is_empty() {
         return files::run(&args).await;
     }
-    if let Some(at) = args.at {
-        return past::run(at, &args).await;
-    }
-    live::run(&args).await
+
+    let explained = match args.at {
+        Some(at) => past::run(at, &args).await,
+        None => live::run(&args).await,
+    };
+    explained.map_err(|error| args.autoscaler.with_path_reading(error))
 }
 
 impl Args {
+    /// Whether there is a flag that can't be combined with files.
+    fn needs_cluster(&self) -> bool {
+        let config = &self.cluster.config;
+        self.watch
+            || config.kubeconfig.is_some()
+            || config.context.is_some()
+            || self.prometheus.is_given()
+    }
+
     /// The namespace in files and records, where the context of the kubeconfig means nothing; `None` for all.
     fn named_namespace(&self) -> Option<&str> {
         let namespace = self.cluster.namespace.as_deref();

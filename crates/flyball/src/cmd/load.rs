@@ -90,7 +90,7 @@ fn parse_workload(words: &[String]) -> Result<Workload, UsageError> {
         let text = "the workload must be KIND/NAME, such as deploy/web; the kinds with a load are deploy, sts, rs, rc and pod";
         UsageError(text.to_owned())
     };
-    let [Name { of, name }] = &names::parse(words)?[..] else {
+    let [Name { of, name, .. }] = &names::parse(words)?[..] else {
         return Err(unusable());
     };
     let known = KINDS.iter().find(|[kind, ..]| *of == Type::Known(kind));

@@ -2,10 +2,11 @@
 //! decisions as its controller, and writes nothing. `flyball-panel` and the simulator compute
 //! everything.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use flyball_clock::Clock;
+use flyball_cluster::collect;
 use flyball_controller::config::{Config, Detail, Mode};
 use flyball_controller::report::{Observer, SyncReport};
 use flyball_controller::run::{Controller, Surroundings};
@@ -16,18 +17,24 @@ use prometheus::Registry;
 use tokio::net::TcpListener;
 
 use crate::cmd::controller::AutoscalerArgs;
-use crate::connection::KubeconfigArgs;
-use crate::flags::FileArgs;
+use crate::connection::ClusterArgs;
+use crate::exit::UsageError;
+use crate::flags::{self, Arguments, FileArgs};
 use crate::live_panel::{LivePanel, PageArgs};
 use crate::scenario_file::{self, LoadArgs, Origin, Source};
 use crate::socket::listen;
 use crate::{output, signal};
 
+const LOAD_NEEDS_FILES: &str = "an autoscaler of a cluster is shown with its real load: leave out --load, \
+    or save it first with `flyball bundle NAME > web.yaml` and name that file";
+
 /// Show in a browser how an autoscaler reacts to a load, and try other settings.
+///
+/// With the name of an autoscaler, -n, -A or another flag for a cluster, it shows that cluster live. It repeats the decisions there, and
+/// writes nothing. Without them, it contacts no cluster.
 #[derive(Debug, clap::Args)]
-#[command(mut_arg("kubeconfig", |arg| arg.help("Show the autoscalers of this cluster. Their decisions are repeated here, and nothing is written")))]
-#[command(mut_arg("paths", |paths| paths.value_name("FILE|DIR|NAME").help("A scenario to start with, or manifests; by default the built-in scenarios")))]
-#[command(mut_group("files", |files| files.conflicts_with_all(["kubeconfig", "context"])))]
+#[command(mut_arg("namespace", |arg| arg.help("Show the autoscalers of this namespace [default: that of the named autoscaler, or else all]")))]
+#[command(mut_arg("paths", |paths| paths.value_name("FILE|DIR|NAME").help("An autoscaler to show live: web, shop/web, hpa/web or deploy/web. Or manifests, or a scenario to start with [default: the built-in scenarios]")))]
 #[command(mut_arg("helm_set", |arg| arg.visible_alias("set")))]
 pub(crate) struct Args {
     #[command(flatten)]
@@ -37,7 +44,11 @@ pub(crate) struct Args {
     load: LoadArgs,
 
     #[command(flatten)]
-    cluster: KubeconfigArgs,
+    cluster: ClusterArgs,
+
+    /// Show the autoscalers of all namespaces
+    #[arg(short = 'A', long)]
+    all_namespaces: bool,
 
     /// Port of the web UI on this machine; 0 is any free one
     #[arg(long, default_value_t = 0, value_name = "N")]
@@ -55,17 +66,14 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     let stop = signal::stop_token()?;
     let listener = listen(args.port).await?;
 
+    let has_cluster_flags = args.cluster.is_given() || args.all_namespaces;
+    let arguments = Arguments::paths_first(&args.files, has_cluster_flags);
+
     let shown = async {
-        if args.cluster.kubeconfig.is_some() || args.cluster.context.is_some() {
-            watch(&args.cluster, listener, args.autoscaler, args.page.page_url).await
+        if arguments.paths.is_empty() && (has_cluster_flags || arguments.has_name()) {
+            watch(args, &arguments, listener).await
         } else {
-            simulate(
-                &args.files.paths(),
-                &args.load,
-                listener,
-                args.page.page_url,
-            )
-            .await
+            simulate(&arguments, &args.load, listener, args.page.page_url).await
         }
     };
     tokio::select! {
@@ -76,17 +84,17 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
 }
 
 async fn simulate(
-    scenario: &[PathBuf],
+    arguments: &Arguments,
     load: &LoadArgs,
     listener: TcpListener,
     page_url: Option<String>,
 ) -> crate::Result<()> {
     let mut options = Options::default();
     options.page_url = page_url;
-    let own = match scenario {
+    let own = match &arguments.paths[..] {
         [] => None,
         [first, ..] => {
-            let sources = scenario_file::watched(scenario, load)?;
+            let sources = scenario_file::watched(arguments, load)?;
             let source = sources.first();
             options.is_recorded = source.is_some_and(|it| it.export.is_usage);
             if source.is_some_and(|it| matches!(it.origin, Origin::Manifests(_))) {
@@ -102,23 +110,44 @@ async fn simulate(
 }
 
 /// Repeats the decisions of a cluster's own controller, with that controller's flags.
-async fn watch(
-    cluster: &KubeconfigArgs,
-    listener: TcpListener,
-    flags: AutoscalerArgs,
-    page_url: Option<String>,
-) -> crate::Result<()> {
+async fn watch(args: Args, arguments: &Arguments, listener: TcpListener) -> crate::Result<()> {
+    let (cluster, named) = if arguments.has_name() {
+        let (cluster, named) = arguments
+            .in_cluster(&args.cluster, args.all_namespaces)
+            .await?;
+        (cluster, Some(named))
+    } else {
+        (args.cluster.config.connect()?, None)
+    };
+    if named.is_some() && args.load.is_given() {
+        return Err(UsageError(LOAD_NEEDS_FILES.to_owned()).into());
+    }
+
+    // The owner of a service often may not read other namespaces.
+    let namespace = match &named {
+        _ if args.all_namespaces => None,
+        Some(named) => Some(flags::metadata(named, "namespace").to_owned()),
+        None => args.cluster.namespace,
+    };
+    if named.is_none() && namespace.is_some() {
+        // A misspelled namespace would look like an empty one.
+        collect::autoscalers(&cluster, namespace.as_deref()).await?;
+    }
+
     let clock = Clock::system();
-    let cluster = cluster.connect()?;
     let transport = cluster.transport().clone();
-    let release = flags.choice().of_cluster(&cluster).await?;
+    let release = args.autoscaler.choice().of_cluster(&cluster).await?;
     let release = release.filter(|release| *release != Release::DEFAULT);
     let live_panel = LivePanel::new(listener, Token::generate()?, cluster, clock.now_ms());
+    if let Some(named) = &named {
+        flyball_panel::internal::show_first(&live_panel.live(), flags::key(named));
+    }
 
     let config = Config {
         mode: Mode::Shadow,
         detail: Detail::Inputs,
-        ..flags.config().in_release(release)
+        namespaces: namespace.iter().cloned().collect(),
+        ..args.autoscaler.config().in_release(release)
     };
     let surroundings = Surroundings {
         transport,
@@ -126,13 +155,13 @@ async fn watch(
         registry: Registry::new(),
         observer: Arc::new(Shown(live_panel.live())),
     };
-    let troubles = live_panel.find_troubles(config.controller());
+    let troubles = live_panel.find_troubles(config.controller(), namespace);
     let _shadow = Controller::start(config, surroundings)?;
 
     introduce(live_panel.address()?)?;
     tokio::select! {
         biased;
-        served = live_panel.serve(page_url) => Ok(served?),
+        served = live_panel.serve(args.page.page_url) => Ok(served?),
         never = troubles => match never {},
     }
 }

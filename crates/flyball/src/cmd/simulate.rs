@@ -126,7 +126,7 @@ fn run_once(args: &Args, source: &Source) -> crate::Result<String> {
             .into_iter()
             .for_each(output::to_stderr);
     }
-    let all = args.scenario.count(&scenario)?;
+    let all = source.count(&scenario)?;
     let is_long = scenario.duration.0 > SHORT;
 
     // A chart, a comparison and JSON are about all workloads at once.
@@ -144,11 +144,8 @@ fn run_once(args: &Args, source: &Source) -> crate::Result<String> {
     let rate = |scenario: &Scenario| -> crate::Result<Rated> {
         let mut rated =
             Rated::run(&scenario.world()?, &yardstick).map_err(|why| UsageError(why.0))?;
-        keep(
-            &mut rated.report.autoscalers,
-            args.scenario.wanted(scenario),
-        );
-        keep(&mut rated.results, args.scenario.wanted(scenario));
+        keep(&mut rated.report.autoscalers, source.wanted(scenario));
+        keep(&mut rated.results, source.wanted(scenario));
         rated.start_ms = source.export.start_ms;
         Ok(rated)
     };
@@ -255,7 +252,7 @@ fn run_sweep(args: &Args) -> crate::Result<()> {
     }
 
     if args.output == Form::Text && !args.details {
-        let autoscaler = args.scenario.first_wanted(&source.scenario()?)?;
+        let autoscaler = source.first_wanted(&source.scenario()?)?;
         let yardstick = args.scenario.yardstick(&source);
         let table = SweepTable {
             sweep: &sweep,

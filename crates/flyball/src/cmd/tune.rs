@@ -35,7 +35,7 @@ const ONLY_READS: &str = "this command does not change a cluster: run the kubect
 
 /// Find settings for an autoscaler with less overload or less cost, and check them on load that the search has not seen
 #[derive(Debug, clap::Args)]
-#[command(mut_arg("paths", |paths| paths.value_name("FILE|DIR|NAME").help("Manifests or hpa/NAME with --load, or scenarios and folders of them; several scenarios must have the same autoscaler")))]
+#[command(mut_arg("paths", |paths| paths.value_name("FILE|DIR|NAME").help("With --load, manifests or an autoscaler: web, shop/web, hpa/web or deploy/web. Or scenarios and folders of them; several scenarios must have the same autoscaler")))]
 #[command(mut_arg("output", |arg| arg.help("Output format; json has one line for the search with the advice, and one for each point")))]
 pub(crate) struct Args {
     #[command(flatten)]
@@ -139,8 +139,9 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
 fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
     let scenarios = sources.iter().map(Source::scenario);
     let scenarios = scenarios.collect::<crate::Result<Vec<_>>>()?;
+    let hpa = sources.first().and_then(|source| source.hpa.as_deref());
 
-    let found = match full_search(args, &scenarios)? {
+    let found = match full_search(args, &scenarios, hpa)? {
         Some(found) if args.part.is_some() || !args.output.is_text() => {
             return print_lines(args, &found);
         }
@@ -150,7 +151,7 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
     let study = Study::of_scenarios(&scenarios, &goal(args, sources.first()))?;
     let verdict = verdict(args, &study, found.as_ref())?;
     if !args.output.is_text() {
-        let problem = problem(args, &scenarios)?;
+        let problem = problem(args, &scenarios, hpa)?;
         return print_lines(args, &Found::of_verdict(&problem, &study, &verdict));
     }
 
@@ -267,7 +268,6 @@ fn warn_of_replicas(args: &Args) -> crate::Result<()> {
 
 fn goal(args: &Args, source: Option<&Source>) -> Goal {
     let mut goal = Goal::default();
-    goal.autoscaler.clone_from(&args.scenario.hpa);
     goal.yardstick = source
         .map(|it| args.scenario.yardstick(it))
         .unwrap_or_default();
@@ -278,6 +278,7 @@ fn goal(args: &Args, source: Option<&Source>) -> Goal {
     goal.peak_percent = args.peak;
     goal.seeds = args.seeds;
     if let Some(source) = source {
+        goal.autoscaler.clone_from(&source.hpa);
         source.export.start.apply_to(&mut goal);
     }
     goal.fixed.clone_from(&args.keep);
@@ -311,7 +312,7 @@ fn verdict(args: &Args, study: &Study, found: Option<&Found>) -> crate::Result<V
     Ok(verdict)
 }
 
-fn problem(args: &Args, scenarios: &[Scenario]) -> crate::Result<Problem> {
+fn problem(args: &Args, scenarios: &[Scenario], hpa: Option<&str>) -> crate::Result<Problem> {
     let options = Options {
         pain: match args.pain {
             None | Some(OverloadMeasure::Above) => Pain::Above,
@@ -320,17 +321,21 @@ fn problem(args: &Args, scenarios: &[Scenario]) -> crate::Result<Problem> {
         seeds: args.seeds,
         has_period: args.feature_gates.enabled(Gate::ConfigurableSyncPeriod),
         peak_percent: args.peak,
-        autoscaler: args.scenario.hpa.clone(),
+        autoscaler: hpa.map(str::to_owned),
     };
     Ok(Problem::new(scenarios.to_vec(), options)?)
 }
 
 /// The result of a full search, if the flags ask for one or name one.
-fn full_search(args: &Args, scenarios: &[Scenario]) -> crate::Result<Option<Found>> {
+fn full_search(
+    args: &Args,
+    scenarios: &[Scenario],
+    hpa: Option<&str>,
+) -> crate::Result<Option<Found>> {
     if args.found.is_none() && args.runs.is_none() && args.part.is_none() {
         return Ok(None);
     }
-    let problem = problem(args, scenarios)?;
+    let problem = problem(args, scenarios, hpa)?;
     let Some(path) = &args.found else {
         let part = args.part.unwrap_or(WHOLE);
         let runs = args.runs.unwrap_or(RUNS);
@@ -379,7 +384,7 @@ mod tests {
         let line = format!("flyball tune {} --runs 2000", path.display());
         let load = scenario_file::LoadArgs::default();
         let today = scenario_file::scenario(&path, &load).unwrap();
-        let found = full_search(&args(&line), &[today]).unwrap().unwrap();
+        let found = full_search(&args(&line), &[today], None).unwrap().unwrap();
         let cheapest = found.points[0].score;
 
         run(&args(&format!("{line} --point 1 --write"))).unwrap();

@@ -9,7 +9,7 @@ use clap::ArgGroup;
 pub(crate) struct FilenameArgs {
     /// A file or folder to read, or - for the standard input; can be repeated
     #[arg(short, long, short_alias = 'k', value_name = "FILE|DIR|-")]
-    filename: Vec<PathBuf>,
+    pub(super) filename: Vec<PathBuf>,
 
     /// Changes nothing: folders are always read at any depth
     #[arg(short = 'R', long = "recursive", hide = true)]
@@ -22,10 +22,10 @@ pub(crate) struct FilenameArgs {
 pub(crate) struct FileArgs {
     /// Files, folders with *.yaml, *.yml and *.json, or - for the standard input; the same as with -f
     #[arg(value_name = "FILE|DIR|-")]
-    paths: Vec<PathBuf>,
+    pub(super) paths: Vec<PathBuf>,
 
     #[command(flatten)]
-    flags: FilenameArgs,
+    pub(super) flags: FilenameArgs,
 }
 
 impl FilenameArgs {
@@ -35,11 +35,6 @@ impl FilenameArgs {
 }
 
 impl FileArgs {
-    /// The arguments, if no file is given with `-f`. Some commands also take the name of an object there.
-    pub(crate) fn only_arguments(&self) -> Option<&[PathBuf]> {
-        self.flags.paths().is_empty().then_some(&self.paths)
-    }
-
     /// Those of `-f` come first, so that `-f a b` keeps its order.
     pub(crate) fn paths(&self) -> Vec<PathBuf> {
         [self.flags.paths(), &self.paths].concat()

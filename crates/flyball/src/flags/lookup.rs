@@ -2,14 +2,14 @@
 //! that name exists.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use flyball_cluster::{Cluster, ClusterError, collect};
 use flyball_controller::config::Kind;
 use serde_json::Value;
 use thiserror::Error;
 
-use super::names::{Name, NameArgs, Type};
+use super::names::{Name, NameArgs, Type, is_scaled_object};
+use crate::connection::ClusterArgs;
 use crate::exit::UsageError;
 use crate::output;
 
@@ -23,31 +23,157 @@ pub(crate) struct NotFound(String);
 
 crate::exit::exit_code!(Object: NotFound);
 
-impl NameArgs {
-    /// The autoscalers of these names in a namespace, or in all.
-    pub(crate) async fn find(
-        &self,
-        cluster: &Cluster,
-        namespace: Option<&str>,
-    ) -> crate::Result<Vec<Value>> {
+/// Finds autoscalers in a cluster. KEDA deletes its HPA during a pause, and "not found" would hide that reason. So a result can also be
+/// a ScaledObject that has no HPA.
+pub(crate) struct Lookup<'a> {
+    cluster: &'a Cluster,
+    flags: &'a ClusterArgs,
+    all_namespaces: bool,
+}
+
+impl<'a> Lookup<'a> {
+    pub(crate) const fn new(
+        cluster: &'a Cluster,
+        flags: &'a ClusterArgs,
+        all_namespaces: bool,
+    ) -> Self {
+        Self {
+            cluster,
+            flags,
+            all_namespaces,
+        }
+    }
+
+    /// The autoscalers of these names.
+    pub(crate) async fn all(&self, names: &NameArgs) -> crate::Result<Vec<Value>> {
         let mut found = Vec::new();
-        for name in self.names()? {
-            found.extend(name.find(cluster, namespace).await?);
+        for name in names.names()? {
+            found.extend(self.find(&name).await?);
+        }
+        Ok(found)
+    }
+
+    /// The same for a command that can't work with a ScaledObject alone.
+    pub(crate) async fn hpas(&self, names: &NameArgs) -> crate::Result<Vec<Value>> {
+        let found = self.all(names).await?;
+        if let Some(scaled) = found.iter().find(|one| is_scaled_object(one)) {
+            let text = format!(
+                "ScaledObject {} has no HPA; `flyball explain` says why",
+                key(scaled)
+            );
+            return Err(NotFound(output::harmless(&text)).into());
         }
         Ok(found)
     }
 
     /// The autoscaler, for a command that works on exactly one.
-    pub(crate) async fn one(&self, cluster: &Cluster, namespace: &str) -> crate::Result<Value> {
-        let mut found = self.find(cluster, Some(namespace)).await?;
-        if found.len() == 1 {
-            return Ok(found.remove(0));
+    pub(crate) async fn one(&self, names: &NameArgs) -> crate::Result<Value> {
+        match <[_; 1]>::try_from(self.all(names).await?) {
+            Ok([one]) => Ok(one),
+            Err(found) => Err(not_one(&found).into()),
         }
-        let names = found.iter().map(|one| metadata(one, "name"));
-        let names: Vec<_> = names.collect();
-        let example = names.first().unwrap_or(&"web");
-        Err(UsageError(format!("name one autoscaler, such as hpa/{example}")).into())
     }
+
+    /// At least one autoscaler. `shop/web` leaves the namespace of the context, but not that of `--namespace`.
+    pub(crate) async fn find(&self, name: &Name) -> crate::Result<Vec<Value>> {
+        if self.all_namespaces || self.flags.namespace.is_some() {
+            let namespace = self.flags.scope(self.cluster, self.all_namespaces);
+            let found = self.read(name, namespace).await?;
+            return self.or_not_found(found, name, namespace).await;
+        }
+
+        let here = self
+            .read(name, Some(self.cluster.transport().namespace()))
+            .await;
+        let may_be_elsewhere = match &here {
+            Ok(found) => found.is_empty(),
+            Err(error) => !matches!(error, ClusterError::NoAnswer(_)),
+        };
+
+        if may_be_elsewhere && let Some(reading) = name.with_namespace() {
+            let namespace = reading.namespace.as_deref();
+            match self.read(&reading, namespace).await {
+                Ok(found) if !found.is_empty() => return Ok(found),
+                Err(ClusterError::NoNamespace(_)) => {}
+                // A word that is no known type was most likely meant as a namespace.
+                there if matches!(name.of, Type::Other(_)) => {
+                    return self.or_not_found(there?, &reading, namespace).await;
+                }
+                _ => {}
+            }
+        }
+
+        let namespace = self.flags.namespace(self.cluster);
+        self.or_not_found(here?, name, Some(namespace)).await
+    }
+
+    /// What the name means in a namespace, or in all.
+    async fn read(&self, name: &Name, namespace: Option<&str>) -> Result<Vec<Value>, ClusterError> {
+        let kinds: &[Kind] = match (&name.of, namespace) {
+            (Type::Autoscaler, Some(_)) => &[Kind::Native, Kind::Twin],
+            (Type::Twin, Some(_)) => &[Kind::Twin],
+            _ => &[],
+        };
+
+        // Get it by name first, which needs no permission to list.
+        for (index, kind) in kinds.iter().enumerate() {
+            let namespace = namespace.unwrap_or_default();
+            match self.cluster.autoscaler(*kind, namespace, &name.name).await {
+                Ok(found) => return Ok(vec![found]),
+                Err(ClusterError::Missing(_)) => {}
+                // Where twins are not installed, few users have permission to read them.
+                Err(ClusterError::Refused(_)) if index > 0 => {}
+                Err(error) => return Err(error),
+            }
+        }
+
+        let mut all = match collect::autoscalers(self.cluster, namespace).await {
+            Err(ClusterError::Refused(_)) if !kinds.is_empty() => Vec::new(),
+            listed => listed?,
+        };
+        if !all.iter().any(|one| name.matches(one)) {
+            all.extend(collect::without_autoscaler(self.cluster, namespace).await);
+        }
+
+        let all: Vec<_> = all.iter().collect();
+        Ok(name.select(&all).into_iter().cloned().collect())
+    }
+
+    async fn or_not_found(
+        &self,
+        found: Vec<Value>,
+        name: &Name,
+        namespace: Option<&str>,
+    ) -> crate::Result<Vec<Value>> {
+        if !found.is_empty() {
+            return Ok(found);
+        }
+
+        let mut anywhere = name.clone();
+        anywhere.namespace = None;
+
+        // This list only improves the message, so it is fine if the user may not read it.
+        let elsewhere = match namespace {
+            Some(_) => self.read(&anywhere, None).await.unwrap_or_default(),
+            None => Vec::new(),
+        };
+        let elsewhere: Vec<_> = elsewhere.iter().collect();
+        Err(name.not_found(namespace, "the cluster", &elsewhere).into())
+    }
+}
+
+/// The error of a command that works on one autoscaler, and has found these.
+pub(crate) fn not_one<'a>(found: impl IntoIterator<Item = &'a Value>) -> UsageError {
+    let names: BTreeSet<_> = found.into_iter().map(key).collect();
+    let names: Vec<_> = names.into_iter().collect();
+
+    UsageError(output::harmless(&match &names[..] {
+        [] => "name one autoscaler, such as hpa/web".to_owned(),
+        [both] => {
+            format!("name one autoscaler: for {both}, write hpa/NAME, or fhpa/NAME for its twin")
+        }
+        _ => format!("name one autoscaler: {}", names.join(" or ")),
+    }))
 }
 
 impl Name {
@@ -58,46 +184,16 @@ impl Name {
         namespace: Option<&str>,
         place: &str,
     ) -> Result<Vec<&'a Value>, NotFound> {
-        let named = autoscalers.iter().copied().filter(|one| self.matches(one));
-        let (here, elsewhere): (Vec<_>, Vec<_>) = named.partition(|one| is_in(one, namespace));
-        if here.is_empty() {
-            return Err(self.not_found(namespace, place, &elsewhere));
+        let (here, elsewhere): (Vec<_>, Vec<_>) = autoscalers
+            .iter()
+            .copied()
+            .partition(|one| is_in(one, namespace));
+
+        let found = self.select(&here);
+        if found.is_empty() {
+            return Err(self.not_found(namespace, place, &self.select(&elsewhere)));
         }
-        Ok(here)
-    }
-
-    async fn find(&self, cluster: &Cluster, namespace: Option<&str>) -> crate::Result<Vec<Value>> {
-        let kinds: &[Kind] = match (&self.of, namespace) {
-            (Type::Autoscaler, Some(_)) => &[Kind::Native, Kind::Twin],
-            (Type::Twin, Some(_)) => &[Kind::Twin],
-            _ => &[],
-        };
-
-        // Get it by name first, which needs no permission to list.
-        for (index, kind) in kinds.iter().enumerate() {
-            let namespace = namespace.unwrap_or_default();
-            match cluster.autoscaler(*kind, namespace, &self.name).await {
-                Ok(found) => return Ok(vec![found]),
-                Err(ClusterError::Missing(_)) => {}
-                // Where twins are not installed, few users have permission to read them.
-                Err(ClusterError::Refused(_)) if index > 0 => {}
-                Err(error) => return Err(error.into()),
-            }
-        }
-
-        let mut found = match collect::autoscalers(cluster, namespace).await {
-            Err(ClusterError::Refused(_)) if !kinds.is_empty() => Vec::new(),
-            listed => listed?,
-        };
-        if namespace.is_some() && !found.iter().any(|one| self.matches(one)) {
-            // This list only improves the error message, so it is fine if the user may not read it.
-            let all = collect::autoscalers(cluster, None).await;
-            found = all.unwrap_or_default();
-        }
-
-        let found: Vec<_> = found.iter().collect();
-        let found = self.among(&found, namespace, "the cluster")?;
-        Ok(found.into_iter().cloned().collect())
+        Ok(found)
     }
 
     fn not_found(&self, namespace: Option<&str>, place: &str, elsewhere: &[&Value]) -> NotFound {
@@ -109,12 +205,11 @@ impl Name {
         let others = elsewhere.iter().map(|one| metadata(one, "namespace"));
         let others: BTreeSet<_> = others.collect();
         let others: Vec<_> = others.into_iter().take(NAMESPACES_MAX).collect();
-        let is_file = |path: &str| Path::new(path).exists();
         let advice = match others.first() {
-            Some(first) => format!("there is one in {}: add -n {first}", others.join(", ")),
-            None if is_file(&self.name) || is_file(&self.to_string()) => {
-                "files come after -f".to_owned()
+            Some(first) if self.namespace.is_some() => {
+                format!("did you mean {first}/{}?", self.name)
             }
+            Some(first) => format!("there is one in {}: add -n {first}", others.join(", ")),
             None => "`flyball explain` without a name lists the autoscalers".to_owned(),
         };
         NotFound(output::harmless(&format!("{what} in {place}; {advice}")))

@@ -1,15 +1,18 @@
 //! The ways in which kubectl names an object: `web`, `hpa web`, `hpa/web`, `horizontalpodautoscalers.autoscaling/web`. An autoscaler can
-//! also be named by its target or its owner, as in `deploy/web`. It sends no request.
+//! also be named by its target or its owner, as in `deploy/web`, and as our tables print it: `shop/web`. It sends no request.
 
+use std::borrow::Cow;
 use std::fmt;
 
+use flyball_api::keda;
 use flyball_controller::config::Kind;
 use flyball_trace::DecisionRecord;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::exit::UsageError;
 
 const AUTOSCALER: &str = "horizontalpodautoscaler";
+const SCALED_OBJECT: &str = "scaledobject";
 
 /// The short name of each type that may be a word of its own, and its kind in lower case.
 const TYPES: [(&str, &str); 9] = [
@@ -21,13 +24,13 @@ const TYPES: [(&str, &str); 9] = [
     ("rc", "replicationcontroller"),
     ("po", "pod"),
     ("ro", "rollout"),
-    ("so", "scaledobject"),
+    ("so", SCALED_OBJECT),
 ];
 
 /// Which autoscalers.
-#[derive(Debug, clap::Args)]
+#[derive(Clone, Debug, Default, clap::Args)]
 pub(crate) struct NameArgs {
-    /// Which autoscaler: web, hpa/web, hpa web, fhpa/web for a twin, or its target, such as deploy/web
+    /// Which autoscaler: web, shop/web with its namespace, hpa/web, fhpa/web for a twin, or its target, such as deploy/web
     #[arg(id = "autoscaler", value_name = "[TYPE/]NAME")]
     pub(crate) words: Vec<String>,
 }
@@ -36,6 +39,11 @@ impl NameArgs {
     /// The names. There are none if all autoscalers are meant.
     pub(crate) fn names(&self) -> Result<Vec<Name>, UsageError> {
         parse(&self.words)
+    }
+
+    /// Whether the words are exactly one name.
+    pub(crate) fn is_one(&self) -> bool {
+        self.names().is_ok_and(|names| names.len() == 1)
     }
 
     /// Whether the words begin with a known type, as `hpa/web` and `deploy web` do.
@@ -51,6 +59,10 @@ impl NameArgs {
 pub(crate) struct Name {
     pub(crate) of: Type,
     pub(crate) name: String,
+    /// The word before the slash. Even `rc` or `deploy` can be a namespace.
+    prefix: Option<String>,
+    /// Set if that word is read as a namespace.
+    pub(super) namespace: Option<String>,
 }
 
 /// What stands before a name.
@@ -116,61 +128,165 @@ pub(crate) fn parse(words: &[impl AsRef<str>]) -> Result<Vec<Name>, UsageError> 
     };
 
     let name = |word: &&str| {
-        let (of, name) = match word.split_once('/') {
-            Some((of, name)) => (Type::of(of), name),
-            None => (of.clone(), *word),
-        };
-        if matches!(name, "" | "." | "..") || name.contains('/') || of == Type::Other(String::new())
-        {
-            return Err(UsageError(format!(
-                "{word:?} is not the name of an object: write TYPE/NAME, such as hpa/web or deploy/web; files come after -f"
-            )));
+        let mut name = Name::parse(word)?;
+        if name.prefix.is_none() {
+            name.of = of.clone();
         }
-        let name = name.to_owned();
-        Ok(Name { of, name })
+        Ok(name)
     };
     words.iter().map(name).collect()
 }
 
-/// The name in `web` or `hpa/web`, for the value of a flag.
-pub(crate) fn autoscaler_name(word: &str) -> Result<String, String> {
+/// The word without a type that only says that it is an autoscaler: `web` for `hpa/web`.
+pub(crate) fn autoscaler_name(word: &str) -> &str {
     match word.split_once('/') {
-        None => Ok(word.to_owned()),
-        Some((of, name)) => match Type::of(of) {
-            Type::Autoscaler | Type::Twin => Ok(name.to_owned()),
-            Type::Known(_) => Err("must name an autoscaler, such as hpa/web".to_owned()),
-            // It can be a namespace.
-            Type::Other(_) => Ok(word.to_owned()),
-        },
+        Some((of, name)) if matches!(Type::of(of), Type::Autoscaler | Type::Twin) => name,
+        _ => word,
     }
+}
+
+pub(crate) fn is_scaled_object(object: &Value) -> bool {
+    object["kind"] == "ScaledObject"
+}
+
+/// An HPA itself. For a ScaledObject, the name, owner and target that its HPA has or would have.
+pub(crate) fn as_hpa(object: &Value) -> Cow<'_, Value> {
+    if !is_scaled_object(object) {
+        return Cow::Borrowed(object);
+    }
+
+    let target = &object["spec"]["scaleTargetRef"];
+    let usual_name = keda::hpa_name(object);
+    Cow::Owned(json!({
+        "metadata": {
+            "namespace": object["metadata"]["namespace"],
+            "name": object["status"]["hpaName"].as_str().unwrap_or(&usual_name),
+            "ownerReferences": [{"kind": object["kind"], "name": object["metadata"]["name"]}],
+        },
+        "spec": {"scaleTargetRef": {
+            "apiVersion": target["apiVersion"].as_str().unwrap_or("apps/v1"),
+            "kind": target["kind"].as_str().unwrap_or("Deployment"),
+            "name": target["name"],
+        }},
+    }))
 }
 
 impl Name {
     /// The autoscaler of this name.
     pub(crate) fn autoscaler(name: &str) -> Self {
-        let of = Type::Autoscaler;
-        let name = name.to_owned();
-        Self { of, name }
+        Self {
+            of: Type::Autoscaler,
+            name: name.to_owned(),
+            prefix: None,
+            namespace: None,
+        }
     }
 
-    /// Whether it names this autoscaler, its target or its owner.
-    pub(crate) fn matches(&self, autoscaler: &Value) -> bool {
+    /// Reads `NAME`, `TYPE/NAME` or `NAMESPACE/NAME`.
+    pub(crate) fn parse(word: &str) -> Result<Self, UsageError> {
+        let parsed = match word.split_once('/') {
+            Some((prefix, name)) => Self {
+                of: Type::of(prefix),
+                prefix: Some(prefix.to_owned()),
+                ..Self::autoscaler(name)
+            },
+            None => Self::autoscaler(word),
+        };
+
+        let is_path = matches!(&*parsed.name, "" | "." | "..")
+            || parsed.name.contains('/')
+            || parsed.of == Type::Other(String::new());
+        if is_path {
+            return Err(UsageError(format!(
+                "{word:?} is not the name of an object: write web, shop/web, hpa/web or deploy/web"
+            )));
+        }
+        Ok(parsed)
+    }
+
+    /// What it can mean. The first reading that matches something is the right one.
+    pub(crate) fn readings(&self) -> impl Iterator<Item = Self> {
+        let names = [Some(self.clone()), self.with_namespace()]
+            .into_iter()
+            .flatten();
+        names.flat_map(|name| {
+            // Users know KEDA's HPA by the name of its ScaledObject.
+            let scaled = (name.of == Type::Autoscaler).then(|| Self {
+                of: Type::Known(SCALED_OBJECT),
+                ..name.clone()
+            });
+            [name].into_iter().chain(scaled)
+        })
+    }
+
+    /// Its reading as `NAMESPACE/NAME`.
+    pub(super) fn with_namespace(&self) -> Option<Self> {
+        Some(Self {
+            namespace: Some(self.prefix.clone()?),
+            ..Self::autoscaler(&self.name)
+        })
+    }
+
+    /// Those of these HPAs and ScaledObjects that it means.
+    pub(crate) fn select<'a>(&self, autoscalers: &[&'a Value]) -> Vec<&'a Value> {
+        let matching = |reading: Self| -> Vec<_> {
+            autoscalers
+                .iter()
+                .copied()
+                .filter(|one| reading.matches(one))
+                .collect()
+        };
+        self.readings()
+            .map(matching)
+            .find(|found| !found.is_empty())
+            .unwrap_or_default()
+    }
+
+    /// Whether any of its readings matches.
+    pub(crate) fn can_mean(&self, autoscaler: &Value) -> bool {
+        self.readings().any(|reading| reading.matches(autoscaler))
+    }
+
+    /// Whether this reading names the HPA or ScaledObject, its target or its owner.
+    pub(super) fn matches(&self, object: &Value) -> bool {
+        self.matches_fields(object)
+            || is_scaled_object(object) && self.matches_fields(&as_hpa(object))
+    }
+
+    fn matches_fields(&self, autoscaler: &Value) -> bool {
         fn text<'a>(object: &'a Value, key: &str) -> &'a str {
             object[key].as_str().unwrap_or_default()
         }
         let metadata = &autoscaler["metadata"];
         let namespace = metadata["namespace"].as_str().unwrap_or("default");
+
+        let is_twin = autoscaler["apiVersion"] == Kind::Twin.api_version();
+        let is_itself =
+            self.is(namespace, text(metadata, "name")) && (is_twin || self.of != Type::Twin);
+
         let owners = metadata["ownerReferences"].as_array().into_iter().flatten();
         let mut related = owners.chain([&autoscaler["spec"]["scaleTargetRef"]]);
-        let is_twin = autoscaler["apiVersion"] == Kind::Twin.api_version();
-        (self.is(namespace, text(metadata, "name")) && (is_twin || self.of != Type::Twin))
-            || related.any(|one| self.is_related(text(one, "kind"), text(one, "name")))
+        let is_related = related.any(|one| self.is_related(text(one, "kind"), text(one, "name")))
+            || keda::owner_of_object(autoscaler)
+                .is_some_and(|owner| self.is_related(SCALED_OBJECT, owner));
+
+        self.is_in(namespace) && (is_itself || is_related)
     }
 
-    /// Whether it names the autoscaler of this decision, or its target. A record doesn't say whether it is of a twin.
+    /// Whether this reading names the autoscaler of a decision, or its target. A record doesn't say whether it is of a twin, and only
+    /// the usual name of KEDA's HPA shows its ScaledObject.
     pub(crate) fn matches_record(&self, record: &DecisionRecord) -> bool {
-        self.is(&record.autoscaler.namespace, &record.autoscaler.name)
-            || self.is_related(&record.target.kind, &record.target.name)
+        let autoscaler = &record.autoscaler;
+        let owner = autoscaler.name.strip_prefix(keda::HPA_PREFIX);
+
+        self.is_in(&autoscaler.namespace)
+            && (self.is(&autoscaler.namespace, &autoscaler.name)
+                || self.is_related(&record.target.kind, &record.target.name)
+                || owner.is_some_and(|owner| self.is_related(SCALED_OBJECT, owner)))
+    }
+
+    fn is_in(&self, namespace: &str) -> bool {
+        self.namespace.as_ref().is_none_or(|own| own == namespace)
     }
 
     fn is(&self, namespace: &str, name: &str) -> bool {
@@ -201,8 +317,6 @@ impl fmt::Display for Name {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
     fn parsed(line: &str) -> Result<Vec<Name>, UsageError> {
@@ -234,6 +348,29 @@ mod tests {
         }
         for line in ["hpa/", "/web", "./k8s", "deploy/../x", "hpa/.."] {
             assert!(parsed(line).is_err(), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_scaled_object_has_the_names_of_its_autoscaler() {
+        let object = json!({"kind": "ScaledObject", "metadata": {"name": "jobs"}, "spec": {"scaleTargetRef": {"name": "worker"}}});
+        let is_meant = |word| Name::parse(word).unwrap().matches(&object);
+        for word in ["jobs", "so/jobs", "hpa/keda-hpa-jobs", "deploy/worker"] {
+            assert!(is_meant(word), "{word}");
+        }
+        assert!(!is_meant("sts/worker") && !is_meant("web"));
+    }
+
+    #[test]
+    fn an_hpa_comes_before_a_scaled_object_and_a_type_before_a_namespace() {
+        let hpa = json!({"metadata": {"name": "web"}, "spec": {"scaleTargetRef": {"kind": "Deployment", "name": "web"}}});
+        let of_keda = json!({"metadata": {"name": "keda-hpa-web", "ownerReferences": [{"kind": "ScaledObject", "name": "web"}]}});
+        let in_deploy = json!({"metadata": {"name": "web", "namespace": "deploy"}});
+
+        for (word, second) in [("web", &of_keda), ("deploy/web", &in_deploy)] {
+            let name = Name::parse(word).unwrap();
+            assert_eq!(name.select(&[second, &hpa]), [&hpa]);
+            assert_eq!(name.select(&[second]), [second]);
         }
     }
 

@@ -7,7 +7,7 @@ use crate::exit;
 /// Each command, its usual flags, and the arguments of its examples.
 #[rustfmt::skip]
 const USUAL: [(&str, &str, &[&str]); 26] = [
-    ("explain", "namespace all-namespaces selector filename watch details pods output", &["hpa/web", "-A", "-f describe.txt"]),
+    ("explain", "namespace all-namespaces selector filename watch details pods output", &["shop/web", "-A", "describe.txt"]),
     ("doctor", "namespace all-namespaces context output", &["-A"]),
     ("timeline", "namespace all-namespaces since until prometheus output", &["hpa/web --since 12h", "records hpa/web --since 1h"]),
     ("replay", "namespace all-namespaces since until with", &["records hpa/web --with new-hpa.yaml"]),
@@ -16,7 +16,7 @@ const USUAL: [(&str, &str, &[&str]); 26] = [
     ("validate", "kube-version output", &["hpa.yaml"]),
     ("convert", "to strict adapter-config", &["--to v2 hpa.yaml", "--to metricsources --adapter-config adapter.yaml hpas.yaml"]),
     ("simulate", "load set sweep details log", &["hpa/web --load x3", "web.yaml --load x3 --sweep target=50,60,70"]),
-    ("panel", "load kubeconfig context port", &["", "web.yaml --load 800m..x3"]),
+    ("panel", "load namespace all-namespaces context port", &["", "-A", "shop/web", "web.yaml --load 800m..x3"]),
     ("tune", "load capacity keep details write output", &["hpa/web --load x3", "web.yaml --load export.csv"]),
     ("backtest", "namespace all-namespaces since prometheus with report", &["-A --report report.html", "web -n shop --prometheus http://localhost:9090 --since 14d", "--with new-hpa.yaml"]),
     ("merge", "", &["part-0.json part-1.json"]),

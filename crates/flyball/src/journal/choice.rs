@@ -57,8 +57,8 @@ impl ChoiceArgs {
         let autoscaler = NameArgs { words };
 
         let has_records = match Source::of(first) {
-            // Many repositories have a folder such as `deploy/web`.
-            Source::Path(path) if autoscaler.has_type() => {
+            // Many repositories have a folder such as `web` or `deploy/web`.
+            Source::Path(path) if path.is_dir() || autoscaler.has_type() => {
                 let newest = Reader::open(&path).and_then(|records| records.newest(|_| true));
                 newest.is_ok_and(|newest| newest.is_some())
             }
@@ -66,8 +66,8 @@ impl ChoiceArgs {
             Source::Address(_) => true,
         };
 
-        let is_one = autoscaler.names().is_ok_and(|names| names.len() == 1);
-        (names_cluster || !has_records && (is_one || autoscaler.has_type())).then_some(autoscaler)
+        (names_cluster || !has_records && (autoscaler.is_one() || autoscaler.has_type()))
+            .then_some(autoscaler)
     }
 
     /// Whether there is neither an argument nor a flag with records.
@@ -108,11 +108,18 @@ impl Choice {
     /// All decisions on these autoscalers.
     pub(crate) async fn open(
         source: Source,
-        names: Vec<Name>,
+        mut names: Vec<Name>,
         namespace: Option<String>,
     ) -> Result<Self, JournalError> {
+        let records = source.open().await?;
+        if !source.is_pipe() {
+            for name in &mut names {
+                *name = recorded_reading(name, &records, namespace.as_deref());
+            }
+        }
+
         Ok(Self {
-            records: source.open().await?,
+            records,
             source,
             names,
             namespace,
@@ -173,4 +180,19 @@ impl Choice {
             && namespace.is_none_or(|one| record.autoscaler.namespace == one)
             && self.until.is_none_or(|until| record.at_ms <= until.0)
     }
+}
+
+/// The first reading of a name for which there is a decision, or else the name itself.
+fn recorded_reading(name: &Name, records: &Reader, namespace: Option<&str>) -> Name {
+    let is_recorded = |reading: &Name| {
+        let newest = records.newest(|record| {
+            reading.matches_record(record)
+                && namespace.is_none_or(|one| record.autoscaler.namespace == one)
+        });
+        newest.is_ok_and(|newest| newest.is_some())
+    };
+
+    name.readings()
+        .find(is_recorded)
+        .unwrap_or_else(|| name.clone())
 }

@@ -59,6 +59,11 @@ impl Source {
         }
     }
 
+    /// Whether it can be read only once.
+    pub(super) fn is_pipe(&self) -> bool {
+        matches!(self, Self::Path(path) if !path.is_file() && !path.is_dir())
+    }
+
     /// The records there.
     pub(super) async fn open(&self) -> Result<Reader, JournalError> {
         match self {

@@ -19,7 +19,12 @@ const PAUSE_MAX: Duration = Duration::from_secs(15);
 /// If no page has asked for this time, none is open.
 const SILENCE: Duration = Duration::from_secs(10);
 
-pub(super) async fn find(cluster: Cluster, live: Live, controller: Controller) -> Infallible {
+pub(super) async fn find(
+    cluster: Cluster,
+    live: Live,
+    controller: Controller,
+    namespace: Option<String>,
+) -> Infallible {
     let clock = Clock::system();
     let mut options = Options::new(controller);
     loop {
@@ -34,7 +39,7 @@ pub(super) async fn find(cluster: Cluster, live: Live, controller: Controller) -
 
         options.release = cluster.minor_version().await.map(Release::nearest);
         options.at = Some(Instant(clock.now_ms()));
-        let pause = if let Some(reports) = reports(&cluster, &options).await {
+        let pause = if let Some(reports) = reports(&cluster, namespace.as_deref(), &options).await {
             show_reports(&live, &reports);
             Duration::from_secs(reports.len() as u64).clamp(PAUSE_MIN, PAUSE_MAX)
         } else {
@@ -47,13 +52,17 @@ pub(super) async fn find(cluster: Cluster, live: Live, controller: Controller) -
 }
 
 /// `None` if the cluster can't be read.
-async fn reports(cluster: &Cluster, options: &Options) -> Option<Vec<Report>> {
-    let found = collect::all(cluster, None, false, |_, objects| {
+async fn reports(
+    cluster: &Cluster,
+    namespace: Option<&str>,
+    options: &Options,
+) -> Option<Vec<Report>> {
+    let found = collect::all(cluster, namespace, false, |_, objects| {
         diagnose(objects, options).ok()
     });
     let mut reports: Vec<_> = found.await.ok()?.into_iter().flatten().collect();
 
-    let alone = collect::without_autoscaler(cluster, None).await;
+    let alone = collect::without_autoscaler(cluster, namespace).await;
     reports.extend(alone.iter().map(report_without_hpa));
     Some(reports)
 }

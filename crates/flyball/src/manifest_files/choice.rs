@@ -11,6 +11,7 @@ use flyball_sim::internal::is_selected;
 
 use super::{RenderArgs, may_be_input, notes, read};
 use crate::exit::UsageError;
+use crate::flags::names::{Name, autoscaler_name};
 use crate::output::harmless;
 
 /// A part of what is deployed.
@@ -33,8 +34,10 @@ pub(crate) fn of_one_cluster(
 ) -> crate::Result<Vec<Input>> {
     let mut reading = Reading::new(paths, &render.options(), &|_| false);
     if let Some(wanted) = hpa {
+        let name = Name::parse(wanted)?;
         choose_application(&mut reading.clusters, |one| {
-            is_selected(one.namespace(), one.name(), wanted)
+            is_selected(one.namespace(), one.name(), autoscaler_name(wanted))
+                || name.can_mean(&one.whole())
         });
     }
 

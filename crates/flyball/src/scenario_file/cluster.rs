@@ -1,6 +1,4 @@
-//! Reads the objects for `simulate hpa/web` and `tune hpa/web` from a cluster. The autoscaler's status has today's load.
-
-use std::path::PathBuf;
+//! Reads the objects for `simulate web` and `tune web` from a cluster. The autoscaler's status has today's load.
 
 use flyball_api::keda::owner_of_object;
 use flyball_api::target::Reference;
@@ -10,15 +8,11 @@ use flyball_manifest::objects::{Contents, Object};
 use serde_json::Value;
 
 use crate::connection::ClusterArgs;
-use crate::exit::Context as _;
-use crate::flags::{self, NameArgs};
+use crate::flags::{self, Arguments};
 use crate::output;
 
 /// The name that messages have in place of a file's.
 const FILE: &str = "the cluster";
-
-/// A word with such an ending is a file, even if that is missing.
-const ENDINGS: [&str; 3] = ["yaml", "yml", "json"];
 
 /// An autoscaler of a cluster, with all that its simulation reads.
 pub(super) struct LiveObjects {
@@ -26,38 +20,17 @@ pub(super) struct LiveObjects {
     pub minor_version: Option<u8>,
 }
 
-/// The autoscaler that these arguments name, as in `hpa/web` or `deploy web`; `None` if they are files.
-pub(super) fn named(arguments: &[PathBuf]) -> Option<NameArgs> {
-    let is_file = |path: &PathBuf| {
-        let ending = path.extension().unwrap_or_default();
-        path.exists() || ENDINGS.iter().any(|known| ending == *known)
-    };
-    if arguments.iter().any(is_file) {
-        return None;
-    }
-
-    let words = arguments.iter().map(|path| Some(path.to_str()?.to_owned()));
-    let name = NameArgs {
-        words: words.collect::<Option<_>>()?,
-    };
-    name.has_type().then_some(name)
-}
-
-pub(super) fn read(name: &NameArgs, args: &ClusterArgs) -> crate::Result<LiveObjects> {
+pub(super) fn read(arguments: &Arguments, args: &ClusterArgs) -> crate::Result<LiveObjects> {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
 
-    // The word may as well be a path with a typing error.
-    let words = output::harmless(&name.words.join(" "));
-    runtime
-        .block_on(live_objects(name, args))
-        .with_context(|| format!("{words} is no file, and can't be read from a cluster"))
+    runtime.block_on(live_objects(arguments, args))
 }
 
-async fn live_objects(name: &NameArgs, args: &ClusterArgs) -> crate::Result<LiveObjects> {
-    let cluster = args.config.connect()?;
-    let autoscaler = name.one(&cluster, args.namespace(&cluster)).await?;
+async fn live_objects(arguments: &Arguments, args: &ClusterArgs) -> crate::Result<LiveObjects> {
+    let (cluster, found) = arguments.in_cluster(args, false).await?;
+    let autoscaler = flags::as_hpa(&found);
     let target = Reference::read(&autoscaler["spec"]["scaleTargetRef"]);
 
     let mut values = collect::around(&cluster, &autoscaler).await;
@@ -75,8 +48,10 @@ async fn live_objects(name: &NameArgs, args: &ClusterArgs) -> crate::Result<Live
     }
 
     values.extend(limit_ranges(&cluster, &autoscaler).await);
-    values.extend(scaled_object(&cluster, &autoscaler).await);
-    values.push(autoscaler);
+    if !flags::is_scaled_object(&found) {
+        values.extend(scaled_object(&cluster, &found).await);
+    }
+    values.push(found);
 
     let documents = values.iter().map(Value::to_string);
     let objects = documents.flat_map(|text| Contents::read(FILE, text.as_bytes()).objects);

@@ -32,17 +32,13 @@ const OF_HPA: [&str; 5] = [
     "syncPeriodSeconds",
 ];
 
-/// Gives each change the path and the values that the scenario has for it. Fields are those of the autoscaler `hpa`, or else of
+/// Gives each change the path and the values that the scenario has for it. Fields are those of the chosen autoscaler, or else of
 /// the first one.
-pub(super) fn resolve(
-    source: &mut Source,
-    hpa: Option<&str>,
-    changes: &mut [Axis],
-) -> Result<(), UsageError> {
+pub(super) fn resolve(source: &mut Source, changes: &mut [Axis]) -> Result<(), UsageError> {
     for change in changes.iter_mut() {
         change.path = long_name(&change.path);
     }
-    let Some(index) = workload_of(source.document.value(), hpa) else {
+    let Some(index) = workload_of(source.document.value(), source.hpa.as_deref()) else {
         return Ok(());
     };
 
@@ -79,7 +75,7 @@ pub(super) fn resolve(
 
         // A path that names no workload belongs to the first one.
         let is_of_workload = is_of_autoscaler
-            || hpa.is_some() && !SCENARIO_FIELDS.contains(&first_name(&change.path));
+            || source.hpa.is_some() && !SCENARIO_FIELDS.contains(&first_name(&change.path));
         if is_of_workload && index > 0 {
             change.path.insert_str(0, &format!("workloads[{index}]."));
         }

@@ -48,6 +48,12 @@ pub(crate) struct LoadArgs {
     pub(super) render: RenderArgs,
 }
 
+impl LoadArgs {
+    pub(crate) const fn is_given(&self) -> bool {
+        !self.texts.is_empty()
+    }
+}
+
 pub(super) fn factor(text: &str) -> Result<f64, &'static str> {
     let number = text.parse().ok();
     let number = number.filter(|number: &f64| number.is_finite() && *number > 0.0);

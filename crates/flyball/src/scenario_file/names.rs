@@ -1,11 +1,67 @@
-//! What `--hpa` selects.
+//! Which autoscaler of a scenario the user has chosen. The simulator knows it only as `NAME` or `NAMESPACE/NAME`.
 
 use std::collections::BTreeSet;
 
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::{Resolved, Scaler};
+use flyball_render::is_autoscaler;
 use flyball_sim::internal::is_selected;
+use flyball_sim::scenario::Document;
 use serde_json::Value;
+
+use super::Source;
+use crate::exit::UsageError;
+use crate::flags::{self, names};
+
+/// The simulator's name for the autoscaler that `word` means among manifests.
+pub(super) fn in_objects(word: &str, objects: &[Object]) -> Result<String, UsageError> {
+    let scalers = Resolved::of_objects(objects).scalers;
+    // KEDA's HPA also has the names of its ScaledObject.
+    let autoscalers = scalers
+        .iter()
+        .map(|scaler| &objects[scaler.hpa.unwrap_or(scaler.manifest)]);
+    let autoscalers: Vec<_> = autoscalers
+        .filter(|one| is_autoscaler(one))
+        .map(Object::whole)
+        .collect();
+
+    plain_name(word, &autoscalers.iter().collect::<Vec<_>>())
+}
+
+/// The same in a scenario.
+pub(super) fn in_scenario(word: &str, document: &Document) -> Result<String, UsageError> {
+    plain_name(word, &autoscalers(document).collect::<Vec<_>>())
+}
+
+/// Whether the scenario has the autoscaler that the user has chosen.
+pub(super) fn has_chosen(source: &Source) -> bool {
+    autoscalers(&source.document).any(|one| selects(source.hpa.as_deref(), one))
+}
+
+fn autoscalers(document: &Document) -> impl Iterator<Item = &Value> {
+    let workloads = document.value()["workloads"]
+        .as_array()
+        .into_iter()
+        .flatten();
+    workloads.map(|workload| &workload["hpa"])
+}
+
+/// A word that means no autoscaler is returned, too. The simulator's error then lists those that exist.
+fn plain_name(word: &str, autoscalers: &[&Value]) -> Result<String, UsageError> {
+    let plain = flags::autoscaler_name(word);
+    if autoscalers.iter().any(|one| selects(Some(plain), one)) {
+        return Ok(plain.to_owned());
+    }
+
+    match names::Name::parse(word)?.select(autoscalers)[..] {
+        [] => Ok(plain.to_owned()),
+        [one] if flags::metadata(one, "namespace").is_empty() => {
+            Ok(flags::metadata(one, "name").to_owned())
+        }
+        [one] => Ok(flags::key(one)),
+        ref several => Err(flags::not_one(several.iter().copied())),
+    }
+}
 
 /// Removes the autoscalers of other workloads than that of `name`. Nothing is removed if there is no such autoscaler.
 pub(super) fn keep_autoscaler(objects: &mut Vec<Object>, name: &str) {

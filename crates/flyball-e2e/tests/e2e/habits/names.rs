@@ -64,7 +64,7 @@ fn not_found_names_the_namespace_and_where_it_is() {
         6,
         "hpa/web not found in the cluster",
     );
-    fails(&folder, "explain data", 6, "files come after -f");
+    fails(&folder, "explain data", 6, "put -f before it");
 }
 
 #[test]

@@ -13,7 +13,7 @@ use flyball_sim::scenario::unit::{SECONDS_MAX, Seconds};
 use crate::connection::ClusterArgs;
 use crate::exit::UsageError;
 use crate::flags::prometheus::PrometheusArgs;
-use crate::flags::{FilenameArgs, NameArgs, OutputArgs};
+use crate::flags::{self, FilenameArgs, NameArgs, OutputArgs};
 use crate::manifest_files::RenderArgs;
 use crate::release::{self, Named};
 use crate::scenario_file::{MeasureArgs, WeightArgs};
@@ -29,6 +29,7 @@ autoscaler, or a proposal can't be judged.";
 /// replica counts agree with the recorded ones. With files, it reads their autoscalers in place of those of a cluster.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXIT_CODES)]
+#[command(mut_arg("autoscaler", |arg| arg.value_name("NAME|FILE").help(flags::NAME_OR_FILE)))]
 pub(crate) struct Args {
     #[command(flatten)]
     pub(super) names: NameArgs,

@@ -5,7 +5,6 @@ use flyball_explain::{Bundle, BundleError, Report, files};
 use serde_json::Value;
 
 use super::history::History;
-use super::stopped::is_named;
 use super::{Args, key};
 use crate::exit::UsageError;
 use crate::{flags, manifest_files};
@@ -20,7 +19,7 @@ pub(super) async fn run(args: &Args) -> crate::Result<()> {
 
     let names = args.autoscaler.names()?;
     stopped.retain(|(scaled, _)| {
-        let is_wanted = names.is_empty() || names.iter().any(|name| is_named(scaled, name));
+        let is_wanted = names.is_empty() || names.iter().any(|name| name.can_mean(scaled));
         is_wanted && args.selects(scaled) && flags::is_in(scaled, args.named_namespace())
     });
     let wanted = match wanted(&bundle, args) {

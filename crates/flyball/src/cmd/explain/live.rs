@@ -13,8 +13,9 @@ use flyball_explain::{BundleError, Report};
 use serde_json::Value;
 
 use super::history::History;
-use super::{Args, Unexplained, key, stopped};
+use super::{Args, Unexplained, key};
 use crate::exit::UsageError;
+use crate::flags::{Lookup, is_scaled_object};
 use crate::output;
 
 /// The default sync period of the built-in controller.
@@ -27,31 +28,27 @@ pub(super) async fn run(args: &Args) -> crate::Result<()> {
     }
 
     let cluster = args.cluster.config.connect()?;
-    let namespace = args.cluster.scope(&cluster, args.all_namespaces);
     let release = args.choice().of_cluster(&cluster).await?;
 
     if let Some(to) = args.upgrade_to {
-        return super::upgrade::of_cluster(&cluster, namespace, release, to, args).await;
+        return super::upgrade::of_cluster(&cluster, release, to, args).await;
     }
     if names.is_empty() {
+        let namespace = args.cluster.scope(&cluster, args.all_namespaces);
         return all(&cluster, release, namespace, args).await;
     }
 
+    let lookup = Lookup::new(&cluster, &args.cluster, args.all_namespaces);
     let mut last = Vec::new();
     loop {
         let mut reports = Vec::new();
-        match args.autoscaler.find(&cluster, namespace).await {
-            Ok(found) => {
-                for autoscaler in found {
-                    let history = History::read(args, Some(&key(&autoscaler))).await?;
-                    let objects = collect::around(&cluster, &autoscaler).await;
-                    reports.push(report(objects, &history, release, args, args.lists_pods())?);
-                }
-            }
-            Err(error) => {
-                for scaled in stopped::instead_of(error, &cluster, namespace, &names).await? {
-                    reports.push(with_flags(report_without_hpa(&scaled), args));
-                }
+        for autoscaler in lookup.all(&args.autoscaler).await? {
+            if is_scaled_object(&autoscaler) {
+                reports.push(with_flags(report_without_hpa(&autoscaler), args));
+            } else {
+                let history = History::read(args, Some(&key(&autoscaler))).await?;
+                let objects = collect::around(&cluster, &autoscaler).await;
+                reports.push(report(objects, &history, release, args, args.lists_pods())?);
             }
         }
 

@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use super::{Args, Unexplained, key};
 use crate::exit::UsageError;
+use crate::flags::Lookup;
 use crate::{output, release};
 
 pub(super) fn of_files(
@@ -31,7 +32,6 @@ pub(super) fn of_files(
 
 pub(super) async fn of_cluster(
     cluster: &Cluster,
-    namespace: Option<&str>,
     from: Option<Release>,
     to_minor: u8,
     args: &Args,
@@ -46,9 +46,11 @@ pub(super) async fn of_cluster(
 
     let mut found = Vec::new();
     if args.autoscaler.names()?.is_empty() {
+        let namespace = args.cluster.scope(cluster, args.all_namespaces);
         found = collect::all(cluster, namespace, false, compare).await?;
     } else {
-        for autoscaler in args.autoscaler.find(cluster, namespace).await? {
+        let lookup = Lookup::new(cluster, &args.cluster, args.all_namespaces);
+        for autoscaler in lookup.hpas(&args.autoscaler).await? {
             found.push(compare("", collect::around(cluster, &autoscaler).await));
         }
     }

@@ -6,8 +6,8 @@ use flyball_explain::internal::Timeline;
 use super::picture::Picture;
 use super::{Args, Form, HOUR_MS};
 use crate::connection::ClusterArgs;
-use crate::exit::{Context as _, UsageError};
-use crate::flags::NameArgs;
+use crate::exit::UsageError;
+use crate::flags::{NameArgs, TwoReadings};
 use crate::output;
 use crate::past::PastRequest;
 use crate::release::Choice;
@@ -38,17 +38,20 @@ pub(super) async fn run(autoscaler: NameArgs, args: Args) -> crate::Result<()> {
         is_detailed: args.output != Form::Text,
     };
 
-    let found = request.find().await;
-    if let Err(error) = &found
-        && may_mean_folder
-    {
-        // A folder that doesn't exist has its own exit code.
-        choice
-            .open()
-            .await
-            .with_context(|| format!("{error}. As a folder"))?;
-    }
-    let timeline = request.timeline(&found?).await?;
+    let found = match request.find().await {
+        Err(as_name) if may_mean_folder => {
+            let as_path = match choice.open().await {
+                Ok(records) => records.nothing().into(),
+                Err(error) => error,
+            };
+            let word = autoscaler.words.join(" ");
+            let mut error = TwoReadings::error(&word, as_name, &as_path, as_path.exit);
+            error.advice = as_path.advice;
+            return Err(error);
+        }
+        found => found?,
+    };
+    let timeline = request.timeline(&found).await?;
 
     match args.output {
         Form::Text | Form::Wide => output::text(&timeline.text(output::screen()))?,

@@ -1,0 +1,129 @@
+//! Finds the autoscalers that `flyball backtest` tests, in a cluster or in files.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use flyball_backtest::{Subject, cluster};
+use flyball_cluster::Cluster;
+use serde_json::Value;
+
+use super::{Args, Untested};
+use crate::flags::names::Name;
+use crate::flags::{Lookup, is_in, metadata};
+use crate::output;
+
+/// The autoscalers of the command line. `live` is the cluster, unless they are read from files.
+pub(super) async fn find(args: &Args, live: Option<&Cluster>) -> crate::Result<Vec<Subject>> {
+    let names = args.names.names()?;
+    let mut proposal = Vec::new();
+    if !args.with.is_empty() {
+        proposal = crate::manifest_files::objects(&args.with, &args.render)?;
+    }
+
+    let Some(cluster) = live.filter(|_| !args.all_namespaces) else {
+        let namespace = args.cluster.namespace.as_deref().unwrap_or("default");
+        return in_namespace(args, &proposal, live, &names, namespace).await;
+    };
+    if names.is_empty() {
+        return in_namespace(
+            args,
+            &proposal,
+            live,
+            &names,
+            args.cluster.namespace(cluster),
+        )
+        .await;
+    }
+
+    let lookup = Lookup::new(cluster, &args.cluster, false);
+    let mut by_namespace = BTreeMap::<_, Vec<_>>::new();
+    for name in names {
+        let namespace = match lookup.find(&name).await {
+            Ok(found) => metadata(&found[0], "namespace").to_owned(),
+            // A proposal can add an autoscaler, or name its own namespace.
+            Err(_) if !args.with.is_empty() => args.cluster.namespace(cluster).to_owned(),
+            Err(error) => return Err(error),
+        };
+        by_namespace.entry(namespace).or_default().push(name);
+    }
+
+    let mut subjects = Vec::new();
+    for (namespace, names) in &by_namespace {
+        subjects.extend(in_namespace(args, &proposal, live, names, namespace).await?);
+    }
+    Ok(subjects)
+}
+
+/// `default` is the namespace to read, and that of manifests without one.
+async fn in_namespace(
+    args: &Args,
+    proposal: &[Value],
+    live: Option<&Cluster>,
+    names: &[Name],
+    default: &str,
+) -> crate::Result<Vec<Subject>> {
+    let mut objects = Vec::new();
+    if let Some(live) = live {
+        for scope in scopes(args, proposal, default) {
+            let skipped = |resource: &str, why| {
+                output::to_stderr(format_args!("note: {resource} can't be read: {why}"));
+            };
+            objects.extend(cluster::objects(live, scope, skipped).await?);
+        }
+    } else {
+        objects = crate::manifest_files::objects(args.files.paths(), &args.render)?;
+        objects.retain(|object| {
+            args.all_namespaces || is_in(object, args.cluster.namespace.as_deref())
+        });
+    }
+
+    let mut subjects = if args.with.is_empty() {
+        Subject::all(&objects, default)
+    } else {
+        Subject::proposed(&objects, proposal, default)
+    };
+
+    let place = if live.is_some() {
+        "the cluster"
+    } else {
+        "the files"
+    };
+    // A name that matches nothing is an error.
+    let all: Vec<_> = subjects.iter().map(Subject::autoscaler).collect();
+    for name in names {
+        name.among(&all, None, place)?;
+    }
+    subjects
+        .retain(|one| names.is_empty() || names.iter().any(|name| name.can_mean(one.autoscaler())));
+
+    if subjects.is_empty() {
+        return Err(Untested(match live {
+            _ if !args.with.is_empty() => {
+                "the files of --with change no autoscaler, and no target of one".to_owned()
+            }
+            Some(_) if !args.all_namespaces => {
+                format!("there is no autoscaler in the namespace {default}: -A looks in all")
+            }
+            _ => format!("there is no autoscaler in {place}"),
+        })
+        .into());
+    }
+    Ok(subjects)
+}
+
+/// The namespaces to read; `None` means all. A proposal names its own.
+fn scopes<'s>(args: &Args, proposal: &'s [Value], default: &'s str) -> BTreeSet<Option<&'s str>> {
+    if args.all_namespaces {
+        return BTreeSet::from([None]);
+    }
+    let own = proposal.iter().map(|object| metadata(object, "namespace"));
+    let own = own.map(|namespace| {
+        if namespace.is_empty() {
+            default
+        } else {
+            namespace
+        }
+    });
+    own.chain(proposal.is_empty().then_some(default))
+        .map(Some)
+        .collect()
+}

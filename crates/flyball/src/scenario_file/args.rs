@@ -1,0 +1,173 @@
+//! The arguments that `simulate` and `tune` share, and the steps from them to scenarios.
+
+use std::path::Path;
+
+use flyball_sim::figures::Yardstick;
+use flyball_sim::scenario::Scenario;
+use flyball_sim::sweep::Axis;
+
+use super::load::Loads;
+use super::source::reviewed;
+use super::{LoadArgs, MeasureArgs, Source, changes, cluster, files, with_assumptions};
+use crate::cmd::lint::Linter;
+use crate::connection::ClusterArgs;
+use crate::exit::UsageError;
+use crate::flags::{Arguments, FileArgs};
+use crate::release::{self, Named};
+
+/// A scenario, with changes.
+#[derive(Debug, clap::Args)]
+#[command(mut_group("files", |files| files.required(true)))]
+#[command(mut_arg("paths", |paths| paths.value_name("FILE|DIR|NAME|-").help("With --load, manifests or an autoscaler: web, shop/web, hpa/web or deploy/web. Or a scenario file, or a built-in one such as article-ramp; - reads the standard input")))]
+pub(crate) struct ScenarioArgs {
+    #[command(flatten)]
+    files: FileArgs,
+
+    #[command(flatten)]
+    load: LoadArgs,
+
+    /// Which autoscaler, if the files have several: web, shop/web, hpa/web or deploy/web
+    #[arg(long, value_name = "NAME")]
+    hpa: Option<String>,
+
+    #[command(flatten)]
+    cluster: ClusterArgs,
+
+    #[command(flatten)]
+    measure: MeasureArgs,
+
+    /// Change a field or an option, such as target=60, min=4, tolerance=0, startup=45s, paused=down or spec.maxReplicas=20
+    #[arg(long = "set", visible_alias = "option", value_name = "PATH=VALUE")]
+    set: Vec<String>,
+
+    /// Decide as this release of Kubernetes: 1.31 to 1.38, or cluster for that of a bundle. Also upstream (1.37.2), upstream-1.32 or
+    /// fraction (not rounded)
+    #[arg(long, value_name = "NAME", value_parser = release::profile)]
+    profile: Option<Named>,
+}
+
+impl ScenarioArgs {
+    /// The only scenario, with its changes. What it assumes about manifests is added to `assumed`, and
+    /// the paths of `swept` become those of the scenario.
+    pub(crate) fn source(
+        &self,
+        assumed: &mut Vec<String>,
+        swept: &mut [Axis],
+    ) -> crate::Result<Source> {
+        let mut sources = self.sources_assuming(assumed, swept)?;
+        if sources.is_empty() {
+            let why = "there is nothing to simulate in it: give manifests with an autoscaler, or a scenario";
+            return Err(UsageError(why.to_owned()).into());
+        }
+        if sources.len() > 1 {
+            let found = sources.len();
+            let why =
+                format!("there are {found} scenarios: give one; --compare FILE runs a second one");
+            return Err(UsageError(why).into());
+        }
+        Ok(sources.remove(0))
+    }
+
+    /// All scenarios, with their changes. What they assume about manifests is added to `assumed`.
+    pub(crate) fn sources(&self, assumed: &mut Vec<String>) -> crate::Result<Vec<Source>> {
+        self.sources_assuming(assumed, &mut [])
+    }
+
+    /// Whether the arguments name an autoscaler of a cluster.
+    pub(crate) fn reads_cluster(&self) -> bool {
+        self.arguments().paths.is_empty()
+    }
+
+    /// The flags with which kubectl reaches the same cluster.
+    pub(crate) fn kubectl_flags(&self) -> Vec<String> {
+        self.cluster.config.kubectl_flags()
+    }
+
+    fn arguments(&self) -> Arguments {
+        Arguments::paths_first(&self.files, self.cluster.is_given())
+    }
+
+    fn sources_assuming(
+        &self,
+        assumed: &mut Vec<String>,
+        swept: &mut [Axis],
+    ) -> crate::Result<Vec<Source>> {
+        let loads = Loads::new(&self.load);
+        let hpa = self.hpa.as_deref();
+        let arguments = self.arguments();
+
+        let mut read = if self.reads_cluster() {
+            let live = cluster::read(&arguments, &self.cluster)?;
+            vec![Source::of_objects(
+                live.objects,
+                live.minor_version,
+                &loads,
+                hpa,
+                assumed,
+            )?]
+        } else {
+            files::of_arguments(&arguments, &loads, hpa, assumed)?
+        };
+
+        if !assumed.is_empty() && !self.set.is_empty() {
+            assumed.push("these notes describe the manifests before --set".to_owned());
+        }
+        for (source, _) in &mut read {
+            changes::apply(&self.set, source, swept)?;
+        }
+        let mut sources = reviewed(read, &loads, assumed);
+
+        let choice = self.load.render.choice(self.profile);
+
+        for source in &mut sources {
+            let Source {
+                document,
+                minor_version,
+                ..
+            } = source;
+            let has_own = !document.value()["controller"]["profile"].is_null();
+            if (self.profile.is_some() || !has_own)
+                && let Some(profile) = choice.scenario_profile(choice.release(*minor_version)?)
+            {
+                document
+                    .set("controller.profile", profile.into())
+                    .map_err(UsageError)?;
+            }
+        }
+        Ok(sources)
+    }
+
+    /// Checks the same files as `flyball lint` would without a configuration.
+    pub(crate) fn linter(&self) -> std::io::Result<Linter> {
+        let options = self.load.render.options();
+        Linter::of_paths(
+            self.arguments().paths,
+            options,
+            flyball_lint::Config::default(),
+        )
+    }
+
+    /// What overload is, and what pods cost.
+    pub(crate) fn yardstick(&self, source: &Source) -> Yardstick {
+        self.measure.yardstick(source.export.is_usage)
+    }
+
+    /// Another scenario with the same load.
+    pub(crate) fn other(&self, file: &Path) -> crate::Result<Scenario> {
+        let hpa = self
+            .hpa
+            .clone()
+            .or_else(|| self.arguments().name_in_files());
+        let sources = with_assumptions(|assumed| {
+            files::read_all(
+                &Arguments::of_path(file),
+                &self.load,
+                hpa.as_deref(),
+                assumed,
+            )
+        })?;
+        let first = sources.into_iter().next();
+        let nothing = || UsageError(format!("{} has no scenario", file.display()));
+        first.ok_or_else(nothing)?.scenario()
+    }
+}

@@ -1,0 +1,67 @@
+//! Applies `--set` to a scenario, and reports the problems that `--set` or `--sweep` cause.
+
+use flyball_manifest::Problem;
+use flyball_sim::internal::Start;
+use flyball_sim::scenario::Refused;
+use flyball_sim::sweep::{self, Axis};
+
+use super::{Source, fields, units};
+use crate::exit::{ManifestsRefused, UsageError};
+use crate::output;
+
+/// Applies `--set`. A problem that the scenario did not have before is reported for the flag, and not for a line of a file.
+/// The paths of `swept` become those of the scenario.
+pub(super) fn apply(set: &[String], source: &mut Source, swept: &mut [Axis]) -> crate::Result<()> {
+    if set.is_empty() {
+        return Ok(fields::resolve(source, swept)?);
+    }
+    let unchanged = source.document.clone();
+
+    // All are resolved together, because one of them can change the version or the kind of the autoscaler.
+    let mut changes = swept.to_vec();
+    for text in set {
+        let (path, value) = text
+            .split_once('=')
+            .ok_or_else(|| UsageError(format!("--set {text}: write PATH=VALUE")))?;
+        changes.push(Axis {
+            path: path.to_owned(),
+            values: vec![sweep::scalar(value)],
+        });
+    }
+    fields::resolve(source, &mut changes)?;
+
+    for Axis { path, mut values } in changes.split_off(swept.len()) {
+        if path.ends_with("deployment.spec.replicas") {
+            source.export.start = Start::Fixed;
+        }
+
+        let result = source.document.set(&path, values.remove(0));
+        result.map_err(|why| UsageError(format!("--set {why}")))?;
+    }
+    swept.clone_from_slice(&changes);
+
+    match source.document.scenario() {
+        Err(refused) if unchanged.scenario().is_ok() => Err(refuse_flag(
+            &format!("--set {}", set.join(" --set ")),
+            &refused,
+        )),
+        _ => Ok(()),
+    }
+}
+
+/// Prints the problems that `flag`, a `--set` or `--sweep` with its value, has caused.
+pub(crate) fn refuse_flag(flag: &str, refused: &Refused) -> crate::CommandError {
+    for problem in &refused.0 {
+        let without_line = Problem {
+            line: 0,
+            ..units::in_plain_words(problem.clone())
+        };
+        output::to_stderr(output::problem(flag, &without_line));
+    }
+    output::to_stderr(format_args!("    note: {}", fields::HELP));
+
+    ManifestsRefused {
+        problems: refused.0.len(),
+    }
+    .into()
+}

@@ -1,0 +1,155 @@
+//! A scenario with what the commands need to know about it: where it is from, and which of its autoscalers is meant.
+
+use std::path::PathBuf;
+
+use flyball_manifest::Problem;
+use flyball_manifest::objects::Object;
+use flyball_sim::internal::{Assumption, Start};
+use flyball_sim::scenario::{Document, Refused, Scenario, Wish};
+use flyball_sim::tune::TuneError;
+
+use super::load::{Export, Loads};
+use super::{manifests, names};
+use crate::exit::ManifestsRefused;
+use crate::output;
+
+/// A scenario and its origin.
+#[derive(Debug)]
+pub(crate) struct Source {
+    pub(crate) document: Document,
+    pub(crate) origin: Origin,
+    pub(crate) export: Export,
+    /// That of the cluster, if the scenario is made of its objects or of a bundle.
+    pub(super) minor_version: Option<u8>,
+    /// The autoscaler that the user has chosen, as `NAME` or `NAMESPACE/NAME`.
+    pub(crate) hpa: Option<String>,
+}
+
+#[derive(Debug)]
+pub(crate) enum Origin {
+    /// A scenario file.
+    File(PathBuf),
+    /// A built-in scenario.
+    BuiltIn(String),
+    /// The manifests from which it was made.
+    Manifests(Vec<Object>),
+}
+
+impl Source {
+    /// The scenario that is made of these objects, and its loads. With `hpa`, it has only the workload of that autoscaler.
+    pub(super) fn of_objects(
+        mut objects: Vec<Object>,
+        minor_version: Option<u8>,
+        loads: &Loads<'_>,
+        hpa: Option<&str>,
+        assumed: &mut Vec<String>,
+    ) -> crate::Result<(Self, Vec<Wish>)> {
+        let hpa = hpa
+            .map(|word| names::in_objects(word, &objects))
+            .transpose()?;
+        if let Some(name) = &hpa {
+            names::keep_autoscaler(&mut objects, name);
+        }
+
+        let (mut document, wishes) = manifests::document(&objects, loads, assumed)?;
+        let export = Export {
+            start: Start::of_manifests(&wishes),
+            ..loads.finish(&mut document, &wishes)?
+        };
+
+        let source = Self {
+            document,
+            origin: Origin::Manifests(objects),
+            export,
+            minor_version,
+            hpa,
+        };
+        Ok((source, wishes))
+    }
+
+    /// For each autoscaler of a scenario, whether its results are wanted.
+    pub(crate) fn wanted(&self, scenario: &Scenario) -> impl Iterator<Item = bool> {
+        let hpas = scenario.workloads.iter().map(|workload| &workload.hpa);
+        hpas.filter(|hpa| !hpa.is_null())
+            .map(|hpa| self.hpa.is_none() || names::selects(self.hpa.as_deref(), hpa))
+    }
+
+    /// The number of autoscalers whose results are wanted. The error: `--hpa` names none of them.
+    pub(crate) fn count(&self, scenario: &Scenario) -> Result<usize, TuneError> {
+        let known: Vec<_> = autoscaler_names(scenario).map(str::to_owned).collect();
+        match (
+            self.wanted(scenario).filter(|is_wanted| *is_wanted).count(),
+            self.hpa.clone(),
+        ) {
+            (0, Some(wanted)) => Err(TuneError::Autoscaler { wanted, known }),
+            (count, _) => Ok(count),
+        }
+    }
+
+    /// The index of the first autoscaler whose results are wanted. The error is that of [`Self::count`].
+    pub(crate) fn first_wanted(&self, scenario: &Scenario) -> Result<usize, TuneError> {
+        self.count(scenario)?;
+        Ok(self
+            .wanted(scenario)
+            .position(|is_wanted| is_wanted)
+            .unwrap_or(0))
+    }
+
+    /// Checks the scenario and returns it.
+    pub(crate) fn scenario(&self) -> crate::Result<Scenario> {
+        let scenario = self.document.scenario().map_err(|Refused(problems)| {
+            for problem in &problems {
+                output::to_stderr(self.text(problem));
+            }
+            let problems = problems.len();
+            ManifestsRefused { problems }
+        })?;
+        for doubt in self.document.doubts(&scenario) {
+            output::to_stderr(format_args!("note: {}", self.text(&doubt)));
+        }
+        Ok(scenario)
+    }
+
+    /// A problem with its place in the user's files.
+    fn text(&self, problem: &Problem) -> String {
+        match &self.origin {
+            Origin::File(file) => output::problem(&file.display().to_string(), problem),
+            Origin::BuiltIn(name) => output::problem(name, problem),
+            Origin::Manifests(objects) => {
+                let (file, problem) = manifests::placed(objects, self.document.value(), problem);
+                output::problem(&file, &problem)
+            }
+        }
+    }
+}
+
+fn autoscaler_names(scenario: &Scenario) -> impl Iterator<Item = &str> {
+    scenario
+        .workloads
+        .iter()
+        .filter_map(|workload| workload.hpa["metadata"]["name"].as_str())
+}
+
+/// Warns about loads that don't fit their scenarios, and adds the times that are assumed for manifests. Both depend on `--set`, so this
+/// comes last.
+pub(super) fn reviewed(
+    read: Vec<(Source, Vec<Wish>)>,
+    loads: &Loads<'_>,
+    assumed: &mut Vec<String>,
+) -> Vec<Source> {
+    let review = |(mut source, wishes): (Source, Vec<Wish>)| {
+        source.export.doubts_unit = loads.doubt(&source.document, &wishes);
+
+        if let Origin::Manifests(_) = source.origin {
+            let scenario = source.document.value();
+            let times = [
+                Assumption::of_load(scenario),
+                Assumption::of_startup(scenario),
+            ];
+            let times = times.into_iter().flatten();
+            assumed.extend(times.map(|it| format!("{}; {}", it.text, it.flag)));
+        }
+        source
+    };
+    read.into_iter().map(review).collect()
+}
