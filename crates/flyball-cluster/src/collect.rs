@@ -4,6 +4,7 @@
 pub(crate) mod all_autoscalers;
 mod lists;
 mod metrics;
+mod selectors;
 pub(crate) mod sources;
 pub(crate) mod trouble;
 
@@ -21,6 +22,7 @@ use serde_json::{Value, json};
 use crate::{Cluster, ClusterError};
 pub use all_autoscalers::autoscalers;
 use lists::{EVENTS, Kind, Lists, OWNERS, PODS, USAGE, VERTICALS};
+use selectors::SelectorIndex;
 pub use trouble::without_autoscaler;
 
 /// Requests that are sent at the same time.
@@ -37,6 +39,7 @@ pub(crate) struct Collector<'a> {
     lists: Option<&'a Lists>,
     /// By `spec.scaleTargetRef`.
     targets: BTreeMap<String, Target>,
+    selectors: SelectorIndex,
     /// VerticalPodAutoscalers, by the name of their target.
     verticals: ByName,
     /// By the name of the object that they are about.
@@ -175,8 +178,18 @@ impl<'a> Collector<'a> {
             }
         });
 
+        let targets: BTreeMap<_, _> = targets.buffer_unordered(AT_ONCE).collect().await;
+
+        let mut selectors = SelectorIndex::default();
+        for (reference, target) in &targets {
+            if let Some(selector) = &target.selector {
+                selectors.insert(reference, selector);
+            }
+        }
+
         let mut collector = Self {
-            targets: targets.buffer_unordered(AT_ONCE).collect().await,
+            targets,
+            selectors,
             cluster,
             namespace,
             lists,
@@ -325,8 +338,13 @@ impl<'a> Collector<'a> {
                 .any(|labels| selector.matches_with(|label| labels.get(label)?.as_str()))
         };
 
+        let candidates = labels
+            .iter()
+            .flat_map(|labels| self.selectors.candidates(labels));
+
         let mut found = Vec::new();
-        for (reference, target) in &self.targets {
+        for reference in candidates.collect::<BTreeSet<_>>() {
+            let target = &self.targets[reference];
             if !target.selector.as_ref().is_some_and(selects) {
                 continue;
             }

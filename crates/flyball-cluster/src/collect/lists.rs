@@ -10,6 +10,7 @@ use flyball_api::selector::Selector;
 use flyball_controller::labelled::Labelled;
 use flyball_controller::path::collection;
 use flyball_controller::source::{FromProtobuf, RoundError, Source, Watched};
+use futures::future::join_all;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
@@ -107,16 +108,12 @@ impl Lists {
             // This list has no pages, so it is only read if there are not too many pods.
             Some([Some(pods), reader.list::<Box<RawValue>>(USAGE).await])
         };
-        let others = async {
-            let mut lists = vec![reader.list::<Head>(OWNERS).await];
-            for kind in TARGETS.into_iter().chain([VERTICALS]).chain(EVENTS) {
-                lists.push(reader.list::<Box<RawValue>>(kind).await);
-            }
-            lists
-        };
+        let whole = TARGETS.into_iter().chain([VERTICALS]).chain(EVENTS);
+        let whole = join_all(whole.map(|kind| reader.list::<Box<RawValue>>(kind)));
 
-        let (pods, others) = futures::join!(pods, others);
-        Self(pods.into_iter().flatten().chain(others).flatten().collect())
+        let (pods, owners, whole) = futures::join!(pods, reader.list::<Head>(OWNERS), whole);
+        let lists = pods.into_iter().flatten().chain([owners]).chain(whole);
+        Self(lists.flatten().collect())
     }
 
     /// Whether the kind was listed.
