@@ -3,7 +3,6 @@
 
 mod troubles;
 
-use std::convert::Infallible;
 use std::io;
 use std::path::Path;
 
@@ -14,6 +13,7 @@ use flyball_plane::Token;
 use serde_json::json;
 use tokio::net::TcpListener;
 
+use self::troubles::Troubles;
 use crate::socket;
 
 /// The subfolder of the data directory for token and port, so that an open page still works after a restart.
@@ -78,14 +78,14 @@ impl LivePanel {
         self.live.clone()
     }
 
-    /// While a page is open, looks for trouble that the decisions of this controller don't show, in one namespace or in all.
-    /// It never ends.
-    pub(crate) fn find_troubles(
-        &self,
-        controller: Controller,
-        namespace: Option<String>,
-    ) -> impl Future<Output = Infallible> + use<> {
-        troubles::find(self.cluster.clone(), self.live(), controller, namespace)
+    /// What makes the table for this controller, of one namespace or of all.
+    pub(crate) fn troubles(&self, controller: Controller, namespace: Option<String>) -> Troubles {
+        Troubles {
+            cluster: self.cluster.clone(),
+            live: self.live(),
+            options: flyball_explain::Options::new(controller),
+            namespace,
+        }
     }
 
     /// The address of the page, with the token after the `#`, because browsers do not send that part to the server.

@@ -4,6 +4,7 @@
 
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use flyball_clock::Clock;
 use flyball_cluster::collect;
@@ -15,6 +16,7 @@ use flyball_panel::{Live, Options, Preset, Sights};
 use flyball_plane::Token;
 use prometheus::Registry;
 use tokio::net::TcpListener;
+use tokio::sync::Notify;
 
 use crate::cmd::controller::AutoscalerArgs;
 use crate::connection::ClusterArgs;
@@ -24,6 +26,9 @@ use crate::live_panel::{LivePanel, PageArgs};
 use crate::scenario_file::{self, LoadArgs, Origin, Source};
 use crate::socket::listen;
 use crate::{output, signal};
+
+/// How long the decisions wait for the first table. In a large cluster, their first syncs would slow it down.
+const HEAD_START: Duration = Duration::from_secs(5);
 
 const LOAD_NEEDS_FILES: &str = "an autoscaler of a cluster is shown with its real load: leave out --load, \
     or save it first with `flyball bundle NAME > web.yaml` and name that file";
@@ -151,18 +156,36 @@ async fn watch(args: Args, arguments: &Arguments, listener: TcpListener) -> crat
     };
     let surroundings = Surroundings {
         transport,
-        clock,
+        clock: clock.clone(),
         registry: Registry::new(),
         observer: Arc::new(Shown(live_panel.live())),
     };
-    let troubles = live_panel.find_troubles(config.controller(), namespace);
-    let _shadow = Controller::start(config, surroundings)?;
+
+    let mut troubles = live_panel.troubles(config.controller(), namespace);
+    let first_table = Notify::new();
+    let tables = async {
+        let pause = troubles.search().await;
+        first_table.notify_one();
+        clock.sleep(pause).await;
+        troubles.keep_current().await
+    };
+
+    let decisions = async {
+        tokio::select! {
+            biased;
+            () = first_table.notified() => {}
+            () = clock.sleep(HEAD_START) => {}
+        }
+        let _shadow = Controller::start(config, surroundings)?;
+        std::future::pending().await
+    };
 
     introduce(live_panel.address()?)?;
     tokio::select! {
         biased;
         served = live_panel.serve(args.page.page_url) => Ok(served?),
-        never = troubles => match never {},
+        never = tables => match never {},
+        failed = decisions => failed,
     }
 }
 

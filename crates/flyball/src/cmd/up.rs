@@ -146,7 +146,9 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         is_sample: scenario.is_none(),
     };
     output::text_to_stderr(&introduction.text(output::stderr_screen()));
-    let troubles = live_panel.find_troubles(config.controller(), None);
+    let troubles = live_panel
+        .troubles(config.controller(), None)
+        .keep_current();
     let mut showing = tokio::spawn(live_panel.serve(args.page.page_url));
     let mut scaling = tokio::spawn(replica.serve(setup(config), metrics, None));
     let ended = tokio::select! {

@@ -1,4 +1,4 @@
-//! Makes the table of the live view. It reads the cluster as `flyball explain -A` does, and only while a page is open.
+//! Makes the table of the live view. It reads the cluster as `flyball explain -A` does.
 
 use std::convert::Infallible;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use flyball_cluster::{Cluster, collect};
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
 use flyball_explain::internal::report_without_hpa;
-use flyball_explain::{Controller, Options, Report};
+use flyball_explain::{Options, Report};
 use flyball_panel::Live;
 use flyball_panel::internal::show_reports;
 
@@ -19,35 +19,42 @@ const PAUSE_MAX: Duration = Duration::from_secs(15);
 /// If no page has asked for this time, none is open.
 const SILENCE: Duration = Duration::from_secs(10);
 
-pub(super) async fn find(
-    cluster: Cluster,
-    live: Live,
-    controller: Controller,
-    namespace: Option<String>,
-) -> Infallible {
-    let clock = Clock::system();
-    let mut options = Options::new(controller);
-    loop {
-        tokio::select! {
-            biased;
-            () = live.looked_at() => {}
-            () = clock.sleep(SILENCE) => {
-                live.set_troubles(&[]);
-                continue;
+/// Looks for trouble that the decisions of a controller don't show.
+pub(crate) struct Troubles {
+    pub(super) cluster: Cluster,
+    pub(super) live: Live,
+    pub(super) options: Options,
+    /// `None` for all.
+    pub(super) namespace: Option<String>,
+}
+
+impl Troubles {
+    /// Searches again and again, while a page is open.
+    pub(crate) async fn keep_current(mut self) -> Infallible {
+        let clock = Clock::system();
+        loop {
+            tokio::select! {
+                biased;
+                () = self.live.looked_at() => clock.sleep(self.search().await).await,
+                () = clock.sleep(SILENCE) => self.live.set_troubles(&[]),
             }
         }
+    }
 
-        options.release = cluster.minor_version().await.map(Release::nearest);
-        options.at = Some(Instant(clock.now_ms()));
-        let pause = if let Some(reports) = reports(&cluster, namespace.as_deref(), &options).await {
-            show_reports(&live, &reports);
-            Duration::from_secs(reports.len() as u64).clamp(PAUSE_MIN, PAUSE_MAX)
-        } else {
+    /// Makes the table once, and returns the pause before the next search.
+    pub(crate) async fn search(&mut self) -> Duration {
+        self.options.release = self.cluster.minor_version().await.map(Release::nearest);
+        self.options.at = Some(Instant(Clock::system().now_ms()));
+
+        let Some(reports) = reports(&self.cluster, self.namespace.as_deref(), &self.options).await
+        else {
             // The page reports that the decisions have stopped.
-            live.set_troubles(&[]);
-            PAUSE_MAX
+            self.live.set_troubles(&[]);
+            return PAUSE_MAX;
         };
-        clock.sleep(pause).await;
+
+        show_reports(&self.live, &reports);
+        Duration::from_secs(reports.len() as u64).clamp(PAUSE_MIN, PAUSE_MAX)
     }
 }
 
