@@ -8,7 +8,7 @@ use flyball_manifest::objects::Object;
 use serde_json::Value;
 
 use crate::config::STORED;
-use crate::repository::{FileContents, Repository, Scope};
+use crate::repository::{Item, Repository, Scope};
 use crate::suppress::effect::Suppressions;
 use crate::{Config, Report, Severity};
 
@@ -46,7 +46,7 @@ fn findings(objects: Vec<Value>, config: &Config) -> BTreeMap<String, Vec<LintFi
         .into_iter()
         .map(|value| Object::patched(value, "", None, Vec::new()))
         .collect();
-    let mut items = FileContents::of_objects(&STORED, &objects).items;
+    let mut items = Item::to_explain(&STORED, &objects);
 
     // The HPA of a ScaledObject has nothing of its own.
     let scaled = items.iter().filter(|item| item.kind == keda::SCALED_OBJECT);
@@ -54,9 +54,6 @@ fn findings(objects: Vec<Value>, config: &Config) -> BTreeMap<String, Vec<LintFi
     items.retain(|item| !item.is_autoscaler() || !scaled.contains(item.name()));
     for item in &mut items {
         item.rendered = None;
-        if item.is_stored() {
-            item.problems.clear();
-        }
     }
 
     let repositories = [("", Repository::new(items, &[], Scope::Part))];

@@ -151,7 +151,27 @@ impl FileContents {
 }
 
 impl Item {
+    /// The items for an explanation. A server has accepted a stored object, so its slow validation is left out.
+    pub(crate) fn to_explain(checker: &Checker, objects: &[Object]) -> Vec<Self> {
+        let kept = objects
+            .iter()
+            .filter(|object| !IGNORED.contains(&object.kind.as_str()));
+        let item = |object| {
+            let item = Self::unchecked(checker, object);
+            if item.is_stored() {
+                item
+            } else {
+                item.checked(checker, object)
+            }
+        };
+        kept.map(item).collect()
+    }
+
     fn new(checker: &Checker, object: &Object) -> Self {
+        Self::unchecked(checker, object).checked(checker, object)
+    }
+
+    fn unchecked(checker: &Checker, object: &Object) -> Self {
         let mut item = Self {
             file: object.file.clone(),
             index: object.index(),
@@ -164,32 +184,38 @@ impl Item {
                 || !object.value["$patch"].is_null(),
             rendered: object.is_rendered().then(|| Box::new(object.clone())),
         };
-        if item.is_unknown {
-            return item;
+
+        if !item.is_unknown && item.is_autoscaler() && item.api_version == "autoscaling/v2beta1" {
+            item.stands_for = converted(checker, &object.whole());
+        }
+        item
+    }
+
+    /// Adds what a server would refuse.
+    fn checked(mut self, checker: &Checker, object: &Object) -> Self {
+        if self.is_unknown {
+            return self;
         }
 
-        if item.is_autoscaler() {
+        if self.is_autoscaler() {
             let whole = object.whole();
-            item.problems = if whole == object.value {
+            self.problems = if whole == object.value {
                 checker.object(object.node())
             } else {
                 checker.object(&object.node().with_value(&whole))
             };
-            if item.api_version == "autoscaling/v2beta1" {
-                item.stands_for = converted(checker, &whole);
-            }
-        } else if item.kind == SCALED_OBJECT {
-            item.problems = keda::problems(object.node());
-        } else if source::is_source(&item.api_version, &item.kind) {
-            item.problems = source::problems(object.node());
-        } else if (&*item.api_version, &*item.kind) == ("apps/v1", "Deployment")
-            && !item.is_stored()
-            && !item.is_patch()
+        } else if self.kind == SCALED_OBJECT {
+            self.problems = keda::problems(object.node());
+        } else if source::is_source(&self.api_version, &self.kind) {
+            self.problems = source::problems(object.node());
+        } else if (&*self.api_version, &*self.kind) == ("apps/v1", "Deployment")
+            && !self.is_stored()
+            && !self.is_patch()
         {
-            item.problems = checker.object(object.node());
+            self.problems = checker.object(object.node());
         }
 
-        item
+        self
     }
 
     /// Stands for a workload in a template, or in a document that can't be read.
