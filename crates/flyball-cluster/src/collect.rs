@@ -84,14 +84,17 @@ pub async fn all<T>(
     whole_pods: bool,
     reduce: impl Fn(&str, Vec<Value>) -> T,
 ) -> Result<Vec<T>, ClusterError> {
-    crate::diagnosis::selected(
+    let autoscalers = autoscalers(cluster, namespace).await?;
+    let selector = Selector::everything();
+    Ok(each(
         cluster,
         namespace,
-        &Selector::everything(),
+        autoscalers,
+        &selector,
         whole_pods,
         reduce,
     )
-    .await
+    .await)
 }
 
 /// The same for those of the listed autoscalers whose labels match a selector.

@@ -3,8 +3,9 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
+use flyball_api::selector::Selector;
 use flyball_clock::Clock;
-use flyball_cluster::internal::diagnose;
+use flyball_cluster::internal::{diagnose, selected};
 use flyball_cluster::{Cluster, collect};
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
@@ -64,7 +65,8 @@ async fn reports(
     namespace: Option<&str>,
     options: &Options,
 ) -> Option<Vec<Report>> {
-    let found = collect::all(cluster, namespace, false, |_, objects| {
+    let all = Selector::everything();
+    let found = selected(cluster, namespace, &all, false, |_, objects| {
         diagnose(objects, options).ok()
     });
     let mut reports: Vec<_> = found.await.ok()?.into_iter().flatten().collect();
