@@ -18,7 +18,7 @@ use serde::Serialize;
 use crate::evidence::doubts::is_demand_false;
 use crate::input::inputs::Inputs;
 use crate::sentences::window::{self, clock};
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::View;
 use crate::words::{in_prose, span};
 pub use next::Next;
@@ -194,7 +194,7 @@ fn time(view: &View<'_>) -> Option<Change> {
         replicas,
         said: Statement::of(&[], text).also(
             view.knows_history() && view.hold() == Some(Hold::StabilizationWindow),
-            "window-counts-from-last-high",
+            Id::WindowCountsFromLastHigh,
         ),
     })
 }

@@ -18,13 +18,14 @@ use flyball_api::words::harmless;
 use serde::Serialize;
 
 use crate::change::Next;
-use crate::report::group::DELAYED;
+use crate::statement::Id;
 use crate::style::Style;
 
 /// Version of the JSON form. Fields may be added to a version, nothing else changes.
 const SCHEMA: u32 = 1;
 
 /// The ids of findings that are neither healthy nor a problem.
+const DELAYED: &str = Id::ScaleUpDelayed.as_str();
 const WARNING: &str = "autoscaler-warning";
 const UNKNOWN: &str = "autoscaler-unknown";
 const SCOPE: &str = "scope";
@@ -103,12 +104,14 @@ fn step(next: &Next) -> String {
 
 /// The reverse of [`step`].
 fn parsed(id: &'static str, step: &str) -> Next {
-    match step.split_once('\n') {
-        Some((text, command)) => Next {
-            command: Some(command.to_owned()),
-            ..Next::new(id, text)
-        },
-        None => Next::new(id, step),
+    let (text, command) = match step.split_once('\n') {
+        Some((text, command)) => (text, Some(command.to_owned())),
+        None => (step, None),
+    };
+    Next {
+        id,
+        text: text.to_owned(),
+        command,
     }
 }
 

@@ -13,6 +13,7 @@ pub(crate) mod past;
 pub mod pods;
 mod recorded;
 pub(crate) mod scaled_object;
+mod short;
 pub(crate) mod trouble;
 pub mod upgrade;
 
@@ -151,6 +152,12 @@ pub struct Report {
     /// The harms and risks that the rules have found, by rank.
     #[serde(skip)]
     pub(crate) findings: Vec<trouble::Listed>,
+    /// The worst finding in a few words, for the column of a table; empty if it is healthy.
+    #[serde(skip)]
+    pub(crate) short_finding: String,
+    /// A cause in the whole cluster, and its step. Neither names an autoscaler, so that a summary can print equal ones once.
+    #[serde(skip)]
+    pub(crate) cluster_cause: Option<(String, Next)>,
     /// Its cells in a table of autoscalers.
     #[serde(skip)]
     pub(crate) cells: facts::Cells,
@@ -241,9 +248,9 @@ impl Report {
             situation: &situation,
             view: view.as_ref(),
         };
+        report.unread = open::unread(bundle, &situation);
         let mut report = trouble::diagnose(&case, &report);
 
-        report.unread = open::unread(bundle, &situation);
         let unread = report
             .unread
             .iter()
@@ -314,6 +321,8 @@ impl Report {
             is_manifest: false,
             facts: Vec::new(),
             findings: Vec::new(),
+            short_finding: String::new(),
+            cluster_cause: None,
             cells: facts::Cells::default(),
             timeline: None,
             unread: Vec::new(),

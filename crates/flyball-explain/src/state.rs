@@ -1,6 +1,5 @@
 //! Whether an autoscaler needs somebody.
 
-use std::collections::BTreeSet;
 use std::fmt;
 
 use flyball_core::behavior::bounds::Limit;
@@ -11,6 +10,7 @@ use crate::evidence::last_sync::{Cause, LastSync};
 use crate::evidence::status::{End, Status};
 use crate::input::gaps::Gap;
 use crate::input::served::Answer;
+use crate::statement::Id;
 use crate::view::View;
 
 /// What is wrong with an autoscaler, the most urgent first.
@@ -65,7 +65,7 @@ impl State {
     }
 
     /// `said` are the ids of all statements.
-    pub(crate) fn new(view: &View<'_>, said: &BTreeSet<&'static str>) -> Self {
+    pub(crate) fn new(view: &View<'_>, said: &[&str]) -> Self {
         let hold = view.hold();
         let has_failed = view
             .metrics
@@ -76,12 +76,12 @@ impl State {
             Some(Hold::Selector | Hold::ScaleUnreadable | Hold::TargetTaken)
         );
 
-        if view.verdict.from.is_none() && !said.contains("target-unreadable") {
+        if view.verdict.from.is_none() && !Id::TargetUnreadable.is_in(said) {
             Self::Unknown
         } else if view.verdict.from.is_none()
             || is_stuck
             || has_failed
-            || said.contains("metric-failed")
+            || Id::MetricFailed.is_in(said)
         {
             Self::Failing
         } else if hold == Some(Hold::BoundMax)

@@ -1,6 +1,10 @@
 //! One true sentence, and what it is about in a form for programs.
 
+mod id;
+
 use serde::Serialize;
+
+pub(crate) use id::Id;
 
 /// A sentence that the decision backs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -21,22 +25,30 @@ pub struct Statement {
 }
 
 impl Statement {
-    pub(crate) fn new(id: &'static str, text: impl Into<String>) -> Self {
+    pub(crate) fn new(id: Id, text: impl Into<String>) -> Self {
         Self::of(&[id], text)
     }
 
     /// A sentence that says several things, or nothing that has a name.
-    pub(crate) fn of(ids: &[&'static str], text: impl Into<String>) -> Self {
+    pub(crate) fn of(ids: &[Id], text: impl Into<String>) -> Self {
         Self {
-            ids: ids.to_vec(),
+            ids: ids.iter().map(|id| id.as_str()).collect(),
             text: text.into(),
             ..Self::default()
         }
     }
 
-    pub(crate) fn also(mut self, condition: bool, id: &'static str) -> Self {
+    pub(crate) fn has(&self, id: Id) -> bool {
+        id.is_in(&self.ids)
+    }
+
+    pub(crate) fn has_any(&self, ids: &[Id]) -> bool {
+        ids.iter().any(|id| self.has(*id))
+    }
+
+    pub(crate) fn also(mut self, condition: bool, id: Id) -> Self {
         if condition {
-            self.ids.push(id);
+            self.ids.push(id.as_str());
         }
         self
     }

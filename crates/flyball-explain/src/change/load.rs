@@ -6,7 +6,7 @@ use flyball_core::time::{Instant, Span};
 
 use super::{Change, Kind, gives};
 use crate::input::inputs::Inputs;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::{Unit, amount};
 
@@ -107,9 +107,9 @@ fn change(
     };
 
     let (direction, id) = if up {
-        ("more", "needs-utilization-at-least")
+        ("more", Id::NeedsUtilizationAtLeast)
     } else {
-        ("less", "needs-utilization-at-most")
+        ("less", Id::NeedsUtilizationAtMost)
     };
     let text = format!("{name} at {shown} or {direction} {}", gives(view, replicas));
     Change {

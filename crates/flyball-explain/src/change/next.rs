@@ -6,6 +6,8 @@ use flyball_api::internal::{CommandLine, Screen};
 use flyball_api::words::harmless;
 use serde::Serialize;
 
+use crate::statement::{Id, Statement};
+
 /// What to do about one problem.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[non_exhaustive]
@@ -20,12 +22,34 @@ pub struct Next {
 }
 
 impl Next {
-    pub(crate) fn new(id: &'static str, text: impl Into<String>) -> Self {
+    pub(crate) fn new(id: Id, text: impl Into<String>) -> Self {
         Self {
-            id,
+            id: id.as_str(),
             text: text.into(),
             command: None,
         }
+    }
+
+    /// Another step for the same problem, without a command.
+    pub(crate) fn instead(&self, text: impl Into<String>) -> Self {
+        Self {
+            id: self.id,
+            text: text.into(),
+            command: None,
+        }
+    }
+
+    /// A sentence about the same problem.
+    pub(crate) fn statement(&self, text: String) -> Statement {
+        Statement {
+            ids: vec![self.id],
+            text,
+            ..Statement::default()
+        }
+    }
+
+    pub(crate) fn is_for_any(&self, ids: &[Id]) -> bool {
+        ids.iter().any(|id| self.id == *id)
     }
 
     /// With the command that has these words.
@@ -67,7 +91,8 @@ mod tests {
     #[test]
     fn a_command_is_quoted_and_stays_on_one_line() {
         let long = "x".repeat(90);
-        let mut next = Next::new("a", "Look.").run(&["kubectl", "get", "it's $HOME", &long]);
+        let mut next =
+            Next::new(Id::SeeMore, "Look.").run(&["kubectl", "get", "it's $HOME", &long]);
         next.add_flags(&["--context".to_owned(), "my prod".to_owned()]);
         assert_eq!(
             next.print("  ", Screen::PIPE),

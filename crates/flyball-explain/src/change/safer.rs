@@ -7,9 +7,6 @@ use crate::input::inputs::Inputs;
 use crate::input::situation::Situation;
 use crate::view::View;
 
-/// The id of the next step that sets a rule for one autoscaler.
-pub(crate) const SET_RULE: &str = "set-safer-rule";
-
 /// A rule and the size that it would give.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Safer {

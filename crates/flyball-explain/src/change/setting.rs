@@ -21,13 +21,13 @@ use crate::evidence::keda;
 use crate::evidence::memory_metric;
 use crate::input::inputs::Inputs;
 use crate::sentences::window;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words;
 use crate::words::quantity;
 
-const RAISE_MAX: &str = "raise-max-replicas";
-const WINDOW: &str = "window-can-be-set";
+const RAISE_MAX: Id = Id::RaiseMaxReplicas;
+const WINDOW: Id = Id::WindowCanBeSet;
 /// How many values of a field are tried: the longest window has as many seconds.
 const VALUES_MAX: usize = 3600;
 
@@ -35,7 +35,7 @@ type Set = Box<dyn Fn(&mut HorizontalPodAutoscaler, i64)>;
 
 /// One field of the autoscaler that can be moved step by step.
 struct Knob {
-    id: &'static str,
+    id: Id,
     field: String,
     /// Present value and the ones to try, the nearest first.
     present: i64,
@@ -129,7 +129,7 @@ fn bound(view: &View<'_>, is_max: bool) -> Knob {
     let (id, field) = if is_max {
         (RAISE_MAX, "spec.maxReplicas")
     } else {
-        ("lower-min-replicas", "spec.minReplicas")
+        (Id::LowerMinReplicas, "spec.minReplicas")
     };
 
     Knob {
@@ -160,7 +160,7 @@ fn tolerance(metric: &MetricView<'_>) -> Option<Knob> {
     let present = ((if grows { band.up } else { band.down }) * 1000.0).round() as i64;
     let steps = (0..present.min(1000)).rev().filter(|value| value % 10 == 0);
     Some(Knob {
-        id: "tolerance-can-be-set",
+        id: Id::ToleranceCanBeSet,
         field: format!(
             "spec.behavior.{}.tolerance",
             if grows { "scaleUp" } else { "scaleDown" }
@@ -221,7 +221,7 @@ fn target(metric: &MetricView<'_>) -> Option<Knob> {
             };
 
             Some(Knob {
-                id: "target-can-be-set",
+                id: Id::TargetCanBeSet,
                 field: format!("{path}.averageUtilization"),
                 present,
                 values,
@@ -245,7 +245,7 @@ fn target(metric: &MetricView<'_>) -> Option<Knob> {
             });
 
             Some(Knob {
-                id: "target-can-be-set",
+                id: Id::TargetCanBeSet,
                 field: format!("{path}.averageValue"),
                 present,
                 values: values.filter(|value| *value > 0).collect(),

@@ -5,10 +5,11 @@ use flyball_core::time::Instant;
 use serde_json::Value;
 
 use super::diagnosis::doctor_options;
-use super::{Finding, UNKNOWN, WARNING};
+use super::{DELAYED, Finding, UNKNOWN, WARNING};
 use crate::overview::Row;
 use crate::print::summary::{headline, row_of_report};
-use crate::report::group::{DELAYED, Group};
+use crate::report::group::Group;
+use crate::statement::Id;
 use crate::{Bundle, Report};
 
 #[expect(deprecated, reason = "the released path stays")]
@@ -70,13 +71,14 @@ fn of_row(row: &Row) -> impl Iterator<Item = Finding> {
 
 /// The released id of a cause in the JSON of `doctor`, if it has one of its own.
 fn own_id(cause: &str) -> Option<&'static str> {
-    match cause {
-        "replicas" | "other-writer" => Some("replicas"),
-        "vpa-on-same-resource" => Some("vertical"),
-
-        "assist-limited" => Some("assist"),
-        _ => None,
-    }
+    let own = [
+        (Id::PossibleOtherWriter, "replicas"),
+        (Id::OtherWriter, "replicas"),
+        (Id::VpaOnSameResource, "vertical"),
+        (Id::AssistLimited, "assist"),
+    ];
+    own.into_iter()
+        .find_map(|(id, own)| (cause == id).then_some(own))
 }
 
 /// The autoscalers were not explained, because each request for their metrics would wait for a time limit.

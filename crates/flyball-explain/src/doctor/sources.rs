@@ -9,9 +9,10 @@ use super::apis::Api;
 use super::{Finding, step};
 use crate::change::Next;
 use crate::sentences::sources::{NOT_READ, state};
+use crate::statement::Id;
 use crate::words::count;
 
-const ID: &str = "metric-sources";
+const ID: &str = Id::MetricSources.as_str();
 /// How many sources with problems are named.
 const NAMED_MAX: usize = 10;
 
@@ -59,8 +60,12 @@ impl Sources {
                 "Of {} with problems, {NAMED_MAX} are named here.",
                 sources(failing.len())
             );
-            let next =
-                Next::new(ID, "This lists all:").run(&["kubectl", "get", "metricsources", "-A"]);
+            let next = Next::new(Id::MetricSources, "This lists all:").run(&[
+                "kubectl",
+                "get",
+                "metricsources",
+                "-A",
+            ]);
             findings.push(Finding::problem(ID, text, step(&next)));
         }
 
@@ -93,7 +98,10 @@ fn problem(source: &MetricSource) -> Finding {
         "In {namespace}, values are missing or unreliable in {}.",
         state(source, None)
     );
-    let next = Next::new(ID, "This shows what is read, and why it fails:");
+    let next = Next::new(
+        Id::MetricSources,
+        "This shows what is read, and why it fails:",
+    );
     let next = next.run(&[
         "kubectl",
         "-n",

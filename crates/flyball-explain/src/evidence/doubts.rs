@@ -9,7 +9,7 @@ use crate::evidence::status::{End, Status};
 use crate::input::paste::beside::Beside;
 use crate::input::served::{Answer, current, entry};
 use crate::input::situation::Situation;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{self, View};
 use crate::words::{Unit, amount, count, number, quantity};
 
@@ -29,6 +29,12 @@ const NOT_TOTALS: [&str; 9] = [
 const TOTALS: [&str; 4] = ["count", "sum", "total", "bucket"];
 /// From this many thousandths on, a total is the end of the range of an integer.
 const OVERFLOW: f64 = 9.2e18;
+/// The doubts about a value that overflows.
+pub(crate) const OVERFLOWS: [Id; 3] = [
+    Id::MetricOverflow,
+    Id::ReplicaCountOverflows,
+    Id::NegativeReadAsOverflow,
+];
 /// One Mi in thousandths of a byte.
 pub(crate) const MEBIBYTE: i64 = 1_048_576_000;
 
@@ -134,7 +140,7 @@ impl Fact {
             self.name
         );
         let largest = self.largest.max(self.total().abs());
-        (largest >= OVERFLOW).then(|| Statement::new("metric-overflow", text))
+        (largest >= OVERFLOW).then(|| Statement::new(Id::MetricOverflow, text))
     }
 
     fn wrapping_count(&self) -> Option<Statement> {
@@ -144,7 +150,7 @@ impl Fact {
             self.lacks?.since()
         );
         let count = self.value / self.target as f64 * f64::from(self.pods);
-        (count > f64::from(i32::MAX)).then(|| Statement::new("replica-count-overflows", text))
+        (count > f64::from(i32::MAX)).then(|| Statement::new(Id::ReplicaCountOverflows, text))
     }
 
     fn negative(&self) -> Option<Statement> {
@@ -164,7 +170,7 @@ impl Fact {
             amount(self.total(), self.unit)
         );
         (self.value < 0.0).then(|| {
-            Statement::new("negative-metric", text).also(overflows, "negative-read-as-overflow")
+            Statement::new(Id::NegativeMetric, text).also(overflows, Id::NegativeReadAsOverflow)
         })
     }
 
@@ -176,7 +182,7 @@ impl Fact {
             quantity(self.target, Unit::Plain),
             amount(self.value, self.unit)
         );
-        Some(Statement::new("quantity-unit-suspicious", text))
+        Some(Statement::new(Id::QuantityUnitSuspicious, text))
     }
 
     fn divided_time(&self) -> Option<Statement> {
@@ -196,7 +202,7 @@ impl Fact {
             number(self.total() / 1000.0),
             count(pods, "pod")
         );
-        is_time.then(|| Statement::new("time-divided-by-pods", text))
+        is_time.then(|| Statement::new(Id::TimeDividedByPods, text))
     }
 
     fn capped_lag(&self) -> Option<Statement> {
@@ -205,7 +211,7 @@ impl Fact {
             && (self.value - self.target as f64).abs() < 1.0;
         let text = "a value of exactly the target can hide any larger lag, because this KEDA scaler reports at most the target times the \
                     number of partitions, unless allowIdleConsumers is set";
-        is_at_cap.then(|| Statement::new("lag-capped-by-partitions", text))
+        is_at_cap.then(|| Statement::new(Id::LagCappedByPartitions, text))
     }
 
     fn doubt(&self) -> Option<Statement> {
@@ -266,7 +272,7 @@ pub(crate) fn thousandths(situation: &Situation, view: Option<&View<'_>>) -> Opt
                 amount(value as f64, Unit::Memory)
             ),
         };
-        Some(Statement::new("milli-suffix", text))
+        Some(Statement::new(Id::MilliSuffix, text))
     })
 }
 

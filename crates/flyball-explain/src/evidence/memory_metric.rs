@@ -3,7 +3,7 @@
 use flyball_core::behavior::bounds::Limit;
 
 use crate::input::served::Answer;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::{Unit, amount, list, number, quantity};
 
@@ -78,7 +78,7 @@ pub(crate) fn notes(view: &View<'_>) -> Option<Statement> {
             measure.target
         );
         return Some(
-            Statement::new("memory-floor-above-target", text)
+            Statement::new(Id::MemoryFloorAboveTarget, text)
                 .field("spec.template.spec.containers[].resources.requests.memory"),
         );
     }
@@ -88,7 +88,7 @@ pub(crate) fn notes(view: &View<'_>) -> Option<Statement> {
         list(&others)
     );
     Some(
-        Statement::new("memory-does-not-fall-with-load", text)
+        Statement::new(Id::MemoryDoesNotFallWithLoad, text)
             .field(format!("spec.metrics[{}]", winner.index)),
     )
 }

@@ -3,11 +3,11 @@
 use flyball_api::internal::Screen;
 use flyball_api::words::harmless;
 
-use crate::change::safer::SET_RULE;
 use crate::change::{Kind, Next};
 use crate::report::Report;
 use crate::report::facts::Fact;
 use crate::report::group::Group;
+use crate::statement::Id;
 use crate::words::shortened;
 
 /// The label of the command for what is older than the events.
@@ -49,17 +49,14 @@ pub fn shown_facts(report: &Report) -> Vec<Fact> {
     let answer = &explanation.answer;
     let mut facts = report.facts.clone();
 
-    let others = report
-        .findings
-        .iter()
-        .filter(|one| !answer.text.contains(&one.text));
+    let others = report.findings.iter().filter(|one| !one.is_in_answer);
     facts.extend(
         others.map(|one| Fact::new(if one.is_harm { "Problem" } else { "Risk" }, &one.text)),
     );
 
     // For a delay or the tolerance, what would change it is a part of the answer.
-    let is_tolerated = answer.ids.contains(&"inside-tolerance") && shown_steps(report).is_empty();
-    let has_time = answer.text.contains("at the latest");
+    let is_tolerated = answer.has(Id::InsideTolerance) && shown_steps(report).is_empty();
+    let has_time = answer.has(Id::WindowEndStated);
     let changes = explanation.changes.iter().filter(|one| {
         one.kind == Kind::Time && !has_time || one.kind == Kind::Setting && is_tolerated
     });
@@ -84,7 +81,7 @@ pub fn shown_steps(report: &Report) -> Vec<&Next> {
     report
         .next
         .iter()
-        .filter(|next| next.id != SET_RULE)
+        .filter(|next| next.id != Id::SetSaferRule)
         .collect()
 }
 

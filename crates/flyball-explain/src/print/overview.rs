@@ -218,7 +218,13 @@ mod tests {
             autoscaler: format!("shop/{name}"),
             finding: format!("{name} has {cause}."),
             cells: Cells::default(),
-            next: vec![Next::new(cause, format!("End {cause}. This does:")).run(&["kubectl"])],
+            next: vec![
+                Next::new(
+                    crate::statement::Id::Lint(cause),
+                    format!("End {cause}. This does:"),
+                )
+                .run(&["kubectl"]),
+            ],
             others: Vec::new(),
             unread: Vec::new(),
         }

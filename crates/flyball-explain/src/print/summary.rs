@@ -23,26 +23,23 @@ pub fn row_of_report(report: &Report) -> Row {
         ..Row::new(&report.explanation)
     };
 
+    let mut others: Vec<_> = report.findings.iter().collect();
     if let Some(risk) = report.findings.first().filter(|_| row.group == Group::Risk) {
         row.cause = risk.id;
         row.finding.clone_from(&risk.text);
         row.next.retain(|next| next.id == risk.id);
+        others.remove(0);
+    } else {
+        others.retain(|one| !one.is_in_answer);
     }
-
-    let others = report
-        .findings
+    row.others = others
         .iter()
-        .filter(|one| !row.finding.contains(&one.text));
-    row.others = others.map(|one| (one.id, one.text.clone())).collect();
+        .map(|one| (one.id, one.text.clone()))
+        .collect();
 
     if row.cause.is_empty() && row.group != Group::Healthy {
         // The step for a risk doesn't help against the harm.
-        let is_for_other = |id| {
-            report
-                .findings
-                .iter()
-                .any(|one| one.id == id && !one.is_harm && !row.finding.contains(&one.text))
-        };
+        let is_for_other = |id| others.iter().any(|one| one.id == id && !one.is_harm);
         row.next.retain(|next| !is_for_other(next.id));
         row.cause = row.next.first().map_or("", |next| next.id);
     }

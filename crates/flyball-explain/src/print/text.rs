@@ -7,13 +7,12 @@ use flyball_api::words::harmless;
 
 use super::brief::{first_paragraph, shown_facts};
 use crate::change::Next;
-use crate::change::safer::SET_RULE;
 pub use crate::compat::text;
 use crate::report::Report;
 use crate::report::explanation::Explanation;
 use crate::report::facts::Fact;
 use crate::startup;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 pub use crate::style::Style;
 
 /// The widest name in front of a step; longer ones get a line of their own.
@@ -48,7 +47,8 @@ pub(crate) fn page(
     screen: Screen,
 ) -> String {
     let bold = |text: &str| screen.bold(text);
-    let (of_rules, next): (Vec<_>, Vec<_>) = next.iter().partition(|next| next.id == SET_RULE);
+    let (of_rules, next): (Vec<_>, Vec<_>) =
+        next.iter().partition(|next| next.id == Id::SetSaferRule);
     let mut out = first_paragraph(&explanation.answer.text, facts, &next, screen);
 
     if !explanation.steps.is_empty() {

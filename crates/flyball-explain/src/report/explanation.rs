@@ -1,7 +1,5 @@
 //! The whole explanation: the answer, the way to it, what would change it, and what else is worth knowing.
 
-use std::collections::BTreeSet;
-
 use flyball_api::time::Time;
 use flyball_core::step::Hold;
 use serde::{Serialize, Serializer};
@@ -11,14 +9,13 @@ use crate::change::{Change, changes};
 use crate::evidence::doubts;
 use crate::input::inputs::{Inputs, Verdict};
 use crate::input::situation::Situation;
-use crate::report::group::DOUBTFUL;
 use crate::report::pods::{self, PodRow};
 use crate::report::{Report, open};
 use crate::sentences::answer;
 use crate::sentences::steps::{Step, steps};
 use crate::startup::DeadTime;
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::View;
 
 /// Version of the JSON form. Fields may be added to a version, nothing else changes.
@@ -149,8 +146,8 @@ impl Explanation {
                 );
                 answer.ids.extend(doubt.ids);
             }
-            if !answer.ids.contains(&DOUBTFUL) {
-                answer.ids.push(DOUBTFUL);
+            if !answer.has(Id::Doubtful) {
+                answer.ids.push(Id::Doubtful.as_str());
             }
         }
         found.notes.extend(doubts::thousandths(situation, view));
@@ -173,7 +170,7 @@ impl Explanation {
         found
     }
 
-    fn ids(&self) -> BTreeSet<&'static str> {
+    fn ids(&self) -> Vec<&'static str> {
         let ids = self.statements().flat_map(|said| &said.ids);
         ids.copied().collect()
     }
@@ -198,7 +195,7 @@ fn null_if_empty<S: Serializer>(text: &str, serializer: S) -> Result<S::Ok, S::E
 
 /// The best state that an autoscaler with this doubt can have. An overflow is certainly a fault.
 fn state_with_doubt(doubt: &Statement) -> State {
-    if doubt.ids.iter().any(|id| id.contains("overflow")) {
+    if doubt.has_any(&doubts::OVERFLOWS) {
         State::Failing
     } else {
         State::Unknown

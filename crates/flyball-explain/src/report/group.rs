@@ -5,13 +5,9 @@ use std::fmt;
 use flyball_core::internal::{FinalReason, HasFinalReason as _};
 use flyball_core::step::Hold;
 
+use crate::statement::Id;
 use crate::view::View;
 use crate::{Explanation, Report, State};
-
-/// The id of an answer about a scale-up that has to wait.
-pub(crate) const DELAYED: &str = "scale-up-delayed";
-/// The id of an answer that names a probable mistake.
-pub(crate) const DOUBTFUL: &str = "doubtful";
 
 /// How an autoscaler is doing, the most urgent first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,8 +45,8 @@ impl Group {
     pub(crate) fn new(state: State, ids: &[&str]) -> Self {
         match state {
             _ if state < State::Unknown => Self::Problem(state),
-            _ if ids.contains(&DELAYED) => Self::Delayed,
-            _ if ids.contains(&DOUBTFUL) => Self::Risk,
+            _ if Id::ScaleUpDelayed.is_in(ids) => Self::Delayed,
+            _ if Id::Doubtful.is_in(ids) => Self::Risk,
             State::Fine => Self::Healthy,
             _ => Self::Unknown,
         }

@@ -16,7 +16,7 @@ use crate::input::gaps::Gap;
 use crate::input::served::Answer;
 use crate::input::situation::{Controller, Situation, own_period};
 use crate::input::unread;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::number;
 
@@ -45,7 +45,7 @@ pub(super) fn list(
             "Look up the flags of your controller and give them to this command, such as --horizontal-pod-autoscaler-tolerance={}.",
             number(tolerance)
         );
-        report.next.push(Next::new("flags-differ", text));
+        report.next.push(Next::new(Id::FlagsDiffer, text));
     }
 }
 
@@ -56,26 +56,23 @@ fn assumed(report: &Report, situation: &Situation, status: &Status<'_>) -> Vec<S
     let settings = &own.settings;
     let defaults = &usual.settings;
     let explanation = &report.explanation;
-    let says = |ids: &[&str]| {
-        let mut said = explanation.statements().flat_map(|one| &one.ids);
-        said.any(|id| ids.contains(id))
-    };
+    let says = |ids: &[Id]| explanation.statements().any(|one| one.has_any(ids));
 
     let behavior = status.policy.behavior.as_ref();
     let has_own_tolerance =
         behavior.is_some_and(|one| one.up.tolerance.is_some() && one.down.tolerance.is_some());
     let predicts = report.next_sync.as_ref();
     let predicts = predicts.is_some_and(|next| next.to != Some(next.from));
-    let uses_tolerance = predicts && !says(&["clamp-bypasses-policies"])
-        || says(&["inside-tolerance", "pods-differ", "flags-differ"])
+    let uses_tolerance = predicts && !says(&[Id::ClampBypassesPolicies])
+        || says(&[Id::InsideTolerance, Id::PodsDiffer, Id::FlagsDiffer])
         || explanation.changes.iter().any(|one| one.kind == Kind::Load);
 
-    let uses_window = says(&["stabilization-window-holds"])
+    let uses_window = says(&[Id::StabilizationWindowHolds])
         && status.end() != End::Kept(Some(Held::Up))
         && !status.gaps.has(Gap::Behavior)
         && behavior.is_none_or(|one| one.down.window.is_none());
     let uses_period = explanation.changes.iter().any(|one| one.kind == Kind::Time)
-        || report.next_sync.is_some() && says(&["stabilization-window-holds"]);
+        || report.next_sync.is_some() && says(&[Id::StabilizationWindowHolds]);
     let seconds = |span: Span| format!("{}s", span.whole_seconds());
     let flags = [
         (
@@ -89,7 +86,7 @@ fn assumed(report: &Report, situation: &Situation, status: &Status<'_>) -> Vec<S
             [settings, defaults].map(|one| seconds(one.downscale_window)),
         ),
         (
-            says(&["startup-cpu-set-aside", "all-pods-unready"]),
+            says(&[Id::StartupCpuSetAside, Id::AllPodsUnready]),
             "cpu-initialization-period",
             [settings, defaults].map(|one| seconds(one.cpu_initialization)),
         ),
@@ -115,8 +112,8 @@ fn assumed(report: &Report, situation: &Situation, status: &Status<'_>) -> Vec<S
 
 /// The command that shows which of the possible causes it is.
 fn check(status: &Status<'_>, answer: &Statement) -> Option<Next> {
-    let is_about_pods = answer.ids.contains(&"pods-differ");
-    let is_open = status.end() == End::Unknown || answer.ids.contains(&"several-causes");
+    let is_about_pods = answer.has(Id::PodsDiffer);
+    let is_open = status.end() == End::Unknown || answer.has(Id::SeveralCauses);
     if !is_open && !is_about_pods {
         return None;
     }
@@ -126,17 +123,17 @@ fn check(status: &Status<'_>, answer: &Statement) -> Option<Next> {
     let name = if is_named { &metadata.name } else { "NAME" };
     let (id, text, mut words) = if status.end() == End::Unknown {
         let text = "To see what the controller decided, give the output of this command to `flyball explain -f -`.";
-        ("see-more", text, vec!["kubectl", "describe", "hpa", name])
+        (Id::SeeMore, text, vec!["kubectl", "describe", "hpa", name])
     } else if status.current.is_none() || !is_about_pods {
         let text = "Give the whole autoscaler to `flyball explain -f -`.";
         (
-            "see-more",
+            Id::SeeMore,
             text,
             vec!["kubectl", "get", "hpa", name, "-o", "yaml"],
         )
     } else {
         let words = vec!["flyball", "explain", name, "--pods"];
-        ("see-pods", "See which pods count.", words)
+        (Id::SeePods, "See which pods count.", words)
     };
 
     if !status.gaps.has(Gap::Namespace) {

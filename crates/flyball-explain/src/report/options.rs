@@ -26,7 +26,7 @@ use crate::input::situation::{Situation, status_manager};
 use crate::sentences::steps::{Step, steps};
 use crate::sentences::{failure, observed};
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 
 /// The end of the message of [`OVERRIDDEN`], before the size without options.
 const OTHERWISE: &str = "; otherwise the replica count would be ";
@@ -282,7 +282,7 @@ impl Chosen {
         let option = cause.as_ref().map(|(by, message)| {
             let is_exact = plain.to.is_some() && to.is_some();
             let asked = message.split(OTHERWISE).next().filter(|_| !is_exact);
-            Statement::new(by.id(), asked.unwrap_or(message))
+            Statement::new(Id::Option(*by), asked.unwrap_or(message))
         });
         let answer = self.answer(past.said, &next, option.as_ref());
         let mut steps = steps(&decision.view());
@@ -368,7 +368,10 @@ impl Past {
             Some((from, _)) if end != End::Unknown => (format!("stays at {from}"), true),
             _ => ("is scaled by an option".to_owned(), false),
         };
-        let mut said = Statement::new(by.id(), format!("{name} {begin}: {}.", reported.message));
+        let mut said = Statement::new(
+            Id::Option(by),
+            format!("{name} {begin}: {}.", reported.message),
+        );
 
         // A size outside the bounds reads no metrics, so their failure would be that of an earlier sync.
         let has_read = status.is_clamped() != Some(true);

@@ -16,9 +16,11 @@ use crate::input::served::Served;
 use crate::input::situation::{Around, Controller, Memory, Situation};
 use crate::replay::{self, ReplayError};
 use crate::report::explanation::Explanation;
-use crate::report::group::{DELAYED, is_delayed};
+use crate::report::group::is_delayed;
+use crate::report::short;
 use crate::sentences::{answer, observed, steps::steps};
 use crate::state::State;
+use crate::statement::Id;
 use crate::view::View;
 
 /// What a record has added to a situation.
@@ -98,7 +100,7 @@ impl Report {
 
         let status = Status::new(&situation.hpa, &situation.controller.settings);
         if let Some(past) = Past::overridden(&status) {
-            return Ok(past.report(&situation));
+            return Ok(short::added_to(past.report(&situation)));
         }
 
         let mut last = LastSync::new(&status);
@@ -115,7 +117,7 @@ impl Report {
         } else {
             (answer::past(&view), steps(&view))
         };
-        let answer = answer.also(is_delayed(&view), DELAYED);
+        let answer = answer.also(is_delayed(&view), Id::ScaleUpDelayed);
         let explanation = Explanation::with(&situation, None, answer, steps);
         let mut report = Self::around(Explanation {
             from: last.from,
@@ -126,6 +128,6 @@ impl Report {
         });
 
         report.last_sync = Some(last);
-        Ok(report)
+        Ok(short::added_to(report))
     }
 }

@@ -34,6 +34,7 @@ fn report(scaled: &Value, finding: Finding) -> Report {
 
     Report {
         next: Vec::from_iter(finding.next),
+        short_finding: finding.short,
         facts: super::facts::of_scaled_object(scaled),
         knows_namespace: namespace.is_some(),
         ..Report::around(explanation)

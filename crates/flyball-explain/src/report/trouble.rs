@@ -36,10 +36,10 @@ mod writers;
 
 use crate::change::Next;
 use crate::input::inputs::Inputs;
-use crate::report::group::DOUBTFUL;
+use crate::report::group::Group;
 use crate::report::{Case, Report};
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::View;
 use Place::{After, Alone, First, FirstUnless, Note, Remark, Risk};
 use subject::Subject;
@@ -51,6 +51,9 @@ pub(crate) struct Finding {
     /// `None` if the sentence about the sync says it already.
     pub(crate) said: Option<Statement>,
     pub(crate) next: Option<Next>,
+    /// The words for the column of a table. Only a note or a step has none.
+    pub(crate) short: String,
+    cluster_cause: Option<(String, Next)>,
     /// Whether the effect is too small for the place of its rule.
     is_remark: bool,
 }
@@ -61,6 +64,8 @@ pub(crate) struct Listed {
     /// Also the id of its step, if it has one.
     pub(crate) id: &'static str,
     pub(crate) is_harm: bool,
+    /// Whether the answer has its text.
+    pub(crate) is_in_answer: bool,
     pub(crate) text: String,
 }
 
@@ -176,26 +181,46 @@ const RULES: &[(Place, Rule)] = &[
 
 impl Finding {
     /// A sentence with the id of its step.
-    fn new(state: State, text: String, next: Next) -> Self {
-        Self::of(state, Statement::new(next.id, text), Some(next))
+    fn new(state: State, short: impl Into<String>, text: String, next: Next) -> Self {
+        Self::of(state, short, next.statement(text), Some(next))
     }
 
-    const fn of(state: State, said: Statement, next: Option<Next>) -> Self {
+    fn of(state: State, short: impl Into<String>, said: Statement, next: Option<Next>) -> Self {
         Self {
-            state,
             said: Some(said),
             next,
+            ..Self::unstated(state, short)
+        }
+    }
+
+    /// A state for which the sentence about the sync has the reason.
+    fn unstated(state: State, short: impl Into<String>) -> Self {
+        Self {
+            state,
+            said: None,
+            next: None,
+            short: short.into(),
+            cluster_cause: None,
             is_remark: false,
         }
     }
 
     /// Something that can do harm later, or may be intended. It doesn't change the exit code of `doctor`.
-    fn risk(said: Statement, next: Option<Next>) -> Self {
-        Self::of(State::Unknown, said.also(true, DOUBTFUL), next)
+    fn risk(short: impl Into<String>, said: Statement, next: Option<Next>) -> Self {
+        Self::of(State::Unknown, short, said.also(true, Id::Doubtful), next)
     }
 
-    const fn note(said: Statement) -> Self {
-        Self::of(State::Fine, said, None)
+    fn note(said: Statement) -> Self {
+        Self::note_with_step(said, None)
+    }
+
+    fn note_with_step(said: Statement, next: Option<Next>) -> Self {
+        Self::of(State::Fine, "", said, next)
+    }
+
+    /// A note with the id of its step.
+    fn advice(text: String, next: Next) -> Self {
+        Self::note_with_step(next.statement(text), Some(next))
     }
 
     fn remark(said: Statement) -> Self {
@@ -205,13 +230,32 @@ impl Finding {
         }
     }
 
-    const fn step(next: Next) -> Self {
+    fn step(next: Next) -> Self {
         Self {
-            state: State::Fine,
-            said: None,
             next: Some(next),
-            is_remark: false,
+            ..Self::unstated(State::Fine, "")
         }
+    }
+
+    /// With a cause that is one of the whole cluster, in words that name no autoscaler.
+    fn of_cluster(self, cluster_cause: Option<(String, Next)>) -> Self {
+        Self {
+            cluster_cause,
+            ..self
+        }
+    }
+
+    /// The group of an autoscaler that has only this finding.
+    fn group(&self, place: Place) -> Group {
+        match &self.said {
+            _ if place == Place::Lint => Group::Risk,
+            Some(said) => Group::new(self.state, &said.ids),
+            None => Group::new(self.state, &[]),
+        }
+    }
+
+    fn is_for_any(&self, ids: &[Id]) -> bool {
+        self.next.as_ref().is_some_and(|next| next.is_for_any(ids))
     }
 
     fn id(&self) -> Option<&'static str> {

@@ -13,7 +13,7 @@ use crate::input::situation::leaves_scale_down;
 use crate::sentences::limits::left_to_flyball;
 use crate::sentences::manifest;
 use crate::sentences::{failure, window};
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::{self, amount, count, number, span};
 
@@ -125,7 +125,7 @@ fn unreadable(view: &View<'_>) -> Statement {
             return manifest::answer(&view.situation.hpa, &absent);
         };
         let text = format!("{name} scales nothing: {}.", failed.message);
-        return Statement::new("target-unreadable", text).field("spec.scaleTargetRef");
+        return Statement::new(Id::TargetUnreadable, text).field("spec.scaleTargetRef");
     }
 
     let (hint, field) = match (&around.other_group, &view.situation.scale) {
@@ -139,7 +139,7 @@ fn unreadable(view: &View<'_>) -> Statement {
         _ => (String::new(), "spec.scaleTargetRef.name"),
     };
     let text = format!("{} scales nothing: {problem}{hint}.", view.name());
-    Statement::new("target-unreadable", text).field(field)
+    Statement::new(Id::TargetUnreadable, text).field(field)
 }
 
 /// Why the replica count changes.
@@ -150,11 +150,11 @@ fn changes(view: &View<'_>) -> Statement {
     match view.needs {
         Some(Needs::NothingAboveMax) => {
             let text = format!("maxReplicas is {}", policy.replicas_max);
-            return Statement::new("clamped-to-max", text).field("spec.maxReplicas");
+            return Statement::new(Id::ClampedToMax, text).field("spec.maxReplicas");
         }
         Some(Needs::NothingBelowMin) => {
             let text = format!("minReplicas is {}", policy.min());
-            return Statement::new("clamped-to-min", text).field("spec.minReplicas");
+            return Statement::new(Id::ClampedToMin, text).field("spec.minReplicas");
         }
         _ => {}
     }
@@ -164,7 +164,7 @@ fn changes(view: &View<'_>) -> Statement {
             "no metric recommends any replicas, and minReplicas is {}",
             policy.min()
         );
-        return Statement::new("clamped-to-min", text);
+        return Statement::new(Id::ClampedToMin, text);
     };
 
     let wanted = view.recommended.unwrap_or(to);
@@ -179,10 +179,10 @@ fn changes(view: &View<'_>) -> Statement {
 
     let mut said = Statement::of(&[], text);
     if wanted == to {
-        said = said.also(to > from && ratio > 1.0, "load-above-target");
+        said = said.also(to > from && ratio > 1.0, Id::LoadAboveTarget);
         let is_low =
             to < from && ratio < 1.0 && ratio > 0.01 && view.pods_being_resized(metric).is_empty();
-        said = said.also(is_low, "load-below-target");
+        said = said.also(is_low, Id::LoadBelowTarget);
     }
 
     if (to > from) != (ratio > 1.0) || wanted != to {
@@ -221,7 +221,7 @@ fn stays(view: &View<'_>) -> Statement {
                 "{compared}, and changes below {} are ignored",
                 metric.map(tolerance).unwrap_or_default()
             );
-            Statement::new("inside-tolerance", text)
+            Statement::new(Id::InsideTolerance, text)
         }
         Hold::InsideToleranceAfterRefill | Hold::DirectionFlip | Hold::CountGuard => {
             let text = metric
@@ -253,7 +253,7 @@ fn stays(view: &View<'_>) -> Statement {
             let text = format!(
                 "{compared}, which recommends {wanted}, but the scaling policies allow no further change yet"
             );
-            Statement::new("rate-limit-policy", text)
+            Statement::new(Id::RateLimitPolicy, text)
         }
         Hold::Disabled if wanted < from && leaves_scale_down(&view.situation.hpa) => {
             left_to_flyball()
@@ -278,7 +278,7 @@ fn stays(view: &View<'_>) -> Statement {
 pub(crate) fn paused() -> Statement {
     let text =
         "a user or another controller set the target to 0 replicas, which switches autoscaling off";
-    Statement::new("paused-at-zero", text)
+    Statement::new(Id::PausedAtZero, text)
 }
 
 /// The replica count stays the same because the spec allows no other one.
@@ -287,12 +287,12 @@ fn forbidden(policy: &Policy, hold: Hold, compared: &str, wanted: i32, from: i32
         Hold::BoundMin => {
             let min = policy.min();
             let text = format!("{compared}, which needs {wanted}, and minReplicas is {min}");
-            Statement::of(&["clamped-to-min", "at-minimum"], text).field("spec.minReplicas")
+            Statement::of(&[Id::ClampedToMin, Id::AtMinimum], text).field("spec.minReplicas")
         }
         Hold::BoundMax => {
             let max = policy.replicas_max;
             let text = format!("{compared}, which recommends {wanted}, but maxReplicas is {max}");
-            Statement::new("clamped-to-max", text)
+            Statement::new(Id::ClampedToMax, text)
         }
         _ => {
             let (direction, rules) = if wanted > from {
@@ -303,7 +303,7 @@ fn forbidden(policy: &Policy, hold: Hold, compared: &str, wanted: i32, from: i32
             let text = format!(
                 "{compared}, which recommends {wanted}, but selectPolicy Disabled switches scaling {direction} off"
             );
-            Statement::new("direction-disabled", text)
+            Statement::new(Id::DirectionDisabled, text)
                 .field(format!("spec.behavior.{rules}.selectPolicy"))
         }
     }
@@ -326,7 +326,7 @@ fn partial(view: &View<'_>) -> Statement {
         said.text,
         words::list(&asked)
     );
-    said.also(true, "partial-failure-blocks-scale-down")
+    said.also(true, Id::PartialFailureBlocksScaleDown)
 }
 
 fn selector(view: &View<'_>) -> Statement {
@@ -344,13 +344,13 @@ fn selector(view: &View<'_>) -> Statement {
                 "the autoscalers {} select the same pods, and that stops all of them",
                 words::list(&names)
             );
-            Statement::new("ambiguous-selector", text).field("spec.scaleTargetRef")
+            Statement::new(Id::AmbiguousSelector, text).field("spec.scaleTargetRef")
         }
         ComputeError::SelectorMissing => {
             let text = "the scale of its target has no selector, so the controller can't tell which pods belong to it";
-            Statement::new("selector-missing", text)
+            Statement::new(Id::SelectorMissing, text)
         }
-        other => Statement::of(&["selector-missing"], other.to_string()),
+        other => Statement::of(&[Id::SelectorMissing], other.to_string()),
     }
 }
 
@@ -366,7 +366,8 @@ fn held_by_window(view: &View<'_>, compared: &str, wanted: i32) -> Statement {
     if !view.knows_history() {
         let holds = window::holds(view, held);
         let text = format!("{compared}, which recommends {wanted}, but {holds}");
-        return Statement::new("stabilization-window-holds", text);
+        return Statement::new(Id::StabilizationWindowHolds, text)
+            .also(view.knows_time(), Id::WindowEndStated);
     }
 
     let by = window::newest(view, by);
@@ -387,7 +388,7 @@ fn held_by_window(view: &View<'_>, compared: &str, wanted: i32) -> Statement {
             span(age)
         )
     };
-    Statement::new("stabilization-window-holds", text)
+    Statement::new(Id::StabilizationWindowHolds, text)
 }
 
 /// `CPU is at 83% (target 80%)`.

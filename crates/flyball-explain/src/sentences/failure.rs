@@ -12,16 +12,12 @@ use flyball_core::request::RequestProblem;
 use flyball_core::time::Instant;
 
 use crate::input::served::Answer;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::{count, list, span};
 use unread::Unread;
 
 const REQUESTS: &str = "spec.template.spec.containers[].resources.requests";
-/// The id of the failure for a container that the sample of one pod lacks.
-pub(crate) const NOT_IN_SAMPLE: &str = "container-not-in-sample";
-/// The id of the failure for pods of which the API lists a container without its value.
-pub(crate) const INCOMPLETE_SAMPLE: &str = "incomplete-sample";
 /// The types of metrics.
 const TYPES: [&str; 5] = [
     "Resource",
@@ -39,14 +35,14 @@ pub(crate) fn of(view: &View<'_>, metric: &MetricView<'_>) -> Statement {
     match metric.failure {
         Some(Failure::Fetch { error, .. }) => unserved(view, metric, error),
         Some(Failure::NoPods | Failure::NoReadyPods) => Statement::new(
-            "no-pods",
+            Id::NoPods,
             format!("{name} has no pods to measure: the selector matches none"),
         ),
         Some(Failure::NoSamples) => without_samples(view, metric),
         Some(Failure::NoRequests) => {
             let text =
                 format!("the request for {name} is 0, and utilization is a percentage of it");
-            Statement::new("missing-request", text).field(REQUESTS)
+            Statement::new(Id::MissingRequest, text).field(REQUESTS)
         }
         Some(Failure::Request(found)) => without_request(view, metric, &found.pod, &found.problem),
         Some(Failure::NoTarget) => without_target(metric),
@@ -54,7 +50,7 @@ pub(crate) fn of(view: &View<'_>, metric: &MetricView<'_>) -> Statement {
             Statement::of(&[], format!("the selector of {name} can't be used: {text}"))
         }
         Some(Failure::Negative) => Statement::new(
-            "negative-metric",
+            Id::NegativeMetric,
             format!("{name} is negative, which a safer rule takes for a failure"),
         ),
         // A server refuses such a manifest.
@@ -106,7 +102,7 @@ pub(crate) fn reported(
 
     let (id, text, field) = match condition.reason.as_str() {
         "FailedGetScale" => (
-            "target-unreadable",
+            Id::TargetUnreadable,
             format!(
                 "its target can't be read (\"{}\")",
                 after("current scale: ")
@@ -114,7 +110,7 @@ pub(crate) fn reported(
             Some("spec.scaleTargetRef"),
         ),
         "FailedUpdateScale" => (
-            "write-refused",
+            Id::WriteRefused,
             format!(
                 "the new replica count of {} could not be written (\"{}\")",
                 target.name,
@@ -123,17 +119,17 @@ pub(crate) fn reported(
             None,
         ),
         "AmbiguousSelector" => (
-            "ambiguous-selector",
+            Id::AmbiguousSelector,
             message.to_owned(),
             Some("spec.scaleTargetRef"),
         ),
         "TargetTaken" => (
-            "target-taken",
+            Id::TargetTaken,
             message.to_owned(),
             Some("spec.scaleTargetRef"),
         ),
         "InvalidSelector" => (
-            "selector-missing",
+            Id::SelectorMissing,
             format!("its target has no selector that finds its pods (\"{message}\")"),
             None,
         ),
@@ -155,7 +151,9 @@ fn not_in_sample(message: &str) -> Option<Statement> {
     let text = format!(
         "the metrics of pod {pod} lack container {container}, as they do while a pod starts or terminates"
     );
-    Some(Statement::of(&["metric-failed", NOT_IN_SAMPLE], text).containers(&[container]))
+    Some(
+        Statement::of(&[Id::MetricFailed, Id::ContainerNotInSample], text).containers(&[container]),
+    )
 }
 
 fn reported_metric(message: &str) -> Statement {
@@ -178,19 +176,19 @@ fn reported_metric(message: &str) -> Statement {
         );
         let text =
             format!("{who} has no {resource} request, and utilization is a percentage of it");
-        return Statement::of(&["metric-failed", "missing-request"], text)
+        return Statement::of(&[Id::MetricFailed, Id::MissingRequest], text)
             .containers(container.as_slice())
             .field(REQUESTS);
     }
 
     if message.contains("did not receive metrics for") {
         let text = "no pod that counts has a value: the pods are new or not ready, or the API has no values for them";
-        return Statement::of(&["metric-failed", "no-samples-yet"], text);
+        return Statement::of(&[Id::MetricFailed, Id::NoSamplesYet], text);
     }
 
     match message.trim() {
-        "" => Statement::new("metric-failed", "a metric can't be read"),
-        message => Statement::new("metric-failed", format!("a metric fails (\"{message}\")")),
+        "" => Statement::new(Id::MetricFailed, "a metric can't be read"),
+        message => Statement::new(Id::MetricFailed, format!("a metric fails (\"{message}\")")),
     }
 }
 
@@ -266,12 +264,12 @@ fn unserved(view: &View<'_>, metric: &MetricView<'_>, error: &str) -> Statement 
     if let Some(similar) = meant(view, metric).filter(|_| api != "resource") {
         let text = format!("{} is not served, but {similar} is", metric.metric_name());
         let path = metric.target_path().replace(".target", ".metric.name");
-        return Statement::of(&["metric-failed", "similar-metric-served"], text).field(path);
+        return Statement::of(&[Id::MetricFailed, Id::SimilarMetricServed], text).field(path);
     }
 
     // Only the message of the server shows why, and a situation doesn't have it.
     let text = format!("{name} can't be read from the {api} metrics API");
-    Statement::new("metric-failed", text)
+    Statement::new(Id::MetricFailed, text)
 }
 
 fn without_samples(view: &View<'_>, metric: &MetricView<'_>) -> Statement {
@@ -289,7 +287,7 @@ fn without_samples(view: &View<'_>, metric: &MetricView<'_>) -> Statement {
             list(&exist)
         );
         let path = metric.target_path().replace(".target", ".container");
-        return Statement::new("container-unknown", text)
+        return Statement::new(Id::ContainerUnknown, text)
             .containers(&[container])
             .field(path);
     }
@@ -316,18 +314,18 @@ fn without_samples(view: &View<'_>, metric: &MetricView<'_>) -> Statement {
             count(pods.len() as i64, "pod"),
             if names.len() == 1 { "is" } else { "are" }
         );
-        return Statement::new("all-pods-unready", text).pods(&names);
+        return Statement::new(Id::AllPodsUnready, text).pods(&names);
     }
 
     if has_values_of_containers(view, metric) {
         let text = format!(
             "the API has {name} values for only some containers of each pod, and the controller ignores such a pod"
         );
-        return Statement::new(INCOMPLETE_SAMPLE, text);
+        return Statement::new(Id::IncompleteSample, text);
     }
 
     let text = format!("the API works but has no {name} values for these pods yet");
-    Statement::new("no-samples-yet", text)
+    Statement::new(Id::NoSamplesYet, text)
 }
 
 /// Whether the API has values for containers, although it has none for a whole pod.
@@ -387,7 +385,7 @@ fn without_request(
             let text = format!(
                 "container {container} of pod {pod}{more} has no {resource} request, and utilization is a percentage of it"
             );
-            Statement::new("missing-request", text)
+            Statement::new(Id::MissingRequest, text)
                 .pods(&pods)
                 .containers(&[container])
                 .field(REQUESTS)
@@ -396,13 +394,13 @@ fn without_request(
             let text = format!(
                 "pod {pod} has pod-level requests without {resource}, and utilization is a percentage of it"
             );
-            Statement::new("missing-request", text).pods(&[pod])
+            Statement::new(Id::MissingRequest, text).pods(&[pod])
         }
         RequestProblem::NoContainer { container } => {
             let text = format!(
                 "pod {pod} has no container {container}, and one such pod is enough to fail {name}"
             );
-            Statement::new("container-unknown", text)
+            Statement::new(Id::ContainerUnknown, text)
                 .pods(&[pod])
                 .containers(&[container])
         }
@@ -438,7 +436,7 @@ fn without_target(metric: &MetricView<'_>) -> Statement {
         target.r#type,
         list(&set)
     );
-    Statement::new("target-type-mismatch", text).field(format!("{}.type", metric.target_path()))
+    Statement::new(Id::TargetTypeMismatch, text).field(format!("{}.type", metric.target_path()))
 }
 
 fn containers(pod: &Pod) -> impl Iterator<Item = &str> {

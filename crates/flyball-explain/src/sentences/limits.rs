@@ -4,7 +4,7 @@ use flyball_core::behavior::bounds::{Limit, Limited};
 use flyball_core::policy::{PolicyKind, Rules, ScalingPolicy, SelectPolicy};
 
 use crate::input::situation::leaves_scale_down;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::View;
 use crate::words::{count, list};
 
@@ -24,12 +24,12 @@ pub(crate) fn step(view: &View<'_>, limited: Limited) -> Statement {
 
     match limited.by {
         Limit::Max => Statement::new(
-            "clamped-to-max",
+            Id::ClampedToMax,
             format!("{wanted} is cut to maxReplicas {}", policy.replicas_max),
         ),
         Limit::Min => {
             let text = format!("{wanted} is raised to minReplicas {}", policy.min());
-            Statement::new("clamped-to-min", text).also(to == from, "at-minimum")
+            Statement::new(Id::ClampedToMin, text).also(to == from, Id::AtMinimum)
         }
         Limit::UpRate | Limit::DownRate => match &policy.behavior {
             Some(behavior) if limited.by == Limit::UpRate => {
@@ -40,7 +40,7 @@ pub(crate) fn step(view: &View<'_>, limited: Limited) -> Statement {
                 let text = format!(
                     "{wanted} is cut to {to}: without spec.behavior a sync may not go past max(2 x {from}, 4), however short the sync period is"
                 );
-                Statement::of(&["rate-limit-built-in", "limit-has-no-time-base"], text)
+                Statement::of(&[Id::RateLimitBuiltIn, Id::LimitHasNoTimeBase], text)
                     .field("spec.behavior.scaleUp")
             }
         },
@@ -54,14 +54,14 @@ pub(crate) fn step(view: &View<'_>, limited: Limited) -> Statement {
 /// What `selectPolicy: Disabled` means together with the annotation `manage-scale-down`.
 pub(super) fn left_to_flyball() -> Statement {
     Statement::new(
-        "scale-down-left-to-flyball",
+        Id::ScaleDownLeftToFlyball,
         "the built-in controller leaves scale-down to Flyball",
     )
 }
 
 fn disabled(wanted: &str, direction: &str) -> Statement {
     let text = format!("selectPolicy Disabled forbids scaling to {wanted}");
-    Statement::new("direction-disabled", text)
+    Statement::new(Id::DirectionDisabled, text)
         .field(format!("spec.behavior.{direction}.selectPolicy"))
 }
 
@@ -87,9 +87,9 @@ fn rate(view: &View<'_>, rules: &Rules, wanted: &str, to: i32, direction: &str) 
         text += "; a percentage of 0 pods is 0, so only a policy of type Pods can leave zero";
     }
 
-    Statement::of(&["rate-limit-policy", "policy-per-period"], text)
-        .also(is_stuck, "percent-of-zero")
-        .also(is_stuck, "add-pods-policy")
+    Statement::of(&[Id::RateLimitPolicy, Id::PolicyPerPeriod], text)
+        .also(is_stuck, Id::PercentOfZero)
+        .also(is_stuck, Id::AddPodsPolicy)
         .field(format!("{field}.policies"))
 }
 

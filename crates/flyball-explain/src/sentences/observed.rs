@@ -14,7 +14,7 @@ use crate::input::situation::leaves_scale_down;
 use crate::sentences::limits::left_to_flyball;
 use crate::sentences::steps::Step;
 use crate::sentences::{failure, manifest, rows, window};
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view;
 use crate::words::{amount, count, list, number, span};
 
@@ -60,7 +60,7 @@ fn reason(status: &Status<'_>, last: &LastSync) -> Statement {
         let mut said = failure::reported(status.hpa, condition);
         if status.end() == End::NoSize && has_figures && !failed.is_empty() {
             said.text = format!("{}, and {partial}", said.text);
-            said.ids.push("partial-failure-blocks-scale-down");
+            said.ids.push(Id::PartialFailureBlocksScaleDown.as_str());
         }
         return said;
     }
@@ -71,7 +71,7 @@ fn reason(status: &Status<'_>, last: &LastSync) -> Statement {
         End::Paused => return super::answer::paused(),
         End::Backoff => {
             let text = "it was scaled a short time ago, and Kubernetes before 1.12 waits after each change";
-            Statement::new("backoff", text)
+            Statement::new(Id::Backoff, text)
         }
         _ if !has_figures && !failed.is_empty() => {
             let text = if status.gaps.has(Gap::Metrics) {
@@ -79,16 +79,16 @@ fn reason(status: &Status<'_>, last: &LastSync) -> Statement {
             } else {
                 format!("{without}, so the controller can't compute a replica count")
             };
-            return Statement::new("metric-failed", text);
+            return Statement::new(Id::MetricFailed, text);
         }
         End::NoSize => Statement::new(
-            "metric-failed",
+            Id::MetricFailed,
             "the controller could not compute a replica count",
         ),
         End::Unknown => undecided(status),
         _ if !status.is_current() => {
             let text = "that is from before the autoscaler was last changed";
-            return Statement::new("spec-newer-than-status", text);
+            return Statement::new(Id::SpecNewerThanStatus, text);
         }
         _ if status.is_clamped() == Some(true) => clamped(status),
         _ => decided(status, last),
@@ -96,7 +96,7 @@ fn reason(status: &Status<'_>, last: &LastSync) -> Statement {
 
     if !failed.is_empty() {
         said.text = format!("{}; {without}, and {partial}", said.text);
-        said.ids.push("metric-failed");
+        said.ids.push(Id::MetricFailed.as_str());
     }
     said
 }
@@ -110,9 +110,9 @@ fn clamped(status: &Status<'_>) -> Statement {
 /// `maxReplicas is 5`. The size after a sync that a bound has limited is that bound.
 fn bound(status: &Status<'_>, limit: Limit, to: Option<i32>) -> Statement {
     let (id, field, value) = if limit == Limit::Max {
-        ("clamped-to-max", "maxReplicas", status.max)
+        (Id::ClampedToMax, "maxReplicas", status.max)
     } else {
-        ("clamped-to-min", "minReplicas", status.min)
+        (Id::ClampedToMin, "minReplicas", status.min)
     };
     let text = match (value, to) {
         (Some(value), Some(to)) if value != to => format!("{field} was {to} in the last sync"),
@@ -200,7 +200,7 @@ fn unsized_figures(status: &Status<'_>, is_unchanged: bool) -> Statement {
         let text = format!(
             "the metrics recommend {asked}, which their values alone don't explain ({figures})"
         );
-        Statement::new("several-causes", text)
+        Statement::new(Id::SeveralCauses, text)
     }
 }
 
@@ -219,10 +219,10 @@ fn near(status: &Status<'_>, figure: &Figure) -> Statement {
             " unless spec.behavior has another tolerance"
         };
         let text = format!("{compared}, and changes below {percent}% are ignored{unless}");
-        return Statement::new("inside-tolerance", text);
+        return Statement::new(Id::InsideTolerance, text);
     }
     if figure.is_divided() {
-        return Statement::new("rounding-up", format!("{compared}, which needs {pods}"));
+        return Statement::new(Id::RoundingUp, format!("{compared}, which needs {pods}"));
     }
 
     let text = format!(
@@ -231,7 +231,7 @@ fn near(status: &Status<'_>, figure: &Figure) -> Statement {
         count(pods, "pod"),
         number(ratio * f64::from(pods))
     );
-    Statement::new("rounding-up", text)
+    Statement::new(Id::RoundingUp, text)
 }
 
 /// What a figure asks for. That is what the metric asked for only if all replicas counted.
@@ -257,8 +257,8 @@ fn asks(
     };
     let is_free = is_reached && !differs && status.end() == End::Scaled;
     Statement::of(&[], format!("{}, {text}", compare(figure)))
-        .also(is_free && last.to > last.from, "load-above-target")
-        .also(is_free && last.to < last.from, "load-below-target")
+        .also(is_free && last.to > last.from, Id::LoadAboveTarget)
+        .also(is_free && last.to < last.from, Id::LoadBelowTarget)
 }
 
 fn all_count(pods: i32) -> String {
@@ -289,7 +289,7 @@ fn obstacles(status: &Status<'_>, last: &LastSync) -> Vec<Statement> {
     let is_at_min = !is_up && last.to.is_some() && last.to == status.min && last.from == last.to;
     let is_at_max = status.limit() == Some(Limit::Max) && status.asks_above_max();
     if last.has(Cause::Window) && is_at_min && status.limit() != Some(Limit::Max) {
-        return vec![bound(status, Limit::Min, last.to).also(true, "at-minimum")];
+        return vec![bound(status, Limit::Min, last.to).also(true, Id::AtMinimum)];
     }
 
     if last.has(Cause::Window) && !is_at_max {
@@ -303,13 +303,13 @@ fn obstacles(status: &Status<'_>, last: &LastSync) -> Vec<Statement> {
             let length = span(length);
             format!("a {which} recommendation in the last {length} delays the {action}")
         };
-        found.push(Statement::new("stabilization-window-holds", text));
+        found.push(Statement::new(Id::StabilizationWindowHolds, text));
     }
 
     found.extend(match status.limit() {
         Some(limit @ (Limit::Max | Limit::Min)) => {
             let is_at_minimum = limit == Limit::Min && last.from == last.to;
-            Some(bound(status, limit, last.to).also(is_at_minimum, "at-minimum"))
+            Some(bound(status, limit, last.to).also(is_at_minimum, Id::AtMinimum))
         }
         Some(Limit::Nothing) | None => None,
         Some(limit) => Some(rate(status, last, limit == Limit::UpRate)),
@@ -331,7 +331,7 @@ fn rate(status: &Status<'_>, last: &LastSync, is_up: bool) -> Statement {
     let rules = behavior.map(|one| if is_up { &one.up } else { &one.down });
     if rules.is_some_and(|rules| rules.select == SelectPolicy::Disabled) {
         let text = format!("selectPolicy Disabled switches scaling {direction} off");
-        return Statement::new("direction-disabled", text).field(format!("{field}.selectPolicy"));
+        return Statement::new(Id::DirectionDisabled, text).field(format!("{field}.selectPolicy"));
     }
 
     let text = match last.to {
@@ -343,9 +343,9 @@ fn rate(status: &Status<'_>, last: &LastSync, is_up: bool) -> Statement {
 
     let is_built_in = behavior.is_none() && !status.gaps.has(Gap::Behavior);
     let id = if is_built_in {
-        "rate-limit-built-in"
+        Id::RateLimitBuiltIn
     } else {
-        "rate-limit-policy"
+        Id::RateLimitPolicy
     };
     Statement::new(id, text).field(field)
 }
@@ -397,9 +397,9 @@ fn choice(status: &Status<'_>, last: &LastSync) -> Option<Statement> {
         all => format!("Either {}", all.join(", or ")),
     };
     let said = Statement::of(&[], text)
-        .also(causes.len() > 1, "several-causes")
-        .also(may(Cause::Pods), "pods-differ");
-    Some(said.also(tolerance.is_some(), "flags-differ"))
+        .also(causes.len() > 1, Id::SeveralCauses)
+        .also(may(Cause::Pods), Id::PodsDiffer);
+    Some(said.also(tolerance.is_some(), Id::FlagsDiffer))
 }
 
 /// What the metrics recommend, if no condition says what the controller did.

@@ -6,7 +6,7 @@ use super::{observed, window};
 use crate::evidence::status::{Figure, Reading, Status};
 use crate::input::gaps::Gap;
 use crate::input::paste::beside::{Beside, Row};
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::{count, span};
 
 /// A sentence without its full stop. `is_down` if the metrics ask for fewer replicas than there are.
@@ -64,5 +64,5 @@ fn earlier_peak(status: &Status<'_>) -> Option<Statement> {
         observed::sizes(&asked),
         span(length)
     );
-    Some(Statement::new("earlier-row-in-window", text))
+    Some(Statement::new(Id::EarlierRowInWindow, text))
 }

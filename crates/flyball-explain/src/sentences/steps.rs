@@ -12,7 +12,7 @@ use crate::sentences::answer::{compare, product};
 use crate::sentences::failure;
 use crate::sentences::limits;
 use crate::sentences::window;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, Refill, View};
 use crate::words::{amount, count, list, number, span};
 
@@ -49,7 +49,7 @@ pub(crate) fn steps(view: &View<'_>) -> Vec<Step> {
     match view.needs {
         Some(Needs::NothingAboveMax | Needs::NothingBelowMin) => {
             let text = "the replica count is outside minReplicas and maxReplicas, so it goes there at once, without metrics, windows and policies";
-            add("limits", Statement::new("clamp-bypasses-policies", text));
+            add("limits", Statement::new(Id::ClampBypassesPolicies, text));
             return steps;
         }
         Some(Needs::Metrics) if view.inputs.selection.is_ok() => {}
@@ -156,18 +156,18 @@ fn left_out(view: &View<'_>, metric: &MetricView<'_>) -> Vec<Statement> {
         .collect();
 
     let groups = [
-        (failed, "terminal-pods-ignored", "failed and ignored"),
+        (failed, Id::TerminalPodsIgnored, "failed and ignored"),
         (
             terminating,
-            "terminating-pods-ignored",
+            Id::TerminatingPodsIgnored,
             "being deleted and ignored",
         ),
-        (pending, "pending-pods-ignored", "Pending and left out"),
-        (starting, "startup-cpu-set-aside", why.as_str()),
+        (pending, Id::PendingPodsIgnored, "Pending and left out"),
+        (starting, Id::StartupCpuSetAside, why.as_str()),
     ];
     for (pods, id, what) in groups {
         // Pods that the second comparison counts as 0 aren't left out.
-        let is_said = put_back && id == "pending-pods-ignored";
+        let is_said = put_back && id == Id::PendingPodsIgnored;
         if !pods.is_empty() && !is_said {
             let verb = if pods.len() == 1 { "is" } else { "are" };
             let text = format!(
@@ -231,14 +231,14 @@ fn put_back(view: &View<'_>, metric: &MetricView<'_>, refill: Refill) -> Stateme
     );
 
     Statement::of(&[], text)
-        .also(refill.missing > 0 && shrinks, "missing-pods-assumed")
-        .also(refill.missing > 0 && !shrinks, "missing-pods-as-zero")
+        .also(refill.missing > 0 && shrinks, Id::MissingPodsAssumed)
+        .also(refill.missing > 0 && !shrinks, Id::MissingPodsAsZero)
         .also(
             matches!(
                 metric.hold,
                 Some(Hold::DirectionFlip | Hold::InsideToleranceAfterRefill)
             ),
-            "direction-would-flip",
+            Id::DirectionWouldFlip,
         )
         .pods(&names)
 }
@@ -260,11 +260,11 @@ fn asks(view: &View<'_>, metric: &MetricView<'_>) -> Statement {
         }
         Some(Hold::InsideToleranceAfterRefill) => {
             let text = format!("that is inside {range}, so it recommends no change");
-            Statement::of(&["inside-tolerance", "direction-would-flip"], text)
+            Statement::of(&[Id::InsideTolerance, Id::DirectionWouldFlip], text)
         }
         Some(Hold::DirectionFlip) => {
             let text = "that is on the other side of 1, so it recommends no change";
-            Statement::new("direction-would-flip", text)
+            Statement::new(Id::DirectionWouldFlip, text)
         }
         Some(Hold::CountGuard) => {
             let exact = metric.exact.unwrap_or_default();
@@ -278,7 +278,7 @@ fn asks(view: &View<'_>, metric: &MetricView<'_>) -> Statement {
                 count((exact / measure.ratio).round() as i64, "pod"),
                 number(exact.ceil())
             );
-            Statement::new("count-guard-hold", text)
+            Statement::new(Id::CountGuardHold, text)
         }
         _ => proposal(view, metric, replicas),
     }
@@ -297,12 +297,12 @@ fn inside(view: &View<'_>, metric: &MetricView<'_>, text: &str) -> Statement {
             scale.spec
         );
         return Statement::of(
-            &["status-replicas-used", "inside-tolerance-returns-status"],
+            &[Id::StatusReplicasUsed, Id::InsideToleranceReturnsStatus],
             text,
         );
     }
     Statement::new(
-        "inside-tolerance",
+        Id::InsideTolerance,
         format!("{text}, so it recommends no change"),
     )
 }
@@ -315,9 +315,9 @@ fn proposal(view: &View<'_>, metric: &MetricView<'_>, replicas: i32) -> Statemen
     let is_total = metric.metric.is_object() || metric.metric.is_external();
     let is_average = matches!(metric.metric.aim(), Aim::AverageValue(_));
     let mut said = Statement::of(&[], product(metric, replicas))
-        .also(exact.fract() != 0.0, "rounding-up")
-        .also(is_total && is_average, "total-over-target")
-        .also(is_total && !is_average, "ready-pods-multiplier");
+        .also(exact.fract() != 0.0, Id::RoundingUp)
+        .also(is_total && is_average, Id::TotalOverTarget)
+        .also(is_total && !is_average, Id::ReadyPodsMultiplier);
     let entries = (exact / measure.ratio).round() as i64;
     if !is_total && entries != i64::from(from) && exact != 0.0 {
         said.text = format!(
@@ -325,11 +325,11 @@ fn proposal(view: &View<'_>, metric: &MetricView<'_>, replicas: i32) -> Statemen
             said.text,
             count(from, "replica")
         );
-        said = said.also(true, "count-multiplies-selected-pods");
+        said = said.also(true, Id::CountMultipliesSelectedPods);
     }
     let ratio = metric.ratio().unwrap_or(1.0);
-    said.also(ratio < 1.0 && replicas > from, "grows-below-target")
-        .also(ratio > 1.0 && replicas < from, "shrinks-above-target")
+    said.also(ratio < 1.0 && replicas > from, Id::GrowsBelowTarget)
+        .also(ratio > 1.0 && replicas < from, Id::ShrinksAboveTarget)
 }
 
 fn winner(view: &View<'_>) -> Option<Statement> {
@@ -347,5 +347,5 @@ fn winner(view: &View<'_>) -> Option<Statement> {
         list(&asked),
         winner.name()
     );
-    Some(Statement::new("winner-metric", text).also(failed, "partial-failure-allows-scale-up"))
+    Some(Statement::new(Id::WinnerMetric, text).also(failed, Id::PartialFailureAllowsScaleUp))
 }

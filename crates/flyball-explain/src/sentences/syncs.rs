@@ -2,7 +2,7 @@
 
 use flyball_core::time::Span;
 
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::span;
 
 /// What made a sync run.
@@ -39,5 +39,5 @@ pub fn syncs(runs: &[(Span, Cause)]) -> Statement {
             span(period)
         );
     }
-    Statement::new("sync-times", text)
+    Statement::new(Id::SyncTimes, text)
 }

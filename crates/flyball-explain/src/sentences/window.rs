@@ -10,7 +10,7 @@ use flyball_core::time::{Instant, Span};
 use crate::evidence::last_sync::{Cause, LastSync};
 use crate::evidence::witness::{Steps, history};
 use crate::input::situation::Memory;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::View;
 use crate::words::span;
 
@@ -107,7 +107,7 @@ pub(crate) fn surge(view: &View<'_>) -> Option<Statement> {
         span(length(view, Held::Down))
     );
     (later.decide().outcome.hold == Some(Hold::InsideTolerance))
-        .then(|| Statement::new("surge-count-stays", text))
+        .then(|| Statement::new(Id::SurgeCountStays, text))
 }
 
 /// The last sync, if the window delayed a scale-down that an average over the pods no longer asks for, as at the end of a rollout.
@@ -126,7 +126,7 @@ pub(crate) fn bridged(view: &View<'_>, last: &LastSync) -> Option<Statement> {
         view.name(),
         winner.name()
     );
-    is_over.then(|| Statement::new("window-bridged", text))
+    is_over.then(|| Statement::new(Id::WindowBridged, text))
 }
 
 /// What the window did to the recommendation; `None` if there is nothing to say.
@@ -141,7 +141,7 @@ pub(crate) fn step(view: &View<'_>, stabilized: &Stabilized) -> Option<Statement
     if !view.knows_history() {
         // At minReplicas the end of the window changes nothing.
         let matters = held == Held::Up || view.to() > view.inputs.policy.min();
-        return matters.then(|| Statement::new("stabilization-window-holds", holds(view, held)));
+        return matters.then(|| Statement::new(Id::StabilizationWindowHolds, holds(view, held)));
     }
 
     let by = newest(view, by);
@@ -174,11 +174,11 @@ pub(crate) fn step(view: &View<'_>, stabilized: &Stabilized) -> Option<Statement
     }
 
     let said = Statement::of(
-        &["stabilization-window-holds", "window-counts-from-last-high"],
+        &[Id::StabilizationWindowHolds, Id::WindowCountsFromLastHigh],
         text,
     )
-    .also(!view.has_behavior(), "window-edge")
-    .also(first_sync.is_some(), "window-is-cold");
+    .also(!view.has_behavior(), Id::WindowEdge)
+    .also(first_sync.is_some(), Id::WindowIsCold);
     Some(said)
 }
 

@@ -12,7 +12,7 @@ use super::message::KedaError;
 use super::prompt::Command;
 use super::shown::{Form, Shown};
 use super::top::Usage;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::{Unit, amount, count};
 
 const ANNOTATION: &str = "explain.flyball.dev/beside";
@@ -112,7 +112,7 @@ impl Beside {
         };
         let text =
             format!("the text shows it at several moments{sizes}; the answer is about {place}");
-        Some(Statement::new("several-moments", text))
+        Some(Statement::new(Id::SeveralMoments, text))
     }
 
     /// How the figures of `kubectl top` relate to the first metric of a resource.
@@ -135,7 +135,7 @@ impl Beside {
 
         let (average, unit) = match source.name.as_str() {
             "memory" => (memory, Unit::Memory),
-            "" if hpa.spec.metrics.len() > 1 => return Some(Statement::new("top-average", shown)),
+            "" if hpa.spec.metrics.len() > 1 => return Some(Statement::new(Id::TopAverage, shown)),
             _ => (cpu, Unit::Cpu),
         };
 
@@ -163,7 +163,7 @@ impl Beside {
             }
             _ => shown,
         };
-        Some(Statement::new("top-average", text))
+        Some(Statement::new(Id::TopAverage, text))
     }
 
     /// One pod that uses far more cpu than all others together.
@@ -179,7 +179,7 @@ impl Beside {
             self.top.len()
         );
         (self.top.len() > 1 && most >= MILLICORES_MIN && most > 3 * (all - most))
-            .then(|| Statement::new("top-uneven", text).pods(&[&busiest.pod]))
+            .then(|| Statement::new(Id::TopUneven, text).pods(&[&busiest.pod]))
     }
 }
 

@@ -12,6 +12,7 @@ use crate::input::gaps::Gap;
 use crate::input::rescales::Why;
 use crate::report::trouble::subject::{Subject, condition, items, text};
 use crate::report::trouble::{events, resets};
+use crate::statement::Id;
 use crate::words::{ago, shortened};
 
 /// With its reason and its age, a message of this length fills two lines.
@@ -44,7 +45,7 @@ pub(super) fn timeline(subject: &Subject<'_>) -> Option<Next> {
     if !subject.namespace().is_empty() {
         words.extend(["-n", subject.namespace()]);
     }
-    Some(Next::new("see-timeline", "").run(&words))
+    Some(Next::new(Id::SeeTimeline, "").run(&words))
 }
 
 fn last_hour(subject: &Subject<'_>) -> Vec<String> {

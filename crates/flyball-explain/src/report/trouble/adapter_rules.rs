@@ -4,7 +4,8 @@ use super::Finding;
 use super::subject::{Subject, text};
 use crate::change::Next;
 use crate::input::served::identifier;
-use crate::statement::Statement;
+use crate::sentences::failure::unread::Unread;
+use crate::statement::{Id, Statement};
 
 /// A part of an error of Flyball's server, and what to do about it. The first match counts.
 const ADVICE: [(&str, &str); 7] = [
@@ -38,10 +39,12 @@ const ADVICE: [(&str, &str); 7] = [
     ),
 ];
 
-/// The step for a failure whose statement quotes an error of Flyball's server.
-pub(super) fn next(said: &Statement) -> Option<Next> {
-    let (_, advice) = ADVICE.iter().find(|(part, _)| said.text.contains(part))?;
-    Some(Next::new(said.ids.last()?, *advice))
+/// The step for a failure with an error of Flyball's server.
+pub(super) fn next(unread: &Unread) -> Option<Next> {
+    let (_, advice) = ADVICE
+        .iter()
+        .find(|(part, _)| unread.message.contains(part))?;
+    Some(Next::new(unread.id(), *advice))
 }
 
 /// Says which rule has answered for each metric, and with which query.
@@ -64,7 +67,7 @@ pub(super) fn notes(subject: &Subject<'_>) -> Vec<Finding> {
             text(&rule["name"]),
             query.join(" ")
         );
-        Some(Finding::note(Statement::new("adapter-rule", text)))
+        Some(Finding::note(Statement::new(Id::AdapterRule, text)))
     });
     notes.collect()
 }

@@ -6,7 +6,7 @@ use super::subject::{Subject, text};
 use super::{Finding, scale_down};
 use crate::change::Next;
 use crate::evidence::assist::Assisted;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::rounded;
 use crate::words::span;
 
@@ -18,12 +18,16 @@ fn assisted(subject: &Subject<'_>) -> Option<Assisted> {
 /// The short period gains nothing or little.
 pub(super) fn limit(subject: &Subject<'_>) -> Option<Finding> {
     let limit = assisted(subject)?.limit?;
-    let said = Statement::new("assist-limited", format!("In assist mode, {limit}."));
+    let said = Statement::new(Id::AssistLimited, format!("In assist mode, {limit}."));
     let next = Next::new(
-        "assist-limited",
+        Id::AssistLimited,
         format!("To gain from it, {}.", limit.advice()),
     );
-    Some(Finding::risk(said, Some(next)))
+    Some(Finding::risk(
+        "its sync period gains little",
+        said,
+        Some(next),
+    ))
 }
 
 pub(super) fn note(subject: &Subject<'_>) -> Option<Statement> {
@@ -35,7 +39,7 @@ pub(super) fn note(subject: &Subject<'_>) -> Option<Statement> {
     let Some(last) = last else {
         if scale_down::current_event(subject).is_some() {
             return Some(Statement::new(
-                "assisted",
+                Id::Assisted,
                 format!("Flyball assists with a period of {period}"),
             ));
         }
@@ -44,7 +48,7 @@ pub(super) fn note(subject: &Subject<'_>) -> Option<Statement> {
              no event shows that",
             assisted.flag()
         );
-        return Some(Statement::new("assist-needed", text));
+        return Some(Statement::new(Id::AssistNeeded, text));
     };
 
     let age = subject.age(&last["lastTimestamp"]);
@@ -54,10 +58,10 @@ pub(super) fn note(subject: &Subject<'_>) -> Option<Statement> {
         let text = format!(
             "Flyball assists with a period of {period}, and reported {when}: \"{message}\""
         );
-        Statement::new("assisted", text)
+        Statement::new(Id::Assisted, text)
     } else {
         Statement::new(
-            "assist-limited",
+            Id::AssistLimited,
             format!("Flyball reported {when}: \"{message}\""),
         )
     })

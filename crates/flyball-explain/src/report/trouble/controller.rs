@@ -7,6 +7,7 @@ use super::Finding;
 use super::subject::{Subject, items, text};
 use crate::change::Next;
 use crate::state::State;
+use crate::statement::Id;
 use crate::words::rounded;
 
 /// A controller is missed after this many sync periods.
@@ -42,8 +43,9 @@ fn missed_heartbeat(subject: &Subject<'_>) -> Option<Finding> {
         command.extend(["-n", subject.namespace()]);
     }
 
-    let next = Next::new("no-controller", advice).run(&command);
-    Some(Finding::new(State::Failing, text, next))
+    let next = Next::new(Id::NoController, advice).run(&command);
+    let finding = Finding::new(State::Failing, "no controller syncs it", text, next);
+    Some(finding.of_cluster(Some(cluster_cause(subject))))
 }
 
 fn missed_change(subject: &Subject<'_>) -> Option<Finding> {
@@ -69,13 +71,25 @@ fn missed_change(subject: &Subject<'_>) -> Option<Finding> {
         subject.name,
         rounded(age)
     );
-    let advice = if subject.is_twin() {
-        "A twin needs Flyball's controller in the mode twin. A controller that runs has a Lease:"
+    let (cause, next) = cluster_cause(subject);
+    let finding = Finding::new(State::Failing, "no controller syncs it", text, next.clone());
+    Some(finding.of_cluster(Some((cause, next))))
+}
+
+fn cluster_cause(subject: &Subject<'_>) -> (String, Next) {
+    let (cause, advice) = if subject.is_twin() {
+        (
+            "There are twins that no controller syncs.",
+            "A twin needs Flyball's controller in the mode twin. A controller that runs has a Lease:",
+        )
     } else {
-        "Start kube-controller-manager with its autoscaler, or `flyball controller`. A controller that runs has a Lease:"
+        (
+            "There are HPAs that no controller syncs.",
+            "Start kube-controller-manager with its autoscaler, or `flyball controller`. A controller that runs has a Lease:",
+        )
     };
-    let next = Next::new("no-controller", advice).run(&["kubectl", "get", "leases", "-A"]);
-    Some(Finding::new(State::Failing, text, next))
+    let next = Next::new(Id::NoController, advice).run(&["kubectl", "get", "leases", "-A"]);
+    (cause.to_owned(), next)
 }
 
 /// The age of an autoscaler that has the status with which the API server has created it. A manifest has no uid, and

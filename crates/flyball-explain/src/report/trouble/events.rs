@@ -15,7 +15,7 @@ use crate::input::rescales::{Why, Write, is_about};
 use crate::report::options::Chosen;
 use crate::report::{Case, Report};
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::{are, count, span};
 
 /// The scaling actions of the last hour, the oldest first.
@@ -33,7 +33,7 @@ pub(super) fn notes(subject: &Subject<'_>) -> Vec<Finding> {
         && subject.has_reason("FailedUpdateScale")
     {
         notes.push(Statement::new(
-            "write-refused",
+            Id::WriteRefused,
             format!("it {}", tried(write)),
         ));
     }
@@ -61,11 +61,11 @@ pub(super) fn refused(subject: &Subject<'_>) -> Option<Finding> {
     };
 
     let said = Statement::new(
-        "write-refused",
+        Id::WriteRefused,
         format!("{} {}: {error}.", subject.name, tried(&write)),
     );
     let is_new = subject.status.condition("AbleToScale").is_none();
-    is_new.then(|| Finding::of(State::Failing, said, None))
+    is_new.then(|| Finding::of(State::Failing, "can't write the replica count", said, None))
 }
 
 fn tried(write: &Write<'_>) -> String {
@@ -129,7 +129,7 @@ fn next_step(case: &Case<'_>, writes: &[Write<'_>], report: &Report) -> Option<S
         span(left),
         end.unwrap_or_default()
     );
-    (is_held && rules.select != SelectPolicy::Disabled).then(|| Statement::new("next-step", text))
+    (is_held && rules.select != SelectPolicy::Disabled).then(|| Statement::new(Id::NextStep, text))
 }
 
 /// The answer for a text that has nothing but events.
@@ -166,7 +166,7 @@ fn last_change(writes: &[Write<'_>]) -> Option<Statement> {
     let when = when.unwrap_or_default();
     let text =
         format!("set the replica count to {size} in the last event that is shown{when}{why}");
-    Some(Statement::new("last-change", text))
+    Some(Statement::new(Id::LastChange, text))
 }
 
 /// A pasted warning that is too old to be about the last sync.
@@ -184,6 +184,6 @@ fn last_failure(case: &Case<'_>, namespace: &str, name: &str) -> Option<Statemen
                 span(Span::seconds(age)),
                 span(Span::seconds(REPORTED_WITHIN))
             );
-            Statement::new("earlier-failure", text)
+            Statement::new(Id::EarlierFailure, text)
         })
 }

@@ -10,10 +10,10 @@ use crate::input::edit::last_edit;
 use crate::input::rescales::{LATELY, Why, Write};
 use crate::sentences::window;
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::{count, rounded};
 
-const ID: &str = "flapping";
+const ID: Id = Id::Flapping;
 const FIELD: &str = "spec.behavior.scaleDown.stabilizationWindowSeconds";
 /// Advised windows are a multiple of these seconds, and at most what the API server accepts.
 const WINDOW_STEP: i64 = 300;
@@ -54,9 +54,14 @@ pub(super) fn finding(subject: &Subject<'_>) -> Option<Finding> {
         rounded(observed),
         count(peak, "replica")
     );
+    let short = format!(
+        "scaled up {} in {}",
+        count(rescales.grew as i64, "time"),
+        rounded(observed)
+    );
     let said = Statement::new(ID, text).field(FIELD);
     let next = longer_window(subject, interval.max(window), peak);
-    Some(Finding::of(State::Flapping, said, Some(next)))
+    Some(Finding::of(State::Flapping, short, said, Some(next)))
 }
 
 /// The step with a window that is longer than `too_short`.

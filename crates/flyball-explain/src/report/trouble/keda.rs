@@ -19,7 +19,7 @@ use crate::input::gaps::Gap;
 use crate::input::served::Answer;
 use crate::input::trigger;
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::{count, number};
 
 pub(super) use change::{remove_trigger, set_metrics};
@@ -90,7 +90,7 @@ pub(super) fn other_adapter(subject: &Subject<'_>) -> Option<Finding> {
         subject.name
     );
     let advice = "Only one adapter can serve that API. Turn it off in the other adapter, and install KEDA again. This shows who has registered it:";
-    let next = Next::new("keda-not-serving", advice).run(&[
+    let next = Next::new(Id::KedaNotServing, advice).run(&[
         "kubectl",
         "get",
         "apiservice",
@@ -98,7 +98,16 @@ pub(super) fn other_adapter(subject: &Subject<'_>) -> Option<Finding> {
         "-o",
         "yaml",
     ]);
-    Some(Finding::new(State::Failing, text, next))
+    let cause = format!(
+        "The external metrics API is served by the Service {service}, which by its name is not KEDA's."
+    );
+    let finding = Finding::new(
+        State::Failing,
+        "another adapter displaces KEDA",
+        text,
+        next.clone(),
+    );
+    Some(finding.of_cluster(Some((cause, next))))
 }
 
 /// A pause of scale-downs has no effect while the load needs more than the maximum.
@@ -122,11 +131,16 @@ pub(super) fn idle_above_zero(subject: &Subject<'_>) -> Option<Finding> {
     );
     let advice = "Remove idleReplicaCount, because only 0 works there.";
     let next = giving(
-        Next::new("keda-idle-above-zero", advice),
+        Next::new(Id::KedaIdleAboveZero, advice),
         subject.replicas_from(min),
     );
     let next = scaled.set(next, "idleReplicaCount", &Value::Null);
-    Some(Finding::new(State::Overridden, text, next))
+    Some(Finding::new(
+        State::Overridden,
+        "idleReplicaCount is above 0",
+        text,
+        next,
+    ))
 }
 
 /// Why KEDA has not scaled to zero, if the HPA has done its part.
@@ -150,7 +164,7 @@ pub(super) fn above_zero(subject: &Subject<'_>) -> Option<Finding> {
 
 /// A trigger that names the wrong queue reads 0, just as one for an empty queue does.
 pub(super) fn never_active(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "keda-never-active";
+    const ID: Id = Id::KedaNeverActive;
 
     let scaled = Scaled::of(subject)
         .filter(|scaled| was_never_active(scaled.object) && !scaled.may_reach_zero())?;
@@ -171,6 +185,7 @@ pub(super) fn never_active(subject: &Subject<'_>) -> Option<Finding> {
     );
     let said = Statement::new(ID, text).field(scaled.field("triggers"));
     Some(Finding::risk(
+        "no trigger was ever active",
         said,
         Some(scaled.describe(Next::new(ID, advice))),
     ))
@@ -196,12 +211,12 @@ pub(super) fn manifest_reaches_zero(subject: &Subject<'_>) -> Option<Finding> {
     let text = "KEDA itself scales it to zero while no trigger is active.";
     scaled
         .has_waking_trigger()
-        .then(|| Finding::note(Statement::new("keda-activity", text)))
+        .then(|| Finding::note(Statement::new(Id::KedaActivity, text)))
 }
 
 /// The query of a trigger is an average, and the HPA divides it by the replicas once more.
 pub(super) fn divided_average(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "average-divided-by-pods";
+    const ID: Id = Id::AverageDividedByPods;
 
     let scaled = Scaled::of(subject)?;
     subject.present.metrics.iter().find_map(|metric| {
@@ -238,6 +253,7 @@ pub(super) fn divided_average(subject: &Subject<'_>) -> Option<Finding> {
             Some(replicas),
         );
         Some(Finding::risk(
+            "an average is divided by pods",
             said,
             Some(scaled.set_in_trigger(next, index, &[("metricType", "Value")])),
         ))
@@ -256,7 +272,7 @@ pub(super) fn division(subject: &Subject<'_>) -> Option<Finding> {
 
     let text = "the HPA shows the value of a trigger divided by the replicas; a query that is an average already needs metricType: Value";
     (is_divided && is_visible && divided_average(subject).is_none() && !subject.lacks(Gap::Sources))
-        .then(|| Finding::note(Statement::new("divided-by-pods", text)))
+        .then(|| Finding::note(Statement::new(Id::DividedByPods, text)))
 }
 
 /// Why a ScaledObject has no autoscaler: KEDA deletes it for a pause, and creates none for a ScaledObject with errors.
@@ -277,8 +293,8 @@ pub(crate) fn unprocessed(object: &Value) -> Finding {
     );
     let advice = "If that lasts, check that KEDA's operator runs and watches this namespace. This shows what it did:";
 
-    let next = scaled.describe(Next::new("keda-no-autoscaler", advice));
-    Finding::risk(Statement::new(next.id, text), Some(next))
+    let next = scaled.describe(Next::new(Id::KedaNoAutoscaler, advice));
+    Finding::risk("no HPA from KEDA yet", next.statement(text), Some(next))
 }
 
 /// What a ScaledObject shows if the input lacks its HPA. `None` for a manifest of which KEDA would make one.
@@ -341,7 +357,7 @@ impl<'a> Scaled<'a> {
         let title = self.title();
         let mut words = vec!["annotate", &title];
         words.extend(removed.iter().map(String::as_str));
-        let next = Next::new("keda-paused", "To end the pause:");
+        let next = Next::new(Id::KedaPaused, "To end the pause:");
         kubectl(next, self.namespace, &words)
     }
 
@@ -364,7 +380,12 @@ impl<'a> Scaled<'a> {
                      {invalid:?}, which is no replica count.",
                     self.subject, self.name
                 );
-                return Some(Finding::new(State::Failing, text, self.resume(&set)));
+                return Some(Finding::new(
+                    State::Failing,
+                    "invalid paused-replicas",
+                    text,
+                    self.resume(&set),
+                ));
             }
         };
         let text = format!(
@@ -374,7 +395,12 @@ impl<'a> Scaled<'a> {
             self.name,
             set.first()?
         );
-        Some(Finding::new(State::Off, text, self.resume(&set)))
+        Some(Finding::new(
+            State::Off,
+            "its ScaledObject is paused",
+            text,
+            self.resume(&set),
+        ))
     }
 
     /// A table has the condition, but no annotations.
@@ -397,8 +423,9 @@ impl<'a> Scaled<'a> {
         );
         Some(Finding::new(
             State::Off,
+            "its ScaledObject is paused",
             text,
-            self.describe(Next::new("keda-paused", advice)),
+            self.describe(Next::new(Id::KedaPaused, advice)),
         ))
     }
 
@@ -410,7 +437,12 @@ impl<'a> Scaled<'a> {
         let text = format!(
             "{subject} may not {verb}: ScaledObject {name} has the annotation {annotation}."
         );
-        Some(Finding::new(State::Off, text, self.resume(&[annotation])))
+        Some(Finding::new(
+            State::Off,
+            format!("paused: may not {verb}"),
+            text,
+            self.resume(&[annotation]),
+        ))
     }
 
     fn broken(&self, effect: &str) -> Option<Finding> {
@@ -423,8 +455,9 @@ impl<'a> Scaled<'a> {
         let text = format!("{subject} {effect}: ScaledObject {name} is not ready{why}.");
         Some(Finding::new(
             State::Failing,
+            "its ScaledObject is not ready",
             text,
-            self.see_events("keda-not-ready"),
+            self.see_events(Id::KedaNotReady),
         ))
     }
 
@@ -440,8 +473,9 @@ impl<'a> Scaled<'a> {
         );
         Some(Finding::new(
             State::Failing,
+            "a trigger fails; uses fallback",
             text,
-            self.see_events("keda-fallback"),
+            self.see_events(Id::KedaFallback),
         ))
     }
 
@@ -457,11 +491,16 @@ impl<'a> Scaled<'a> {
                       give each its own, and create both again. This shows the names:";
         let columns = "custom-columns=NAME:.metadata.name,HPA:.status.hpaName";
         let next = kubectl(
-            Next::new("keda-hpa-taken", advice),
+            Next::new(Id::KedaHpaTaken, advice),
             self.namespace,
             &["get", "scaledobjects", "-o", columns],
         );
-        Some(Finding::new(State::Failing, text, next))
+        Some(Finding::new(
+            State::Failing,
+            "its HPA is taken or deleted",
+            text,
+            next,
+        ))
     }
 
     /// All reasons for which KEDA would refuse the manifest.
@@ -484,8 +523,9 @@ impl<'a> Scaled<'a> {
         (!reasons.is_empty()).then(|| {
             Finding::new(
                 State::Failing,
+                "refused by KEDA",
                 text,
-                Next::new("keda-refuses", advice.join(" ")),
+                Next::new(Id::KedaRefuses, advice.join(" ")),
             )
         })
     }
@@ -501,7 +541,7 @@ impl<'a> Scaled<'a> {
         )
     }
 
-    fn see_events(&self, id: &'static str) -> Next {
+    fn see_events(&self, id: Id) -> Next {
         let advice = match self.error() {
             Some(_) => {
                 "Correct the trigger, or repair the service that it queries. This shows the triggers and all errors:"

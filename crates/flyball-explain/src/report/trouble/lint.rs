@@ -4,7 +4,7 @@ use super::{Finding, Place};
 use crate::change::Next;
 use crate::report::Report;
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 
 /// **Bound:** the findings that a report lists.
 const FINDINGS_MAX: usize = 5;
@@ -58,7 +58,10 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
     for one in all.iter().take(FINDINGS_MAX) {
         let separator = if one.help.is_empty() { "" } else { "; " };
         let what = format!("({}): {}{separator}{}", one.rule, one.message, one.help);
-        let finding = |text| Finding::note(Statement::new(one.rule, text).field(&one.field));
+        let finding = |text| {
+            let said = Statement::new(Id::Lint(one.rule), text).field(&one.field);
+            Finding::of(State::Fine, format!("lint: {}", one.rule), said, None)
+        };
 
         findings.push(if needs_answer && findings.is_empty() {
             let text = format!("{name} has no status, but lint finds a problem {what}.");
@@ -79,11 +82,11 @@ fn cause(name: &str, report: &Report, all: &[LintFinding]) -> Option<Finding> {
     let is_invalid = report
         .next
         .iter()
-        .any(|next| ["metric-invalid", "metric-error"].contains(&next.id));
-    let (failure, part) = if answer.ids.contains(&"target-unreadable") {
-        ("target-unreadable", TARGET)
-    } else if answer.ids.contains(&"metric-failed") && is_invalid {
-        ("metric-failed", "spec.metrics")
+        .any(|next| next.is_for_any(&[Id::MetricInvalid, Id::MetricError]));
+    let (failure, part) = if answer.has(Id::TargetUnreadable) {
+        (Id::TargetUnreadable, TARGET)
+    } else if answer.has(Id::MetricFailed) && is_invalid {
+        (Id::MetricFailed, "spec.metrics")
     } else {
         return None;
     };
@@ -99,7 +102,12 @@ fn cause(name: &str, report: &Report, all: &[LintFinding]) -> Option<Finding> {
     }
 
     let text = format!("{name} can't scale: {}.", cause.message);
-    let said = Statement::of(&[failure, cause.rule], text).field(&cause.field);
+    let said = Statement::of(&[failure, Id::Lint(cause.rule)], text).field(&cause.field);
     let next = Next::new(failure, format!("In {}, {}.", cause.field, cause.help));
-    Some(Finding::of(State::Failing, said, Some(next)))
+    Some(Finding::of(
+        State::Failing,
+        format!("invalid {}", cause.field),
+        said,
+        Some(next),
+    ))
 }

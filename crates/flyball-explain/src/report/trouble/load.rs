@@ -13,9 +13,9 @@ use crate::change::Next;
 use crate::evidence::keda::is_cron;
 use crate::evidence::status::End;
 use crate::input::situation::leaves_scale_down;
-use crate::report::group::{DELAYED, is_delayed};
+use crate::report::group::is_delayed;
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::count;
 
 /// A load that differs from its target by this fraction is not within reach of it.
@@ -23,7 +23,7 @@ const FAR: f64 = 0.5;
 
 /// `selectPolicy: Disabled` forbids what the metrics recommend. For scale-downs, that is often intended.
 pub(super) fn disabled(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "direction-disabled";
+    const ID: Id = Id::DirectionDisabled;
 
     let behavior = subject.status.policy.behavior.as_ref()?;
     let current = subject.present.from();
@@ -50,9 +50,15 @@ pub(super) fn disabled(subject: &Subject<'_>) -> Option<Finding> {
     );
     let said = |text| Statement::new(ID, text).field(&field);
     Some(if is_up {
-        Finding::of(State::Off, said("It never scales up."), next)
+        Finding::of(
+            State::Off,
+            "scale-up is disabled",
+            said("It never scales up."),
+            next,
+        )
     } else {
         Finding::risk(
+            "scale-down is disabled",
             said(
                 "That may be intended. Flyball scales down in its place only with the annotation manage-scale-down.",
             ),
@@ -63,7 +69,7 @@ pub(super) fn disabled(subject: &Subject<'_>) -> Option<Finding> {
 
 /// The autoscaler's own tolerance hides a load that is far from the target.
 pub(super) fn wide_tolerance(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "tolerance-too-wide";
+    const ID: Id = Id::ToleranceTooWide;
 
     let metric = subject
         .present
@@ -82,27 +88,27 @@ pub(super) fn wide_tolerance(subject: &Subject<'_>) -> Option<Finding> {
         ID,
         "The tolerance hides a load that is far from the target.",
     );
-    Some(Finding::risk(said.field(field), Some(next)))
+    Some(Finding::risk(
+        "the tolerance hides the load",
+        said.field(field),
+        Some(next),
+    ))
 }
 
 /// The load is far above the target, and only the pods could show whether more of them are on their way.
 pub(super) fn unexplained(subject: &Subject<'_>) -> Option<Finding> {
     let status = &subject.status;
     let is_far = status.figures().any(|figure| figure.ratio() > 1.0 + FAR);
-    let is_open = subject.sync.explanation.answer.ids.contains(&"pods-differ")
-        && !subject.present.knows_pods();
+    let is_open =
+        subject.sync.explanation.answer.has(Id::PodsDiffer) && !subject.present.knows_pods();
 
-    (is_far && is_open && matches!(status.end(), End::Kept(_))).then_some(Finding {
-        state: State::Unknown,
-        said: None,
-        next: None,
-        is_remark: false,
-    })
+    (is_far && is_open && matches!(status.end(), End::Kept(_)))
+        .then(|| Finding::unstated(State::Unknown, "far above its target"))
 }
 
 /// A cron trigger names an exact replica count, but the HPA applies its tolerance to that, too.
 pub(super) fn missed_schedule(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "keda-timetable-within-tolerance";
+    const ID: Id = Id::KedaTimetableWithinTolerance;
 
     let view = subject.present;
     let current = view.from();
@@ -137,7 +143,11 @@ pub(super) fn missed_schedule(subject: &Subject<'_>) -> Option<Finding> {
         "The tolerance also applies to the cron trigger, so the workload doesn't get to {}.",
         count(wanted, "replica")
     );
-    Some(Finding::risk(Statement::new(ID, text), Some(next)))
+    Some(Finding::risk(
+        format!("misses its cron count of {wanted}"),
+        Statement::new(ID, text),
+        Some(next),
+    ))
 }
 
 /// The load needs more replicas, and a window or a policy makes it wait.
@@ -158,9 +168,17 @@ pub(super) fn delayed(subject: &Subject<'_>) -> Option<Finding> {
         return None;
     }
 
+    let short = match (is_limited, is_in_window) {
+        (true, _) => "a policy delays the scale-up",
+        (_, true) => "a window delays the scale-up",
+        _ => "the next scale-up has to wait",
+    };
     let next = if is_limited {
         let policies = json!([{"type": "Percent", "value": 100, "periodSeconds": 15}, {"type": "Pods", "value": 4, "periodSeconds": 15}]);
-        let next = Next::new(DELAYED, "Wait, or use the default scale-up policies.");
+        let next = Next::new(
+            Id::ScaleUpDelayed,
+            "Wait, or use the default scale-up policies.",
+        );
         let is_default = status
             .policy
             .behavior
@@ -168,7 +186,7 @@ pub(super) fn delayed(subject: &Subject<'_>) -> Option<Finding> {
             .is_none_or(|one| one.up.longest_period().whole_seconds() <= 15);
         tried(subject, next, &field(true, "policies"), policies).filter(|_| !is_default)
     } else {
-        let next = Next::new(DELAYED, "Wait, or set the scale-up window to 0.");
+        let next = Next::new(Id::ScaleUpDelayed, "Wait, or set the scale-up window to 0.");
         tried(
             subject,
             next,
@@ -179,7 +197,8 @@ pub(super) fn delayed(subject: &Subject<'_>) -> Option<Finding> {
     };
     Some(Finding::of(
         State::Fine,
-        Statement::new(DELAYED, "The load has to wait for more pods."),
+        short,
+        Statement::new(Id::ScaleUpDelayed, "The load has to wait for more pods."),
         next,
     ))
 }

@@ -9,10 +9,10 @@ use super::{Finding, keda};
 use crate::change::Next;
 use crate::evidence::doubts::meant_in_mebibytes;
 use crate::evidence::memory_metric::keeping_pods;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 
-pub(super) const ID: &str = "memory-floor-above-target";
+pub(super) const ID: Id = Id::MemoryFloorAboveTarget;
 
 /// A pod is idle if it uses less than this percentage of its CPU request.
 const IDLE_PERCENT: f64 = 10.0;
@@ -29,12 +29,12 @@ pub(super) fn keeps_pods(subject: &Subject<'_>) -> Option<Finding> {
 
     let said = if has_others && subject.status.max == Some(view.from()) {
         Statement::new(
-            "memory-keeps-maximum",
+            Id::MemoryKeepsMaximum,
             "Only memory keeps these pods, and it rarely falls with the load.",
         )
     } else if are_idle(view) {
         Statement::new(
-            "memory-does-not-fall-with-load",
+            Id::MemoryDoesNotFallWithLoad,
             "The pods use almost no CPU. Only memory keeps them, and it rarely falls with the load.",
         )
     } else {
@@ -47,7 +47,11 @@ pub(super) fn keeps_pods(subject: &Subject<'_>) -> Option<Finding> {
     } else {
         use_cpu(subject, &field)
     };
-    Some(Finding::risk(said.field(field), Some(next)))
+    Some(Finding::risk(
+        "only memory keeps the pods",
+        said.field(field),
+        Some(next),
+    ))
 }
 
 /// Such a target has its own finding.

@@ -18,20 +18,41 @@ use crate::evidence::usage;
 use crate::input::gaps::Gap;
 use crate::input::question::Question;
 use crate::input::served::{Answer, identifier};
+use crate::report::short;
 use crate::sentences::answer::is_fetch;
 use crate::sentences::failure::unread::{Cause, Unread, api};
 use crate::sentences::failure::{self, Lacking};
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::{Unit, amount, quantity};
 
 /// The id of a step for a metric of which only the failure is known.
-const UNKNOWN: &str = "metric-failed";
-const NO_SAMPLES: &str = "no-samples-yet";
+const UNKNOWN: Id = Id::MetricFailed;
+const NO_SAMPLES: Id = Id::NoSamplesYet;
 /// Advised requests are a multiple of these: 50m of cpu, 32Mi of memory.
 const CPU_STEP: i64 = 50;
 const MEMORY_STEP: i64 = 32 * 1_048_576_000;
+
+/// Why a metric fails, and what to do.
+struct FailedMetric {
+    /// The part of a sentence.
+    said: Statement,
+    short: String,
+    next: Next,
+    cluster_cause: Option<(String, Next)>,
+}
+
+impl FailedMetric {
+    fn new(name: &str, said: Statement, next: Next) -> Self {
+        Self {
+            short: short::of_failed_metric(name, &said),
+            said,
+            next,
+            cluster_cause: None,
+        }
+    }
+}
 
 pub(super) fn problems(subject: &Subject<'_>) -> Vec<Finding> {
     let view = subject.present;
@@ -43,15 +64,15 @@ pub(super) fn problems(subject: &Subject<'_>) -> Vec<Finding> {
     if found.is_empty() && !subject.lacks_scale() {
         found.extend(reported(subject));
     }
-    found.dedup_by(|(_, one), (_, other)| one == other);
+    found.dedup_by(|one, other| one.next == other.next);
 
     // Pods that don't run have no values, and an adapter lacks the metrics of KEDA or of a source that it can't reach.
-    found.retain(|(_, next)| match next.id {
-        NO_SAMPLES => !are_pods_missing(subject),
-        "metric-not-found" | "metric-error" | "no-series-is-not-zero" => {
+    found.retain(|FailedMetric { next, .. }| {
+        if next.is_for_any(&[Id::MetricNotFound, Id::MetricError, Id::NoSeriesIsNotZero]) {
             keda::other_adapter(subject).is_none() && !pasted::has_network_error(subject)
+        } else {
+            next.id != NO_SAMPLES || !are_pods_missing(subject)
         }
-        _ => true,
     });
 
     let has_working_metric = view.metrics.len() > 1
@@ -62,19 +83,21 @@ pub(super) fn problems(subject: &Subject<'_>) -> Vec<Finding> {
     } else {
         "can't scale"
     };
-    let problems = found.into_iter().map(|(mut said, next)| {
-        said.text = format!("{} {effect}: {}.", subject.name, said.text);
+    let problems = found.into_iter().map(|failed| {
+        let said = failed
+            .said
+            .reworded(|text| format!("{} {effect}: {text}.", subject.name));
         let said = said.also(
             view.recommended > view.verdict.from,
-            "partial-failure-blocks-scale-down",
+            Id::PartialFailureBlocksScaleDown,
         );
-        let is_early = next.id == NO_SAMPLES && are_all_pods_new(view);
+        let is_early = failed.next.id == NO_SAMPLES && are_all_pods_new(view);
         let state = if is_early {
             State::Unknown
         } else {
             State::Failing
         };
-        Finding::of(state, said, Some(next))
+        Finding::of(state, failed.short, said, Some(failed.next)).of_cluster(failed.cluster_cause)
     });
     problems.collect()
 }
@@ -122,7 +145,7 @@ fn adapter(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
         "metrics of type {kind} need an adapter that serves {group}, such as {adapters}; \
          metrics-server doesn't"
     );
-    Some(Statement::new("needs-adapter", text).field(format!("APIService {group}")))
+    Some(Statement::new(Id::NeedsAdapter, text).field(format!("APIService {group}")))
 }
 
 /// A note for a metric that fails, if nothing shows why.
@@ -134,12 +157,12 @@ pub(super) fn needs_adapter(subject: &Subject<'_>) -> Option<Finding> {
         .find_map(|metric| adapter(view, metric))?;
     let is_open = problems(subject)
         .iter()
-        .any(|one| one.id() == Some(UNKNOWN));
+        .any(|one| one.is_for_any(&[UNKNOWN]));
     is_open.then(|| Finding::note(note))
 }
 
 /// A metric of a MetricSource that the last sync could not read.
-fn of_source(subject: &Subject<'_>, metric: &MetricView<'_>) -> Option<(Statement, Next)> {
+fn of_source(subject: &Subject<'_>, metric: &MetricView<'_>) -> Option<FailedMetric> {
     let name = &identifier(metric.spec)?.name;
     let status = subject.hpa.status.current_metrics.get(metric.index);
     let has_failed = match subject.failed("ScalingActive") {
@@ -149,14 +172,11 @@ fn of_source(subject: &Subject<'_>, metric: &MetricView<'_>) -> Option<(Statemen
     if !has_failed || subject.lacks_scale() {
         return None;
     }
-    sources::failure(subject, metric.spec, last_error(subject, name).as_ref())
+    let (said, next) = sources::failure(subject, metric.spec, last_error(subject, name).as_ref())?;
+    Some(FailedMetric::new(name, said, next))
 }
 
-fn live(
-    subject: &Subject<'_>,
-    view: &View<'_>,
-    metric: &MetricView<'_>,
-) -> Option<(Statement, Next)> {
+fn live(subject: &Subject<'_>, view: &View<'_>, metric: &MetricView<'_>) -> Option<FailedMetric> {
     let failure = metric.failure?;
     if matches!(metric.answer, Answer::Unknown | Answer::InStatus(_)) || subject.lacks(Gap::Metrics)
     {
@@ -168,19 +188,19 @@ fn live(
     let said = failure::of(view, metric);
     if let Some((value, field)) = failure::meant(view, metric).zip(said.field.as_deref()) {
         let next = Next::new(
-            "metric-invalid",
+            Id::MetricInvalid,
             format!("If {value} is meant, correct the name:"),
         );
         let next = subject.replace(next, field, &json!(value));
-        return Some((said, next));
+        return Some(FailedMetric::new(name, said, next));
     }
 
     let next = match failure {
-        _ if said.ids.contains(&failure::NOT_IN_SAMPLE) => container_not_in_sample(subject),
-        _ if said.ids.contains(&failure::INCOMPLETE_SAMPLE) => {
+        _ if said.has(Id::ContainerNotInSample) => container_not_in_sample(subject),
+        _ if said.has(Id::IncompleteSample) => {
             let advice = "The metrics server must list only containers that have all values, so \
                           no finished init container. This shows what it lists:";
-            let next = Next::new(failure::INCOMPLETE_SAMPLE, advice);
+            let next = Next::new(Id::IncompleteSample, advice);
             subject.kubectl(next, &["get", "podmetrics", "-o", "yaml"])
         }
         Failure::Fetch { error, .. } => {
@@ -213,7 +233,7 @@ fn live(
         Failure::NoPods | Failure::NoReadyPods if has_unmatched_pods(subject) => {
             let advice = "The target has pods, so correct the selector of its scale \
                           subresource, or their labels. This shows the labels:";
-            let next = Next::new("selector-matches-nothing", advice);
+            let next = Next::new(Id::SelectorMatchesNothing, advice);
             subject.kubectl(next, &["get", "pods", "--show-labels"])
         }
         Failure::NoSamples | Failure::NoPods | Failure::NoReadyPods if said.field.is_none() => {
@@ -221,11 +241,11 @@ fn live(
         }
         _ => edit(subject),
     };
-    Some((said, next))
+    Some(FailedMetric::new(name, said, next))
 }
 
 /// What the last sync has reported. If another metric was enough to decide, only an empty entry in the status shows the failure.
-fn reported(subject: &Subject<'_>) -> Option<(Statement, Next)> {
+fn reported(subject: &Subject<'_>) -> Option<FailedMetric> {
     if let Some(failed) = subject.failed("ScalingActive") {
         if !failed.reason.starts_with("FailedGet") {
             return None;
@@ -235,30 +255,36 @@ fn reported(subject: &Subject<'_>) -> Option<(Statement, Next)> {
         }
 
         if let Some(next) = server::unavailable(&failed.message) {
-            return Some((failure::reported(subject.hpa, failed), next));
+            return Some(FailedMetric::new(
+                "a metric",
+                failure::reported(subject.hpa, failed),
+                next,
+            ));
         }
 
         let said = failure::reported(subject.hpa, failed);
-        let next = match Lacking::reported(&failed.message) {
+        let lacking = Lacking::reported(&failed.message);
+        let name = lacking.as_ref().map_or("a metric", |one| one.resource);
+        let next = match lacking {
             Some(Lacking {
                 resource,
                 container: Some(container),
             }) => request(subject, container, resource, None),
             Some(Lacking { resource, .. }) => requests_for_all(subject, resource),
-            None if said.ids.contains(&NO_SAMPLES) => wait(subject),
-            None if said.ids.contains(&failure::NOT_IN_SAMPLE) => container_not_in_sample(subject),
+            None if said.has(NO_SAMPLES) => wait(subject),
+            None if said.has(Id::ContainerNotInSample) => container_not_in_sample(subject),
             None => {
                 let kind = failed
                     .reason
                     .trim_start_matches("FailedGet")
                     .trim_end_matches("Metric");
                 server::sender(
-                    Next::new("metric-error", "The controller passes this message on."),
+                    Next::new(Id::MetricError, "The controller passes this message on."),
                     api(kind),
                 )
             }
         };
-        return Some((said, next));
+        return Some(FailedMetric::new(name, said, next));
     }
 
     if !subject.has_reason("ValidMetricFound")
@@ -283,7 +309,7 @@ fn reported(subject: &Subject<'_>) -> Option<(Statement, Next)> {
     let said = Statement::new(UNKNOWN, format!("the last sync could not read {name}"));
     let next = Next::new(UNKNOWN, "The events have the reason:");
     let next = subject.kubectl(next, &["describe", &subject.itself()]);
-    Some((said, next))
+    Some(FailedMetric::new(name, said, next))
 }
 
 fn name(spec: &MetricSpec) -> Option<&str> {
@@ -317,14 +343,19 @@ fn last_error(subject: &Subject<'_>, name: &str) -> Option<Unread> {
         })
 }
 
-fn explained(subject: &Subject<'_>, unread: &Unread) -> (Statement, Next) {
-    let said = unread.statement();
-    if let Some(next) = adapter_rules::next(&said) {
-        return (said, next);
+fn explained(subject: &Subject<'_>, unread: &Unread) -> FailedMetric {
+    FailedMetric {
+        said: unread.statement(),
+        short: unread.short_finding(),
+        next: adapter_rules::next(unread).unwrap_or_else(|| step_for(subject, unread)),
+        cluster_cause: server::cluster_cause(unread)
+            .filter(|_| adapter_rules::next(unread).is_none()),
     }
+}
 
+fn step_for(subject: &Subject<'_>, unread: &Unread) -> Next {
     let api = unread.api;
-    let next = |advice: &str| Next::new(said.ids.last().copied().unwrap_or(UNKNOWN), advice);
+    let next = |advice: &str| Next::new(unread.id(), advice);
     let keda = owner(subject.hpa).filter(|_| api == "external");
     let server = match (api, keda) {
         ("resource", _) => "metrics-server",
@@ -332,7 +363,7 @@ fn explained(subject: &Subject<'_>, unread: &Unread) -> (Statement, Next) {
         _ => "an adapter such as prometheus-adapter",
     };
 
-    let next = match (unread.cause, keda) {
+    match (unread.cause, keda) {
         (Cause::NoApi, _) => next(&format!(
             "Install {server}. Then this list has {}:",
             group(api)
@@ -381,8 +412,7 @@ fn explained(subject: &Subject<'_>, unread: &Unread) -> (Statement, Next) {
             );
             asked(subject, next(&advice), unread)
         }
-    };
-    (said, next)
+    }
 }
 
 /// The step for a controller that may not read an API.
@@ -444,13 +474,13 @@ fn wait(subject: &Subject<'_>) -> Next {
 fn container_not_in_sample(subject: &Subject<'_>) -> Next {
     let advice = "Nothing, if it ends with the rollout. From Kubernetes 1.33 on, such a pod only counts as one without metrics. If it lasts, compare the container's name with these:";
     subject.kubectl(
-        Next::new(failure::NOT_IN_SAMPLE, advice),
+        Next::new(Id::ContainerNotInSample, advice),
         &["top", "pods", "--containers"],
     )
 }
 
 fn edit(subject: &Subject<'_>) -> Next {
-    let next = Next::new("metric-invalid", "Correct the metric:");
+    let next = Next::new(Id::MetricInvalid, "Correct the metric:");
     subject.kubectl(next, &["edit", &editable(subject)])
 }
 
@@ -474,7 +504,7 @@ fn requests_for_all(subject: &Subject<'_>, resource: &str) -> Next {
     let advice = format!(
         "Give every container of the pods a {resource} request, sidecars too. This shows what they use:"
     );
-    let next = Next::new("missing-request", advice);
+    let next = Next::new(Id::MissingRequest, advice);
     subject.kubectl(next, &["top", "pods", "--containers"])
 }
 
@@ -485,7 +515,7 @@ fn request(
     resource: &str,
     metric: Option<&MetricView<'_>>,
 ) -> Next {
-    let next = |advice: String| Next::new("missing-request", advice);
+    let next = |advice: String| Next::new(Id::MissingRequest, advice);
 
     let template = subject.case.situation.around.template.as_ref();
     let own = template.map(|template| {
@@ -559,7 +589,7 @@ fn injected(subject: &Subject<'_>, container: &str, resource: &str) -> Next {
         let advice = format!(
             "Container {container} is not in the pod template. Give it a {resource} request where it is added, or use a metric of type ContainerResource{rest}"
         );
-        Next::new("missing-request", advice)
+        Next::new(Id::MissingRequest, advice)
     };
 
     let template = subject.case.situation.around.template.as_ref();

@@ -16,7 +16,7 @@ use crate::change::Next;
 use crate::evidence::{doubts, owner, usage};
 use crate::sentences::failure::unread::api;
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::MetricView;
 use crate::words::{Unit, are, count, list, quantity, span};
 
@@ -27,7 +27,7 @@ const BELOW_LIMIT: f64 = 0.7;
 
 /// The selector matches pods of other workloads, and they change the recommendation.
 pub(super) fn foreign_pods(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "foreign-pods-counted";
+    const ID: Id = Id::ForeignPodsCounted;
 
     // Only this decision has the autoscaler's own safer rules.
     let view = subject.case.view?;
@@ -71,12 +71,17 @@ pub(super) fn foreign_pods(subject: &Subject<'_>) -> Option<Finding> {
     );
     let next = subject.kubectl(Next::new(ID, advice), &["get", "pods", "--show-labels"]);
     let said = said.reworded(|text| format!("{} measures the wrong pods: {text}.", subject.name));
-    Some(Finding::of(State::Failing, said, Some(next)))
+    Some(Finding::of(
+        State::Failing,
+        "counts pods of other workloads",
+        said,
+        Some(next),
+    ))
 }
 
 /// All pods are at their CPU limit, and that is too little for a scale-up.
 pub(super) fn cpu_limit(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "cpu-at-limit";
+    const ID: Id = Id::CpuAtLimit;
 
     let view = subject.present;
     let metric = view.cpu_utilization()?;
@@ -98,12 +103,17 @@ pub(super) fn cpu_limit(subject: &Subject<'_>) -> Option<Finding> {
         ID,
         "The pods are at their CPU limit, so their usage can't show more load.",
     );
-    Some(Finding::of(State::Failing, said.field(field), Some(next)))
+    Some(Finding::of(
+        State::Failing,
+        "the CPU limit hides the load",
+        said.field(field),
+        Some(next),
+    ))
 }
 
 /// A VerticalPodAutoscaler changes the request that a utilization is divided by.
 pub(super) fn vertical(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "vpa-on-same-resource";
+    const ID: Id = Id::VpaOnSameResource;
 
     let around = &subject.case.situation.around;
     let name = around.verticals.first()?;
@@ -170,10 +180,10 @@ pub(super) fn vertical(subject: &Subject<'_>) -> Option<Finding> {
         result.unwrap_or_default()
     );
 
-    let said = Statement::of(&[ID, "vpa-changes-requests", "use-average-value"], text).field(field);
+    let said = Statement::of(&[ID, Id::VpaChangesRequests, Id::UseAverageValue], text).field(field);
     Some(match actual {
-        Some(_) => Finding::of(State::Overridden, said, next),
-        None => Finding::risk(said, next),
+        Some(_) => Finding::of(State::Overridden, "a VPA changes the request", said, next),
+        None => Finding::risk("a VPA can change the request", said, next),
     })
 }
 
@@ -189,7 +199,7 @@ pub(super) fn wrong_unit(subject: &Subject<'_>) -> Option<Finding> {
             };
             let correct = |meant: String| {
                 let next = Next::new(
-                    "quantity-unit-suspicious",
+                    Id::QuantityUnitSuspicious,
                     format!("If {meant} is meant, correct the target."),
                 );
                 subject.replace(
@@ -206,7 +216,7 @@ pub(super) fn wrong_unit(subject: &Subject<'_>) -> Option<Finding> {
                 unit @ (Unit::Cpu | Unit::Memory) => {
                     let said = absurd_target(metric, target, view.situation.pods.first()?)?;
                     let next = (unit == Unit::Cpu).then(|| correct(quantity(target / 1000, unit)));
-                    Some(Finding::risk(said, next))
+                    Some(Finding::risk("the target has the wrong unit", said, next))
                 }
                 Unit::Plain => None,
             }
@@ -226,7 +236,7 @@ fn absurd_target(metric: &MetricView<'_>, target: i64, pod: &Pod) -> Option<Stat
          {meant} meant?"
     );
     let field = format!("{}.averageValue", metric.target_path());
-    Some(Statement::new("quantity-unit-suspicious", text).field(field))
+    Some(Statement::new(Id::QuantityUnitSuspicious, text).field(field))
 }
 
 pub(super) fn old_value(subject: &Subject<'_>) -> Option<Finding> {
@@ -238,15 +248,16 @@ pub(super) fn old_value(subject: &Subject<'_>) -> Option<Finding> {
             metric.name(),
             span(age)
         );
-        let said = Statement::new("stale-sample", text);
-        let next = Next::new("stale-sample", "Find out why there is no newer value.");
+        let short = format!("the value of {} is stale", metric.name());
+        let said = Statement::new(Id::StaleSample, text);
+        let next = Next::new(Id::StaleSample, "Find out why there is no newer value.");
         let next = Some(server::sender(next, api(&metric.spec.r#type)));
 
         // Separate files may have been saved at different times.
         Some(if subject.case.bundle.is_collected() {
-            Finding::of(State::Failing, said, next)
+            Finding::of(State::Failing, short, said, next)
         } else {
-            Finding::risk(said, next)
+            Finding::risk(short, said, next)
         })
     })
 }

@@ -11,12 +11,11 @@ use serde_json::Value;
 use super::Finding;
 use super::subject::{Subject, items};
 use crate::change::Next;
-use crate::change::safer::SET_RULE;
 use crate::evidence::keda;
 use crate::input::gaps::Gap;
 use crate::report::options::{Chosen, ScaledBy};
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 
 /// The options, without a pause that has ended.
 fn chosen(subject: &Subject<'_>) -> Chosen {
@@ -85,9 +84,10 @@ pub(super) fn paused(subject: &Subject<'_>) -> Option<Finding> {
         .flatten()
         .map(|name| format!("{name}-"))
         .collect();
-    let next = Next::new(Override::Pause.id(), "To end the pause:");
+    let next = Next::new(Id::Option(Override::Pause), "To end the pause:");
     Some(Finding::new(
         State::Off,
+        format!("paused: may not {verb}"),
         text,
         annotate(subject, next, &removed),
     ))
@@ -101,7 +101,7 @@ fn ignored_by_built_in(chosen: &Chosen) -> Vec<options::Problem> {
 
 /// The annotations that have no effect.
 pub(super) fn without_effect(subject: &Subject<'_>) -> Vec<Finding> {
-    const ID: &str = "option-invalid";
+    const ID: Id = Id::OptionInvalid;
 
     let chosen = chosen(subject);
     let mut problems = chosen.options.problems.clone();
@@ -116,7 +116,11 @@ pub(super) fn without_effect(subject: &Subject<'_>) -> Vec<Finding> {
             short(&problem.annotation)
         );
         let next = Next::new(ID, format!("Check {}: {problem}.", problem.annotation));
-        Finding::risk(Statement::new(ID, text), Some(next))
+        Finding::risk(
+            format!("check the option {}", short(&problem.annotation)),
+            Statement::new(ID, text),
+            Some(next),
+        )
     });
     found.collect()
 }
@@ -135,7 +139,7 @@ pub(super) fn notes(subject: &Subject<'_>) -> Vec<Finding> {
                  nothing here shows that",
                 short(&one.annotation)
             );
-            Finding::note(Statement::new("option-needs-flyball", text))
+            Finding::note(Statement::new(Id::OptionNeedsFlyball, text))
         })),
     }
 
@@ -153,7 +157,7 @@ pub(super) fn notes(subject: &Subject<'_>) -> Vec<Finding> {
     {
         let rules = [own.as_slice(), &[safer.rule]].concat().join(",");
         let words = ["--overwrite".to_owned(), format!("{SAFER_RULES}={rules}")];
-        let next = Next::new(SET_RULE, format!("To set {} {text}:", safer.rule));
+        let next = Next::new(Id::SetSaferRule, format!("To set {} {text}:", safer.rule));
         found.push(Finding::step(annotate(subject, next, &words)));
     }
 
@@ -165,9 +169,9 @@ fn applied<'s>(subject: &Subject<'s>) -> impl Iterator<Item = Statement> + use<'
     let conditions = subject.hpa.status.conditions.iter();
     conditions.filter_map(|one| {
         let id = match (one.r#type.as_str(), one.status.as_str()) {
-            (OVERRIDDEN, "False") => "option-applies",
-            (core::SAFER_RULES, "True") => "option-safer-rules",
-            (core::METRICS_FAILING, "True") => "option-fallback-waits",
+            (OVERRIDDEN, "False") => Id::OptionApplies,
+            (core::SAFER_RULES, "True") => Id::OptionSaferRules,
+            (core::METRICS_FAILING, "True") => Id::OptionFallbackWaits,
             _ => return None,
         };
         Some(Statement::new(id, &one.message))

@@ -12,6 +12,7 @@ use crate::input::gaps::Gap;
 use crate::input::paste::beside::Beside;
 use crate::input::paste::prompt::Command;
 use crate::state::State;
+use crate::statement::Id;
 
 /// A utilization without a value and without a message, while a manifest shows a container without the request.
 pub(super) fn lacking_request(subject: &Subject<'_>) -> Option<Finding> {
@@ -75,10 +76,15 @@ pub(super) fn lacking_request(subject: &Subject<'_>) -> Option<Finding> {
         "Give every container of the pods a {resource} request, unless a LimitRange does. This shows what they use:"
     );
     let next = subject.kubectl(
-        Next::new("missing-request", advice),
+        Next::new(Id::MissingRequest, advice),
         &["top", "pods", "--containers"],
     );
-    Some(Finding::new(State::Failing, text, next))
+    Some(Finding::new(
+        State::Failing,
+        format!("no {resource} request"),
+        text,
+        next,
+    ))
 }
 
 /// Replaces the commands whose output the text has.
@@ -93,13 +99,10 @@ pub(super) fn without_repeated_commands(subject: &Subject<'_>, mut steps: Vec<Ne
             return true;
         };
 
-        let instead = Next::new(next.id, &next.text);
-        if next.id == "see-more" {
+        let instead = next.instead(&next.text);
+        if next.id == Id::SeeMore {
             *next = subject.kubectl(
-                Next::new(
-                    next.id,
-                    "Give the whole autoscaler to `flyball explain -f -`.",
-                ),
+                next.instead("Give the whole autoscaler to `flyball explain -f -`."),
                 &["get", &subject.itself(), "-o", "yaml"],
             );
             return is_pasted(next).is_none();
@@ -107,10 +110,10 @@ pub(super) fn without_repeated_commands(subject: &Subject<'_>, mut steps: Vec<Ne
             let selector = format!("--field-selector=involvedObject.name={}", subject.name);
             *next = subject.kubectl(instead, &["get", "events", &selector]);
         } else {
-            *next = Next::new(
-                next.id,
-                format!("{} see the output that you have pasted.", next.text),
-            );
+            *next = next.instead(format!(
+                "{} see the output that you have pasted.",
+                next.text
+            ));
         }
         true
     });
@@ -149,8 +152,13 @@ fn any_keda_error(subject: &Subject<'_>) -> Option<Finding> {
         let text = format!("The text has a network error (\"{}\").", error.message);
         let advice = "Check that address from the pod that has logged the error. A Service in \
                       another namespace resolves only as NAME.NAMESPACE. This lists the Services:";
-        let next = Next::new("network-error", advice).run(&["kubectl", "get", "services", "-A"]);
-        return Some(Finding::new(State::Failing, text, next));
+        let next = Next::new(Id::NetworkError, advice).run(&["kubectl", "get", "services", "-A"]);
+        return Some(Finding::new(
+            State::Failing,
+            "a network error was logged",
+            text,
+            next,
+        ));
     }
 
     let name = error.name.as_deref().or_else(|| keda::owner(subject.hpa));
@@ -162,6 +170,11 @@ fn any_keda_error(subject: &Subject<'_>) -> Option<Finding> {
         || "scaledobjects".to_owned(),
         |name| format!("scaledobject/{name}"),
     );
-    let next = subject.kubectl(Next::new("keda-error", advice), &["get", &object]);
-    Some(Finding::new(State::Failing, text, next))
+    let next = subject.kubectl(Next::new(Id::KedaError, advice), &["get", &object]);
+    Some(Finding::new(
+        State::Failing,
+        "an error from KEDA",
+        text,
+        next,
+    ))
 }

@@ -16,9 +16,8 @@ use super::trial::giving;
 use crate::change::Next;
 use crate::evidence::owner;
 use crate::evidence::usage;
-use crate::report::group::DELAYED;
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::rounded;
 use crate::words::{count, list};
 
@@ -82,21 +81,21 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
                 "Add nodes with room for {}, or change what the pods request:",
                 count(all.len() as i64, "pod")
             );
-            ("pods-pending", what, advice)
+            (Id::PodsPending, what, advice)
         }
         Why::Container { name, reason } => {
             let what = format!("{is} not ready, because container {name} is in {reason}");
-            ("pods-unready", what, "The pod shows the error:".to_owned())
+            (Id::PodsUnready, what, "The pod shows the error:".to_owned())
         }
         Why::Pending => (
-            "pods-pending",
+            Id::PodsPending,
             pending,
             "The events of a pod show what it waits for:".to_owned(),
         ),
         Why::Unready => {
             let what = format!("{has} not been ready for {}", rounded(age));
             (
-                "pods-unready",
+                Id::PodsUnready,
                 what,
                 "The events of a pod show which probe fails:".to_owned(),
             )
@@ -107,12 +106,38 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
     let total = count(pods.len() as i64, "pod");
     let text = format!("{} has {total}, and {} {what}.", subject.name, all.len());
     let said = Statement::new(id, text).pods(&names);
-    Some(Finding::of(State::Failing, said, Some(next)))
+    Some(Finding::of(
+        State::Failing,
+        short_finding(subject, why, &names),
+        said,
+        Some(next),
+    ))
+}
+
+fn short_finding(subject: &Subject<'_>, why: Why<'_>, names: &[&str]) -> String {
+    let pods = count(names.len() as i64, "pod");
+    let waits_for_volume = |pod: &&str| {
+        let events = subject.events_of("Pod", pod);
+        events
+            .first()
+            .is_some_and(|newest| ["FailedAttachVolume", "FailedMount"].contains(&newest.reason))
+    };
+
+    match why {
+        Why::Unschedulable => format!("no node fits {pods}"),
+        Why::Container { reason, .. } => format!("{pods} in {reason}"),
+        Why::Pending if names.iter().all(waits_for_volume) => {
+            let wait = if names.len() == 1 { "waits" } else { "wait" };
+            format!("{pods} {wait} for a volume")
+        }
+        Why::Pending => format!("{pods} stuck in Pending"),
+        Why::Unready => format!("{pods} not ready"),
+    }
 }
 
 /// A `Value` target multiplies only the ready pods, so a metric far above it can recommend fewer replicas than there are.
 pub(super) fn too_few_ready(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "too-few-ready-pods";
+    const ID: Id = Id::TooFewReadyPods;
 
     let view = subject.present;
     let metric = view.winner()?;
@@ -129,12 +154,16 @@ pub(super) fn too_few_ready(subject: &Subject<'_>) -> Option<Finding> {
         next,
         &["describe", &format!("pod/{}", unready.metadata.name)],
     );
-    Some(Finding::risk(Statement::new(ID, text), Some(next)))
+    Some(Finding::risk(
+        "its target counts only ready pods",
+        Statement::new(ID, text),
+        Some(next),
+    ))
 }
 
 /// Pods in the phase Succeeded still count, as pods without metrics.
 pub(super) fn completed(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "terminal-pods-counted";
+    const ID: Id = Id::TerminalPodsCounted;
 
     let is_completed = |pod: &Pod| pod.status.phase == "Succeeded";
     let view = subject.case.view?;
@@ -160,7 +189,12 @@ pub(super) fn completed(subject: &Subject<'_>) -> Option<Finding> {
     let next = giving(Next::new(ID, "Delete the completed pods."), without);
     let next = subject.kubectl(next, &[&["delete", "pod"], &names[..]].concat());
     let said = said.reworded(|text| format!("{text}."));
-    Some(Finding::of(State::Failing, said, Some(next)))
+    Some(Finding::of(
+        State::Failing,
+        "completed pods still count",
+        said,
+        Some(next),
+    ))
 }
 
 /// The ready pods are above the target, and pods that are not ready yet keep the autoscaler from adding more.
@@ -179,10 +213,21 @@ pub(super) fn awaited(subject: &Subject<'_>) -> Option<Finding> {
         return None;
     }
 
-    let said = Statement::new(DELAYED, "The load has to wait for pods that are not ready.");
-    let next = Next::new(DELAYED, "If that lasts, this shows what a pod waits for:");
+    let said = Statement::new(
+        Id::ScaleUpDelayed,
+        "The load has to wait for pods that are not ready.",
+    );
+    let next = Next::new(
+        Id::ScaleUpDelayed,
+        "If that lasts, this shows what a pod waits for:",
+    );
     let next = subject.kubectl(next, &["describe", &format!("pod/{}", pod.metadata.name)]);
-    Some(Finding::of(State::Fine, said, Some(next)))
+    Some(Finding::of(
+        State::Fine,
+        "the load waits for unready pods",
+        said,
+        Some(next),
+    ))
 }
 
 /// The target's controller has not created the pods of a scale-up, and no pod is starting or terminating.
@@ -210,10 +255,15 @@ pub(super) fn not_created(subject: &Subject<'_>) -> Option<Finding> {
     );
     let advice = "Check that the target's controller runs, and that the target is not paused. This shows its events:";
     let next = subject.kubectl(
-        Next::new("pods-not-created", advice),
+        Next::new(Id::PodsNotCreated, advice),
         &["describe", &subject.target()],
     );
-    Some(Finding::new(State::Failing, text, next))
+    Some(Finding::new(
+        State::Failing,
+        format!("only {has} of {wanted} pods exist"),
+        text,
+        next,
+    ))
 }
 
 /// Whether the pod has long been ready, and is not terminating.
@@ -227,7 +277,7 @@ fn is_settled(subject: &Subject<'_>, pod: &Pod) -> bool {
 
 /// Pods that have long been ready, and have no value although other pods have one.
 pub(super) fn without_metrics(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "pods-without-metrics";
+    const ID: Id = Id::PodsWithoutMetrics;
 
     let view = subject.present;
     view.metrics
@@ -271,6 +321,7 @@ pub(super) fn without_metrics(subject: &Subject<'_>) -> Option<Finding> {
             let next = subject.kubectl(Next::new(ID, advice), &["get", &first, "-o", "wide"]);
             Some(Finding::of(
                 State::Failing,
+                format!("no metrics for {}", count(names.len() as i64, "pod")),
                 Statement::new(ID, text).pods(&names),
                 Some(next),
             ))

@@ -12,6 +12,7 @@ use super::subject::{Subject, condition, merge, quoted, text};
 use crate::change::Next;
 use crate::evidence::usage;
 use crate::state::State;
+use crate::statement::Id;
 use crate::words::{Unit, count, list, quantity};
 
 /// A workload controller tries again after 1000 s at most, so an older event is about a problem that is over.
@@ -37,9 +38,14 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
     let Some(quota) = Exceeded::parse(text(message)) else {
         let text = format!("{begin}, because new pods are refused{}.", quoted(message));
         let advice = "Change the pod template, or the rule that the message names.";
-        let next = Next::new("pods-refused", advice);
+        let next = Next::new(Id::PodsRefused, advice);
         let next = subject.kubectl(next, &["describe", &subject.target()]);
-        return Some(Finding::new(State::Failing, text, next));
+        return Some(Finding::new(
+            State::Failing,
+            "new pods are refused",
+            text,
+            next,
+        ));
     };
 
     let name = quota.name;
@@ -48,8 +54,13 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
     if hard.is_empty() {
         let text = format!("{begin}, because the quota {name} has refused a pod.");
         let advice = "The quota has room now. The next attempt can take up to 17 minutes.";
-        let next = subject.kubectl(Next::new("quota", advice), &["describe", &object]);
-        return Some(Finding::new(State::Failing, text, next));
+        let next = subject.kubectl(Next::new(Id::Quota, advice), &["describe", &object]);
+        return Some(Finding::new(
+            State::Failing,
+            format!("quota {name} has refused a pod"),
+            text,
+            next,
+        ));
     }
 
     let values = hard
@@ -62,13 +73,18 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
     );
     let patch = json!({"spec": {"hard": hard}});
     let next = merge(
-        Next::new("quota", advice),
+        Next::new(Id::Quota, advice),
         subject.namespace(),
         &object,
         &patch,
     );
     let text = format!("{begin}, because the quota {name} allows no more.");
-    Some(Finding::new(State::Failing, text, next))
+    Some(Finding::new(
+        State::Failing,
+        format!("quota {name} allows no more pods"),
+        text,
+        next,
+    ))
 }
 
 /// The message of the API server. Deployments and ReplicaSets have it in a condition, StatefulSets only in events.

@@ -9,18 +9,34 @@ use super::{Finding, scale_down};
 use crate::change::Next;
 use crate::evidence::events::Event;
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::ago;
 
 /// The controller repeats a warning every 10 minutes while it is true.
 const REPEATED_WITHIN: Span = Span::seconds(660);
 const UNKNOWN_LOAD: &str = "FailedGetPodLoad";
-/// The reasons of the warnings, and the ids of their findings.
-const WARNINGS: [(&str, &str); 4] = [
-    ("BusyPodsRemoved", "busy-pods-removed"),
-    ("ScaleDownHeldByBusyPods", "held-by-busy-pods"),
-    (UNKNOWN_LOAD, "pod-load-unknown"),
-    ("FailedMarkIdlePods", "idle-pods-not-marked"),
+/// The reasons of the warnings, with their ids and short findings.
+const WARNINGS: [(&str, Id, &str); 4] = [
+    (
+        "BusyPodsRemoved",
+        Id::BusyPodsRemoved,
+        "busy pods were removed",
+    ),
+    (
+        "ScaleDownHeldByBusyPods",
+        Id::HeldByBusyPods,
+        "busy pods delay the scale-down",
+    ),
+    (
+        UNKNOWN_LOAD,
+        Id::PodLoadUnknown,
+        "the load of pods was not read",
+    ),
+    (
+        "FailedMarkIdlePods",
+        Id::IdlePodsNotMarked,
+        "idle pods were not marked",
+    ),
 ];
 
 /// A scale-down waits for pods whose load can't be read.
@@ -39,20 +55,26 @@ pub(super) fn unknown_load(subject: &Subject<'_>) -> Option<Finding> {
     let advice = "Repair the source of scale-down-metric. If that is a MetricSource, this shows \
                   why it fails:";
     let next = subject.kubectl(
-        Next::new("pod-load-unknown", advice),
+        Next::new(Id::PodLoadUnknown, advice),
         &["describe", "metricsources"],
     );
-    Some(Finding::new(State::Failing, text, next))
+    Some(Finding::new(
+        State::Failing,
+        "can't read which pods are idle",
+        text,
+        next,
+    ))
 }
 
 /// A warning is a risk, because it doesn't show whether the harm goes on.
 pub(super) fn warnings(subject: &Subject<'_>) -> Vec<Finding> {
-    let found = WARNINGS.into_iter().filter_map(|(reason, id)| {
+    let found = WARNINGS.into_iter().filter_map(|(reason, id, short)| {
         let event = recent(subject, reason)
             .filter(|_| reason != UNKNOWN_LOAD || unknown_load(subject).is_none())?;
         let next = Next::new(id, "The events show whether that goes on:");
         let next = subject.kubectl(next, &["describe", &subject.itself()]);
         Some(Finding::risk(
+            short,
             Statement::new(id, sentence(&event)),
             Some(next),
         ))

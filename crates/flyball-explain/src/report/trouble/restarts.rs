@@ -7,7 +7,7 @@ use super::subject::{Subject, items, text};
 use super::{Finding, pods};
 use crate::change::Next;
 use crate::input::rescales::LATELY;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::ago;
 
 /// The last restart of a container.
@@ -51,7 +51,7 @@ impl<'a> Restart<'a> {
 
 /// A container ran out of memory in the last hour.
 pub(super) fn out_of_memory(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "container-out-of-memory";
+    const ID: Id = Id::ContainerOutOfMemory;
 
     let restart = Restart::all(subject, &pods::own(subject))
         .into_iter()
@@ -71,5 +71,9 @@ pub(super) fn out_of_memory(subject: &Subject<'_>) -> Option<Finding> {
                   only averages, so it can't prevent that. This shows the pod:";
     let pod = format!("pod/{}", restart.pod);
     let next = subject.kubectl(Next::new(ID, advice), &["describe", &pod]);
-    Some(Finding::risk(said, Some(next)))
+    Some(Finding::risk(
+        format!("container {} was OOMKilled", restart.container),
+        said,
+        Some(next),
+    ))
 }

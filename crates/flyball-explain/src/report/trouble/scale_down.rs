@@ -13,11 +13,11 @@ use crate::evidence::events::Event;
 use crate::evidence::keda;
 use crate::input::situation::{is_of_flyball, leaves_scale_down};
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::ago;
 use crate::words::rounded;
 
-const UNSERVED: &str = "scale-down-not-managed";
+const UNSERVED: Id = Id::ScaleDownNotManaged;
 /// Flyball renews its event three times within this time.
 const SILENCE_MAX: Span = Span::seconds(360);
 /// It renews the event once within this time.
@@ -43,13 +43,14 @@ pub(super) fn decision(subject: &Subject<'_>) -> Option<Finding> {
     if event.reason == SCALE_DOWN_MANAGED {
         return Some(
             outdated(subject, &event)
-                .unwrap_or_else(|| Finding::note(Statement::new("scale-down-managed", message))),
+                .unwrap_or_else(|| Finding::note(Statement::new(Id::ScaleDownManaged, message))),
         );
     }
 
     let advice = format!("Correct that, or {WAY_BACK}.");
     Some(Finding::new(
         State::Failing,
+        "scale-down can't be managed",
         message,
         Next::new(UNSERVED, advice),
     ))
@@ -73,11 +74,16 @@ pub(super) fn flagger_primary(subject: &Subject<'_>) -> Option<Finding> {
         subject.name
     );
     let next = Next::new(
-        "flagger-primary-not-managed",
+        Id::FlaggerPrimaryNotManaged,
         "If Flyball should scale it down:",
     );
     let next = options::annotate(subject, next, &[format!("{MANAGE_SCALE_DOWN}=true")]);
-    Some(Finding::new(State::Off, text, next))
+    Some(Finding::new(
+        State::Off,
+        "never scales down (Flagger)",
+        text,
+        next,
+    ))
 }
 
 fn newest_event<'a>(subject: &Subject<'a>) -> Option<Event<'a>> {
@@ -111,8 +117,13 @@ fn outdated(subject: &Subject<'_>, event: &Event<'_>) -> Option<Finding> {
     );
     let advice = "If that lasts, check that Flyball's controller runs. A controller that runs has \
                   a Lease:";
-    let next = Next::new("scale-down-unknown", advice).run(&["kubectl", "get", "leases", "-A"]);
-    Some(Finding::new(State::Unknown, text, next))
+    let next = Next::new(Id::ScaleDownUnknown, advice).run(&["kubectl", "get", "leases", "-A"]);
+    Some(Finding::new(
+        State::Unknown,
+        "its scale-down report is old",
+        text,
+        next,
+    ))
 }
 
 fn silent(subject: &Subject<'_>) -> Finding {
@@ -133,17 +144,23 @@ fn silent(subject: &Subject<'_>) -> Finding {
         );
         let advice =
             format!("Run Flyball in assist mode with assist.manageScaleDown=true, or {WAY_BACK}.");
-        return Finding::new(State::Failing, text, Next::new(UNSERVED, advice));
+        return Finding::new(
+            State::Failing,
+            "nothing scales it down",
+            text,
+            Next::new(UNSERVED, advice),
+        );
     }
 
     let text =
         "What Flyball has decided about scale-down is not known, because no recent event shows it.";
     let next = Next::new(
-        "scale-down-unknown",
+        Id::ScaleDownUnknown,
         format!("Look for the event {SCALE_DOWN_MANAGED}:"),
     );
     Finding::new(
         State::Unknown,
+        "no report on its scale-down",
         text.to_owned(),
         subject.kubectl(next, &["describe", &subject.itself()]),
     )

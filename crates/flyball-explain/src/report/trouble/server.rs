@@ -2,6 +2,8 @@
 
 use super::subject::kubectl;
 use crate::change::Next;
+use crate::sentences::failure::unread::{Cause, Unread};
+use crate::statement::Id;
 
 /// The API group of `resource`, `custom` or `external` metrics.
 pub(super) fn group(api: &str) -> String {
@@ -9,6 +11,31 @@ pub(super) fn group(api: &str) -> String {
         "resource" => "metrics.k8s.io".to_owned(),
         api => format!("{api}.metrics.k8s.io"),
     }
+}
+
+/// The sentence and the step for an API that fails for all autoscalers.
+pub(super) fn cluster_cause(unread: &Unread) -> Option<(String, Next)> {
+    let api = unread.api;
+    let group = group(api);
+    let server = match api {
+        "resource" => "metrics-server",
+        "external" => "KEDA or another adapter",
+        _ => "an adapter such as prometheus-adapter",
+    };
+
+    let (cause, advice) = match unread.cause {
+        Cause::NoApi => (
+            format!("Nothing serves the {api} metrics API."),
+            format!("Install {server}. Then this list has {group}:"),
+        ),
+        Cause::Down => (
+            format!("The {api} metrics API is down."),
+            format!("Look at the pods of {server}. This names the Service behind {group}:"),
+        ),
+        _ => return None,
+    };
+    let next = Next::new(unread.id(), advice).run(&["kubectl", "get", "apiservices"]);
+    Some((cause, next))
 }
 
 /// The step with the command that names the server of an API.
@@ -45,5 +72,5 @@ pub(super) fn unavailable(message: &str) -> Option<Next> {
          pod runs and logs no error, check firewalls and network policies. This names its Service:"
     );
     let name = format!("{version}.{group}");
-    Some(Next::new("metric-error", advice).run(&["kubectl", "get", "apiservice", &name]))
+    Some(Next::new(Id::MetricError, advice).run(&["kubectl", "get", "apiservice", &name]))
 }

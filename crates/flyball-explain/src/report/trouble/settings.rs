@@ -9,10 +9,11 @@ use crate::evidence::keda::trigger_index;
 use crate::evidence::memory_metric::is_floor_above_target;
 use crate::input::gaps::Gap;
 use crate::input::served::Answer;
+use crate::statement::Id;
 use crate::view::MetricView;
 use crate::words::{amount, count};
 
-const AVERAGE: &str = "prefer-average-value";
+const AVERAGE: Id = Id::PreferAverageValue;
 
 pub(super) fn next(subject: &Subject<'_>) -> Option<Next> {
     if subject.lacks_scale() {
@@ -36,7 +37,7 @@ fn switched_off(subject: &Subject<'_>) -> Option<Next> {
     let mut metrics = subject.hpa.spec.metrics.iter();
     if metrics.any(|metric| trigger_index(metric).is_some()) {
         let advice = "Its metrics are named like those of a KEDA HPA, and KEDA wakes its targets itself. Look for the ScaledObject:";
-        return Some(subject.kubectl(Next::new("keda-asleep", advice), &["get", "scaledobjects"]));
+        return Some(subject.kubectl(Next::new(Id::KedaAsleep, advice), &["get", "scaledobjects"]));
     }
 
     let size = if subject.lacks(Gap::MinReplicas) {
@@ -48,12 +49,12 @@ fn switched_off(subject: &Subject<'_>) -> Option<Next> {
         "With {}, the autoscaler takes over again:",
         count(size, "replica")
     );
-    Some(subject.scale(Next::new("set-replicas-once", advice), size))
+    Some(subject.scale(Next::new(Id::SetReplicasOnce, advice), size))
 }
 
 /// Whether the step says that a higher maximum doesn't help.
 pub(super) fn rules_out_maximum(next: &Next) -> bool {
-    [memory::ID, AVERAGE].contains(&next.id)
+    next.is_for_any(&[memory::ID, AVERAGE])
 }
 
 /// A target of type Value keeps the workload at maxReplicas. It recommends more with each new pod, so no maximum is enough.
@@ -114,7 +115,7 @@ fn maximum(subject: &Subject<'_>) -> Option<Next> {
 
     Some(subject.set("spec.maxReplicas", size.into(), |field| {
         let advice = format!("{field} {size} is enough for this load{proviso}.{otherwise}");
-        Next::new("raise-max-replicas", advice)
+        Next::new(Id::RaiseMaxReplicas, advice)
     }))
 }
 

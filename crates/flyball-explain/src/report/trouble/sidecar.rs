@@ -6,11 +6,11 @@ use super::Finding;
 use super::subject::Subject;
 use crate::change::Next;
 use crate::evidence::usage;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::MetricView;
 use crate::words::{Unit, count, list, number};
 
-const ID: &str = "sidecar-hides-load";
+const ID: Id = Id::SidecarHidesLoad;
 
 /// The container that uses most would need more pods than the average of all containers does.
 pub(super) fn hides_load(subject: &Subject<'_>) -> Option<Finding> {
@@ -57,7 +57,7 @@ fn of_metric(subject: &Subject<'_>, metric: &MetricView<'_>) -> Option<Finding> 
         source.name,
         number(metric.first?.value)
     );
-    let said = Statement::of(&["sidecar-dilutes", "use-container-resource"], text)
+    let said = Statement::of(&[Id::SidecarDilutes, Id::UseContainerResource], text)
         .containers(&containers)
         .field(&field);
 
@@ -68,5 +68,9 @@ fn of_metric(subject: &Subject<'_>, metric: &MetricView<'_>) -> Option<Finding> 
 
     let advice = format!("Use a metric of type ContainerResource for container {busy}.");
     let next = subject.replace(Next::new(ID, advice), &field, &alone);
-    Some(Finding::risk(said.also(true, ID), Some(next)))
+    Some(Finding::risk(
+        format!("sidecars hide the load of {busy}"),
+        said.also(true, ID),
+        Some(next),
+    ))
 }

@@ -11,7 +11,14 @@ use crate::input::served::identifier;
 use crate::input::sources::Sources;
 use crate::sentences::failure::unread::{Cause, Unread};
 use crate::sentences::sources::{NOT_READ, problems, state};
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
+
+const FAILURES: [Id; 4] = [
+    Id::MetricSourceMissesPods,
+    Id::MetricSourceNotRead,
+    Id::MetricSourceNotServed,
+    Id::MetricSourceFailed,
+];
 
 /// Why a metric has failed, if a source has its name. `unread` is the error of the controller, if that is one of a metrics API.
 pub(super) fn failure(
@@ -28,20 +35,20 @@ pub(super) fn failure(
     let object = object(source);
     let (id, text, advice, words): (_, _, _, &[&str]) = match unread.map(|unread| unread.cause) {
         _ if own.is_none() => (
-            "metric-source-misses-pods",
+            Id::MetricSourceMissesPods,
             format!("MetricSource {title} has {name}, but does not select these pods"),
             "Correct spec.pods.selector:",
             &["edit", &object],
         ),
         Some(Cause::Down | Cause::Denied) => return None,
         Some(Cause::NoApi | Cause::NoMetric) if source.status.observed_generation == 0 => (
-            "metric-source-not-read",
+            Id::MetricSourceNotRead,
             format!("{name} comes from MetricSource {title}, which no controller has read"),
             NOT_READ,
             &[],
         ),
         Some(Cause::NoApi | Cause::NoMetric) => (
-            "metric-source-not-served",
+            Id::MetricSourceNotServed,
             format!(
                 "{name} comes from MetricSource {title}, but the controller asks a metrics API that doesn't have it"
             ),
@@ -53,7 +60,7 @@ pub(super) fn failure(
             &[],
         ),
         _ => (
-            "metric-source-failed",
+            Id::MetricSourceFailed,
             format!("{name} has no value from {}", state(source, Some(name))),
             "This shows what is read, and why it fails:",
             &["describe", &object],
@@ -64,7 +71,7 @@ pub(super) fn failure(
         [] => Next::new(id, advice),
         words => subject.kubectl(Next::new(id, advice), words),
     };
-    Some((Statement::of(&["metric-failed", id], text), next))
+    Some((Statement::of(&[Id::MetricFailed, id], text), next))
 }
 
 /// Says where the values come from, unless a failure does.
@@ -73,8 +80,7 @@ pub(super) fn notes(subject: &Subject<'_>) -> Vec<Finding> {
     let is_explained = || {
         metrics::problems(subject)
             .iter()
-            .filter_map(Finding::id)
-            .any(|id| id.starts_with("metric-source"))
+            .any(|one| one.is_for_any(&FAILURES))
     };
 
     let notes = subject.hpa.spec.metrics.iter().filter_map(|spec| {
@@ -90,10 +96,10 @@ pub(super) fn notes(subject: &Subject<'_>) -> Vec<Finding> {
         };
         let text = format!("{condition}{name} comes from {state}");
 
-        let note = Statement::new("metric-source", text);
+        let note = Statement::new(Id::MetricSource, text);
         let has_problems = !problems(source, Some(name)).is_empty();
         Some(Finding::note(
-            note.also(has_problems, "metric-source-incomplete"),
+            note.also(has_problems, Id::MetricSourceIncomplete),
         ))
     });
     notes.collect()

@@ -10,7 +10,7 @@ use crate::change::{Next, is_similar};
 use crate::input::gaps::Gap;
 use crate::input::situation::Memory;
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 
 const COMPARE: &str = "The controller looks only in the autoscaler's namespace. Create the target there, or correct spec.scaleTargetRef. These exist:";
 /// The usual kinds of targets.
@@ -43,9 +43,14 @@ pub(super) fn wrong_kind(subject: &Subject<'_>) -> Option<Finding> {
         "{} scales nothing: the kind of its target is spelled {meant}, not {written}.",
         subject.name
     );
-    let said = Statement::of(&["target-unreadable", "target-kind-case"], text).field(FIELD);
+    let said = Statement::of(&[Id::TargetUnreadable, Id::TargetKindCase], text).field(FIELD);
     let next = correction(subject, FIELD, meant);
-    Some(Finding::of(State::Failing, said, Some(next)))
+    Some(Finding::of(
+        State::Failing,
+        format!("kind {written} should be {meant}"),
+        said,
+        Some(next),
+    ))
 }
 
 fn is_not_found(message: &str) -> bool {
@@ -69,10 +74,15 @@ pub(super) fn forbidden(subject: &Subject<'_>) -> Option<Finding> {
     };
     let advice =
         "The ClusterRole view is enough. Without it, `flyball explain -f` explains the output of:";
-    let next = Next::new("target-not-read", advice);
+    let next = Next::new(Id::TargetNotRead, advice);
     let next = subject.kubectl(next, &["get", &subject.itself(), "-o", "yaml"]);
     let text = format!("{} can't be explained: {why}.", subject.name);
-    Some(Finding::new(State::Unknown, text, next))
+    Some(Finding::new(
+        State::Unknown,
+        "its target could not be read",
+        text,
+        next,
+    ))
 }
 
 /// The first line names these problems already.
@@ -86,7 +96,7 @@ pub(super) fn next(subject: &Subject<'_>) -> Option<Next> {
             .failed("AbleToScale")
             .filter(|failed| is_not_found(&failed.message))?;
         Some(subject.kubectl(
-            Next::new("target-unreadable", COMPARE),
+            Next::new(Id::TargetUnreadable, COMPARE),
             &["get", "hpa,deployments,statefulsets"],
         ))
     } else if subject.is_target_missing() {
@@ -102,7 +112,7 @@ pub(super) fn next(subject: &Subject<'_>) -> Option<Next> {
         })
     } else if situation.around.claimants.len() > 1 || subject.has_reason("AmbiguousSelector") {
         let advice = "Keep one autoscaler for each target, and give the targets selectors that don't overlap:";
-        Some(subject.kubectl(Next::new("ambiguous-selector", advice), &["get", "hpa"]))
+        Some(subject.kubectl(Next::new(Id::AmbiguousSelector, advice), &["get", "hpa"]))
     } else if subject.has_reason("InvalidSelector") {
         let advice = "The scale of the target needs status.selector. A custom resource gets it through labelSelectorPath in its definition. This shows the scale:";
         let words = [
@@ -112,7 +122,7 @@ pub(super) fn next(subject: &Subject<'_>) -> Option<Next> {
             "-o",
             "yaml",
         ];
-        Some(subject.kubectl(Next::new("selector-missing", advice), &words))
+        Some(subject.kubectl(Next::new(Id::SelectorMissing, advice), &words))
     } else {
         None
     }
@@ -138,7 +148,7 @@ fn missing(subject: &Subject<'_>) -> Next {
         (None, Some(kind), _) => ("spec.scaleTargetRef.kind", kind),
         (None, None, [name]) => ("spec.scaleTargetRef.name", *name),
         _ => {
-            let next = Next::new("target-unreadable", COMPARE);
+            let next = Next::new(Id::TargetUnreadable, COMPARE);
             return subject.kubectl(next, &["get", &subject.target_kind()]);
         }
     };
@@ -148,7 +158,7 @@ fn missing(subject: &Subject<'_>) -> Next {
 
 /// The step that corrects a field of `scaleTargetRef`, tried with the pods and metrics of the target that it then names.
 fn correction(subject: &Subject<'_>, field: &str, meant: &str) -> Next {
-    const ID: &str = "target-unreadable";
+    const ID: Id = Id::TargetUnreadable;
 
     let value = Value::from(meant);
     let present = subject.case.situation;
@@ -189,7 +199,7 @@ fn refused(subject: &Subject<'_>) -> Next {
     let advice =
         "The controller can't read or write the scale of the target. Its events have the reason:";
     subject.kubectl(
-        Next::new("scale-failed", advice),
+        Next::new(Id::ScaleFailed, advice),
         &["describe", &subject.itself()],
     )
 }

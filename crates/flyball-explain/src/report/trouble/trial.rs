@@ -95,10 +95,9 @@ pub(super) fn giving(mut next: Next, replicas: Option<i32>) -> Next {
 
 /// What is printed in place of a step whose value would be refused.
 pub(super) fn refused(next: &Next, field: &str) -> Next {
-    Next::new(
-        next.id,
-        format!("Check {field}. No valid value was found that helps."),
-    )
+    next.instead(format!(
+        "Check {field}. No valid value was found that helps."
+    ))
 }
 
 /// A field of an object. It is added if it is missing, unless it is an item of a list.

@@ -9,7 +9,7 @@ use super::subject::Subject;
 use crate::change::Next;
 use crate::evidence::usage::{self, names, percent};
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::{Unit, count, in_prose, number};
 
@@ -20,7 +20,7 @@ const SAME_START: Span = Span::seconds(10);
 
 /// New pods use much more CPU than the older ones, so their start counts as load.
 pub(super) fn start_up(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "startup-cpu-counted";
+    const ID: Id = Id::StartupCpuCounted;
 
     let view = subject.present;
     let metric = view.cpu_utilization()?;
@@ -51,14 +51,18 @@ pub(super) fn start_up(subject: &Subject<'_>) -> Option<Finding> {
         number(usual.ceil())
     );
     let said = Statement::new(ID, text)
-        .also(!has_probe, "no-readiness-gate")
+        .also(!has_probe, Id::NoReadinessGate)
         .pods(&names(&young))
         .field("spec.template.spec.containers[].readinessProbe");
 
     let advice = "If new pods use this CPU to warm up, each scale-up causes the next: let a \
                   startup or readiness probe pass only after the warm-up.";
     Some(if usual <= target && metric.ratio()? > 1.0 {
-        Finding::risk(said, Some(Next::new(ID, advice)))
+        Finding::risk(
+            "start-up CPU counts as load",
+            said,
+            Some(Next::new(ID, advice)),
+        )
     } else {
         Finding::remark(said)
     })
@@ -72,7 +76,7 @@ pub(super) fn hot_pods(subject: &Subject<'_>) -> Option<Finding> {
 }
 
 fn hot_by(view: &View<'_>, metric: &MetricView<'_>) -> Option<Finding> {
-    const ID: &str = "hot-subset-hidden-by-average";
+    const ID: Id = Id::HotSubsetHiddenByAverage;
 
     let measure = metric.first.filter(|_| metric.is_utilization())?;
     let is_cpu = metric.unit() == Unit::Cpu;
@@ -109,9 +113,9 @@ fn hot_by(view: &View<'_>, metric: &MetricView<'_>) -> Option<Finding> {
     let next = Some(Next::new(ID, advice));
     // New pods may not have their share of the work yet.
     Some(if are_throttled && view.are_pods_steady() {
-        Finding::of(State::Failing, said, next)
+        Finding::of(State::Failing, "uneven load; pods at CPU limit", said, next)
     } else if is_cpu && others < measure.target as f64 {
-        Finding::risk(said, next)
+        Finding::risk("a few pods have most of the load", said, next)
     } else {
         Finding::remark(said)
     })

@@ -4,12 +4,12 @@ use super::subject::Subject;
 use super::{Finding, Listed, Place, events, lint, metrics, pasted, settings};
 use crate::change::Next;
 use crate::evidence::keda;
-use crate::report::Report;
 use crate::report::facts::Fact;
-use crate::report::group::{DOUBTFUL, Group};
+use crate::report::group::Group;
+use crate::report::{Report, short};
 use crate::sentences::steps::Step;
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 
 pub(super) fn report(subject: &Subject<'_>, findings: Vec<(Place, Finding)>) -> Report {
     let mut report = subject.sync.clone();
@@ -24,6 +24,10 @@ pub(super) fn report(subject: &Subject<'_>, findings: Vec<(Place, Finding)>) -> 
     let steps = add_statements(&mut report, findings);
     add_steps(subject, &mut report, steps);
     name_fields(subject, &mut report);
+
+    if report.short_finding.is_empty() {
+        report.short_finding = short::of_sync(subject, &report);
+    }
     report
 }
 
@@ -36,7 +40,7 @@ impl Report {
         // The step for the cause replaces those for the failure.
         for step in add_statements(self, findings) {
             self.next
-                .retain(|next| next.id != step.id && next.id != "scale-failed");
+                .retain(|next| next.id != step.id && next.id != Id::ScaleFailed);
             self.next.insert(0, step);
         }
     }
@@ -83,13 +87,24 @@ impl Report {
 
 /// Puts each statement in its place, and returns the steps.
 fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<Next> {
+    let group_before = Group::of(report);
+    let mut shorts = Vec::new();
     let mut leading = Vec::new();
+    let mut listed_leader = None;
     let mut steps: Vec<Next> = Vec::new();
     for (place, finding) in findings {
         let id = finding.id().unwrap_or_default();
+        let group = finding.group(place);
         let Finding {
-            state, said, next, ..
+            state,
+            said,
+            next,
+            short,
+            cluster_cause,
+            ..
         } = finding;
+        shorts.push((group, short));
+        report.cluster_cause = report.cluster_cause.take().or(cluster_cause);
         steps.extend(next);
         if let Some(said) = said {
             let explanation = &mut report.explanation;
@@ -100,23 +115,36 @@ fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<N
             let is_calm = Group::of_explanation(explanation) > Group::Risk && leading.is_empty();
 
             let is_harm = state < State::Unknown;
-            let is_risk = place == Place::Lint || said.ids.contains(&DOUBTFUL);
+            let is_risk = place == Place::Lint || said.has(Id::Doubtful);
+            let may_lead = match place {
+                Place::First => !is_known,
+                Place::FirstUnless(worse) => leading.is_empty() && explanation.state > worse,
+                _ => false,
+            };
+            let is_in_answer =
+                matches!(place, Place::Alone | Place::After) || place == Place::Risk && is_calm;
+
             if (is_harm || is_risk) && !(place == Place::First && is_known) {
+                if may_lead && leading.is_empty() {
+                    listed_leader = Some(report.findings.len());
+                }
                 let text = said.text.clone();
-                report.findings.push(Listed { id, is_harm, text });
+                report.findings.push(Listed {
+                    id,
+                    is_harm,
+                    is_in_answer,
+                    text,
+                });
             }
 
             match place {
+                _ if may_lead => leading.push((state, said)),
                 Place::Alone => {
                     explanation.notes.clear();
                     report.stop(state, said);
                 }
                 Place::First if said.ids.is_empty() => continue,
-                Place::First if is_known => {}
-                Place::First => leading.push((state, said)),
-                Place::FirstUnless(worse) if leading.is_empty() && explanation.state > worse => {
-                    leading.push((state, said));
-                }
+                Place::First => {}
                 Place::FirstUnless(_) => {
                     // Only the details show such a note, so its step would stand alone.
                     steps.pop_if(|step| step.id == id && !is_harm && !is_risk);
@@ -135,9 +163,24 @@ fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<N
         report.explanation.state = report.explanation.state.min(state);
     }
 
+    if !leading.is_empty() {
+        for (index, listed) in report.findings.iter_mut().enumerate() {
+            listed.is_in_answer = Some(index) == listed_leader;
+        }
+    }
+
     // In reverse order, so that the highest rank ends up in the first line.
     for (state, said) in leading.into_iter().rev() {
         report.lead_with(state, said);
+    }
+
+    let group = Group::of(report);
+    let is_open = report.short_finding.is_empty() || group != group_before;
+    if is_open
+        && group != Group::Healthy
+        && let Some((_, short)) = shorts.into_iter().find(|(of, _)| *of == group)
+    {
+        report.short_finding = short;
     }
 
     steps
@@ -162,7 +205,7 @@ fn add_steps(subject: &Subject<'_>, report: &mut Report, mut steps: Vec<Next>) {
     let is_explained = report.explanation.state < State::Unknown && !steps.is_empty();
     report
         .next
-        .retain(|next| !is_explained || next.id != "see-more");
+        .retain(|next| !is_explained || next.id != Id::SeeMore);
 
     steps.append(&mut report.next);
     steps.dedup_by(|one, other| one.command.is_some() && one.command == other.command);

@@ -14,10 +14,10 @@ use crate::input::paste::event::REPORTED_WITHIN;
 use crate::input::rescales::{Why, Write};
 use crate::sentences::window;
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::ago;
 
-const ID: &str = "other-writer";
+const ID: Id = Id::OtherWriter;
 const FIELD: &str = "the target's spec.replicas";
 const STOP_APPLYING: &str = "Remove spec.replicas from the manifest as docs/migrate.md shows; \
                              otherwise pods can be gone for a moment.";
@@ -66,7 +66,8 @@ pub(super) fn overriding(subject: &Subject<'_>) -> Option<Finding> {
     );
     Some(Finding::of(
         State::Overridden,
-        said.also(dropped.is_some(), "fights-with-manifest")
+        format!("{who} sets the replicas"),
+        said.also(dropped.is_some(), Id::FightsWithManifest)
             .field(FIELD),
         Some(step(subject, manager)),
     ))
@@ -74,12 +75,14 @@ pub(super) fn overriding(subject: &Subject<'_>) -> Option<Finding> {
 
 /// The risk of another writer that does no harm now.
 pub(super) fn possible(subject: &Subject<'_>) -> Option<Finding> {
-    const ID: &str = "replicas";
+    const ID: Id = Id::PossibleOtherWriter;
 
     if overriding(subject).is_some() && !subject.is_at_zero() {
         return None;
     }
-    let risk = |text, advice| Finding::risk(Statement::new(ID, text), Some(Next::new(ID, advice)));
+    let risk = |short: &str, text, advice| {
+        Finding::risk(short, Statement::new(ID, text), Some(Next::new(ID, advice)))
+    };
 
     if let Some(writers) = writers(subject)
         && let Some(who) = writers.applying()
@@ -93,7 +96,7 @@ pub(super) fn possible(subject: &Subject<'_>) -> Option<Finding> {
             "The target's manifest has spec.replicas, so {who} can reset the replica \
              count{unless}."
         );
-        return Some(risk(text, STOP_APPLYING));
+        return Some(risk("its manifest has spec.replicas", text, STOP_APPLYING));
     }
 
     let text = match reset(subject) {
@@ -105,7 +108,7 @@ pub(super) fn possible(subject: &Subject<'_>) -> Option<Finding> {
     };
     let advice = "Let only the autoscaler write it: set minReplicas in place of `kubectl scale`, \
                   and leave replicas out of templates.";
-    Some(risk(text, advice))
+    Some(risk("something else set the replicas", text, advice))
 }
 
 /// The best evidence for a reset that the autoscaler may have corrected already.

@@ -3,7 +3,7 @@
 //! The phrases are those of client-go, the aggregator, custom-metrics-apiserver (which prometheus-adapter uses) and KEDA. A message
 //! that has none of them is quoted and not interpreted.
 
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 
 /// What a message means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,7 +50,7 @@ pub(crate) struct Unread {
     pub(crate) api: &'static str,
     pub(crate) name: String,
     pub(crate) cause: Cause,
-    message: String,
+    pub(crate) message: String,
 }
 
 impl Unread {
@@ -92,41 +92,55 @@ impl Unread {
         Some(self.message.split_once("User \"")?.1.split_once('"')?.0)
     }
 
+    pub(crate) const fn id(&self) -> Id {
+        match self.cause {
+            Cause::NoValues => Id::NoSeriesIsNotZero,
+            Cause::NoApi => Id::MetricsApiMissing,
+            Cause::Down => Id::MetricsApiUnreachable,
+            Cause::NoMetric => Id::MetricNotFound,
+            Cause::Denied => Id::MetricForbidden,
+            Cause::UnknownKind | Cause::Other => Id::MetricError,
+        }
+    }
+
+    /// What is wrong, for the column of a table.
+    pub(crate) fn short_finding(&self) -> String {
+        let Self { api, name, .. } = self;
+        match self.cause {
+            Cause::NoValues => format!("no values for {name}"),
+            Cause::NoApi => format!("no {api} metrics API"),
+            Cause::Down => format!("{api} metrics API is down"),
+            Cause::NoMetric => format!("no metric {name}"),
+            Cause::Denied => format!("controller may not read {name}"),
+            Cause::UnknownKind => "unknown kind in describedObject".to_owned(),
+            Cause::Other => format!("the request for {name} fails"),
+        }
+    }
+
     /// What is wrong, as the part of a sentence.
     pub(crate) fn statement(&self) -> Statement {
         let Self {
             api, name, message, ..
         } = self;
 
-        let (id, text) = match self.cause {
+        let text = match self.cause {
             Cause::NoValues => return no_values(api, name),
-            Cause::NoApi => (
-                "metrics-api-missing",
-                format!("{name} can't be read, because nothing serves the {api} metrics API"),
-            ),
-            Cause::Down => (
-                "metrics-api-unreachable",
-                format!("{name} can't be read, because the {api} metrics API is down"),
-            ),
-            Cause::NoMetric => (
-                "metric-not-found",
-                format!("the {api} metrics API has no metric {name}"),
-            ),
-            Cause::Denied => (
-                "metric-forbidden",
-                format!("the controller may not read {name}"),
-            ),
-            Cause::UnknownKind => (
-                "metric-error",
-                format!("the controller doesn't know the kind of object that {name} describes"),
-            ),
-            Cause::Other => (
-                "metric-error",
-                format!("the request for {name} to the {api} metrics API fails"),
-            ),
+            Cause::NoApi => {
+                format!("{name} can't be read, because nothing serves the {api} metrics API")
+            }
+            Cause::Down => format!("{name} can't be read, because the {api} metrics API is down"),
+            Cause::NoMetric => format!("the {api} metrics API has no metric {name}"),
+            Cause::Denied => format!("the controller may not read {name}"),
+            Cause::UnknownKind => {
+                format!("the controller doesn't know the kind of object that {name} describes")
+            }
+            Cause::Other => format!("the request for {name} to the {api} metrics API fails"),
         };
 
-        Statement::of(&["metric-failed", id], format!("{text} (\"{message}\")"))
+        Statement::of(
+            &[Id::MetricFailed, self.id()],
+            format!("{text} (\"{message}\")"),
+        )
     }
 }
 
@@ -137,7 +151,7 @@ pub(super) fn no_values(api: &str, name: &str) -> Statement {
     } else {
         format!("the query for {name} found nothing, which counts as a failure and not as 0")
     };
-    Statement::of(&["metric-failed", "no-series-is-not-zero"], text)
+    Statement::of(&[Id::MetricFailed, Id::NoSeriesIsNotZero], text)
 }
 
 /// The API that serves metrics of this type.

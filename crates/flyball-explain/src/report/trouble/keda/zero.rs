@@ -15,7 +15,7 @@ use crate::report::trouble::Finding;
 use crate::report::trouble::subject::{condition, items, kubectl, text};
 use crate::report::trouble::trial::giving;
 use crate::state::State;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::words::rounded;
 use crate::words::{list, number, span};
 
@@ -76,7 +76,7 @@ impl Scaled<'_> {
 
     /// Why the workload is at 0 replicas.
     pub(super) fn asleep(&self) -> Finding {
-        const ID: &str = "keda-asleep";
+        const ID: Id = Id::KedaAsleep;
 
         let Self { subject, name, .. } = self;
         let triggers = self.triggers();
@@ -94,7 +94,12 @@ impl Scaled<'_> {
             } else {
                 "The conditions Ready and Active show whether it will:"
             };
-            return Finding::new(State::Unknown, text, self.describe(Next::new(ID, advice)));
+            return Finding::new(
+                State::Unknown,
+                "at zero; KEDA may wake it",
+                text,
+                self.describe(Next::new(ID, advice)),
+            );
         }
 
         let text = format!(
@@ -102,12 +107,16 @@ impl Scaled<'_> {
         );
         if let Some(waiting) = triggers.iter().find(|one| one.is_below_activation()) {
             let next = Next::new(
-                "keda-below-activation",
+                Id::KedaBelowActivation,
                 "If this work should not wait, set the activation threshold to 0.",
             );
-            let said = Statement::of(&[ID, next.id], text);
+            let said = Statement::of(&[ID, Id::KedaBelowActivation], text);
             let next = giving(next, self.replicas_when_awake());
-            return Finding::risk(said, self.set_activation(next, waiting, 0));
+            return Finding::risk(
+                "work waits below activation",
+                said,
+                self.set_activation(next, waiting, 0),
+            );
         }
 
         let step = |change| {
@@ -127,7 +136,7 @@ impl Scaled<'_> {
                 &Value::Null,
             )
         };
-        Finding::new(State::Fine, text, next)
+        Finding::advice(text, next)
     }
 
     /// Why a workload that may have 0 replicas has more.
@@ -139,11 +148,11 @@ impl Scaled<'_> {
             );
             let words = ["annotate", &self.title(), &format!("{FORCED}-")];
             let next = kubectl(
-                Next::new("keda-forced", "To let the triggers decide:"),
+                Next::new(Id::KedaForced, "To let the triggers decide:"),
                 self.namespace,
                 &words,
             );
-            return Some(Finding::new(State::Fine, text, next));
+            return Some(Finding::advice(text, next));
         }
 
         match text(&condition(self.object, "Active")["status"]) {
@@ -186,21 +195,26 @@ impl Scaled<'_> {
             } else {
                 format!("{name} has a status that doesn't say whether a trigger is active.")
             };
-            Statement::new("keda-activity", text)
+            Statement::new(Id::KedaActivity, text)
         });
 
         let advice = "The HPA has the values, and decides above zero. Give the output of this command \
             to `flyball explain -f -`.";
         let next = kubectl(
-            Next::new("see-more", advice),
+            Next::new(Id::SeeMore, advice),
             self.namespace,
             &["get", "scaledobjects,hpa", "-o", "yaml"],
         );
-        Finding::of(State::Unknown, said, Some(next))
+        Finding::of(
+            State::Unknown,
+            "its HPA is not in the input",
+            said,
+            Some(next),
+        )
     }
 
     fn active(&self) -> Finding {
-        const ID: &str = "keda-active";
+        const ID: Id = Id::KedaActive;
 
         let Self { subject, name, .. } = self;
         let mut triggers = self.triggers();
@@ -208,8 +222,7 @@ impl Scaled<'_> {
             let text = format!(
                 "{subject} does not scale to zero: ScaledObject {name} has only cpu or memory triggers, which are always active."
             );
-            return Finding::new(
-                State::Fine,
+            return Finding::advice(
                 text,
                 Next::new(
                     ID,
@@ -234,11 +247,11 @@ impl Scaled<'_> {
             );
             self.set_activation(Next::new(ID, advice), only, threshold)
         });
-        Finding::of(State::Fine, Statement::new(ID, text), next)
+        Finding::note_with_step(Statement::new(ID, text), next)
     }
 
     fn cooling_down(&self) -> Finding {
-        const ID: &str = "keda-cooldown";
+        const ID: Id = Id::KedaCooldown;
 
         let spec = &self.object["spec"];
         let last_active = &self.object["status"]["lastActiveTime"];
@@ -265,11 +278,15 @@ impl Scaled<'_> {
                 self.subject
             );
             let next = self.describe(Next::new(
-                "keda-overdue",
+                Id::KedaOverdue,
                 "Check that KEDA's operator runs, and that nothing else sets the replicas. \
                  This shows what KEDA did:",
             ));
-            return Finding::risk(Statement::new(next.id, text), Some(next));
+            return Finding::risk(
+                "not at zero after the cooldown",
+                next.statement(text),
+                Some(next),
+            );
         }
 
         let length = match (period, passed) {
@@ -285,8 +302,7 @@ impl Scaled<'_> {
             self.subject
         );
         let next = Next::new(ID, format!("Wait, or shorten {field}."));
-        Finding::of(
-            State::Fine,
+        Finding::note_with_step(
             Statement::new(ID, text).field(self.field(field)),
             Some(next),
         )

@@ -10,7 +10,7 @@ use flyball_core::step::Hold;
 use crate::input::inputs::Inputs;
 use crate::sentences::limits::written;
 use crate::sentences::window;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::View;
 use crate::words::{count, number, span};
 
@@ -43,7 +43,7 @@ fn wide_tolerance(view: &View<'_>) -> Option<Statement> {
         number(tolerance * 10.0)
     );
     Some(
-        Statement::new("tolerance-is-a-fraction", text)
+        Statement::new(Id::ToleranceIsAFraction, text)
             .field(format!("spec.behavior.{side}.tolerance")),
     )
 }
@@ -69,8 +69,8 @@ fn raised_by_window(view: &View<'_>) -> Option<Statement> {
         )
     };
     Some(
-        Statement::new("manual-change-not-remembered", text)
-            .also(raises, "window-raises-without-behavior"),
+        Statement::new(Id::ManualChangeNotRemembered, text)
+            .also(raises, Id::WindowRaisesWithoutBehavior),
     )
 }
 
@@ -90,7 +90,7 @@ fn whole_fleet(view: &View<'_>) -> Option<Statement> {
         written(policy),
         from.saturating_sub(policy.value).max(0)
     );
-    Some(Statement::new("policy-allows-everything", text).field("spec.behavior.scaleDown.policies"))
+    Some(Statement::new(Id::PolicyAllowsEverything, text).field("spec.behavior.scaleDown.policies"))
 }
 
 /// An autoscaler without `spec.behavior` has other limits than one that writes out the defaults.
@@ -123,7 +123,7 @@ fn unset_and_default(view: &View<'_>) -> Option<Statement> {
         "this scale-up reaches {unset} pods without spec.behavior, and {explicit} with the default behavior written out"
     );
     (unset != explicit)
-        .then(|| Statement::new("defaults-differ-from-unset", text).field("spec.behavior"))
+        .then(|| Statement::new(Id::DefaultsDifferFromUnset, text).field("spec.behavior"))
 }
 
 fn short_window(view: &View<'_>) -> Option<Statement> {
@@ -144,7 +144,7 @@ fn short_window(view: &View<'_>) -> Option<Statement> {
         span(period)
     );
     Some(
-        Statement::new("window-too-short", text)
+        Statement::new(Id::WindowTooShort, text)
             .field(format!("spec.behavior.{side}.stabilizationWindowSeconds")),
     )
 }
@@ -164,7 +164,7 @@ fn fewer_would_exceed(view: &View<'_>) -> Option<Statement> {
         count(fewer, "pod"),
         number(would_be)
     );
-    (would_be > measure.target as f64).then(|| Statement::new("one-fewer-would-exceed", text))
+    (would_be > measure.target as f64).then(|| Statement::new(Id::OneFewerWouldExceed, text))
 }
 
 fn older_edge(view: &View<'_>) -> Option<Statement> {
@@ -177,7 +177,7 @@ fn older_edge(view: &View<'_>) -> Option<Statement> {
     let text = format!(
         "the ratio is exactly at the edge of the tolerance: Kubernetes 1.32 and earlier would go to {size}"
     );
-    Some(Statement::new("band-edge-moved", text))
+    Some(Statement::new(Id::BandEdgeMoved, text))
 }
 
 /// How many recommendations the controller keeps, if they are known.
@@ -191,5 +191,5 @@ fn full_memory(view: &View<'_>) -> Option<Statement> {
         span(period),
         window.whole_seconds()
     );
-    (view.knows_history() && kept + 1 >= most).then(|| Statement::new("history-bounded", text))
+    (view.knows_history() && kept + 1 >= most).then(|| Statement::new(Id::HistoryBounded, text))
 }

@@ -7,7 +7,7 @@ use flyball_core::groups::Class;
 
 use crate::evidence::owner;
 use crate::evidence::usage::{names, percent};
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::{count, list, number, quantity};
 
@@ -31,7 +31,7 @@ pub(super) fn number_of_pods(view: &View<'_>) -> Vec<Statement> {
             count(wanted, "replica"),
             list(&names(&newest))
         );
-        notes.push(Statement::new("surge-pod-counted", text).pods(&names(&newest)));
+        notes.push(Statement::new(Id::SurgePodCounted, text).pods(&names(&newest)));
     } else if exist < wanted_pods && !situation.pods.is_empty() {
         let text = format!(
             "only {} of the {} {}",
@@ -39,7 +39,7 @@ pub(super) fn number_of_pods(view: &View<'_>) -> Vec<Statement> {
             count(wanted, "desired replica"),
             if exist == 1 { "exists" } else { "exist" }
         );
-        notes.push(Statement::new("fewer-pods-than-replicas", text));
+        notes.push(Statement::new(Id::FewerPodsThanReplicas, text));
     }
     notes
 }
@@ -93,7 +93,7 @@ fn ratio_of_sums(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> 
             number(measure.value),
             number(mean.round())
         );
-        Statement::new("ratio-of-sums", text)
+        Statement::new(Id::RatioOfSums, text)
     })
 }
 
@@ -115,7 +115,7 @@ fn unready_but_counted(view: &View<'_>, metric: &MetricView<'_>) -> Option<State
         "unready pods still count if they were ready before, or if the metric is not CPU: {}",
         list(&names(&pods))
     );
-    Some(Statement::new("unready-pods-counted", text).pods(&names(&pods)))
+    Some(Statement::new(Id::UnreadyPodsCounted, text).pods(&names(&pods)))
 }
 
 fn extraneous(metric: &MetricView<'_>) -> Option<Statement> {
@@ -129,7 +129,7 @@ fn extraneous(metric: &MetricView<'_>) -> Option<Statement> {
         metric.name()
     );
     Some(
-        Statement::new("extraneous-sample", text)
+        Statement::new(Id::ExtraneousSample, text)
             .field(metric.target_path().replace(".target", ".metric.selector")),
     )
 }

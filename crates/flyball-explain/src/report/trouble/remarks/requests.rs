@@ -3,7 +3,7 @@
 use flyball_api::Quantity;
 use flyball_api::pod::{Pod, PodContainer};
 
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::quantity;
 
@@ -66,7 +66,7 @@ fn sidecar(metric: &MetricView<'_>, pod: &Pod) -> Option<Statement> {
         quantity(measure.usage / measure.entries, unit),
         quantity(measure.request / measure.entries, unit)
     );
-    Some(Statement::new("sidecar-counted", text).containers(&sidecars))
+    Some(Statement::new(Id::SidecarCounted, text).containers(&sidecars))
 }
 
 fn pod_level(metric: &MetricView<'_>, pod: &Pod) -> Option<Statement> {
@@ -83,7 +83,7 @@ fn pod_level(metric: &MetricView<'_>, pod: &Pod) -> Option<Statement> {
         "utilization is divided by the request of the whole pod, {level}, not by those of its containers"
     );
     Some(
-        Statement::new("pod-level-request-used", text)
+        Statement::new(Id::PodLevelRequestUsed, text)
             .field("spec.template.spec.resources.requests"),
     )
 }
@@ -132,7 +132,7 @@ fn granted(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
         .map(|one| one.name.as_str())
         .collect();
     Some(
-        Statement::new("requests-from-spec-not-granted", text)
+        Statement::new(Id::RequestsFromSpecNotGranted, text)
             .pods(&names)
             .containers(&containers),
     )
@@ -154,5 +154,5 @@ fn only_one(metric: &MetricView<'_>, pod: &Pod) -> Option<Statement> {
         "only container {container} is measured; {} isn't",
         others.join(", ")
     );
-    Some(Statement::new("container-only", text).containers(&[container]))
+    Some(Statement::new(Id::ContainerOnly, text).containers(&[container]))
 }

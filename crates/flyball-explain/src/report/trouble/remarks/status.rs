@@ -2,7 +2,7 @@
 
 use flyball_core::step::Hold;
 
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::View;
 
 /// What has to be known before anything else.
@@ -15,13 +15,13 @@ pub(super) fn before(view: &View<'_>) -> Vec<Statement> {
                 "the status is left over from before: currentReplicas {} and the metrics in it aren't those of today",
                 status.current_replicas
             );
-            notes.push(Statement::new("old-status-shown", text));
+            notes.push(Statement::new(Id::OldStatusShown, text));
         }
         Some(Hold::Paused) => {
             let text =
                 "set the target to 1 replica or more once, and the autoscaler takes over again";
             notes.push(
-                Statement::new("set-replicas-once", text).field("the target's spec.replicas"),
+                Statement::new(Id::SetReplicasOnce, text).field("the target's spec.replicas"),
             );
         }
         Some(Hold::Selector) => notes.extend(selector(view)),
@@ -36,7 +36,7 @@ pub(super) fn before(view: &View<'_>) -> Vec<Statement> {
         && status.conditions.iter().any(scaled_to_zero)
     {
         let text = "the autoscaler itself set the target to 0 replicas (condition ScaledToZero), so it also wakes it up";
-        notes.push(Statement::new("asleep-at-zero", text));
+        notes.push(Statement::new(Id::AsleepAtZero, text));
     }
     notes
 }
@@ -51,7 +51,7 @@ pub(super) fn after(view: &View<'_>) -> Vec<Statement> {
     let is_written = !status.conditions.is_empty() || status.current_replicas > 0;
     if undecided && is_written && status.desired_replicas == 0 && view.from() > 0 {
         let text = "desiredReplicas 0 in the status only means that no replica count could be computed yet";
-        return vec![Statement::new("zero-desired-not-decided", text)];
+        return vec![Statement::new(Id::ZeroDesiredNotDecided, text)];
     }
     Vec::new()
 }
@@ -59,12 +59,12 @@ pub(super) fn after(view: &View<'_>) -> Vec<Statement> {
 fn selector(view: &View<'_>) -> Option<Statement> {
     if view.situation.around.claimants.len() > 1 {
         let text = "put all metrics into one autoscaler: the highest recommendation is used, and spec.behavior limits each direction";
-        return Some(Statement::new("merge-hpas", text).field("spec.metrics"));
+        return Some(Statement::new(Id::MergeHpas, text).field("spec.metrics"));
     }
     let needs_no_pods = view
         .metrics
         .iter()
         .all(|metric| metric.metric.is_external());
     let text = "the controller demands a selector for every type of metric, external ones included";
-    needs_no_pods.then(|| Statement::new("selector-needed-for-external", text))
+    needs_no_pods.then(|| Statement::new(Id::SelectorNeededForExternal, text))
 }

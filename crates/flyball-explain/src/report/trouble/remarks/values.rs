@@ -6,7 +6,7 @@ use flyball_core::policy::Profile;
 use crate::evidence::keda;
 use crate::input::served::Answer;
 use crate::input::situation::Controller;
-use crate::statement::Statement;
+use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::{amount, number, span};
 
@@ -40,7 +40,7 @@ fn zero(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
     if total == 0 && at_minimum && view.winner.is_none_or(|winner| winner == metric.index) {
         let text =
             format!("{name} is served and is exactly 0; if that can't be, look at its query");
-        return Some(Statement::new("metric-reads-zero", text));
+        return Some(Statement::new(Id::MetricReadsZero, text));
     }
     None
 }
@@ -66,9 +66,9 @@ fn value_target(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
     Some(
         Statement::of(
             &[
-                "ready-pods-multiplier",
-                "prefer-average-value",
-                "value-target-for-total",
+                Id::ReadyPodsMultiplier,
+                Id::PreferAverageValue,
+                Id::ValueTargetForTotal,
             ],
             text,
         )
@@ -85,7 +85,7 @@ fn series(metric: &MetricView<'_>) -> Option<Statement> {
         metric.name(),
         series.len()
     );
-    (series.len() > 1).then(|| Statement::new("several-series-summed", text))
+    (series.len() > 1).then(|| Statement::new(Id::SeveralSeriesSummed, text))
 }
 
 /// Utilization is a whole percent. That matters if the lost fraction changes the replica count.
@@ -110,7 +110,7 @@ fn cut_percent(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
             whole,
             number(measure.value)
         );
-        return Some(Statement::new("truncated-percent", text));
+        return Some(Statement::new(Id::TruncatedPercent, text));
     }
 
     let text = format!(
@@ -118,7 +118,7 @@ fn cut_percent(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
         100 / target.max(1)
     );
     (target < SMALL_TARGET)
-        .then(|| Statement::new("small-target-coarse", text).field(metric.target_path()))
+        .then(|| Statement::new(Id::SmallTargetCoarse, text).field(metric.target_path()))
 }
 
 /// A sync period that was set far below the time that a value covers: several syncs read the same one. That time differs from
@@ -137,5 +137,5 @@ fn read_again(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
         metric.name(),
         span(every)
     );
-    Some(Statement::new("same-sample-again", text).field("--horizontal-pod-autoscaler-sync-period"))
+    Some(Statement::new(Id::SameSampleAgain, text).field("--horizontal-pod-autoscaler-sync-period"))
 }
