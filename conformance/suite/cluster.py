@@ -25,6 +25,8 @@ class Cluster(contextlib.ExitStack):
         self.state: Object = json.loads(state.read_text())
         self.folder = state.parent
         self.programs = programs
+        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        """The last one that was started under each name."""
         """The paths of Flyball, the tools and the declared neighbours."""
         self.tls = ssl.create_default_context(cafile=self.state["ca_file"])
 
@@ -123,6 +125,7 @@ class Cluster(contextlib.ExitStack):
             )
         self.callback(process.wait)
         self.callback(process.kill)
+        self.processes[name] = process
         return process
 
     def log(self, name: str) -> str:

@@ -2,6 +2,7 @@
 
 pub use crate::adapter::switch::{SwitchError, prefers_flyball, switch_back, switch_to_flyball};
 pub use crate::collect::all_autoscalers::autoscalers_and_scaled_objects;
+pub use crate::collect::trouble::summary_scope;
 pub use crate::dependents::{KeptMetrics, on_scale_down, on_served_metrics, switched_adapter};
 pub use crate::diagnosis::{diagnose, selected};
 pub use crate::doctor::examination::examination;

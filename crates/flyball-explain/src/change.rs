@@ -16,6 +16,7 @@ use flyball_core::time::Instant;
 use serde::Serialize;
 
 use crate::evidence::doubts::is_demand_false;
+use crate::evidence::usage;
 use crate::input::inputs::Inputs;
 use crate::sentences::window::{self, clock};
 use crate::statement::{Id, Statement};
@@ -65,8 +66,35 @@ pub(crate) fn changes(view: &View<'_>) -> Vec<Change> {
     found
 }
 
-/// The `maxReplicas` that the load needs, if the present one is too low, and the condition for that as the end of a sentence.
-pub(crate) fn enough(view: &View<'_>) -> Option<(i32, String)> {
+/// The `maxReplicas` that the load needs.
+pub(crate) struct NeededMaximum {
+    pub(crate) replicas: i32,
+    /// Pods at their CPU limit hide a part of the load.
+    pub(crate) is_lower_bound: bool,
+    /// What it assumes, as the end of a sentence.
+    condition: String,
+}
+
+impl NeededMaximum {
+    /// The advice for the field with this name, without a full stop.
+    pub(crate) fn advice(&self, field: &str) -> String {
+        let Self {
+            replicas,
+            condition,
+            ..
+        } = self;
+        if self.is_lower_bound {
+            format!(
+                "{field} must be at least {replicas}{condition}. Pods at their CPU limit hide how much more the load needs"
+            )
+        } else {
+            format!("{field} {replicas} is enough for this load{condition}")
+        }
+    }
+}
+
+/// `None` unless the present maximum is too low.
+pub(crate) fn enough(view: &View<'_>) -> Option<NeededMaximum> {
     view.limited
         .filter(|limited| limited.by == Limit::Max && !is_demand_false(view))?;
     let winner = view.winner()?;
@@ -86,7 +114,13 @@ pub(crate) fn enough(view: &View<'_>) -> Option<(i32, String)> {
         "" => format!(", if {assumption}"),
         proviso => format!("{proviso}, and if {assumption}"),
     };
-    has_end.then_some((needed, condition))
+
+    let pods = Vec::from_iter(&view.situation.pods);
+    has_end.then(|| NeededMaximum {
+        replicas: needed,
+        is_lower_bound: !usage::at_limit(view, &pods, "cpu").is_empty(),
+        condition,
+    })
 }
 
 /// `gives 5`, with what that rests on. An unknown history may delay a change for a whole window.

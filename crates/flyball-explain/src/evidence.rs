@@ -13,6 +13,7 @@ pub(crate) mod memory_metric;
 pub(crate) mod next_sync;
 pub(crate) mod owner;
 pub(crate) mod status;
+pub(crate) mod symptom;
 pub(crate) mod usage;
 pub(crate) mod witness;
 pub(crate) mod writer;

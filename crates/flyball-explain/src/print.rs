@@ -4,5 +4,6 @@
 
 pub(crate) mod brief;
 pub mod overview;
+pub(crate) mod scope;
 pub(crate) mod summary;
 pub mod text;

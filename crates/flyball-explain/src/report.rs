@@ -14,7 +14,9 @@ pub mod pods;
 mod recorded;
 pub(crate) mod scaled_object;
 mod short;
+pub(crate) mod symptoms;
 pub(crate) mod trouble;
+mod unchecked;
 pub mod upgrade;
 
 use flyball_core::release::Release;
@@ -34,6 +36,7 @@ use crate::input::gaps::Gap;
 use crate::input::inputs::{Inputs, Verdict};
 use crate::input::served::{Absent, Answer};
 use crate::input::situation::{Controller, Memory, Situation, is_of_flyball};
+use crate::input::unread::NotRead;
 use crate::input::{edit, sources};
 use crate::report::explanation::Explanation;
 use crate::sentences::{answer, observed, window};
@@ -147,6 +150,9 @@ pub struct Report {
     /// Whether the input has settings, and no status.
     #[serde(skip)]
     is_manifest: bool,
+    /// Whether the state is only unknown because something was not read.
+    #[serde(skip)]
+    has_healthy_sync: bool,
     /// What was observed, whether or not a rule has a finding.
     pub(crate) facts: Vec<facts::Fact>,
     /// The harms and risks that the rules have found, by rank.
@@ -166,7 +172,7 @@ pub struct Report {
     pub(crate) timeline: Option<Next>,
     /// What the cluster did not return, such as `pods`.
     #[serde(skip)]
-    pub(crate) unread: Vec<String>,
+    pub(crate) unread: Vec<NotRead>,
 }
 
 /// What a report was made of, for rules that add to it.
@@ -248,14 +254,8 @@ impl Report {
             situation: &situation,
             view: view.as_ref(),
         };
-        report.unread = open::unread(bundle, &situation);
         let mut report = trouble::diagnose(&case, &report);
-
-        let unread = report
-            .unread
-            .iter()
-            .map(|what| format!("{what}, which could not be read"));
-        report.explanation.missing.extend(unread);
+        unchecked::add(&mut report, bundle, &situation);
         Ok(report)
     }
 
@@ -319,6 +319,7 @@ impl Report {
             cluster: None,
             knows_namespace: true,
             is_manifest: false,
+            has_healthy_sync: false,
             facts: Vec::new(),
             findings: Vec::new(),
             short_finding: String::new(),

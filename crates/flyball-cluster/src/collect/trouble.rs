@@ -8,7 +8,7 @@ use flyball_controller::api_error::ApiError;
 use flyball_controller::path::{collection, segment, with_query};
 use flyball_explain::Bundle;
 use flyball_explain::change::is_similar;
-use flyball_explain::internal::{trigger_without_secrets, unread_resource};
+use flyball_explain::internal::{NotRead, Scope, trigger_without_secrets, unread_resource};
 use futures::future::join;
 use serde_json::{Value, json};
 
@@ -33,6 +33,25 @@ pub async fn without_autoscaler(cluster: &Cluster, namespace: Option<&str>) -> V
         return Vec::new();
     };
     not_among(&bundle, &autoscalers)
+}
+
+/// The scope of a summary of one namespace, or of all. It says if [`without_autoscaler`] can't see the ScaledObjects.
+pub async fn summary_scope(cluster: &Cluster, namespace: Option<&str>) -> Scope {
+    let first = with_query(
+        scaled_objects(namespace.unwrap_or_default()),
+        &[("limit", "1")],
+    );
+    let bundle = Bundle::new(read_or_mark(cluster, &first, "scaledobjects").await);
+    let mut unread: Vec<_> = NotRead::in_bundle(&bundle).collect();
+
+    // A server also refuses to list a kind that is not installed.
+    if !unread.is_empty() && matches!(cluster.mapping("keda.sh", "ScaledObject").await, Ok(None)) {
+        unread.clear();
+    }
+    Scope {
+        namespace: namespace.map(str::to_owned),
+        unread,
+    }
 }
 
 /// The ScaledObjects of a bundle that own none of these autoscalers.
@@ -88,7 +107,12 @@ pub(super) async fn external_metrics_server(cluster: &Cluster, objects: &[Value]
 pub(super) async fn read_or_mark(cluster: &Cluster, path: &str, resource: &str) -> Option<Value> {
     match cluster.get(path).await {
         Ok(object) => Some(object),
-        Err(error) => (error.code() != Some(404)).then(|| unread_resource(resource)),
+        Err(error) if error.code() == Some(404) => None,
+        Err(error) => {
+            let mut mark = unread_resource(resource);
+            mark["code"] = error.code().into();
+            Some(mark)
+        }
     }
 }
 

@@ -15,8 +15,8 @@ use flyball_explain::doctor::rights::{self, Right, User};
 use flyball_explain::doctor::sources::Sources;
 use flyball_explain::doctor::{Finding, Trouble, autoscalers, late, scalers, server};
 use flyball_explain::internal::{
-    Examination, Group, argo_cd_advice, assisted_periods, doctor_options, doctor_release,
-    report_without_hpa, row_of_report, shared_targets,
+    Examination, Group, NotRead, Scope, argo_cd_advice, assisted_periods, doctor_options,
+    doctor_release, report_without_hpa, row_of_report, shared_targets,
 };
 use flyball_explain::overview::Row;
 use futures::future::join_all;
@@ -36,8 +36,8 @@ const LEASE_NAMESPACE: &str = "kube-system";
 /// A POST there asks whether this user has a right, and creates no object.
 const REVIEWS: &str = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
 
-/// Where to look.
-struct Scope<'a> {
+/// Reads one namespace of a cluster, or all.
+struct Examiner<'a> {
     cluster: &'a Cluster,
     /// Empty for all.
     namespace: &'a str,
@@ -89,7 +89,7 @@ pub async fn examination(
     let mut findings = vec![reached, server::clocks(ahead)];
     let minor = cluster.minor_version().await;
 
-    let scope = Scope {
+    let examiner = Examiner {
         cluster,
         namespace,
         releases: (minor.map(Release::nearest), profile),
@@ -97,15 +97,15 @@ pub async fn examination(
     };
     // By the clock of the server.
     let now = || Instant(cluster.clock.now_ms()).plus(ahead.unwrap_or(Span(0)));
-    let replies = join_all(Api::ALL.map(|api| scope.probe(api))).await;
+    let replies = join_all(Api::ALL.map(|api| examiner.probe(api))).await;
     let probed = now();
 
     let is_slow = |reply: &Result<_, _>| matches!(reply, Err(Trouble::Silent(_)));
-    let mut found = scope.autoscalers().await;
+    let mut found = examiner.autoscalers().await;
     if let Ok(found) = &mut found
         && !replies.iter().any(is_slow)
     {
-        scope.explain(found, now).await;
+        examiner.explain(found, now).await;
     }
 
     let has_flyball = found
@@ -114,15 +114,38 @@ pub async fn examination(
     let is_of_interest = has_flyball || as_controller.is_some() || profile.is_some();
     findings.extend(minor.and_then(|minor| doctor_release(minor, is_of_interest)));
 
+    let mut refusals = Vec::new();
+    let mut unread = Vec::new();
     for (api, reply) in Api::ALL.into_iter().zip(&replies) {
-        findings.push(asked(api, reply, found.as_ref().ok()).finding(probed));
+        let asked = asked(api, reply, found.as_ref().ok());
+        if asked.reply == Err(Trouble::Forbidden) {
+            unread.push(NotRead::forbidden(api.group()));
+            refusals.push(asked.finding(probed));
+        } else {
+            findings.push(asked.finding(probed));
+        }
     }
 
-    let needed = rights::of_reader(namespace, |group| scope.groups.contains_key(group));
-    findings.extend(rights::findings(
-        User::Reader,
-        &checked(cluster, needed).await,
-    ));
+    let needed = rights::of_reader(namespace, |group| examiner.groups.contains_key(group));
+    let answers = checked(cluster, needed).await;
+    let of_reader = rights::findings(User::Reader, &answers);
+    let refused: Vec<_> = answers
+        .iter()
+        .filter(|(_, is_allowed)| *is_allowed == Ok(false))
+        .collect();
+    unread.extend(
+        refused
+            .iter()
+            .map(|(right, _)| NotRead::forbidden(&right.resource)),
+    );
+
+    // The permissions are not called enough while a metrics API refuses the user.
+    if unread.is_empty() || of_reader.iter().any(Finding::is_problem) {
+        findings.extend(of_reader);
+    } else if !refused.is_empty() {
+        refusals.extend(of_reader);
+    }
+
     if let Some(namespace) = as_controller {
         let autoscalers = found.as_ref().map_or(&[][..], |found| &found.autoscalers);
         let needed = of_controller(cluster, namespace, autoscalers).await;
@@ -138,7 +161,7 @@ pub async fn examination(
             findings.extend(Sources::among(&found.around).findings());
             findings.extend(crate::adapter::findings(cluster, &found.autoscalers).await);
             findings.extend(assisted_periods(&found.autoscalers, &found.around));
-            findings.extend(scope.late_syncs(now()).await);
+            findings.extend(examiner.late_syncs(now()).await);
 
             findings.extend(shared_targets(&found.autoscalers, &found.around));
 
@@ -163,7 +186,11 @@ pub async fn examination(
     Examination {
         of_cluster: findings,
         rows,
-        namespace: scope.only().map(str::to_owned),
+        refusals,
+        scope: Scope {
+            namespace: examiner.only().map(str::to_owned),
+            unread,
+        },
     }
 }
 
@@ -200,7 +227,7 @@ async fn groups(cluster: &Cluster) -> BTreeMap<String, String> {
     groups.collect()
 }
 
-impl Scope<'_> {
+impl Examiner<'_> {
     /// The namespace; `None` for all.
     fn only(&self) -> Option<&str> {
         Some(self.namespace).filter(|name| !name.is_empty())

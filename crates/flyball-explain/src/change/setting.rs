@@ -62,14 +62,13 @@ pub(super) fn change(view: &View<'_>) -> Option<Change> {
             if size != to {
                 let field = &knob.field;
                 let shown = (knob.show)(*value);
-                let text =
-                    if let Some((_, condition)) = enough(view).filter(|_| knob.id == RAISE_MAX) {
-                        format!("{field} {shown} is enough for this load{condition}")
-                    } else if knob.id == WINDOW {
-                        format!("{field} {shown} gives {size}{}", proviso(view))
-                    } else {
-                        format!("{field} {shown} {}", gives(view, size))
-                    };
+                let text = if let Some(needed) = enough(view).filter(|_| knob.id == RAISE_MAX) {
+                    needed.advice(field)
+                } else if knob.id == WINDOW {
+                    format!("{field} {shown} gives {size}{}", proviso(view))
+                } else {
+                    format!("{field} {shown} {}", gives(view, size))
+                };
                 return Some(Change {
                     kind: Kind::Setting,
                     metric: None,
@@ -122,7 +121,7 @@ fn bound(view: &View<'_>, is_max: bool) -> Knob {
         policy.min()
     });
     let next = if is_max {
-        enough(view).map_or(present + 1, |(size, _)| size.into())
+        enough(view).map_or(present + 1, |needed| needed.replicas.into())
     } else {
         present - 1
     };

@@ -89,13 +89,8 @@ impl Asked<'_> {
                 return Finding::problem(id, text, format!("Install {}.", self.api.server()));
             }
             Err(Trouble::Forbidden) => {
-                return Finding::problem(
-                    id,
-                    format!("You may not read {group}, so the age of its values isn't known."),
-                    format!(
-                        "Ask for a ClusterRole that reads {group}; `flyball explain` uses the values in the status until then."
-                    ),
-                );
+                let text = format!("You may not read {group}, so its values are not known.");
+                return Finding::fine(id, text);
             }
             Err(why) => why,
         };
@@ -212,11 +207,7 @@ mod tests {
                 2,
                 Some("There is no custom.metrics.k8s.io, and 2 autoscalers need it."),
             ),
-            (
-                Err(Trouble::Forbidden),
-                1,
-                Some("You may not read custom.metrics.k8s.io"),
-            ),
+            (Err(Trouble::Forbidden), 1, None),
             (
                 failed(),
                 0,

@@ -7,7 +7,8 @@ use serde_json::Value;
 
 use super::{Finding, Report, SCOPE, autoscalers, server};
 use crate::overview::Row;
-use crate::print::summary::{scope, summary};
+use crate::print::scope::Scope;
+use crate::print::summary::summary;
 use crate::{Controller, Options};
 
 /// The options of a diagnosis at `now`. `profile` is the release that the controller follows, if the user has given it.
@@ -50,8 +51,10 @@ pub struct Examination {
     pub of_cluster: Vec<Finding>,
     /// The rows of `flyball explain`; `None` if the autoscalers were not checked.
     pub rows: Option<Vec<Row>>,
-    /// `None` for all.
-    pub namespace: Option<String>,
+    /// What the user may not read. Only programs get these findings, because the scope lists the same.
+    pub refusals: Vec<Finding>,
+    /// Where it looked, and what it could not read.
+    pub scope: Scope,
 }
 
 impl Examination {
@@ -68,10 +71,10 @@ impl Examination {
 
     /// The form for programs.
     pub fn report(&self) -> Report {
-        let mut findings = self.of_cluster.clone();
+        let mut findings = [&self.of_cluster[..], &self.refusals].concat();
         if let Some(rows) = &self.rows {
             findings.extend(autoscalers::findings(rows.clone()));
-            findings.push(Finding::fine(SCOPE, scope(rows, self.namespace.as_deref())));
+            findings.push(Finding::fine(SCOPE, self.scope.text(rows)));
         }
         Report::new(findings)
     }
@@ -82,7 +85,7 @@ impl Examination {
         parts.extend(
             self.rows
                 .clone()
-                .map(|rows| summary(rows, self.namespace.as_deref(), has_details, screen)),
+                .map(|rows| summary(rows, &self.scope, has_details, screen)),
         );
         parts.join("\n")
     }

@@ -123,18 +123,17 @@ pub fn is_allowed(answer: &Value) -> bool {
 /// A resource, and what may not be done with it.
 type Refused<'a> = (String, Vec<&'a str>);
 
-/// One sentence for each thing that doesn't work, or one if no permission is missing.
+/// One sentence for each thing that doesn't work, or one if no permission is missing. What a reader may not do is no problem of
+/// the cluster.
 pub fn findings(user: User, checked: &[(Right, Result<bool, Trouble>)]) -> Vec<Finding> {
     let (id, commands, next) = match user {
-        User::Reader => (
-            "rights",
-            "`flyball explain` and `flyball lint`",
-            "Ask for the ClusterRole view, which has the permissions for Kubernetes' own kinds.",
-        ),
+        User::Reader => ("rights", "`flyball explain` and `flyball lint`", None),
         User::Controller => (
             "controller-rights",
             "`flyball controller`",
-            "`kubectl apply -f deploy/rbac/cluster/native.yaml` creates an account with these permissions; docs/rights.md has other ways.",
+            Some(
+                "`kubectl apply -f deploy/rbac/cluster/native.yaml` creates an account with these permissions; docs/rights.md has other ways.",
+            ),
         ),
     };
 
@@ -176,7 +175,11 @@ pub fn findings(user: User, checked: &[(Right, Result<bool, Trouble>)]) -> Vec<F
             format!("in namespace {namespace}")
         };
         let text = format!("You may not {} {place}, so {without}.", list(&rights));
-        Finding::problem(id, text, next)
+        Finding {
+            id,
+            text,
+            next: next.map(str::to_owned),
+        }
     });
     findings.collect()
 }
@@ -213,7 +216,7 @@ mod tests {
             let mut found: Vec<_> = findings.iter().map(|one| one.text.as_str()).collect();
             found.sort_unstable_by_key(|text| texts.iter().position(|one| one == text));
             assert_eq!(found, texts);
-            assert_eq!(findings[0].is_problem(), !refused.is_empty());
+            assert!(!findings[0].is_problem());
         }
     }
 

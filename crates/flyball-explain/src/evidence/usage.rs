@@ -1,16 +1,17 @@
 //! What single pods request and use, and how old they are.
 
+use std::collections::BTreeSet;
+
 use flyball_api::pod::{Pod, PodContainer};
 use flyball_core::metric::Aim;
 use flyball_core::request::PodLevel;
 use flyball_core::time::{Instant, Span};
 
+use crate::evidence::symptom::{AT_LIMIT, START_MAX};
 use crate::view::{MetricView, View};
 
 /// A value that is older is out of date. metrics-server has new ones every 15 to 60 s.
 pub(crate) const AGE_MAX: Span = Span::seconds(120);
-/// A pod that uses this fraction of its CPU limit is throttled.
-const THROTTLED: f64 = 0.95;
 
 /// The containers that keep running, which includes native sidecars.
 pub(crate) fn containers(pod: &Pod) -> impl Iterator<Item = &PodContainer> {
@@ -53,17 +54,70 @@ pub(crate) fn percent(metric: &MetricView<'_>, pod: &Pod) -> Option<f64> {
     (whole > 0).then(|| sample.value as f64 * 100.0 / whole as f64)
 }
 
-/// Whether the pod uses nearly all of its limit, by a metric of CPU.
-pub(crate) fn is_throttled(metric: &MetricView<'_>, pod: &Pod) -> bool {
-    let sample = metric
-        .samples()
-        .and_then(|all| all.get(pod.metadata.name.as_str()));
-    sample
-        .zip(limit(pod, "cpu", container_of(metric)))
-        .is_some_and(|(sample, limit)| sample.value as f64 >= limit as f64 * THROTTLED)
+/// A pod or a container that uses nearly all of its limit. Amounts are in thousandths.
+pub(crate) struct AtLimit<'a> {
+    pub(crate) pod: &'a str,
+    /// `None` for the whole pod.
+    pub(crate) container: Option<&'a str>,
+    pub(crate) used: i64,
+    pub(crate) limit: i64,
 }
 
-fn container_of<'m>(metric: &MetricView<'m>) -> Option<&'m str> {
+/// The ready pods and their containers that are at the limit of a resource.
+pub(crate) fn at_limit<'a>(view: &View<'a>, pods: &[&'a Pod], resource: &str) -> Vec<AtLimit<'a>> {
+    let Some(served) = &view.situation.served.resource else {
+        return Vec::new();
+    };
+
+    // Many programs use all the CPU that they get while they start.
+    let of_pods = served.samples(resource, None);
+    let shows_start = |pod: &Pod| {
+        let sample = of_pods.get(pod.metadata.name.as_str());
+        let began =
+            sample.map(|sample| Instant(sample.timestamp.0.saturating_sub(sample.window.0)));
+        age(view, pod) < Some(START_MAX) && began < readiness_changed(pod)
+    };
+    let mut ready = pods.to_vec();
+    ready.retain(|pod| is_ready(pod));
+    if !ready.iter().all(|pod| shows_start(pod)) {
+        ready.retain(|pod| !shows_start(pod));
+    }
+
+    let limited = ready
+        .iter()
+        .flat_map(|pod| containers(pod))
+        .filter(|one| one.resources.limits.contains_key(resource));
+    let names: BTreeSet<_> = limited.map(|one| one.name.as_str()).collect();
+
+    let mut found = Vec::new();
+    for container in names.into_iter().map(Some).chain([None]) {
+        let samples = served.samples(resource, container);
+        found.extend(ready.iter().filter_map(|pod| {
+            let limit = limit(pod, resource, container).filter(|limit| *limit > 0)?;
+            let pod = pod.metadata.name.as_str();
+            let used = samples.get(pod)?.value;
+            (used as f64 >= limit as f64 * AT_LIMIT).then_some(AtLimit {
+                pod,
+                container,
+                used,
+                limit,
+            })
+        }));
+    }
+    found
+}
+
+/// When the pod last became ready or unready.
+pub(crate) fn readiness_changed(pod: &Pod) -> Option<Instant> {
+    let ready = pod
+        .status
+        .conditions
+        .iter()
+        .find(|one| one.kind == "Ready")?;
+    Some(Instant(ready.last_transition_time?.millis()))
+}
+
+pub(crate) fn container_of<'m>(metric: &MetricView<'m>) -> Option<&'m str> {
     metric.metric.container().map(AsRef::as_ref)
 }
 

@@ -5,6 +5,7 @@ use flyball_api::words::{harmless, row, widths};
 
 use super::summary::headline;
 use crate::change::Next;
+use crate::input::unread::NotRead;
 use crate::report::explanation::Explanation;
 use crate::report::facts::Cells;
 use crate::report::group::Group;
@@ -30,7 +31,7 @@ pub struct Row {
     pub(crate) next: Vec<Next>,
     /// Further harms and risks, with their ids.
     pub(crate) others: Vec<(&'static str, String)>,
-    pub(super) unread: Vec<String>,
+    pub(super) unread: Vec<NotRead>,
 }
 
 /// How much a table says.
@@ -209,6 +210,7 @@ mod tests {
     use super::*;
     use crate::State;
     use crate::doctor::{Report, autoscalers};
+    use crate::print::scope::Scope;
     use crate::print::summary::summary;
 
     fn row(group: Group, cause: &'static str, name: &str) -> Row {
@@ -267,7 +269,7 @@ shop/b      Risk
             .zip(0..18)
             .map(|(cause, number)| row(Group::Risk, cause, &format!("web-{number}")));
 
-        let text = summary(rows.collect(), None, false, Screen::PIPE);
+        let text = summary(rows.collect(), &Scope::default(), false, Screen::PIPE);
 
         assert!(Screen::PIPE.height(&text) <= 40, "{text}");
         assert_eq!(text.matches("Next: End").count(), 7, "{text}");
@@ -276,12 +278,16 @@ shop/b      Risk
     #[test]
     fn a_summary_says_where_it_looked_and_what_it_could_not_read() {
         let mut row = row(Group::Healthy, "", "a");
-        row.unread.push("events".to_owned());
+        row.unread.push(NotRead::forbidden("events"));
+        let scope = Scope {
+            namespace: Some("shop".to_owned()),
+            unread: row.unread.clone(),
+        };
 
-        let text = summary(vec![row], Some("shop"), false, Screen::PIPE);
+        let text = summary(vec![row], &scope, false, Screen::PIPE);
 
         assert!(
-            text.contains("only namespace shop") && text.contains("events."),
+            text.contains("only namespace shop") && text.contains(": events."),
             "{text}"
         );
     }

@@ -1,12 +1,11 @@
-//! Makes the rows of an overview from the diagnosis, and says where a summary looked and what it could not check.
-
-use std::collections::BTreeSet;
+//! Makes the rows of an overview from the diagnosis.
 
 use flyball_api::internal::Screen;
 use serde::Serialize;
 
 use super::brief::shown_steps;
 use super::overview::{Row, page};
+use super::scope::Scope;
 use crate::State;
 use crate::report::Report;
 use crate::report::facts::Cells;
@@ -114,35 +113,10 @@ pub fn headline(groups: impl Iterator<Item = Group>) -> String {
 }
 
 /// The overview of one namespace or of all, ending with a newline.
-pub fn summary(
-    rows: Vec<Row>,
-    namespace: Option<&str>,
-    has_details: bool,
-    screen: Screen,
-) -> String {
-    let mut end = scope(&rows, namespace);
+pub fn summary(rows: Vec<Row>, scope: &Scope, has_details: bool, screen: Screen) -> String {
+    let mut end = scope.text(&rows);
     if !rows.is_empty() {
         end += " `flyball explain NAME` has the facts.";
     }
     page(rows, has_details, screen) + &screen.paragraph("", &end)
-}
-
-pub(crate) fn scope(rows: &[Row], namespace: Option<&str>) -> String {
-    let place = match namespace {
-        Some(name) => format!("Checked only namespace {name}; -A checks all."),
-        None => "Checked all namespaces.".to_owned(),
-    };
-
-    let unread: BTreeSet<_> = rows
-        .iter()
-        .flat_map(|row| &row.unread)
-        .map(String::as_str)
-        .collect();
-    if unread.is_empty() {
-        return place;
-    }
-    format!(
-        "{place} These could not be read, and were not checked: {}.",
-        Vec::from_iter(unread).join(", ")
-    )
 }

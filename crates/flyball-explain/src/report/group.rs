@@ -20,7 +20,7 @@ pub enum Group {
     Risk,
     /// There is too little evidence.
     Unknown,
-    /// The metrics work, the replica count follows them, and no rule has a finding.
+    /// The pods and metrics were read and show no symptom, and no rule has a finding.
     Healthy,
 }
 
@@ -28,12 +28,10 @@ impl Group {
     /// The group of an autoscaler.
     pub fn of(report: &Report) -> Self {
         let group = Self::of_explanation(&report.explanation);
-        if !report.findings.is_empty() {
-            group.min(Self::Risk)
-        } else if report.unread.iter().any(|resource| resource == "pods") {
-            group.min(Self::Unknown)
-        } else {
+        if report.findings.is_empty() {
             group
+        } else {
+            group.min(Self::Risk)
         }
     }
 

@@ -11,11 +11,9 @@ use flyball_core::time::Span;
 use super::Report;
 use crate::change::{Kind, Next};
 use crate::evidence::status::{End, Status};
-use crate::input::bundle::Bundle;
 use crate::input::gaps::Gap;
 use crate::input::served::Answer;
 use crate::input::situation::{Controller, Situation, own_period};
-use crate::input::unread;
 use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::number;
@@ -185,19 +183,4 @@ pub(crate) fn missing(view: &View<'_>) -> Vec<String> {
     }
 
     missing
-}
-
-/// What the cluster did not return, so that no rule could check it.
-pub(super) fn unread(bundle: &Bundle, situation: &Situation) -> Vec<String> {
-    let metrics = situation
-        .served
-        .forbidden
-        .iter()
-        .map(|api| format!("the {api} metrics API"));
-    let mut all: Vec<_> = unread::resources(bundle)
-        .map(str::to_owned)
-        .chain(metrics)
-        .collect();
-    all.dedup();
-    all
 }

@@ -50,8 +50,13 @@ pub(super) fn of_sync(subject: &Subject<'_>, report: &Report) -> String {
                 None => format!("no {} {}", target.kind, target.name),
             }
         }
-        (Group::Problem(State::AtMaximum), Some((needed, _))) if has_step(Id::RaiseMaxReplicas) => {
-            format!("needs {}", count(needed, "replica"))
+        (Group::Problem(State::AtMaximum), Some(needed)) if has_step(Id::RaiseMaxReplicas) => {
+            let bound = if needed.is_lower_bound {
+                "at least "
+            } else {
+                ""
+            };
+            format!("needs {bound}{}", count(needed.replicas, "replica"))
         }
         (Group::Problem(State::AtMaximum), _) if has_step(Id::PreferAverageValue) => {
             "a Value target multiplies pods".to_owned()

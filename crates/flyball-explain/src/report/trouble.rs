@@ -1,6 +1,6 @@
 //! The diagnosis: what is wrong with an autoscaler, and what to do about it.
 //!
-//! Each rule reads a [`Subject`] and returns findings. [`RULES`] ranks them, and `write` puts them into the report. A new cause
+//! Each rule reads a [`Subject`] and returns findings. [`CAUSES`] and [`OTHER_RULES`] rank them, and `write` puts them into the report. A new cause
 //! is one function and one row. A step that has a value gets its replica count from `trial`.
 
 mod adapter_rules;
@@ -21,9 +21,9 @@ mod refused;
 mod remarks;
 mod reported;
 pub(super) mod resets;
-pub(super) mod restarts;
+mod restarts;
 mod scale_down;
-mod server;
+pub(super) mod server;
 mod settings;
 mod sidecar;
 mod sources;
@@ -31,6 +31,7 @@ pub(super) mod subject;
 pub(crate) mod target;
 mod trial;
 mod uneven;
+mod unexplained;
 mod write;
 mod writers;
 
@@ -92,8 +93,8 @@ enum Place {
 
 type Rule = fn(&Subject<'_>) -> Vec<Finding>;
 
-/// The rules by rank: a cause comes before its effects. The findings of `lint` follow them.
-const RULES: &[(Place, Rule)] = &[
+/// The rules that can explain a symptom, by rank: a cause comes before its effects.
+const CAUSES: &[(Place, Rule)] = &[
     // No sync takes place.
     (Alone, |it| all(pasted::only_keda_error(it))),
     (Alone, |it| all(keda::stopped(it))),
@@ -153,13 +154,16 @@ const RULES: &[(Place, Rule)] = &[
     (After, |it| all(keda::divided_average(it))),
     (After, |it| all(load::wide_tolerance(it))),
     (After, |it| all(load::missed_schedule(it))),
-    (After, |it| all(load::unexplained(it))),
     (After, |it| {
         all(load::delayed(it).or_else(|| pods::awaited(it)))
     }),
     // It works for now.
     (Risk, |it| all(pods::too_few_ready(it))),
     (Risk, |it| all(restarts::out_of_memory(it))),
+];
+
+/// These rank below the symptoms that no rule explains. The findings of `lint` follow them.
+const OTHER_RULES: &[(Place, Rule)] = &[
     (Risk, reported::warnings),
     (Risk, |it| all(keda::never_active(it))),
     (Risk, |it| all(writers::possible(it))),
@@ -187,18 +191,9 @@ impl Finding {
 
     fn of(state: State, short: impl Into<String>, said: Statement, next: Option<Next>) -> Self {
         Self {
+            state,
             said: Some(said),
             next,
-            ..Self::unstated(state, short)
-        }
-    }
-
-    /// A state for which the sentence about the sync has the reason.
-    fn unstated(state: State, short: impl Into<String>) -> Self {
-        Self {
-            state,
-            said: None,
-            next: None,
             short: short.into(),
             cluster_cause: None,
             is_remark: false,
@@ -232,8 +227,8 @@ impl Finding {
 
     fn step(next: Next) -> Self {
         Self {
-            next: Some(next),
-            ..Self::unstated(State::Fine, "")
+            said: None,
+            ..Self::note_with_step(Statement::default(), Some(next))
         }
     }
 
@@ -283,31 +278,49 @@ pub(crate) fn diagnose(case: &Case<'_>, sync: &Report) -> Report {
 fn ranked(subject: &Subject<'_>) -> Vec<(Place, Finding)> {
     let mut findings = Vec::new();
 
-    for (place, rule) in RULES {
-        for finding in rule(subject) {
-            if *place == Alone {
-                return without_sync(subject, finding);
-            }
-
-            findings.push((if finding.is_remark { Remark } else { *place }, finding));
+    for (place, finding) in applied(CAUSES, subject) {
+        if place == Alone {
+            return without_sync(subject, finding);
         }
+        findings.push((place, finding));
     }
 
+    let risks = unexplained::risks(subject, &findings);
+    findings.extend(risks.into_iter().map(|risk| (Risk, risk)));
+    findings.extend(applied(OTHER_RULES, subject));
     findings
+}
+
+fn applied(
+    rules: &[(Place, Rule)],
+    subject: &Subject<'_>,
+) -> impl Iterator<Item = (Place, Finding)> {
+    rules.iter().flat_map(move |(place, rule)| {
+        let placed =
+            move |finding: Finding| (if finding.is_remark { Remark } else { *place }, finding);
+        rule(subject).into_iter().map(placed)
+    })
 }
 
 /// The reason why no sync decides, with the findings that matter even then.
 fn without_sync(subject: &Subject<'_>, mut reason: Finding) -> Vec<(Place, Finding)> {
     let error = pasted::keda_error(subject).filter(|error| error.id() != reason.id());
-    let writer = writers::possible(subject);
+
+    let is_harm = reason.state < State::Unknown;
+    let mut risks = if is_harm {
+        Vec::new()
+    } else {
+        unexplained::risks(subject, &[])
+    };
+    risks.extend(writers::possible(subject));
 
     // Summaries show only the first step, which must be that of the problem.
-    if writer.is_some() && reason.state >= State::Unknown {
+    if !risks.is_empty() && !is_harm {
         reason.next = None;
     }
 
     let mut findings = Vec::from_iter(error.map(|error| (First, error)));
     findings.push((Alone, reason));
-    findings.extend(writer.map(|writer| (Risk, writer)));
+    findings.extend(risks.into_iter().map(|risk| (Risk, risk)));
     findings
 }

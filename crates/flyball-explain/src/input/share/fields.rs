@@ -331,7 +331,7 @@ pub(super) fn allowed(object: &Value, listed: &str) -> Value {
         "Event" => EVENT,
         "APIService" => API_SERVICE,
         "ResourceQuota" => QUOTA,
-        "Status" => STATUS,
+        "Status" | "UnreadResource" => STATUS,
         _ => WORKLOAD,
     };
 

@@ -159,7 +159,7 @@ fn value(subject: &Subject<'_>, metric: &MetricView<'_>) -> String {
     };
 
     let shown = show(metric, compared);
-    match (metric.metric.aim(), total) {
+    let value = match (metric.metric.aim(), total) {
         (Aim::Utilization(_), _) => format!(
             "{shown} of the request{}",
             usage_in_status(subject, metric, compared).unwrap_or_default()
@@ -172,6 +172,13 @@ fn value(subject: &Subject<'_>, metric: &MetricView<'_>) -> String {
             format!("{shown} per pod{}", spread(metric).unwrap_or_default())
         }
         _ => shown,
+    };
+
+    // Next to facts that were just read, it would pass for the present value.
+    if matches!(metric.answer, Answer::InStatus(_)) && subject.case.bundle.is_collected() {
+        format!("{value} in the last sync")
+    } else {
+        value
     }
 }
 
@@ -230,10 +237,14 @@ fn spread(metric: &MetricView<'_>) -> Option<String> {
     let samples = metric.samples().filter(|_| metric.unit() == Unit::Plain)?;
     let values: Vec<_> = samples.values().map(|one| one.value).collect();
     let range = range(&values, |value| show(metric, value as f64))?;
-    values
-        .iter()
-        .any(|value| *value != values[0])
-        .then(|| format!(" on average, from {range}"))
+
+    match values[..] {
+        [_] => None,
+        [first, ..] if values.iter().all(|value| *value == first) => {
+            Some(format!(", the same in all {} pods", values.len()))
+        }
+        _ => Some(format!(" on average, from {range}")),
+    }
 }
 
 fn target(metric: &MetricView<'_>) -> String {

@@ -6,7 +6,7 @@ use flyball_api::pod::{Pod, PodContainer};
 
 use super::Fact;
 use crate::evidence::usage;
-use crate::report::trouble::restarts::Restart;
+use crate::report::symptoms::restart::Restart;
 use crate::report::trouble::subject::Subject;
 use crate::words::{Unit, ago, amount, count, range, rounded};
 

@@ -26,7 +26,7 @@ pub struct LintFinding {
     pub help: String,
 }
 
-/// The findings that the report doesn't state yet. They are warnings, unless one is the answer.
+/// The findings that the report doesn't state yet. They are warnings, unless one is the cause of a failure.
 pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place, Finding)> {
     let explanation = &report.explanation;
     let name = explanation
@@ -46,13 +46,10 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
 
     // A status that shows a working autoscaler outweighs a rule, which can't see everything in the cluster.
     let is_failing = cause.is_some() || explanation.state == State::Failing;
-    let may_fail = is_failing || report.is_manifest || explanation.state == State::Unknown;
+    let is_open = explanation.state == State::Unknown && !report.has_healthy_sync;
+    let may_fail = is_failing || report.is_manifest || is_open;
     all.retain(|one| (may_fail || !one.is_error) && !said.contains(&&one.rule));
     all.sort_by_key(|one| !one.is_error);
-
-    // With pods and metrics, the next sync is the answer.
-    let lacks_values = report.last_sync.is_some() || !explanation.missing.is_empty();
-    let needs_answer = report.is_manifest && lacks_values && !is_failing;
 
     let mut findings = Vec::from_iter(cause.map(|cause| (Place::First, cause)));
     for one in all.iter().take(FINDINGS_MAX) {
@@ -63,15 +60,14 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
             Finding::of(State::Fine, format!("lint: {}", one.rule), said, None)
         };
 
-        findings.push(if needs_answer && findings.is_empty() {
-            let text = format!("{name} has no status, but lint finds a problem {what}.");
-            (Place::First, finding(text))
-        } else if is_failing && (one.is_error || one.field.starts_with(TARGET)) {
-            // The answer has the failure, which this most likely repeats.
-            (Place::Remark, finding(format!("lint {what}")))
-        } else {
-            (Place::Lint, finding(format!("lint {what} [{}]", one.field)))
-        });
+        findings.push(
+            if is_failing && (one.is_error || one.field.starts_with(TARGET)) {
+                // The answer has the failure, which this most likely repeats.
+                (Place::Remark, finding(format!("lint {what}")))
+            } else {
+                (Place::Lint, finding(format!("lint {what} [{}]", one.field)))
+            },
+        );
     }
     findings
 }

@@ -95,17 +95,6 @@ pub(super) fn wide_tolerance(subject: &Subject<'_>) -> Option<Finding> {
     ))
 }
 
-/// The load is far above the target, and only the pods could show whether more of them are on their way.
-pub(super) fn unexplained(subject: &Subject<'_>) -> Option<Finding> {
-    let status = &subject.status;
-    let is_far = status.figures().any(|figure| figure.ratio() > 1.0 + FAR);
-    let is_open =
-        subject.sync.explanation.answer.has(Id::PodsDiffer) && !subject.present.knows_pods();
-
-    (is_far && is_open && matches!(status.end(), End::Kept(_)))
-        .then(|| Finding::unstated(State::Unknown, "far above its target"))
-}
-
 /// A cron trigger names an exact replica count, but the HPA applies its tolerance to that, too.
 pub(super) fn missed_schedule(subject: &Subject<'_>) -> Option<Finding> {
     const ID: Id = Id::KedaTimetableWithinTolerance;

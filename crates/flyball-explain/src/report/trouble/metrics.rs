@@ -178,8 +178,12 @@ fn of_source(subject: &Subject<'_>, metric: &MetricView<'_>) -> Option<FailedMet
 
 fn live(subject: &Subject<'_>, view: &View<'_>, metric: &MetricView<'_>) -> Option<FailedMetric> {
     let failure = metric.failure?;
-    if matches!(metric.answer, Answer::Unknown | Answer::InStatus(_)) || subject.lacks(Gap::Metrics)
-    {
+    let is_failing = subject
+        .symptoms
+        .failing
+        .iter()
+        .any(|one| one.index == metric.index);
+    if !is_failing || subject.lacks(Gap::Metrics) {
         return None;
     }
 
@@ -321,7 +325,7 @@ fn name(spec: &MetricSpec) -> Option<&str> {
 }
 
 /// The message with which the API has just refused the request for a metric.
-fn refusal<'a>(subject: &Subject<'a>, api: &str, name: &str) -> Option<&'a str> {
+pub(super) fn refusal<'a>(subject: &Subject<'a>, api: &str, name: &str) -> Option<&'a str> {
     let begin = format!("/apis/{}/", group(api));
     let status = subject.objects("Status").find(|status| {
         let place = text(&status["metadata"]["selfLink"]);

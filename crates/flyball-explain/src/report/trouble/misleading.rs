@@ -79,16 +79,33 @@ pub(super) fn foreign_pods(subject: &Subject<'_>) -> Option<Finding> {
     ))
 }
 
-/// All pods are at their CPU limit, and that is too little for a scale-up.
+/// All ready pods are at their CPU limit, and that is too little for a scale-up.
 pub(super) fn cpu_limit(subject: &Subject<'_>) -> Option<Finding> {
     const ID: Id = Id::CpuAtLimit;
 
     let view = subject.present;
     let metric = view.cpu_utilization()?;
-    let pods = view.pods_of(metric, Class::Counted);
-    let are_throttled = !pods.is_empty() && pods.iter().all(|pod| usage::is_throttled(metric, pod));
+    let (pods, unready): (Vec<_>, Vec<_>) = view
+        .pods_of(metric, Class::Counted)
+        .into_iter()
+        .partition(|pod| usage::is_ready(pod));
+    let are_throttled = !pods.is_empty()
+        && pods
+            .iter()
+            .all(|pod| subject.symptoms.is_throttled(metric, pod));
     if !are_throttled || metric.refill.is_some() || view.recommended? > view.from() {
         return None;
+    }
+
+    if !unready.is_empty() {
+        let text = "The ready pods are at their CPU limit, and the average includes pods that are not ready.";
+        let advice = "If pods fail their probe because they are overloaded, raise the minimum replica count or the CPU limit.";
+        return Some(Finding::new(
+            State::Failing,
+            "all ready pods at the CPU limit",
+            text.to_owned(),
+            Next::new(ID, advice),
+        ));
     }
 
     let target = (metric.first?.value * BELOW_LIMIT) as i64;

@@ -1,69 +1,38 @@
 //! Pods of the target that stay Pending, unready or without metrics. Pods that are starting are no problem.
 
 use flyball_api::pod::Pod;
-use flyball_bridge::lower;
-use flyball_bridge::pod::{PodDetail, requests};
+use flyball_bridge::pod::requests;
 use flyball_core::groups::Class;
 use flyball_core::metric::Aim;
 use flyball_core::pod::ReadyState;
 use flyball_core::step::Hold;
-use flyball_core::time::Span;
-use serde_json::Value;
 
 use super::Finding;
-use super::subject::{Subject, condition, items, quoted, text};
+use super::subject::{Subject, condition, quoted};
 use super::trial::giving;
 use crate::change::Next;
 use crate::evidence::owner;
+use crate::evidence::symptom::START_MAX;
 use crate::evidence::usage;
+use crate::report::symptoms::MissingPods;
+use crate::report::symptoms::unready::Why;
 use crate::state::State;
 use crate::statement::{Id, Statement};
 use crate::words::rounded;
 use crate::words::{count, list};
 
-/// A pod may take this long to start.
-const START_MAX: Span = Span::seconds(300);
-/// A pod may wait this long for room on a node.
-const UNSCHEDULABLE_MAX: Span = Span::seconds(60);
-/// Reasons of the kubelet for a waiting container that more time doesn't help with.
-const FAILURES: [&str; 7] = [
-    "CrashLoopBackOff",
-    "ImagePullBackOff",
-    "ErrImagePull",
-    "ErrImageNeverPull",
-    "InvalidImageName",
-    "CreateContainerConfigError",
-    "CreateContainerError",
-];
-
-/// Why a pod is stuck; the most useful to know comes first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Why<'a> {
-    Unschedulable,
-    Container { name: &'a str, reason: &'a str },
-    Pending,
-    Unready,
-}
-
-struct Stuck<'a> {
-    pod: &'a Value,
-    why: Why<'a>,
-    age: Span,
-}
-
 pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
-    let pods = own(subject);
-    let unready = pods.iter().filter(|pod| !usage::is_ready(pod));
-    // Only the whole object has the reasons.
-    let unready = unready.filter_map(|pod| subject.object("Pod", &pod.metadata.name));
-    let mut all: Vec<_> = unready.filter_map(|pod| stuck(subject, pod)).collect();
+    let pods = &subject.symptoms.pods;
+    let mut all: Vec<_> = subject
+        .symptoms
+        .unready
+        .iter()
+        .filter(|pod| pod.is_stuck())
+        .collect();
 
     let why = all.iter().map(|one| one.why).min()?;
     all.retain(|one| one.why == why);
-    let names: Vec<_> = all
-        .iter()
-        .map(|one| text(&one.pod["metadata"]["name"]))
-        .collect();
+    let names: Vec<_> = all.iter().map(|one| one.name).collect();
     let pod = *names.first()?;
     let age = all.iter().map(|one| one.age).min()?;
 
@@ -75,7 +44,8 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
     let pending = format!("{has} been Pending for {}", rounded(age));
     let (id, what, advice) = match why {
         Why::Unschedulable => {
-            let message = quoted(&condition(all[0].pod, "PodScheduled")["message"]);
+            let message =
+                quoted(&condition(subject.object("Pod", pod)?, "PodScheduled")["message"]);
             let what = format!("{pending}, because no node fits{message}");
             let advice = format!(
                 "Add nodes with room for {}, or change what the pods request:",
@@ -142,7 +112,7 @@ pub(super) fn too_few_ready(subject: &Subject<'_>) -> Option<Finding> {
     let view = subject.present;
     let metric = view.winner()?;
     let is_above_value = matches!(metric.metric.aim(), Aim::Value(_)) && metric.ratio()? > 1.0;
-    let pods = own(subject);
+    let pods = &subject.symptoms.pods;
     let unready = pods.iter().find(|pod| !usage::is_ready(pod))?;
     if !is_above_value || view.recommended? >= view.from() {
         return None;
@@ -232,18 +202,13 @@ pub(super) fn awaited(subject: &Subject<'_>) -> Option<Finding> {
 
 /// The target's controller has not created the pods of a scale-up, and no pod is starting or terminating.
 pub(super) fn not_created(subject: &Subject<'_>) -> Option<Finding> {
-    let situation = subject.case.situation;
-    let scale = situation.scale.as_ref().ok()?;
-    let wanted = scale.spec.replicas;
-    let has = scale.status.replicas;
+    let MissingPods { wanted, has } = subject.symptoms.missing?;
     let age = subject
         .age(&subject.raw["status"]["lastScaleTime"])
         .filter(|age| *age >= START_MAX)?;
 
-    let pods = &situation.pods;
-    let is_behind = (1..wanted).contains(&has) && subject.status.desired == Some(wanted);
-    let is_quiet = pods.len() == has as usize && pods.iter().all(|pod| is_settled(subject, pod));
-    if !is_behind || !is_quiet {
+    let pods = &subject.case.situation.pods;
+    if pods.is_empty() || !pods.iter().all(|pod| is_settled(subject, pod)) {
         return None;
     }
 
@@ -299,7 +264,7 @@ pub(super) fn without_metrics(subject: &Subject<'_>) -> Option<Finding> {
                 subject.name,
                 metric.name(),
                 names.len(),
-                count(own(subject).len() as i64, "pod"),
+                count(subject.symptoms.pods.len() as i64, "pod"),
                 list(&names),
                 rounded(START_MAX)
             );
@@ -326,50 +291,4 @@ pub(super) fn without_metrics(subject: &Subject<'_>) -> Option<Finding> {
                 Some(next),
             ))
         })
-}
-
-/// The pods of the target that have not ended.
-pub(super) fn own<'a>(subject: &Subject<'a>) -> Vec<&'a Pod> {
-    let situation = subject.case.situation;
-    let target = lower::policy(subject.hpa, &situation.controller.settings).target;
-    let own = situation.pods.iter().filter(|pod| {
-        pod.metadata.deletion_timestamp.is_none()
-            && matches!(pod.status.phase.as_str(), "Pending" | "Running")
-            && PodDetail::new(pod, &requests(pod)).is_owned_by(&target)
-    });
-    own.collect()
-}
-
-fn stuck<'a>(subject: &Subject<'_>, pod: &'a Value) -> Option<Stuck<'a>> {
-    let ready = condition(pod, "Ready");
-    let status = &pod["status"];
-
-    let mut containers =
-        items(&status["initContainerStatuses"]).chain(items(&status["containerStatuses"]));
-    let failure = containers.find_map(|one| {
-        let name = text(&one["name"]);
-        let reason = text(&one["state"]["waiting"]["reason"]);
-        FAILURES
-            .contains(&reason)
-            .then_some(Why::Container { name, reason })
-    });
-    if let Some(why) = failure {
-        return Some(Stuck {
-            pod,
-            why,
-            age: Span(0),
-        });
-    }
-
-    let created = &pod["metadata"]["creationTimestamp"];
-    let (why, since, limit) = if status["phase"] != "Pending" {
-        let since = Some(&ready["lastTransitionTime"]).filter(|_| ready["status"] == "False")?;
-        (Why::Unready, since, START_MAX)
-    } else if condition(pod, "PodScheduled")["reason"] == "Unschedulable" {
-        (Why::Unschedulable, created, UNSCHEDULABLE_MAX)
-    } else {
-        (Why::Pending, created, START_MAX)
-    };
-    let age = subject.age(since).filter(|age| *age >= limit)?;
-    Some(Stuck { pod, why, age })
 }

@@ -6,7 +6,7 @@ use crate::sentences::failure::unread::{Cause, Unread};
 use crate::statement::Id;
 
 /// The API group of `resource`, `custom` or `external` metrics.
-pub(super) fn group(api: &str) -> String {
+pub(crate) fn group(api: &str) -> String {
     match api {
         "resource" => "metrics.k8s.io".to_owned(),
         api => format!("{api}.metrics.k8s.io"),

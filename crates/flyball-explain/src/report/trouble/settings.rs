@@ -110,13 +110,15 @@ fn maximum(subject: &Subject<'_>) -> Option<Next> {
     if is_floor_above_target(view) || subject.lacks(Gap::Metrics) {
         return None;
     }
-    let (size, proviso) = enough(view)?;
+    let needed = enough(view)?;
     let otherwise = if_idle(view.winner()?).unwrap_or_default();
 
-    Some(subject.set("spec.maxReplicas", size.into(), |field| {
-        let advice = format!("{field} {size} is enough for this load{proviso}.{otherwise}");
-        Next::new(Id::RaiseMaxReplicas, advice)
-    }))
+    Some(
+        subject.set("spec.maxReplicas", needed.replicas.into(), |field| {
+            let advice = format!("{}.{otherwise}", needed.advice(field));
+            Next::new(Id::RaiseMaxReplicas, advice)
+        }),
+    )
 }
 
 fn may_more_pods_help(subject: &Subject<'_>) -> bool {

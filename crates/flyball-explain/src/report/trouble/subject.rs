@@ -14,6 +14,7 @@ use crate::evidence::keda;
 use crate::evidence::status::Status;
 use crate::input::edit::last_edit;
 use crate::input::gaps::{Gap, Gaps};
+use crate::report::symptoms::Symptoms;
 use crate::report::{Case, Report};
 use crate::view::View;
 
@@ -28,6 +29,7 @@ pub(crate) struct Subject<'a> {
     pub(crate) name: &'a str,
     /// The autoscaler as it was read.
     pub(crate) raw: &'a Value,
+    pub(crate) symptoms: Symptoms<'a>,
     /// When the objects were read. Files may be newer than this, so ages are never too high.
     now: Option<Instant>,
 }
@@ -43,10 +45,12 @@ impl<'a> Subject<'a> {
             hpa,
             name: &hpa.metadata.name,
             raw: &Value::Null,
+            symptoms: Symptoms::default(),
             now: Some(case.situation.now).filter(|now| *now != Instant::default()),
         };
         let raw = subject.object("HorizontalPodAutoscaler", subject.name);
         subject.raw = raw.unwrap_or(&Value::Null);
+        subject.symptoms = Symptoms::of(&subject);
         subject
     }
 

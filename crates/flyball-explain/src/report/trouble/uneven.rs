@@ -10,7 +10,7 @@ use crate::change::Next;
 use crate::evidence::usage::{self, names, percent};
 use crate::state::State;
 use crate::statement::{Id, Statement};
-use crate::view::{MetricView, View};
+use crate::view::MetricView;
 use crate::words::{Unit, count, in_prose, number};
 
 /// How many times the usual usage a pod must have to stand out.
@@ -72,23 +72,27 @@ pub(super) fn start_up(subject: &Subject<'_>) -> Option<Finding> {
 pub(super) fn hot_pods(subject: &Subject<'_>) -> Option<Finding> {
     let view = subject.present;
     let mut metrics = view.cpu_utilization().into_iter().chain(&view.metrics);
-    metrics.find_map(|metric| hot_by(view, metric))
+    metrics.find_map(|metric| hot_by(subject, metric))
 }
 
-fn hot_by(view: &View<'_>, metric: &MetricView<'_>) -> Option<Finding> {
+fn hot_by(subject: &Subject<'_>, metric: &MetricView<'_>) -> Option<Finding> {
     const ID: Id = Id::HotSubsetHiddenByAverage;
 
+    let view = subject.present;
     let measure = metric.first.filter(|_| metric.is_utilization())?;
+
+    // A pod that is not ready gets no traffic, so its usage says nothing about the balance.
+    let mut ready = view.pods_of(metric, Class::Counted);
+    ready.retain(|pod| usage::is_ready(pod));
+    let average = percents(metric, &ready).sum::<f64>() / ready.len() as f64;
+
     let is_cpu = metric.unit() == Unit::Cpu;
-    let is_throttled = |pod: &&Pod| is_cpu && usage::is_throttled(metric, pod);
+    let is_throttled = |pod: &&Pod| is_cpu && subject.symptoms.is_throttled(metric, pod);
     let is_hot = |pod: &&Pod| {
         let used = percent(metric, pod).unwrap_or_default();
-        used > measure.value * HOT && (used >= measure.target.max(100) as f64 || is_throttled(pod))
+        used > average * HOT && (used >= measure.target.max(100) as f64 || is_throttled(pod))
     };
-    let (hot, cool): (Vec<_>, Vec<_>) = view
-        .pods_of(metric, Class::Counted)
-        .into_iter()
-        .partition(is_hot);
+    let (hot, cool): (Vec<_>, Vec<_>) = ready.into_iter().partition(is_hot);
 
     let are_throttled = hot.iter().all(is_throttled);
     let others = percents(metric, &cool).reduce(|sum, one| sum + one)? / cool.len() as f64;

@@ -32,8 +32,7 @@ pub(super) fn report(subject: &Subject<'_>, findings: Vec<(Place, Finding)>) -> 
 }
 
 impl Report {
-    /// Adds the findings that it doesn't state yet as notes. One that explains a failure becomes the answer, and so does the first
-    /// one for a manifest without a status.
+    /// Adds the findings that it doesn't state yet as notes. One that explains a failure becomes the answer.
     pub fn add_findings(&mut self, findings: Vec<lint::LintFinding>) {
         let findings = lint::findings(self, findings);
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use flyball_api::selector::Selector;
 use flyball_clock::Clock;
-use flyball_cluster::internal::{diagnose, selected};
+use flyball_cluster::internal::{diagnose, selected, summary_scope};
 use flyball_cluster::{Cluster, collect};
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
@@ -114,10 +114,11 @@ async fn all(
         args.print(&reports)?;
     }
     if args.output.is_text() {
-        let gap = if reports.is_empty() { "" } else { "\n" };
+        let scope = summary_scope(cluster, namespace).await;
+let gap = if reports.is_empty() { "" } else { "\n" };
         output::text(&format!(
             "{gap}{}",
-            summary(rows, namespace, args.has_details(), output::screen())
+            summary(rows, &scope, args.has_details(), output::screen())
         ))?;
     }
 

@@ -85,7 +85,10 @@ impl Scaled<'_> {
             details += " A cpu or memory trigger neither wakes it nor keeps it awake.";
         }
         let is_due = triggers.iter().any(|one| one.is_active == Some(true));
-        if condition(self.object, "Active")["status"] != "False" || is_due {
+        let is_failing = self
+            .autoscaler
+            .is_some_and(|it| !it.symptoms.failing.is_empty());
+        if condition(self.object, "Active")["status"] != "False" || is_due || is_failing {
             let text = format!(
                 "{subject} is at 0 replicas, where KEDA decides: it wakes the target when a trigger of ScaledObject {name} is active.{details}"
             );
@@ -395,11 +398,18 @@ impl Scaled<'_> {
         let known = triggers
             .iter()
             .filter(|one| one.activation.is_some() || one.is_active.is_some());
-        let clauses: Vec<_> = known.map(Trigger::clause).collect();
-        if clauses.is_empty() {
-            return String::new();
-        }
-        format!(" Now {}.", list(&clauses))
+        let (measured, reported): (Vec<_>, Vec<_>) =
+            known.partition(|one| one.value.is_some() && one.activation.is_some());
+
+        let sentence = |begin: &str, triggers: Vec<&Trigger<'_>>| {
+            let clauses: Vec<_> = triggers.into_iter().map(Trigger::clause).collect();
+            (!clauses.is_empty()).then(|| format!(" {begin} {}.", list(&clauses)))
+        };
+        let sentences = [
+            sentence("Now", measured),
+            sentence("In KEDA's last status,", reported),
+        ];
+        sentences.into_iter().flatten().collect()
     }
 
     fn set_activation(&self, next: Next, trigger: &Trigger<'_>, threshold: i64) -> Option<Next> {

@@ -1,0 +1,41 @@
+//! Says where a summary looked, and lists once what it could not read.
+
+use std::collections::BTreeSet;
+
+use super::overview::Row;
+use crate::input::unread::NotRead;
+
+/// What one run has checked.
+#[derive(Clone, Debug, Default)]
+pub struct Scope {
+    /// `None` for all.
+    pub namespace: Option<String>,
+    /// What was not read, apart from what the rows have. Without ScaledObjects, for example, a row can be missing.
+    pub unread: Vec<NotRead>,
+}
+
+impl Scope {
+    pub(crate) fn text(&self, rows: &[Row]) -> String {
+        let mut sentences = vec![match &self.namespace {
+            Some(name) => format!("Checked only namespace {name}; -A checks all."),
+            None => "Checked all namespaces.".to_owned(),
+        }];
+
+        let unread: BTreeSet<_> = rows
+            .iter()
+            .flat_map(|row| &row.unread)
+            .chain(&self.unread)
+            .collect();
+        for (is_forbidden, begin) in [
+            (true, "You may not read these, so they"),
+            (false, "These could not be read, and"),
+        ] {
+            let alike = unread.iter().filter(|one| one.is_forbidden == is_forbidden);
+            let names: Vec<_> = alike.map(|one| one.name.as_str()).collect();
+            if !names.is_empty() {
+                sentences.push(format!("{begin} were not checked: {}.", names.join(", ")));
+            }
+        }
+        sentences.join(" ")
+    }
+}

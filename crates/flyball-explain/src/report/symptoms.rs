@@ -1,0 +1,148 @@
+//! Finds the symptoms of one autoscaler in its facts, once. Rules explain them, and those that no rule explains are risks.
+
+pub(crate) mod restart;
+pub(crate) mod unready;
+
+use flyball_api::pod::Pod;
+use flyball_bridge::pod::{PodDetail, requests};
+use flyball_core::time::{Instant, Span};
+
+use super::trouble::subject::Subject;
+use crate::evidence::status::{End, Reading};
+use crate::evidence::symptom::{ABOVE_TARGET_MAX, MISSING_MAX, RESTART_RECENT, START_MAX};
+use crate::evidence::usage::{self, AtLimit};
+use crate::input::served::Answer;
+use crate::view::MetricView;
+use restart::Restart;
+use unready::UnreadyPod;
+
+/// The pods and metrics that show each symptom.
+#[derive(Default)]
+pub(crate) struct Symptoms<'a> {
+    /// All pods that were examined.
+    pub(crate) pods: Vec<&'a Pod>,
+    pub(crate) unready: Vec<UnreadyPod<'a>>,
+    pub(crate) missing: Option<MissingPods>,
+    /// The newest first.
+    pub(crate) restarts: Vec<Restart<'a>>,
+    pub(crate) at_cpu_limit: Vec<AtLimit<'a>>,
+    pub(crate) at_memory_limit: Vec<AtLimit<'a>>,
+    pub(crate) above_target: Option<&'a MetricView<'a>>,
+    pub(crate) failing: Vec<&'a MetricView<'a>>,
+}
+
+/// The target has fewer pods than replicas.
+#[derive(Clone, Copy)]
+pub(crate) struct MissingPods {
+    pub(crate) wanted: i32,
+    pub(crate) has: i32,
+}
+
+impl<'a> Symptoms<'a> {
+    pub(crate) fn of(subject: &Subject<'a>) -> Self {
+        let view = subject.present;
+        let pods = live_pods(subject);
+
+        let mut restarts = Restart::all(subject, &pods);
+        restarts.retain(|restart| restart.age <= RESTART_RECENT);
+
+        // Without a ready pod, nothing serves the load during a start.
+        let patience = if pods.iter().any(|pod| usage::is_ready(pod)) {
+            START_MAX
+        } else {
+            MISSING_MAX
+        };
+
+        Self {
+            unready: pods
+                .iter()
+                .filter_map(|pod| UnreadyPod::of(subject, pod, patience))
+                .collect(),
+            missing: missing_pods(subject, &pods),
+            restarts,
+            at_cpu_limit: usage::at_limit(view, &pods, "cpu"),
+            at_memory_limit: usage::at_limit(view, &pods, "memory"),
+            above_target: view
+                .metrics
+                .iter()
+                .find(|metric| stays_above_target(subject, metric)),
+            failing: view
+                .metrics
+                .iter()
+                .filter(|metric| is_failing(subject, metric))
+                .collect(),
+            pods,
+        }
+    }
+
+    /// Whether all that a metric of CPU measures in this pod is at its limit.
+    pub(crate) fn is_throttled(&self, metric: &MetricView<'_>, pod: &Pod) -> bool {
+        let container = usage::container_of(metric);
+        self.at_cpu_limit
+            .iter()
+            .any(|one| one.pod == pod.metadata.name && one.container == container)
+    }
+}
+
+/// The pods of the target that have not ended.
+fn live_pods<'a>(subject: &Subject<'a>) -> Vec<&'a Pod> {
+    let target = &subject.status.policy.target;
+    let live = subject.case.situation.pods.iter().filter(|pod| {
+        pod.metadata.deletion_timestamp.is_none()
+            && matches!(pod.status.phase.as_str(), "Pending" | "Running")
+    });
+    let (own, others): (Vec<_>, Vec<_>) =
+        live.partition(|pod| PodDetail::new(pod, &requests(pod)).is_owned_by(target));
+
+    // A custom resource often owns its pods through another workload.
+    if own.is_empty() && !subject.is_at_zero() {
+        others
+    } else {
+        own
+    }
+}
+
+fn missing_pods(subject: &Subject<'_>, pods: &[&Pod]) -> Option<MissingPods> {
+    let scale = subject.case.situation.scale.as_ref().ok()?;
+    let wanted = scale.spec.replicas;
+    let has = scale.status.replicas;
+
+    let are_all_read =
+        pods.len() == has as usize && (has > 0 || subject.case.bundle.is_collected());
+    let is_due = subject.status.desired == Some(wanted) && !has_scaled_within(subject, MISSING_MAX);
+    // A StatefulSet creates a pod only when the one before it is ready.
+    let is_waiting = pods.iter().any(|pod| !usage::is_ready(pod));
+
+    (has < wanted && are_all_read && is_due && !is_waiting).then_some(MissingPods { wanted, has })
+}
+
+/// The value is too high now, and was so in the last sync, which added no pod.
+fn stays_above_target(subject: &Subject<'_>, metric: &MetricView<'_>) -> bool {
+    let status = &subject.status;
+    let Some(Reading::Known(last)) = status.readings.get(metric.index) else {
+        return false;
+    };
+    let is_above =
+        |ratio: f64| ratio > 1.0 && metric.band.is_some_and(|band| !band.contains(ratio));
+
+    // Without pods, nothing shows whether a scale-up is on its way.
+    !subject.case.situation.pods.is_empty()
+        && matches!(status.end(), End::Kept(_))
+        && is_above(last.ratio())
+        && metric.ratio().is_some_and(is_above)
+        && !has_scaled_within(subject, ABOVE_TARGET_MAX)
+}
+
+fn is_failing(subject: &Subject<'_>, metric: &MetricView<'_>) -> bool {
+    match metric.answer {
+        Answer::Unknown | Answer::InStatus(_) => false,
+        // No sync reads it there, but it is what wakes the target.
+        Answer::Unavailable(_) if subject.is_at_zero() && metric.metric.is_external() => true,
+        _ => metric.failure.is_some(),
+    }
+}
+
+fn has_scaled_within(subject: &Subject<'_>, time: Span) -> bool {
+    let scaled = subject.hpa.status.last_scale_time;
+    scaled.is_some_and(|at| subject.present.age(Instant(at.millis())) < time)
+}

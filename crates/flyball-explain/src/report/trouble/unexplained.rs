@@ -1,0 +1,215 @@
+//! A symptom that no rule explains is a risk. Its sentence has the fact, and no cause.
+
+use std::collections::BTreeSet;
+
+use super::subject::Subject;
+use super::{Finding, Place, metrics, server};
+use crate::change::Next;
+use crate::evidence::keda;
+use crate::evidence::symptom::Symptom;
+use crate::evidence::usage::AtLimit;
+use crate::report::group::Group;
+use crate::report::symptoms::MissingPods;
+use crate::sentences::failure::unread::{Unread, api};
+use crate::state::State;
+use crate::statement::Id;
+use crate::words::{Unit, ago, amount, count, in_prose, list, number};
+
+/// The risks for the symptoms that are left after these findings.
+pub(super) fn risks(subject: &Subject<'_>, findings: &[(Place, Finding)]) -> Vec<Finding> {
+    let symptoms = &subject.symptoms;
+    let is_found = |ids: &[Id]| findings.iter().any(|(_, one)| one.is_for_any(ids));
+    let of_sync = Group::of(subject.sync);
+    let causes = findings.iter().filter(|(place, _)| *place != Place::Risk);
+    let worst = causes
+        .map(|(place, one)| one.group(*place))
+        .fold(of_sync, Group::min);
+
+    let mut risks = Vec::new();
+    if worst != Group::Problem(State::Failing) && !is_found(&[Id::SetReplicasOnce]) {
+        risks.extend(failing_metric(subject));
+    }
+    if !is_found(&[
+        Id::CpuAtLimit,
+        Id::HotSubsetHiddenByAverage,
+        Id::RaiseMaxReplicas,
+    ]) {
+        risks.extend(at_limit(subject, &symptoms.at_cpu_limit, Unit::Cpu));
+    }
+    if !is_found(&[Id::PodsUnready, Id::PodsPending]) {
+        risks.extend(unready_pods(subject));
+    }
+    if !is_found(&[Id::PodsNotCreated, Id::PodsRefused, Id::Quota]) {
+        risks.extend(missing_pods(subject));
+    }
+    if !is_found(&[Id::ContainerOutOfMemory, Id::PodsUnready]) {
+        risks.extend(restarts(subject));
+    }
+    if !is_found(&[Id::ContainerOutOfMemory]) {
+        risks.extend(at_limit(subject, &symptoms.at_memory_limit, Unit::Memory));
+    }
+    // Whatever keeps pods from coming also keeps the value high.
+    if worst > Group::Risk {
+        risks.extend(above_target(subject));
+    }
+    risks
+}
+
+fn risk(symptom: &Symptom, text: String, pods: &[&str], next: Next) -> Finding {
+    Finding::risk(
+        symptom.to_string(),
+        next.statement(text).pods(pods),
+        Some(next),
+    )
+}
+
+/// `1 of 3 pods is`.
+fn share_of_pods(subject: &Subject<'_>, pods: &[&str]) -> String {
+    let all = count(subject.symptoms.pods.len() as i64, "pod");
+    let verb = if pods.len() == 1 { "is" } else { "are" };
+    format!("{} of {all} {verb}", pods.len())
+}
+
+fn distinct<'a>(pods: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
+    Vec::from_iter(pods.collect::<BTreeSet<_>>())
+}
+
+fn failing_metric(subject: &Subject<'_>) -> Option<Finding> {
+    let metric = subject.symptoms.failing.first()?;
+    let symptom = Symptom::FailingMetric {
+        metric: metric.name(),
+    };
+
+    let api = api(&metric.spec.r#type);
+    let name = metric.metric_name();
+    let error = metrics::refusal(subject, api, name);
+    let quoted = error.map(|error| format!(" (\"{error}\")"));
+    let text = format!(
+        "The request for {name} gives no value{}.",
+        quoted.unwrap_or_default()
+    );
+
+    let advice = match keda::owner(subject.hpa) {
+        Some(_) => {
+            "Check that KEDA's operator runs, and can reach what the trigger queries. Without it, the status of the ScaledObject stays as it was."
+        }
+        None => "Check the source of the metric.",
+    };
+    let next = server::sender(Next::new(symptom.id(), advice), api);
+
+    let cause = error.and_then(|error| server::cluster_cause(&Unread::new(api, name, error)));
+    Some(risk(&symptom, text, &[], next).of_cluster(cause))
+}
+
+fn at_limit(subject: &Subject<'_>, all: &[AtLimit<'_>], unit: Unit) -> Option<Finding> {
+    let first = all.first()?;
+    let pods = distinct(all.iter().map(|one| one.pod));
+    let (resource, advice) = match unit {
+        Unit::Cpu => (
+            "cpu",
+            "A container at its CPU limit is throttled, so its load may be higher than it shows. If that lasts, raise the limit or add pods. This shows the usage:",
+        ),
+        _ => (
+            "memory",
+            "A container that needs more than its memory limit is killed. Unless that memory is a cache, raise the limit. This shows the usage:",
+        ),
+    };
+    let symptom = Symptom::AtLimit {
+        pods: pods.len(),
+        resource,
+    };
+
+    let show = |milli: i64| match unit {
+        Unit::Cpu => format!("{milli}m"),
+        _ => amount(milli as f64, unit),
+    };
+    let container = first.container.map(|name| format!("container {name} of "));
+    let text = format!(
+        "{} at a {} limit: {}{} uses {} (limit {}).",
+        share_of_pods(subject, &pods),
+        in_prose(resource),
+        container.unwrap_or_default(),
+        first.pod,
+        show(first.used),
+        show(first.limit)
+    );
+
+    let next = subject.kubectl(
+        Next::new(symptom.id(), advice),
+        &["top", "pods", "--containers"],
+    );
+    Some(risk(&symptom, text, &pods, next))
+}
+
+fn unready_pods(subject: &Subject<'_>) -> Option<Finding> {
+    let pods = distinct(subject.symptoms.unready.iter().map(|pod| pod.name));
+    let first = format!("pod/{}", pods.first()?);
+    let symptom = Symptom::UnreadyPods { pods: pods.len() };
+
+    let text = format!(
+        "{} not ready: {}.",
+        share_of_pods(subject, &pods),
+        list(&pods)
+    );
+    let next = Next::new(symptom.id(), "The conditions and events of a pod show why:");
+    let next = subject.kubectl(next, &["describe", &first]);
+    Some(risk(&symptom, text, &pods, next))
+}
+
+fn missing_pods(subject: &Subject<'_>) -> Option<Finding> {
+    let MissingPods { wanted, has } = subject.symptoms.missing?;
+    let symptom = Symptom::MissingPods {
+        pods: wanted.abs_diff(has) as usize,
+    };
+
+    let text = format!(
+        "The target should have {} but has {has}.",
+        count(wanted, "pod")
+    );
+    let next = Next::new(
+        symptom.id(),
+        "If that lasts, look at the target's conditions and events:",
+    );
+    let next = subject.kubectl(next, &["describe", &subject.target()]);
+    Some(risk(&symptom, text, &[], next))
+}
+
+fn restarts(subject: &Subject<'_>) -> Option<Finding> {
+    let all = &subject.symptoms.restarts;
+    let last = all.first()?;
+    let pods = distinct(all.iter().map(|one| one.pod));
+    let symptom = Symptom::Restarts { pods: pods.len() };
+
+    let text = format!(
+        "{} had a restart in the last hour: container {} of {} ended {} ({}).",
+        count(pods.len() as i64, "pod"),
+        last.container,
+        last.pod,
+        ago(Some(last.age)),
+        last.reason
+    );
+    let next = Next::new(symptom.id(), "This shows its log before the restart:");
+    let next = subject.kubectl(
+        next,
+        &["logs", last.pod, "-c", last.container, "--previous"],
+    );
+    Some(risk(&symptom, text, &pods, next))
+}
+
+fn above_target(subject: &Subject<'_>) -> Option<Finding> {
+    let metric = subject.symptoms.above_target?;
+    let symptom = Symptom::AboveTarget {
+        metric: metric.name(),
+    };
+
+    let text = format!(
+        "The value of {} stays above its target, now at {} times the target, and the last sync added no pod.",
+        in_prose(&metric.name()),
+        number(metric.ratio()?)
+    );
+    let next = Next::new(
+        symptom.id(),
+        "Add --pods and --details to see which pods count, and how.",
+    );
+    Some(risk(&symptom, text, &[], next))
+}
