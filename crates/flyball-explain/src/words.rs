@@ -63,6 +63,14 @@ pub(crate) fn span(span: Span) -> String {
     duration_in_words(span.0 / 1000)
 }
 
+/// A usage, request or limit as `kubectl top` prints it, so CPU is always in millicores.
+pub(crate) fn resource_amount(milli: i64, unit: Unit) -> String {
+    match unit {
+        Unit::Cpu => format!("{milli}m"),
+        _ => amount(milli as f64, unit),
+    }
+}
+
 /// `1 pod`, `3 pods`.
 pub(crate) fn count(count: impl Into<i64>, thing: &str) -> String {
     let count = count.into();

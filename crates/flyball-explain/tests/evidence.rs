@@ -206,8 +206,8 @@ fn the_status_says_what_happened_and_only_certain_causes_are_named() {
 
 #[test]
 fn a_healthy_autoscaler_gets_a_short_answer_without_warnings() {
-    for objects in [vec![kept(4, 52)], with_pods(kept(4, 52), 4, 49)] {
-        let found = report(objects);
+    for percent in [52, 49] {
+        let found = report(with_pods(kept(4, 52), 4, percent));
         let text = flyball_explain::internal::brief_text(&found, Screen::PIPE);
         let explanation = &found.explanation;
         assert_eq!(explanation.state, State::Fine);
@@ -368,8 +368,13 @@ fn a_policy_that_held_the_last_sync_counts_although_the_last_change_seems_old() 
 
 #[test]
 fn a_status_far_above_the_target_is_not_fine_without_a_scale_up() {
-    assert_eq!(report(vec![kept(4, 100)]).explanation.state, State::Unknown);
-    assert_eq!(report(vec![kept(4, 52)]).explanation.state, State::Fine);
+    let state = |percent| {
+        report(with_pods(kept(4, percent), 4, percent))
+            .explanation
+            .state
+    };
+    assert_eq!(state(100), State::Unknown);
+    assert_eq!(state(52), State::Fine);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! bundles on a real control plane, where it also applies the steps.
 
 mod questions;
+mod symptoms;
 
 use std::fs;
 
@@ -94,7 +95,7 @@ fn only_a_scale_up_that_repeats_faster_than_the_window_shows_another_writer() {
     for slower in ["", "(x4 over 50m)"] {
         assert_eq!(
             report(&UNDONE.replace("(x21 over 5m3s)", slower))["state"],
-            "fine"
+            "unknown"
         );
     }
 }

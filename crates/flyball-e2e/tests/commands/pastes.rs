@@ -77,7 +77,7 @@ fn a_policy_that_holds_the_size_is_not_taken_for_the_window() {
     ];
     check(
         &answer(&text),
-        "fine",
+        "unknown",
         &["stays at 14", "recommends 3", "polic"],
         &step,
     );
@@ -125,7 +125,7 @@ fn no_request_is_made_up() {
 #[test]
 fn an_average_that_was_rounded_up_gives_the_size_of_the_status() {
     let text = paste("average-was-rounded-up");
-    check(&answer(&text), "fine", &["from 3 to 4"], &[]);
+    check(&answer(&text), "unknown", &["from 3 to 4"], &[]);
     never(&text, &["to 5", "recommends 5"]);
 }
 
@@ -154,7 +154,7 @@ fn a_description_gets_the_same_answer_however_it_was_copied() {
         "memory is at 58% (target 70%)",
         "rounded up to 4",
     ];
-    check(&answer(&text), "fine", &first, &["52% or less gives 3"]);
+    check(&answer(&text), "unknown", &first, &["52% or less gives 3"]);
     for text in [
         text,
         paste("policy-holds-not-the-window"),
@@ -293,7 +293,7 @@ fn events_show_another_writer() {
     );
     check(
         &answer(&text.replace("(x58 over 174m)", "")),
-        "fine",
+        "unknown",
         &["stays at 4"],
         &[],
     );

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use flyball_api::pod::{Pod, PodContainer};
+use flyball_bridge::metrics_list::Samples;
 use flyball_core::metric::Aim;
 use flyball_core::request::PodLevel;
 use flyball_core::time::{Instant, Span};
@@ -71,12 +72,8 @@ pub(crate) fn at_limit<'a>(view: &View<'a>, pods: &[&'a Pod], resource: &str) ->
 
     // Many programs use all the CPU that they get while they start.
     let of_pods = served.samples(resource, None);
-    let shows_start = |pod: &Pod| {
-        let sample = of_pods.get(pod.metadata.name.as_str());
-        let began =
-            sample.map(|sample| Instant(sample.timestamp.0.saturating_sub(sample.window.0)));
-        age(view, pod) < Some(START_MAX) && began < readiness_changed(pod)
-    };
+    let shows_start =
+        |pod: &Pod| age(view, pod) < Some(START_MAX) && !is_measured_since_ready(&of_pods, pod);
     let mut ready = pods.to_vec();
     ready.retain(|pod| is_ready(pod));
     if !ready.iter().all(|pod| shows_start(pod)) {
@@ -105,6 +102,13 @@ pub(crate) fn at_limit<'a>(view: &View<'a>, pods: &[&'a Pod], resource: &str) ->
         }));
     }
     found
+}
+
+/// Whether a ready pod has a sample whose whole window is after it became ready.
+pub(crate) fn is_measured_since_ready(samples: &Samples, pod: &Pod) -> bool {
+    let sample = samples.get(pod.metadata.name.as_str());
+    let began = sample.map(|sample| Instant(sample.timestamp.0.saturating_sub(sample.window.0)));
+    began >= readiness_changed(pod)
 }
 
 /// When the pod last became ready or unready.

@@ -62,7 +62,7 @@ pub fn shown_facts(report: &Report) -> Vec<Fact> {
     });
     facts.extend(changes.map(|one| Fact::new("Change", &one.said.text)));
 
-    if Group::of(report) == Group::Unknown || !report.unread.is_empty() {
+    if Group::of_explanation(explanation) == Group::Unknown || !report.unread.is_empty() {
         facts.extend(
             explanation
                 .missing

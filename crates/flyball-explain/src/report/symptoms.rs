@@ -22,6 +22,8 @@ pub(crate) struct Symptoms<'a> {
     /// All pods that were examined.
     pub(crate) pods: Vec<&'a Pod>,
     pub(crate) unready: Vec<UnreadyPod<'a>>,
+    /// The pods that were unready until a moment ago.
+    pub(crate) just_recovered: Vec<&'a str>,
     pub(crate) missing: Option<MissingPods>,
     /// The newest first.
     pub(crate) restarts: Vec<Restart<'a>>,
@@ -58,6 +60,7 @@ impl<'a> Symptoms<'a> {
                 .iter()
                 .filter_map(|pod| UnreadyPod::of(subject, pod, patience))
                 .collect(),
+            just_recovered: unready::just_recovered(subject, &pods),
             missing: missing_pods(subject, &pods),
             restarts,
             at_cpu_limit: usage::at_limit(view, &pods, "cpu"),

@@ -160,12 +160,12 @@ const CAUSES: &[(Place, Rule)] = &[
     // It works for now.
     (Risk, |it| all(pods::too_few_ready(it))),
     (Risk, |it| all(restarts::out_of_memory(it))),
+    (Risk, |it| all(keda::never_active(it))),
 ];
 
 /// These rank below the symptoms that no rule explains. The findings of `lint` follow them.
 const OTHER_RULES: &[(Place, Rule)] = &[
     (Risk, reported::warnings),
-    (Risk, |it| all(keda::never_active(it))),
     (Risk, |it| all(writers::possible(it))),
     (Risk, options::without_effect),
     (Risk, |it| all(assist::limit(it))),

@@ -61,10 +61,11 @@ pub(super) fn add(report: &mut Report, bundle: &Bundle, situation: &Situation) {
 impl BlindSpot {
     fn find(unread: &[NotRead], bundle: &Bundle, situation: &Situation) -> Option<Self> {
         let is_unread = |spot: Self| unread.iter().any(|one| one.name == spot.source());
-        let is_at_zero = situation
-            .scale
-            .as_ref()
-            .is_ok_and(|scale| scale.spec.replicas == 0);
+        let is_at_zero = !situation.around.lacks_targets
+            && situation
+                .scale
+                .as_ref()
+                .is_ok_and(|scale| scale.spec.replicas == 0);
 
         if is_unread(Self::Pods)
             || situation.pods.is_empty() && !bundle.is_collected() && !is_at_zero

@@ -109,6 +109,7 @@ ids! {
     LoadAboveTarget = "load-above-target",
     LoadBelowTarget = "load-below-target",
     LowerMinReplicas = "lower-min-replicas",
+    ManifestHasError = "manifest-has-error",
     ManualChangeNotRemembered = "manual-change-not-remembered",
     MemoryDoesNotFallWithLoad = "memory-does-not-fall-with-load",
     MemoryFloorAboveTarget = "memory-floor-above-target",

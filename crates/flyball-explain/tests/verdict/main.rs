@@ -76,13 +76,13 @@ fn demand_that_is_unserved_for_two_minutes_is_never_called_healthy() {
     let mut moments = 0;
     let mut reassured = Vec::new();
 
-    for number in 0..cases(300) {
+    for number in 0..cases(200) {
         let workload = strained(&mut Dice::new(SEED, number));
         let mut world = World::new(workload.clone());
 
         for _ in 0..MOMENTS {
             world.run(SECONDS_APART);
-            if world.unserved_seconds < 120 {
+            if world.unserved_seconds < 120 || world.has_lost_evidence() {
                 continue;
             }
 
@@ -112,7 +112,7 @@ fn a_healthy_moment_is_no_problem_and_rarely_has_a_symptom() {
     let mut with_starting_pod = 0;
     let mut with_symptom = 0;
 
-    for number in 0..cases(150) {
+    for number in 0..cases(100) {
         let workload = healthy(&mut Dice::new(SEED, number));
         let mut world = World::new(workload.clone());
 

@@ -86,6 +86,8 @@ pub(crate) struct World {
     created: i64,
     status: Value,
     history: History,
+    /// When a rollout last deleted the pod with most of the load.
+    hot_pod_deleted: Option<i64>,
     /// For how long some demand has not been served, without a break.
     pub(crate) unserved_seconds: i64,
 }
@@ -96,7 +98,7 @@ impl World {
         let pod = |number| Pod {
             number,
             started: -7200,
-            ready_from: -7000,
+            ready_from: -7200 + workload.start_seconds,
             ..Pod::default()
         };
         Self {
@@ -106,6 +108,7 @@ impl World {
             created: workload.min,
             status: json!({}),
             history: History::default(),
+            hot_pod_deleted: None,
             unserved_seconds: 0,
             workload,
         }
@@ -131,6 +134,12 @@ impl World {
 
     pub(crate) fn has_starting_pod(&self) -> bool {
         self.pods.iter().any(|pod| pod.ready_from > self.now)
+    }
+
+    /// Whether the pod with most of the load is gone, and its successor has no whole sample yet. No object shows such an overload.
+    pub(crate) fn has_lost_evidence(&self) -> bool {
+        self.hot_pod_deleted
+            .is_some_and(|at| self.now - self.now % PERIOD - PERIOD < at)
     }
 
     fn demand(&self) -> i64 {
@@ -234,6 +243,7 @@ impl World {
             Some(Rollout::Rolling) => {
                 if self.pods.len() > wanted && !self.has_starting_pod() {
                     self.pods.remove(0);
+                    self.hot_pod_deleted = (self.workload.first_pod_weight > 1).then_some(self.now);
                 }
                 wanted += usize::from(self.pods.iter().any(is_old));
             }
@@ -242,11 +252,13 @@ impl World {
 
         self.pods.truncate(wanted);
         while self.pods.len() < wanted {
+            // Some starts take up to a fifth longer.
+            let start_seconds = self.workload.start_seconds * (10 + self.created % 3) / 10;
             self.pods.push(Pod {
                 number: self.created,
                 started: self.now,
                 unready_from: self.now,
-                ready_from: self.now + self.workload.start_seconds,
+                ready_from: self.now + start_seconds,
                 ..Pod::default()
             });
             self.created += 1;

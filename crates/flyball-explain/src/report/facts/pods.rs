@@ -8,7 +8,7 @@ use super::Fact;
 use crate::evidence::usage;
 use crate::report::symptoms::restart::Restart;
 use crate::report::trouble::subject::Subject;
-use crate::words::{Unit, ago, amount, count, range, rounded};
+use crate::words::{Unit, ago, count, range, resource_amount, rounded};
 
 /// Pods with more containers get only their sums.
 const CONTAINERS_MAX: usize = 3;
@@ -83,10 +83,7 @@ fn restarts(subject: &Subject<'_>, pods: &[&Pod]) -> Option<String> {
 /// The usage, request and limit of a pod, or of each container if there are a few.
 fn resource(subject: &Subject<'_>, pods: &[&Pod], resource: &str, unit: Unit) -> Vec<String> {
     let served = subject.case.situation.served.resource.as_ref();
-    let show = |milli: i64| match unit {
-        Unit::Cpu => format!("{milli}m"),
-        _ => amount(milli as f64, unit),
-    };
+    let show = |milli| resource_amount(milli, unit);
 
     let describe = |container: Option<&str>| {
         let is_meant = |one: &&PodContainer| container.is_none_or(|name| one.name == name);

@@ -10,6 +10,8 @@ use crate::report::trouble::subject::{Subject, condition, items, text};
 
 /// The kubelet marks a new pod as not ready within this time. A later change shows that the pod was ready in between.
 const FIRST_STATUS: Span = Span::seconds(5);
+/// A start may take this much longer than that of the workload's fastest pod.
+const START_SPREAD: Span = Span::seconds(30);
 /// Reasons of the kubelet for a waiting container that more time doesn't help with.
 const FAILURES: [&str; 7] = [
     "CrashLoopBackOff",
@@ -77,6 +79,45 @@ impl<'a> UnreadyPod<'a> {
     pub(crate) fn is_stuck(&self) -> bool {
         !matches!(self.why, Why::Pending | Why::Unready) || self.age >= START_MAX
     }
+}
+
+/// The pods that have just become ready, too late for a start. Overloaded pods fail their probes in turn, so there are moments at
+/// which all are ready, and their samples still show the time without traffic.
+pub(super) fn just_recovered<'a>(subject: &Subject<'a>, pods: &[&'a Pod]) -> Vec<&'a str> {
+    let ready = pods.iter().copied().filter(|pod| usage::is_ready(pod));
+    let is_fresh = |pod: &&Pod| ready_for(subject, pod).is_some_and(|time| time < MISSING_MAX);
+    let (fresh, steady): (Vec<_>, Vec<_>) = ready.partition(is_fresh);
+    if fresh.is_empty() {
+        return Vec::new();
+    }
+
+    let fastest = steady
+        .iter()
+        .filter_map(|pod| time_to_ready(subject, pod))
+        .min();
+    let patience = fastest.map_or(MISSING_MAX, |time| {
+        Span(time.0 + START_SPREAD.0).min(START_MAX)
+    });
+
+    let served = subject.case.situation.served.resource.as_ref();
+    let samples = served
+        .map(|list| list.samples("cpu", None))
+        .unwrap_or_default();
+    let late = fresh.into_iter().filter(|pod| {
+        time_to_ready(subject, pod) > Some(patience)
+            && !usage::is_measured_since_ready(&samples, pod)
+    });
+    late.map(|pod| pod.metadata.name.as_str()).collect()
+}
+
+fn ready_for(subject: &Subject<'_>, pod: &Pod) -> Option<Span> {
+    Some(subject.present.age(usage::readiness_changed(pod)?))
+}
+
+fn time_to_ready(subject: &Subject<'_>, pod: &Pod) -> Option<Span> {
+    Some(Span(
+        usage::age(subject.present, pod)?.0 - ready_for(subject, pod)?.0,
+    ))
 }
 
 fn failed_container(status: &Value) -> Option<Why<'_>> {

@@ -51,7 +51,13 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
     all.retain(|one| (may_fail || !one.is_error) && !said.contains(&&one.rule));
     all.sort_by_key(|one| !one.is_error);
 
-    let mut findings = Vec::from_iter(cause.map(|cause| (Place::First, cause)));
+    let has_error = all.iter().any(|one| one.is_error);
+    let first = match cause {
+        None if has_error && !is_failing => faulty_manifest(name, report),
+        cause => cause,
+    };
+
+    let mut findings = Vec::from_iter(first.map(|first| (Place::First, first)));
     for one in all.iter().take(FINDINGS_MAX) {
         let separator = if one.help.is_empty() { "" } else { "; " };
         let what = format!("({}): {}{separator}{}", one.rule, one.message, one.help);
@@ -70,6 +76,16 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
         );
     }
     findings
+}
+
+/// Takes the place of what a sync would do, because a server may refuse the manifest. With pods and metrics, that stays the answer.
+fn faulty_manifest(name: &str, report: &Report) -> Option<Finding> {
+    let lacks_values = report.last_sync.is_some() || !report.explanation.missing.is_empty();
+    let text = format!("{name} has no status, and lint finds an error in its manifests.");
+    let said = Statement::new(Id::ManifestHasError, text);
+
+    (report.is_manifest && lacks_values)
+        .then(|| Finding::of(State::Unknown, "lint finds an error", said, None))
 }
 
 /// The error in the part of the spec that fails, if the answer has only the failure.

@@ -11,7 +11,7 @@ use crate::input::gaps::Gap;
 use crate::input::served::Answer;
 use crate::statement::Id;
 use crate::view::MetricView;
-use crate::words::{amount, count};
+use crate::words::{count, resource_amount};
 
 const AVERAGE: Id = Id::PreferAverageValue;
 
@@ -138,6 +138,6 @@ fn if_idle(metric: &MetricView<'_>) -> Option<String> {
     };
     Some(format!(
         " If an idle pod also uses {}, raise its request instead.",
-        amount(used as f64, metric.unit())
+        resource_amount(used, metric.unit())
     ))
 }

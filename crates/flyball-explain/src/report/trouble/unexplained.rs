@@ -13,7 +13,7 @@ use crate::report::symptoms::MissingPods;
 use crate::sentences::failure::unread::{Unread, api};
 use crate::state::State;
 use crate::statement::Id;
-use crate::words::{Unit, ago, amount, count, in_prose, list, number};
+use crate::words::{Unit, ago, count, in_prose, list, number, resource_amount};
 
 /// The risks for the symptoms that are left after these findings.
 pub(super) fn risks(subject: &Subject<'_>, findings: &[(Place, Finding)]) -> Vec<Finding> {
@@ -37,7 +37,7 @@ pub(super) fn risks(subject: &Subject<'_>, findings: &[(Place, Finding)]) -> Vec
         risks.extend(at_limit(subject, &symptoms.at_cpu_limit, Unit::Cpu));
     }
     if !is_found(&[Id::PodsUnready, Id::PodsPending]) {
-        risks.extend(unready_pods(subject));
+        risks.extend(unready_pods(subject).or_else(|| recovered_pods(subject)));
     }
     if !is_found(&[Id::PodsNotCreated, Id::PodsRefused, Id::Quota]) {
         risks.extend(missing_pods(subject));
@@ -119,10 +119,7 @@ fn at_limit(subject: &Subject<'_>, all: &[AtLimit<'_>], unit: Unit) -> Option<Fi
         resource,
     };
 
-    let show = |milli: i64| match unit {
-        Unit::Cpu => format!("{milli}m"),
-        _ => amount(milli as f64, unit),
-    };
+    let show = |milli| resource_amount(milli, unit);
     let container = first.container.map(|name| format!("container {name} of "));
     let text = format!(
         "{} at a {} limit: {}{} uses {} (limit {}).",
@@ -154,6 +151,28 @@ fn unready_pods(subject: &Subject<'_>) -> Option<Finding> {
     let next = Next::new(symptom.id(), "The conditions and events of a pod show why:");
     let next = subject.kubectl(next, &["describe", &first]);
     Some(risk(&symptom, text, &pods, next))
+}
+
+fn recovered_pods(subject: &Subject<'_>) -> Option<Finding> {
+    let pods = &subject.symptoms.just_recovered;
+    let first = format!("pod/{}", pods.first()?);
+    let symptom = Symptom::UnreadyPods { pods: pods.len() };
+
+    let text = format!(
+        "{} became ready late or again, less than a minute ago: {}.",
+        count(pods.len() as i64, "pod"),
+        list(pods)
+    );
+    let next = Next::new(
+        symptom.id(),
+        "The events of a pod show whether that repeats:",
+    );
+    let next = subject.kubectl(next, &["describe", &first]);
+    Some(Finding::risk(
+        format!("{symptom} until just now"),
+        next.statement(text).pods(pods),
+        Some(next),
+    ))
 }
 
 fn missing_pods(subject: &Subject<'_>) -> Option<Finding> {

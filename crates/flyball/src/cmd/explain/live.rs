@@ -115,7 +115,7 @@ async fn all(
     }
     if args.output.is_text() {
         let scope = summary_scope(cluster, namespace).await;
-let gap = if reports.is_empty() { "" } else { "\n" };
+        let gap = if reports.is_empty() { "" } else { "\n" };
         output::text(&format!(
             "{gap}{}",
             summary(rows, &scope, args.has_details(), output::screen())

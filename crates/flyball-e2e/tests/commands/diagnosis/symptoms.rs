@@ -1,0 +1,147 @@
+//! A symptom without a known cause is a risk, and what was not read gets no verdict.
+
+use serde_json::{Value, json};
+
+use super::{assert_leads, changed, output, report, unwrapped};
+
+fn of_kind<'a>(all: &'a mut [Value], kind: &str) -> &'a mut Value {
+    all.iter_mut().find(|one| one["kind"] == kind).unwrap()
+}
+
+fn items<'a>(all: &'a mut [Value], kind: &str) -> &'a mut Vec<Value> {
+    of_kind(all, kind)["items"].as_array_mut().unwrap()
+}
+
+fn now(all: &[Value]) -> Value {
+    all[0]["metadata"]["creationTimestamp"].clone()
+}
+
+fn set_limits(all: &mut [Value], limits: &Value) {
+    for pod in items(all, "PodList") {
+        pod["spec"]["containers"][0]["resources"]["limits"] = limits.clone();
+    }
+}
+
+/// Makes each pod use the whole of its CPU limit.
+fn throttle(all: &mut [Value]) {
+    let used = items(all, "PodMetricsList")[0]["containers"][0]["usage"]["cpu"].clone();
+    set_limits(all, &json!({"cpu": used}));
+}
+
+fn fail_probe(all: &mut [Value]) {
+    let unready = json!({"type": "Ready", "status": "False", "lastTransitionTime": now(all)});
+    items(all, "PodList")[0]["status"]["conditions"] = json!([unready]);
+}
+
+#[track_caller]
+fn assert_risk(text: &str, id: &str, phrase: &str) {
+    let report = report(text);
+    assert_eq!(report["state"], "unknown", "{report}");
+    assert_eq!(report["next"][0]["id"], id, "{report}");
+    assert_leads(text, phrase);
+}
+
+#[test]
+fn a_pod_that_has_just_become_unready_is_a_risk() {
+    let text = changed("steady", |all| fail_probe(all));
+    assert_risk(&text, "symptom-unready-pods", "1 of 4 pods is not ready");
+}
+
+#[test]
+fn a_pod_that_was_not_created_is_a_risk() {
+    let text = changed("steady", |all| {
+        items(all, "PodList").pop();
+        of_kind(all, "Scale")["status"]["replicas"] = 3.into();
+    });
+    assert_risk(
+        &text,
+        "symptom-missing-pods",
+        "should have 4 pods but has 3",
+    );
+}
+
+#[test]
+fn a_restart_for_any_reason_is_a_risk() {
+    let text = changed("steady", |all| {
+        let end = json!({"reason": "Error", "finishedAt": now(all)});
+        let status = json!({"name": "app", "restartCount": 1, "lastState": {"terminated": end}});
+        items(all, "PodList")[0]["status"]["containerStatuses"] = json!([status]);
+    });
+    assert_risk(&text, "symptom-restarts", "1 pod had a restart");
+}
+
+#[test]
+fn usage_at_a_limit_is_a_risk_whatever_the_metric_is() {
+    let cpu = changed("busy-with-a-memory-metric", |all| throttle(all));
+    assert_risk(&cpu, "symptom-at-limit", "at a CPU limit");
+
+    let memory = |limit| changed("steady", |all| set_limits(all, &json!({"memory": limit})));
+    assert_risk(
+        &memory("105Mi"),
+        "symptom-at-limit",
+        "uses 100Mi (limit 105Mi)",
+    );
+    assert_eq!(report(&memory("106Mi"))["state"], "fine");
+}
+
+#[test]
+fn a_value_that_stays_above_its_target_is_a_risk() {
+    // The pods without metrics are too new for their own rule.
+    let text = changed("pods-without-metrics", |all| {
+        let now = now(all);
+        let measured = json!(items(all, "PodMetricsList")).to_string();
+        let is_silent =
+            |pod: &&mut Value| !measured.contains(pod["metadata"]["name"].as_str().unwrap());
+        for pod in items(all, "PodList").iter_mut().filter(is_silent) {
+            pod["status"]["conditions"][0]["lastTransitionTime"] = now.clone();
+            pod["status"]["startTime"] = now.clone();
+        }
+    });
+    assert_risk(&text, "symptom-above-target", "stays above its target");
+}
+
+#[test]
+fn a_trigger_that_fails_at_zero_replicas_is_a_risk() {
+    let text = changed("keda-wakes-up", |all| {
+        let list = of_kind(all, "ExternalMetricValueList");
+        *list = json!({"kind": "Status", "code": 500, "message": "no operator", "metadata": list["metadata"]});
+    });
+    assert_risk(&text, "symptom-failing-metric", "no operator");
+    assert_leads(&text, "In KEDA's last status");
+}
+
+#[test]
+fn an_unready_pod_does_not_hide_that_the_others_are_throttled() {
+    let text = changed("steady", |all| {
+        throttle(all);
+        fail_probe(all);
+    });
+    assert_eq!(report(&text)["state"], "failing");
+    assert_leads(&text, "The ready pods are at their CPU limit");
+}
+
+#[test]
+fn no_maximum_is_called_enough_for_throttled_pods() {
+    let text = changed("maximum-too-low", |all| throttle(all));
+    assert_leads(&text, "maxReplicas must be at least");
+    assert!(!report(&text).to_string().contains("is enough"));
+}
+
+#[test]
+fn pods_with_a_limit_and_no_usage_get_no_verdict() {
+    let text = changed("keda-schedule-reached", |all| {
+        set_limits(all, &json!({"cpu": "2"}));
+        items(all, "PodMetricsList").clear();
+    });
+    assert_eq!(report(&text)["state"], "unknown");
+    assert!(unwrapped(&output("explain -f", &text)).contains("below their limits"));
+}
+
+#[test]
+fn an_autoscaler_without_its_pods_gets_no_verdict() {
+    let text = changed("steady", |all| {
+        all.retain(|one| one["kind"] == "HorizontalPodAutoscaler")
+    });
+    assert_eq!(report(&text)["state"], "unknown");
+    assert!(output("explain -f", &text).contains("Not known: whether the pods"));
+}
