@@ -108,13 +108,22 @@ fn live_pods<'a>(subject: &Subject<'a>) -> Vec<&'a Pod> {
 fn missing_pods(subject: &Subject<'_>, pods: &[&Pod]) -> Option<MissingPods> {
     let scale = subject.case.situation.scale.as_ref().ok()?;
     let wanted = scale.spec.replicas;
-    let has = scale.status.replicas;
+    let has = pods.len() as i32;
 
-    let are_all_read =
-        pods.len() == has as usize && (has > 0 || subject.case.bundle.is_collected());
+    // The status of a StatefulSet also counts its terminating pods.
+    let all = subject.case.situation.pods.iter();
+    let deadlines: Vec<_> = all
+        .filter_map(|pod| pod.metadata.deletion_timestamp)
+        .collect();
+    let are_all_read = (has..=has + deadlines.len() as i32).contains(&scale.status.replicas)
+        && (has > 0 || subject.case.bundle.is_collected());
     let is_due = subject.status.desired == Some(wanted) && !has_scaled_within(subject, MISSING_MAX);
-    // A StatefulSet creates a pod only when the one before it is ready.
-    let is_waiting = pods.iter().any(|pod| !usage::is_ready(pod));
+
+    // A StatefulSet creates a pod only when the one before it is ready, and the one with its name is gone.
+    let is_waiting = pods.iter().any(|pod| !usage::is_ready(pod))
+        || deadlines
+            .iter()
+            .any(|at| subject.present.age(Instant(at.millis())) < MISSING_MAX);
 
     (has < wanted && are_all_read && is_due && !is_waiting).then_some(MissingPods { wanted, has })
 }

@@ -145,3 +145,23 @@ fn an_autoscaler_without_its_pods_gets_no_verdict() {
     assert_eq!(report(&text)["state"], "unknown");
     assert!(output("explain -f", &text).contains("Not known: whether the pods"));
 }
+
+#[test]
+fn a_terminating_pod_without_a_successor_is_only_missing_after_its_grace_period() {
+    let terminating = |deadline: &str| {
+        changed("steady", |all| {
+            items(all, "PodList")[0]["metadata"]["deletionTimestamp"] = deadline.into();
+        })
+    };
+
+    assert_risk(
+        &terminating("2020-01-01T00:00:00Z"),
+        "symptom-missing-pods",
+        "but has 3",
+    );
+    assert!(
+        !report(&terminating("2040-01-01T00:00:00Z"))
+            .to_string()
+            .contains("symptom-missing-pods")
+    );
+}

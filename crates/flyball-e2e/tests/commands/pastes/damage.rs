@@ -90,8 +90,6 @@ fn claims_no_more(damaged: &Value, whole: &Value) -> bool {
         let size = damaged.pointer(field).filter(|size| !size.is_null());
         size.is_none() || size == whole.pointer(field)
     });
-    // Only the events show these two, and a list of events can't be seen to be incomplete.
-    let is_from_events = whole["state"] == "overridden" || whole["state"] == "flapping";
     let state = &damaged["state"];
     // Nothing shows that the line of a working metric is missing beside a failing one.
     let holds = [&damaged["hold"], &whole["hold"]];
@@ -99,7 +97,7 @@ fn claims_no_more(damaged: &Value, whole: &Value) -> bool {
     has_same_sizes
         && causes(damaged).is_subset(&causes(whole))
         && (damaged["hold"].is_null() || holds[0] == holds[1] || is_same_failure)
-        && (*state == whole["state"] || state == "unknown" || is_from_events && state == "fine")
+        && (*state == whole["state"] || state == "unknown")
 }
 
 fn names() -> BTreeSet<String> {

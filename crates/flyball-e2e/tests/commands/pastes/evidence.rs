@@ -113,8 +113,8 @@ fn lint_rules_run_on_what_any_form_shows() {
     check(
         &answer(manifest),
         "unknown",
-        &["no status", "no-room-to-scale"],
-        &["both 3"],
+        &["no status", "both 3"],
+        &["no-room-to-scale"],
     );
     let has_finding = |text: &str| answer(text).to_string().contains("no-room-to-scale");
     assert!(has_finding("web Deployment/web cpu: 5%/60% 1 1 1 1h\n"));

@@ -182,7 +182,7 @@ fn missing_pods(subject: &Subject<'_>) -> Option<Finding> {
     };
 
     let text = format!(
-        "The target should have {} but has {has}.",
+        "The target should have {} but has {has}, apart from any that have ended or are terminating.",
         count(wanted, "pod")
     );
     let next = Next::new(
