@@ -6,4 +6,5 @@ pub(crate) mod brief;
 pub mod overview;
 pub(crate) mod scope;
 pub(crate) mod summary;
+pub(crate) mod table;
 pub mod text;

@@ -3,6 +3,7 @@
 //! It decides which evidence an answer is made of. A decision is only shown if it gives the observed status, or if it is
 //! about the next sync.
 
+pub(crate) mod cluster_cause;
 pub mod explanation;
 pub(crate) mod facts;
 pub(crate) mod group;
@@ -38,6 +39,7 @@ use crate::input::served::{Absent, Answer};
 use crate::input::situation::{Controller, Memory, Situation, is_of_flyball};
 use crate::input::unread::NotRead;
 use crate::input::{edit, sources};
+use crate::report::cluster_cause::ClusterCause;
 use crate::report::explanation::Explanation;
 use crate::sentences::{answer, observed, window};
 use crate::startup::DeadTime;
@@ -163,7 +165,7 @@ pub struct Report {
     pub(crate) short_finding: String,
     /// A cause in the whole cluster, and its step. Neither names an autoscaler, so that a summary can print equal ones once.
     #[serde(skip)]
-    pub(crate) cluster_cause: Option<(String, Next)>,
+    pub(crate) cluster_cause: Option<ClusterCause>,
     /// Its cells in a table of autoscalers.
     #[serde(skip)]
     pub(crate) cells: facts::Cells,

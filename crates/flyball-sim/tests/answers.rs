@@ -95,7 +95,7 @@ fn a_second_metric_that_hurts_counts_and_is_named() {
     assert_eq!(run.load.as_deref(), Some("memory"));
     assert_eq!(
         run.summary,
-        "Scales up from 4 to 6 pods, its maximum; above the request for 8 minutes (memory)"
+        "Scales up from 4 to 6 pods, its maximum; above the request for 8 min 1 s (memory)"
     );
 }
 

@@ -9,7 +9,7 @@ use std::io::{self, Write as _};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 pub(crate) use flyball_api::words::harmless;
-pub(crate) use terminal::{has_scrolled, is_piped, screen, stderr_screen};
+pub(crate) use terminal::{has_scrolled, is_piped, screen, stderr_screen, visible_rows};
 
 use flyball_manifest::Problem;
 use serde::Serialize;
@@ -20,6 +20,9 @@ use tracing_subscriber::field::MakeExt as _;
 use tracing_subscriber::fmt::format::{Writer, debug_fn};
 
 use crate::progress;
+
+/// Moves the cursor to the top left corner, and erases all below it.
+const CLEAR: &str = "\u{1b}[H\u{1b}[J";
 
 static ENDS_WHEN_CLOSED: AtomicBool = AtomicBool::new(false);
 
@@ -54,6 +57,11 @@ pub(crate) fn verbatim(text: &str) -> io::Result<()> {
     let screen = screen();
     terminal::count_rows(screen, text);
     write_stdout(&filter::printable(text, screen.has_colours))
+}
+
+/// Empties the terminal, so that new text replaces the old.
+pub(crate) fn clear() -> io::Result<()> {
+    write_stdout(CLEAR)
 }
 
 fn write_stdout(text: &str) -> io::Result<()> {

@@ -10,7 +10,7 @@ use crate::kubectl::Cluster;
 
 const SOON: Duration = Duration::from_mins(1);
 /// The three ways to ask about the autoscaler `shop`.
-const COMMANDS: [&str; 3] = ["explain shop", "explain -A", "doctor"];
+const COMMANDS: [&str; 3] = ["explain shop", "explain -A --details", "doctor --details"];
 
 /// Waits until the command prints all these phrases, and returns its exit code and its output.
 #[track_caller]
@@ -71,6 +71,16 @@ fn a_quota_is_named_with_the_limit_that_is_enough() {
     cluster.ok("create -f shop.yaml");
     let problem = "shop should have 5 pods but has 2, because the quota few allows no more.";
     let out = all_say(&cluster, problem, "A quota of pods=5 is enough for 5 pods");
+
+    for command in ["explain -A", "doctor"] {
+        let (_, table) = says(
+            &cluster,
+            command,
+            &["default/shop Failing", "quota few allows no more pods"],
+        );
+        assert!(!table.contains("Next:"), "{table}");
+    }
+
     paste(&cluster, &out);
     cluster.until_size("deploy shop", "shop", 5);
     let (_, out) = says(&cluster, "explain shop", &["maxReplicas"]);
@@ -121,6 +131,16 @@ fn an_autoscaler_that_no_controller_syncs_gets_no_prediction() {
         "{out}"
     );
     paste(&cluster, &out);
+
+    // This is a cause of the whole cluster, so the table has its step.
+    for command in ["explain -A --context flyball", "doctor --context flyball"] {
+        let (_, table) = says(
+            &cluster,
+            command,
+            &["This affects 1 autoscaler.", "kubectl --context flyball"],
+        );
+        assert_eq!(table.matches("Next:").count(), 1, "{table}");
+    }
 }
 
 #[test]
@@ -154,7 +174,7 @@ fn doctor_counts_a_missing_request_and_a_misspelled_target_and_their_steps_solve
         "shpo",
         "If shop is meant",
     ];
-    let (code, out) = says(&cluster, "doctor -A", &phrases);
+    let (code, out) = says(&cluster, "doctor -A --details", &phrases);
     assert_eq!(code, Some(5));
     assert!(!unwrapped(&out).contains("you can't read it"), "{out}");
     for line in out.lines().filter(|line| line.contains("  kubectl ")) {
@@ -242,8 +262,14 @@ fn a_workload_at_zero_is_switched_off_unless_it_is_of_keda() {
     cluster.ok("annotate scaledobject till autoscaling.keda.sh/paused-replicas=0");
     cluster.ok("delete hpa shop");
     let paused = "till is paused at a replica count of 0";
-    assert_eq!(says(&cluster, "doctor", &[paused]).0, Some(5));
-    paste(&cluster, &says(&cluster, "explain -A", &[paused]).1);
+    assert_eq!(
+        says(&cluster, "doctor", &["default/till", "paused"]).0,
+        Some(5)
+    );
+    paste(
+        &cluster,
+        &says(&cluster, "explain default/till", &[paused]).1,
+    );
     assert!(
         !scaled()
             .to_string()

@@ -8,7 +8,8 @@ use serde_json::Value;
 use super::{Finding, Report, SCOPE, autoscalers, server};
 use crate::overview::Row;
 use crate::print::scope::Scope;
-use crate::print::summary::summary;
+use crate::print::table::{Listing, Table};
+use crate::report::cluster_cause::ClusterCause;
 use crate::{Controller, Options};
 
 /// The options of a diagnosis at `now`. `profile` is the release that the controller follows, if the user has given it.
@@ -80,14 +81,24 @@ impl Examination {
     }
 
     /// The checks of the cluster, and then the table of `flyball explain`.
-    pub fn text(&self, has_details: bool, screen: Screen) -> String {
-        let mut parts = vec![Report::new(self.of_cluster.clone()).on_screen(screen)];
-        parts.extend(
-            self.rows
-                .clone()
-                .map(|rows| summary(rows, &self.scope, has_details, screen)),
-        );
-        parts.join("\n")
+    pub fn text(&self, listing: Listing, screen: Screen) -> String {
+        let checks = Report::new(self.of_cluster.clone()).on_screen(screen);
+        let Some(mut rows) = self.rows.clone() else {
+            return checks;
+        };
+
+        for row in &mut rows {
+            row.cluster_cause.take_if(|cause| self.has_found(cause));
+        }
+
+        let table = Table::new(rows, Some(self.scope.clone()), listing);
+        [checks, table.text(screen)].join("\n")
+    }
+
+    /// Whether a check of the cluster reports the same cause.
+    fn has_found(&self, cause: &ClusterCause) -> bool {
+        let mut problems = self.of_cluster.iter().filter(|one| one.is_problem());
+        problems.any(|one| Some(one.id) == cause.api_group.as_deref())
     }
 }
 

@@ -87,7 +87,10 @@ pub fn shown_steps(report: &Report) -> Vec<&Next> {
 
 /// Gives all commands of a report flags such as `--context prod`.
 pub fn add_flags(report: &mut Report, flags: &[String]) {
-    for next in report.next.iter_mut().chain(&mut report.timeline) {
+    let of_cluster = report.cluster_cause.as_mut().map(|cause| &mut cause.next);
+    let steps = report.next.iter_mut().chain(&mut report.timeline);
+
+    for next in steps.chain(of_cluster) {
         next.add_flags(flags);
     }
 }

@@ -1,11 +1,9 @@
 //! Makes the rows of an overview from the diagnosis.
 
-use flyball_api::internal::Screen;
 use serde::Serialize;
 
 use super::brief::shown_steps;
-use super::overview::{Row, page};
-use super::scope::Scope;
+use super::overview::Row;
 use crate::State;
 use crate::report::Report;
 use crate::report::facts::Cells;
@@ -16,6 +14,8 @@ use crate::words::count;
 pub fn row_of_report(report: &Report) -> Row {
     let mut row = Row {
         group: Group::of(report),
+        short_finding: report.short_finding.clone(),
+        cluster_cause: report.cluster_cause.clone(),
         cells: report.cells.clone(),
         next: shown_steps(report).into_iter().cloned().collect(),
         unread: report.unread.clone(),
@@ -59,6 +59,8 @@ pub struct WebRow {
     label: String,
     /// The risk, or else the answer.
     answer: String,
+    /// The same in a few words; empty if there is no finding.
+    finding: String,
     #[serde(flatten)]
     cells: Cells,
 }
@@ -69,6 +71,7 @@ impl WebRow {
         let row = row_of_report(report);
         Self {
             cause: row.cause,
+            finding: row.short_finding,
             cells: row.cells,
             ..Self::new(row.group, row.autoscaler, row.finding)
         }
@@ -83,6 +86,7 @@ impl WebRow {
             state: group.state(),
             label: group.to_string(),
             answer,
+            finding: String::new(),
             cells: Cells::default(),
         }
     }
@@ -110,13 +114,4 @@ pub fn headline(groups: impl Iterator<Item = Group>) -> String {
     } else {
         format!("{total}: {}", counts.join(", "))
     }
-}
-
-/// The overview of one namespace or of all, ending with a newline.
-pub fn summary(rows: Vec<Row>, scope: &Scope, has_details: bool, screen: Screen) -> String {
-    let mut end = scope.text(&rows);
-    if !rows.is_empty() {
-        end += " `flyball explain NAME` has the facts.";
-    }
-    page(rows, has_details, screen) + &screen.paragraph("", &end)
 }

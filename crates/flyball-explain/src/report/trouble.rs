@@ -37,6 +37,7 @@ mod writers;
 
 use crate::change::Next;
 use crate::input::inputs::Inputs;
+use crate::report::cluster_cause::ClusterCause;
 use crate::report::group::Group;
 use crate::report::{Case, Report};
 use crate::state::State;
@@ -54,7 +55,7 @@ pub(crate) struct Finding {
     pub(crate) next: Option<Next>,
     /// The words for the column of a table. Only a note or a step has none.
     pub(crate) short: String,
-    cluster_cause: Option<(String, Next)>,
+    cluster_cause: Option<ClusterCause>,
     /// Whether the effect is too small for the place of its rule.
     is_remark: bool,
 }
@@ -233,7 +234,7 @@ impl Finding {
     }
 
     /// With a cause that is one of the whole cluster, in words that name no autoscaler.
-    fn of_cluster(self, cluster_cause: Option<(String, Next)>) -> Self {
+    fn of_cluster(self, cluster_cause: Option<ClusterCause>) -> Self {
         Self {
             cluster_cause,
             ..self

@@ -5,9 +5,9 @@
 
 mod world;
 
+use flyball_api::internal::Screen;
 use flyball_explain::Report;
 use flyball_explain::internal::{Group, brief_text};
-use flyball_explain::text::Style;
 use flyball_testkit::{Dice, cases};
 use world::{Metric, Probe, REQUEST, Rollout, Workload, World};
 
@@ -67,7 +67,7 @@ fn strained(dice: &mut Dice) -> Workload {
 fn described(number: u64, workload: &Workload, report: &Report) -> String {
     format!(
         "seed {SEED}, world {number}: {workload:?}\n{}",
-        brief_text(report, Style::Plain)
+        brief_text(report, Screen::PIPE)
     )
 }
 

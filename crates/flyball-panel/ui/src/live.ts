@@ -14,6 +14,8 @@ export interface Row {
   label: string
   /** The risk, or else the answer of `flyball explain`. */
   answer: string
+  /** The same in a few words; empty if there is no finding. */
+  finding: string
   replicas: string
   metrics: string
 }

@@ -154,9 +154,7 @@ test('a workload whose pods a quota refuses is in trouble, although its decision
   fs.writeFileSync(file, ramp.replace(/cpu: .ramp.*/, 'cpu: "9"').replace(/startup.*/, 'quota: 4'))
   const { child, address } = await up(path.join(folder, 'quota'), '--scenario', file)
   const look = async (/** @type {import('playwright-core').Page} */ page) => {
-    await page
-      .locator('.rows tr:has([data-state=failing])', { hasText: 'because the quota web allows no more' })
-      .waitFor()
+    await page.locator('.rows tr:has([data-state=failing])', { hasText: 'quota web' }).waitFor()
   }
   try {
     await visit(address.hash, look, { at: `${address.origin}/` })

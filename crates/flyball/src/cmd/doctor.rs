@@ -67,9 +67,11 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
 
     let mut found = examination(&cluster, namespace, as_controller, profile).await;
     found.add_flags(&args.cluster.config.kubectl_flags());
+
     let report = found.report();
+    let listing = args.output.listing(args.details);
     args.output
-        .print(&report, |screen| found.text(args.details, screen))?;
+        .print(&report, |screen| found.text(listing, screen))?;
 
     if report.problems > 0 {
         let of_cluster = found

@@ -1,5 +1,6 @@
 //! `flyball explain`: why autoscalers did or did not scale. `flyball-explain` makes the sentences; this is where its input comes from.
 
+mod all;
 mod files;
 mod history;
 mod live;
@@ -28,8 +29,8 @@ use crate::{output, when};
 
 /// Say why an autoscaler did or did not scale, and what would change it.
 ///
-/// Without a name, it lists the autoscalers with a finding, present harm first. -o wide first explains all in full, and adds the pods to
-/// one that is named.
+/// Without a name, it lists the autoscalers with a finding, present harm first. -o wide lists all of them, or adds the
+/// arithmetic and the pods to one that is named.
 #[derive(Debug, clap::Args)]
 #[command(mut_arg("autoscaler", |arg| arg.value_name("NAME|FILE").help(flags::NAME_OR_FILE)))]
 #[command(mut_arg("filename", |arg| arg.conflicts_with_all(["kubeconfig", "context"]).help(FILES)))]
@@ -67,15 +68,15 @@ pub(crate) struct Args {
     #[arg(long, value_name = "TIME", value_parser = when::instant)]
     at: Option<Instant>,
 
-    /// Explain again every 15 seconds, and print each new answer
-    #[arg(short, long, requires = "autoscaler", conflicts_with = "filename")]
+    /// Explain again every 15 seconds, and print each new answer; without a name, keep the table current
+    #[arg(short, long, conflicts_with = "filename")]
     watch: bool,
 
     /// Only list the autoscalers that this release of Kubernetes, such as 1.37, would scale differently with their present values
     #[arg(long, value_name = "VERSION", value_parser = release::version, conflicts_with_all = ["watch", "source", "history", "pods"])]
     upgrade_to: Option<u8>,
 
-    /// Also show the arithmetic and what would change it; without a name, list every autoscaler
+    /// Also show the arithmetic and what would change it; without a name, each autoscaler's answer and step
     #[arg(long)]
     details: bool,
 
@@ -147,6 +148,11 @@ impl Args {
     /// Whether the pods are listed for autoscalers that are explained one by one.
     fn lists_pods(&self) -> bool {
         self.pods || self.output.is_wide()
+    }
+
+    /// Whether each autoscaler of a table is also explained in full.
+    fn prints_all_reports(&self) -> bool {
+        !self.output.is_text() || self.output.is_wide() && (self.details || self.pods)
     }
 
     fn has_details(&self) -> bool {

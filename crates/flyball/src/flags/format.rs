@@ -4,6 +4,7 @@ use std::io;
 
 use clap::ValueEnum;
 use flyball_api::internal::Screen;
+use flyball_explain::internal::Listing;
 use serde::Serialize;
 
 use crate::output;
@@ -36,6 +37,15 @@ impl OutputArgs {
 
     pub(crate) fn is_wide(&self) -> bool {
         self.output == Format::Wide
+    }
+
+    /// How much a table of autoscalers shows.
+    pub(crate) const fn listing(&self, has_details: bool) -> Listing {
+        match self.output {
+            _ if has_details => Listing::Details,
+            Format::Wide => Listing::Wide,
+            _ => Listing::Findings,
+        }
     }
 
     /// Prints what `text` returns for people, or `data` for programs.

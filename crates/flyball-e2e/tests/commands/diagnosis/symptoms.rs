@@ -140,7 +140,7 @@ fn pods_with_a_limit_and_no_usage_get_no_verdict() {
 #[test]
 fn an_autoscaler_without_its_pods_gets_no_verdict() {
     let text = changed("steady", |all| {
-        all.retain(|one| one["kind"] == "HorizontalPodAutoscaler")
+        all.retain(|one| one["kind"] == "HorizontalPodAutoscaler");
     });
     assert_eq!(report(&text)["state"], "unknown");
     assert!(output("explain -f", &text).contains("Not known: whether the pods"));

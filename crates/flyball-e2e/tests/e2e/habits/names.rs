@@ -40,7 +40,7 @@ fn each_command_takes_the_names_of_kubectl() {
     ] {
         assert!(printed(&folder, line).contains("shop/scaler"), "{line}");
     }
-    let wide = printed(&folder, "explain -A -o wide");
+    let wide = printed(&folder, "explain -A -o wide --details");
     assert!(wide.starts_with("shop/scaler:\nscaler "), "{wide}");
     printed(&folder, "load deploy web --cpu 1 -n shop");
     fails(&folder, "adopt hpa -n shop", 2, "or give --all");

@@ -6,6 +6,7 @@ use flyball_core::time::{Instant, Span};
 use super::Finding;
 use super::subject::{Subject, items, text};
 use crate::change::Next;
+use crate::report::cluster_cause::ClusterCause;
 use crate::state::State;
 use crate::statement::Id;
 use crate::words::rounded;
@@ -71,12 +72,17 @@ fn missed_change(subject: &Subject<'_>) -> Option<Finding> {
         subject.name,
         rounded(age)
     );
-    let (cause, next) = cluster_cause(subject);
-    let finding = Finding::new(State::Failing, "no controller syncs it", text, next.clone());
-    Some(finding.of_cluster(Some((cause, next))))
+    let cause = cluster_cause(subject);
+    let finding = Finding::new(
+        State::Failing,
+        "no controller syncs it",
+        text,
+        cause.next.clone(),
+    );
+    Some(finding.of_cluster(Some(cause)))
 }
 
-fn cluster_cause(subject: &Subject<'_>) -> (String, Next) {
+fn cluster_cause(subject: &Subject<'_>) -> ClusterCause {
     let (cause, advice) = if subject.is_twin() {
         (
             "There are twins that no controller syncs.",
@@ -89,7 +95,7 @@ fn cluster_cause(subject: &Subject<'_>) -> (String, Next) {
         )
     };
     let next = Next::new(Id::NoController, advice).run(&["kubectl", "get", "leases", "-A"]);
-    (cause.to_owned(), next)
+    ClusterCause::new(cause, next)
 }
 
 /// The age of an autoscaler that has the status with which the API server has created it. A manifest has no uid, and

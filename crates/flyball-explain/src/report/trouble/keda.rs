@@ -18,6 +18,7 @@ use crate::evidence::keda::{is_cron, owner, trigger_index};
 use crate::input::gaps::Gap;
 use crate::input::served::Answer;
 use crate::input::trigger;
+use crate::report::cluster_cause::ClusterCause;
 use crate::state::State;
 use crate::statement::{Id, Statement};
 use crate::words::{count, number};
@@ -107,7 +108,7 @@ pub(super) fn other_adapter(subject: &Subject<'_>) -> Option<Finding> {
         text,
         next.clone(),
     );
-    Some(finding.of_cluster(Some((cause, next))))
+    Some(finding.of_cluster(Some(ClusterCause::new(cause, next))))
 }
 
 /// A pause of scale-downs has no effect while the load needs more than the maximum.

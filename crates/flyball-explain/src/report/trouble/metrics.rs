@@ -18,6 +18,7 @@ use crate::evidence::usage;
 use crate::input::gaps::Gap;
 use crate::input::question::Question;
 use crate::input::served::{Answer, identifier};
+use crate::report::cluster_cause::ClusterCause;
 use crate::report::short;
 use crate::sentences::answer::is_fetch;
 use crate::sentences::failure::unread::{Cause, Unread, api};
@@ -40,7 +41,7 @@ struct FailedMetric {
     said: Statement,
     short: String,
     next: Next,
-    cluster_cause: Option<(String, Next)>,
+    cluster_cause: Option<ClusterCause>,
 }
 
 impl FailedMetric {

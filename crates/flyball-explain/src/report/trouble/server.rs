@@ -2,6 +2,7 @@
 
 use super::subject::kubectl;
 use crate::change::Next;
+use crate::report::cluster_cause::ClusterCause;
 use crate::sentences::failure::unread::{Cause, Unread};
 use crate::statement::Id;
 
@@ -14,7 +15,7 @@ pub(crate) fn group(api: &str) -> String {
 }
 
 /// The sentence and the step for an API that fails for all autoscalers.
-pub(super) fn cluster_cause(unread: &Unread) -> Option<(String, Next)> {
+pub(super) fn cluster_cause(unread: &Unread) -> Option<ClusterCause> {
     let api = unread.api;
     let group = group(api);
     let server = match api {
@@ -35,7 +36,10 @@ pub(super) fn cluster_cause(unread: &Unread) -> Option<(String, Next)> {
         _ => return None,
     };
     let next = Next::new(unread.id(), advice).run(&["kubectl", "get", "apiservices"]);
-    Some((cause, next))
+    Some(ClusterCause {
+        api_group: Some(group),
+        ..ClusterCause::new(cause, next)
+    })
 }
 
 /// The step with the command that names the server of an API.

@@ -20,8 +20,8 @@ const MOVES: Record<string, number> = {
   Home: -Infinity,
 }
 
-function matches({ autoscaler, label, answer }: Row, filter: string): boolean {
-  const text = `${autoscaler} ${label} ${answer}`.toLowerCase()
+function matches({ autoscaler, label, finding, answer }: Row, filter: string): boolean {
+  const text = `${autoscaler} ${label} ${finding} ${answer}`.toLowerCase()
   return filter
     .toLowerCase()
     .split(' ')
@@ -109,7 +109,7 @@ export function Autoscalers({ all }: { all: Row[] }) {
                 </td>
                 <td>{row.replicas}</td>
                 <td title={row.metrics}>{row.metrics}</td>
-                <td title={row.answer}>{row.answer}</td>
+                <td title={row.answer}>{row.finding || row.answer}</td>
               </tr>
             ))}
           </tbody>

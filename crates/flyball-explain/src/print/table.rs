@@ -1,0 +1,335 @@
+//! The table of `explain -A` and `doctor`: one row for each autoscaler, present harm first.
+
+use std::collections::BTreeMap;
+
+use flyball_api::internal::{Emphasis, Screen};
+use flyball_api::words::{harmless, widths};
+
+use super::overview::Row;
+use super::scope::Scope;
+use super::summary::headline;
+use crate::report::group::Group;
+use crate::words::{count, shortened};
+
+const HEADINGS: [&str; 4] = ["AUTOSCALER", "STATE", "REPLICAS", "METRICS"];
+/// The index of the state. The columns after it are left out if the finding needs their room.
+const STATE: usize = 1;
+const GAP: &str = "  ";
+
+/// A longer finding is wrapped, so that it doesn't take a column away from all rows.
+const FINDING_WIDTH: usize = 32;
+/// Only [`Listing::Wide`] prints longer metrics in full.
+const METRICS_WIDTH: usize = 36;
+
+/// How much a table shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Listing {
+    /// The autoscalers with a finding. The others are counted.
+    Findings,
+    /// All autoscalers and all columns.
+    Wide,
+    /// All autoscalers, each with its answer and its step.
+    Details,
+}
+
+/// The autoscalers of a namespace or a cluster.
+#[derive(Debug)]
+pub struct Table {
+    rows: Vec<Row>,
+    scope: Option<Scope>,
+    listing: Listing,
+}
+
+impl Table {
+    /// Sorts the rows. With a scope, the text ends with what was checked.
+    pub fn new(mut rows: Vec<Row>, scope: Option<Scope>, listing: Listing) -> Self {
+        rows.sort();
+        Self {
+            rows,
+            scope,
+            listing,
+        }
+    }
+
+    /// The whole text, ending with a newline.
+    pub fn text(&self, screen: Screen) -> String {
+        self.with_first_rows(usize::MAX, screen)
+    }
+
+    /// The text with as many rows as fit into this height.
+    pub fn text_within(&self, height: usize, screen: Screen) -> String {
+        let mut texts = (1..=height)
+            .rev()
+            .map(|rows| self.with_first_rows(rows, screen));
+        let fitting = texts.find(|text| screen.height(text) <= height);
+
+        fitting.unwrap_or_else(|| self.with_first_rows(1, screen))
+    }
+
+    fn with_first_rows(&self, most: usize, screen: Screen) -> String {
+        let is_listed =
+            |row: &&Row| self.listing != Listing::Findings || row.group != Group::Healthy;
+        let listed: Vec<_> = self.rows.iter().filter(is_listed).collect();
+        let (shown, hidden) = listed.split_at(most.min(listed.len()));
+
+        let counts = headline(self.rows.iter().map(|row| row.group));
+        let mut text = screen.bold(&screen.line("", &counts));
+        if !shown.is_empty() {
+            text.extend(["\n", &self.columns(shown, screen)]);
+        }
+        if !hidden.is_empty() {
+            text += &screen.line("", &format!("... and {} more", hidden.len()));
+        }
+
+        text += &self.cluster_causes(screen);
+        if let Some(scope) = &self.scope {
+            text.extend(["\n", &screen.paragraph("", &scope.text(&self.rows))]);
+            if !self.rows.is_empty() {
+                text += &screen.line(
+                    "",
+                    "`flyball explain NAME` has the facts and the next step.",
+                );
+            }
+        }
+        text
+    }
+
+    fn columns(&self, rows: &[&Row], screen: Screen) -> String {
+        let headings = HEADINGS.map(str::to_owned).to_vec();
+        let cells: Vec<_> = rows.iter().map(|row| self.cells(row)).collect();
+
+        let mut widths = widths(cells.iter().chain([&headings]));
+        if let Some(columns) = screen.columns
+            && self.listing != Listing::Wide
+        {
+            make_room_for_findings(&mut widths, rows, columns);
+        }
+
+        let padded = |cells: &[String]| -> Vec<_> {
+            let cells = cells.iter().zip(&widths);
+            cells
+                .map(|(cell, width)| format!("{cell:width$}{GAP}"))
+                .collect()
+        };
+
+        let mut text = screen.line(&padded(&headings).concat(), "FINDING");
+        for (row, cells) in rows.iter().zip(&cells) {
+            let mut label = padded(cells);
+            let state = screen.emphasized(colour(row.group), &cells[STATE]);
+            label[STATE].replace_range(..cells[STATE].len(), &state);
+
+            text += &screen.line(&label.concat(), &row.short_finding);
+            if self.listing == Listing::Details {
+                text += &details(row, screen);
+            }
+        }
+        text
+    }
+
+    /// The cells below [`HEADINGS`].
+    fn cells(&self, row: &Row) -> Vec<String> {
+        let metrics = match self.listing {
+            Listing::Wide => row.cells.metrics.clone(),
+            Listing::Findings | Listing::Details => shortened(&row.cells.metrics, METRICS_WIDTH),
+        };
+
+        let cells = [
+            &row.autoscaler,
+            &row.group.to_string(),
+            &row.cells.replicas,
+            &metrics,
+        ];
+        cells.map(|cell| harmless(cell)).to_vec()
+    }
+
+    /// Each cause of the whole cluster once, with its step.
+    fn cluster_causes(&self, screen: Screen) -> String {
+        let mut affected = BTreeMap::<_, i64>::new();
+        for cause in self.rows.iter().flat_map(|row| &row.cluster_cause) {
+            *affected.entry(cause).or_default() += 1;
+        }
+
+        let mut text = String::new();
+        for (cause, autoscalers) in affected {
+            let sentences = format!(
+                "{} This affects {}.",
+                cause.text,
+                count(autoscalers, "autoscaler")
+            );
+            text.extend([
+                "\n",
+                &screen.paragraph("", &sentences),
+                &cause.next.print("", screen),
+            ]);
+        }
+        text
+    }
+}
+
+/// Removes the last columns until the findings fit into a terminal with so many `columns`.
+fn make_room_for_findings(widths: &mut Vec<usize>, rows: &[&Row], columns: usize) {
+    let lengths = rows.iter().map(|row| row.short_finding.chars().count());
+    let needed = lengths.fold("FINDING".len(), usize::max).min(FINDING_WIDTH);
+
+    let taken = |widths: &[usize]| widths.iter().map(|width| width + GAP.len()).sum::<usize>();
+    while widths.len() > STATE + 1 && taken(widths) + needed > columns {
+        widths.pop();
+    }
+}
+
+const fn colour(group: Group) -> Emphasis {
+    match group {
+        Group::Problem(_) => Emphasis::Red,
+        Group::Delayed | Group::Risk | Group::Unknown => Emphasis::Yellow,
+        Group::Healthy => Emphasis::Green,
+    }
+}
+
+fn details(row: &Row, screen: Screen) -> String {
+    let mut text = screen.paragraph("  ", &row.finding);
+    if row.group != Group::Healthy {
+        text.extend(row.next.first().map(|next| next.print("  ", screen)));
+    }
+    for (_, other) in &row.others {
+        text += &screen.paragraph("  Also: ", other);
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::State;
+    use crate::change::Next;
+    use crate::doctor::Finding;
+    use crate::doctor::diagnosis::Examination;
+    use crate::input::unread::NotRead;
+    use crate::report::cluster_cause::ClusterCause;
+    use crate::report::facts::Cells;
+    use crate::statement::Id;
+
+    const FAILING: Group = Group::Problem(State::Failing);
+
+    fn row(group: Group, name: &str, short_finding: &str) -> Row {
+        Row {
+            group,
+            cause: Id::PodsPending.as_str(),
+            autoscaler: format!("shop/{name}"),
+            finding: format!("The answer for {name}."),
+            short_finding: short_finding.to_owned(),
+            cells: Cells {
+                replicas: "2 (1-9)".to_owned(),
+                metrics: "cpu 90%/70%".to_owned(),
+            },
+            next: vec![Next::new(Id::PodsPending, format!("The step for {name}."))],
+            cluster_cause: None,
+            others: Vec::new(),
+            unread: Vec::new(),
+        }
+    }
+
+    fn table(listing: Listing) -> Table {
+        let rows = vec![
+            row(Group::Healthy, "a", ""),
+            row(Group::Risk, "b", "1 pod restarted"),
+            row(FAILING, "d", "2 pods wait for a volume"),
+            row(FAILING, "c", "no node fits"),
+        ];
+        Table::new(rows, None, listing)
+    }
+
+    fn without_metrics_api() -> Vec<Row> {
+        let cause = ClusterCause {
+            api_group: Some("metrics.k8s.io".to_owned()),
+            ..ClusterCause::new("The API is down.", Next::new(Id::MetricError, "Repair it."))
+        };
+        let rows = (0..60).map(|number| Row {
+            cluster_cause: Some(cause.clone()),
+            ..row(FAILING, &format!("web-{number}"), "can't read CPU")
+        });
+        rows.collect()
+    }
+
+    #[test]
+    fn harm_comes_first_and_each_row_has_its_own_finding() {
+        assert_eq!(
+            table(Listing::Findings).text(Screen::PIPE),
+            "\
+4 autoscalers: 2 with problems, 1 at risk, 1 with no problem found
+
+AUTOSCALER  STATE    REPLICAS  METRICS      FINDING
+shop/c      Failing  2 (1-9)   cpu 90%/70%  no node fits
+shop/d      Failing  2 (1-9)   cpu 90%/70%  2 pods wait for a volume
+shop/b      Risk     2 (1-9)   cpu 90%/70%  1 pod restarted
+"
+        );
+    }
+
+    #[test]
+    fn a_narrow_terminal_loses_columns_before_it_loses_the_finding() {
+        for (columns, row) in [
+            (
+                68,
+                "shop/d      Failing  2 (1-9)   cpu 90%/70%  2 pods wait for a volume",
+            ),
+            (
+                67,
+                "shop/d      Failing  2 (1-9)   2 pods wait for a volume",
+            ),
+            (45, "shop/d      Failing  2 pods wait for a volume"),
+        ] {
+            let text = table(Listing::Findings).text(Screen::terminal(columns));
+            assert!(text.lines().any(|line| line == row), "{text}");
+        }
+    }
+
+    #[test]
+    fn wide_lists_all_rows_and_details_add_the_steps() {
+        let wide = table(Listing::Wide).text(Screen::PIPE);
+        let details = table(Listing::Details).text(Screen::PIPE);
+
+        assert_eq!(wide.matches("shop/").count(), 4, "{wide}");
+        assert_eq!(wide.matches("Next:").count(), 0, "{wide}");
+        assert_eq!(details.matches("Next:").count(), 3, "{details}");
+    }
+
+    #[test]
+    fn a_cause_of_the_cluster_appears_once_even_if_rows_are_left_out() {
+        let table = Table::new(without_metrics_api(), None, Listing::Findings);
+        let text = table.text_within(23, Screen::terminal(80));
+
+        assert_eq!(text.lines().count(), 23, "{text}");
+        let end =
+            "... and 44 more\n\nThe API is down. This affects 60 autoscalers.\nNext: Repair it.\n";
+        assert!(text.ends_with(end), "{text}");
+    }
+
+    #[test]
+    fn doctor_does_not_repeat_a_cause_that_its_own_check_has_found() {
+        for (group, steps) in [("metrics.k8s.io", 1), ("custom.metrics.k8s.io", 2)] {
+            let found = Examination {
+                of_cluster: vec![Finding::problem(group, "It does not work.", "Look.")],
+                rows: Some(without_metrics_api()),
+                ..Examination::default()
+            };
+
+            let text = found.text(Listing::Findings, Screen::PIPE);
+            assert_eq!(text.matches("Next:").count(), steps, "{text}");
+        }
+    }
+
+    #[test]
+    fn the_end_says_where_it_looked_and_once_what_it_could_not_read() {
+        let mut row = row(Group::Healthy, "a", "");
+        row.unread.push(NotRead::forbidden("events"));
+        let scope = Scope {
+            namespace: Some("shop".to_owned()),
+            unread: row.unread.clone(),
+        };
+
+        let text = Table::new(vec![row], Some(scope), Listing::Findings).text(Screen::PIPE);
+
+        assert!(text.contains("only namespace shop"), "{text}");
+        assert_eq!(text.matches("events").count(), 1, "{text}");
+    }
+}

@@ -1,0 +1,154 @@
+//! Explains all autoscalers of a namespace or a cluster: once, or as a table that stays current.
+
+use flyball_api::selector::Selector;
+use flyball_clock::Clock;
+use flyball_cluster::internal::{selected, summary_scope};
+use flyball_cluster::{Cluster, collect};
+use flyball_core::release::Release;
+use flyball_explain::Report;
+use flyball_explain::internal::{Table, report_without_hpa, row_of_report};
+
+use super::history::History;
+use super::live::{EVERY, report, with_flags};
+use super::{Args, Unexplained};
+use crate::output;
+
+/// The result of one look at the cluster.
+struct Overview {
+    table: Table,
+    /// Empty unless they are printed, because a large cluster's would take much memory.
+    reports: Vec<Report>,
+    /// A line for each autoscaler that can't be explained.
+    errors: Vec<String>,
+}
+
+pub(super) async fn run(
+    cluster: &Cluster,
+    release: Option<Release>,
+    args: &Args,
+) -> crate::Result<()> {
+    let first = Overview::read(cluster, release, args).await?;
+    if args.watch {
+        return watch(first, cluster, release, args).await;
+    }
+
+    first.print(args)?;
+    match first.errors.len() {
+        0 => Ok(()),
+        count => Err(Unexplained(count).into()),
+    }
+}
+
+/// Redraws the table in a terminal. Other output is appended whenever the table changes.
+async fn watch(
+    first: Overview,
+    cluster: &Cluster,
+    release: Option<Release>,
+    args: &Args,
+) -> crate::Result<()> {
+    let mut current: crate::Result<_> = Ok(first);
+    let mut printed = None;
+
+    loop {
+        let height = if args.prints_all_reports() {
+            None
+        } else {
+            output::visible_rows()
+        };
+        if height.is_some() {
+            output::clear()?;
+        }
+
+        let text = current
+            .as_ref()
+            .ok()
+            .map(|it| it.table.text(output::screen()));
+        match (&current, height) {
+            (Ok(overview), Some(height)) => overview.draw(height)?,
+            (Ok(overview), None) if text != printed => overview.print(args)?,
+            (Ok(_), None) => {}
+            (Err(error), _) => output::to_stderr(format_args!(
+                "the cluster can't be read, trying again: {error}"
+            )),
+        }
+        printed = text;
+
+        Clock::system().sleep(EVERY).await;
+        current = Overview::read(cluster, release, args).await;
+    }
+}
+
+impl Overview {
+    async fn read(cluster: &Cluster, release: Option<Release>, args: &Args) -> crate::Result<Self> {
+        let namespace = args.cluster.scope(cluster, args.all_namespaces);
+        let selector = args.selector.clone().unwrap_or_else(Selector::everything);
+        let history = History::read(args, None).await?;
+
+        let entry = |report| {
+            let row = row_of_report(&report);
+            (row, args.prints_all_reports().then(|| Box::new(report)))
+        };
+
+        // The dead time needs whole pods.
+        let found = selected(cluster, namespace, &selector, args.pods, |name, objects| {
+            report(objects, &history, release, args, args.pods)
+                .map(entry)
+                .map_err(|error| format!("hpa/{name} can't be explained: {error}"))
+        });
+
+        let mut entries = Vec::new();
+        let mut errors = Vec::new();
+        for result in found.await? {
+            match result {
+                Ok(entry) => entries.push(entry),
+                Err(error) => errors.push(output::harmless(&error)),
+            }
+        }
+
+        let alone = collect::without_autoscaler(cluster, namespace).await;
+        for scaled in alone.iter().filter(|one| args.selects(one)) {
+            entries.push(entry(with_flags(report_without_hpa(scaled), args)));
+        }
+
+        entries.sort_by(|(one, _), (other, _)| one.cmp(other));
+        let (rows, reports): (Vec<_>, Vec<_>) = entries.into_iter().unzip();
+        let scope = summary_scope(cluster, namespace).await;
+
+        Ok(Self {
+            table: Table::new(rows, Some(scope), args.output.listing(args.details)),
+            reports: reports.into_iter().flatten().map(|one| *one).collect(),
+            errors,
+        })
+    }
+
+    fn print(&self, args: &Args) -> crate::Result<()> {
+        self.errors.iter().for_each(output::to_stderr);
+
+        if args.prints_all_reports() {
+            args.print(&self.reports)?;
+        }
+        if args.output.is_text() {
+            let gap = if self.reports.is_empty() { "" } else { "\n" };
+            output::text(&format!("{gap}{}", self.table.text(output::screen())))?;
+        }
+        Ok(())
+    }
+
+    /// Fills an empty terminal. The time shows whether the table is still current.
+    fn draw(&self, height: usize) -> crate::Result<()> {
+        let screen = output::screen();
+        let time = flyball_api::time::print(Clock::system().now_ms());
+
+        let mut end: String = self
+            .errors
+            .iter()
+            .map(|error| screen.line("", error))
+            .collect();
+        end += &screen.line("", &format!("Read at {time}. End with Ctrl-C."));
+
+        let room = height.saturating_sub(screen.height(&end));
+        Ok(output::text(
+            &(self.table.text_within(room, screen) + &end),
+        )?)
+    }
+}
