@@ -278,11 +278,14 @@ fn names_stay_text_in_queries_and_reports() {
 fn the_manual_shows_the_real_table() {
     let names = "web store throttled by-hand --peak 80";
     let (_, out, error) = run(&mut Prometheus::with_history(&[]).backtest(names));
+    // The page leaves out the notes below the table.
+    let (table, _) = out.split_once("\nFIT is").expect(&error);
+
     let page = workspace().join("docs/backtest.md");
     let text = fs::read_to_string(&page).unwrap();
     let (before, rest) = text.split_once("```text\n").unwrap();
     let (_, after) = rest.split_once("```\n").unwrap();
 
-    assert!(!out.is_empty(), "{error}");
-    expect_test::expect_file![page].assert_eq(&format!("{before}```text\n{out}```\n{after}"));
+    expect_test::expect_file![page]
+        .assert_eq(&format!("{before}```text\n{table}...\n```\n{after}"));
 }

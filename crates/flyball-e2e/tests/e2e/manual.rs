@@ -2,6 +2,7 @@
 //! starts the real servers and runs these tests one after the other, because the pages use fixed ports.
 
 mod reader;
+mod terminal;
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -134,7 +135,10 @@ fn the_page_about_the_metrics_server_serves_all_three_apis() {
     let mut reader = on_the_genuine_servers();
     let namespace = reader.cluster.genuine_namespace().unwrap().to_owned();
     reader.enter(&format!("{WEB} && cp $KUBECONFIG admin.kubeconfig"), "");
-    let mut all = blocks("docs/metrics-server.md").concat();
+
+    // The page links to the test cluster's command that sets the load.
+    let mut all = blocks("docs/test-cluster.md").pop().unwrap();
+    all.extend(blocks("docs/metrics-server.md").concat());
     for (line, _) in &mut all {
         *line = line
             .replace("/default/", &format!("/{namespace}/"))

@@ -149,7 +149,7 @@ impl Reader {
         }
     }
 
-    fn shell(&self, line: &str) -> Command {
+    pub(super) fn shell(&self, line: &str) -> Command {
         let mut shell = self.cluster.shell(line);
         shell.current_dir(self.cluster.path(""));
         // The only page with an editor says to delete this line.
