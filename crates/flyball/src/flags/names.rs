@@ -56,6 +56,7 @@ impl NameArgs {
 
 /// An object on the command line.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::struct_field_names, reason = "it is the `metadata.name`")]
 pub(crate) struct Name {
     pub(crate) of: Type,
     pub(crate) name: String,

@@ -151,8 +151,8 @@ impl Orchard {
         };
 
         until(SOON, || match read(address, "/api/live", token) {
-            live if live["is_diagnosed"] == true => Ok(live),
-            live => Err(live.to_string()),
+            view if view["is_diagnosed"] == true => Ok(view),
+            view => Err(view.to_string()),
         })
     }
 }
