@@ -47,13 +47,11 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     let name = flags::metadata(&own, "name");
     let namespace = flags::metadata(&own, "namespace");
 
-    let hpa = flags::as_hpa(&own);
-    let mut objects = collect::around(&cluster, &hpa).await;
-    if flags::is_scaled_object(&own) {
-        // Without an HPA, nothing reads pods or metrics. A simulation still needs the target.
-        objects.retain(|one| one["kind"] == hpa["spec"]["scaleTargetRef"]["kind"]);
-        objects.insert(0, own.clone());
-    }
+    let objects = if flags::is_scaled_object(&own) {
+        vec![own.clone()]
+    } else {
+        collect::around(&cluster, &own).await
+    };
 
     let time = Time::from_millis(Clock::system().now_ms()).to_string();
     let mut collected = json!({

@@ -259,7 +259,9 @@ fn each_command_takes_each_name_in_manifests_bundles_and_records() {
         for name in names.collect::<BTreeSet<_>>() {
             let lines =
                 OF_FILES.map(|command| format!("{} {name}", command.replace("FRUIT", fruit)));
-            mistakes.extend(lines.iter().filter_map(|line| orchard.mistake(line, fruit)));
+            // The bundle of a ScaledObject without an HPA has no workload to simulate.
+            let lines = lines.iter().filter(|line| !line.contains("-f peach.json"));
+            mistakes.extend(lines.filter_map(|line| orchard.mistake(line, fruit)));
         }
     }
     assert!(mistakes.is_empty(), "{}", mistakes.join("\n"));
