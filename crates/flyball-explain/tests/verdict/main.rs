@@ -150,3 +150,18 @@ fn a_healthy_moment_is_no_problem_and_rarely_has_a_symptom() {
     assert!(with_symptom <= moments / 20);
     assert!(count(Group::Healthy) >= moments * 4 / 5);
 }
+
+#[test]
+fn the_facts_show_whether_all_pods_report_the_same_value() {
+    for (first_pod_weight, phrase) in [(1, "the same in all"), (2, "on average, from")] {
+        let mut world = World::new(Workload {
+            metric: Metric::Served,
+            first_pod_weight,
+            ..healthy(&mut Dice::new(SEED, 0))
+        });
+        world.run(SECONDS_APART);
+
+        let text = brief_text(&world.report(), Screen::PIPE);
+        assert!(text.contains(phrase), "{text}");
+    }
+}
