@@ -36,3 +36,6 @@ def a_viewer_without_an_hpa_learns_that_scaled_objects_were_not_read(app: App) -
     for command in ("explain", "doctor"):
         output = app.run("flyball", command, "--as=dev")
         assert "0 autoscalers" in output and "scaledobjects" in output, output
+
+    error = app.cluster.execute("flyball", "explain", f"{app.namespace}/paused", "--as=dev").stderr
+    assert "scaledobjects, which you may not read" in error, error

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use flyball_cluster::internal::summary_scope;
 use flyball_cluster::{Cluster, ClusterError, collect};
 use flyball_controller::config::Kind;
 use serde_json::Value;
@@ -158,7 +159,13 @@ impl<'a> Lookup<'a> {
             None => Vec::new(),
         };
         let elsewhere: Vec<_> = elsewhere.iter().collect();
-        Err(name.not_found(namespace, "the cluster", &elsewhere).into())
+        let NotFound(mut text) = name.not_found(namespace, "the cluster", &elsewhere);
+
+        // It may be a paused ScaledObject that this user can't see.
+        for unread in summary_scope(self.cluster, namespace).await.unread {
+            text = format!("{text}. Not checked: {unread}");
+        }
+        Err(NotFound(text).into())
     }
 }
 
