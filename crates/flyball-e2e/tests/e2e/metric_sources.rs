@@ -84,7 +84,11 @@ fn explain_and_doctor_say_why_pods_did_not_answer() {
         ],
     );
     assert_eq!(
-        says(&cluster, "doctor", &["values are missing", why, step]),
+        says(
+            &cluster,
+            "doctor --details",
+            &["values are missing", why, step]
+        ),
         Some(5)
     );
     says(
