@@ -1,7 +1,6 @@
 //! Compares the verdict with the truth of a simulated world: no reassurance during an overload, and few false alarms.
 
 #![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
-#![expect(clippy::print_stdout, reason = "--nocapture shows the measured rates")]
 
 mod world;
 
