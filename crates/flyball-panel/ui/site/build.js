@@ -2,10 +2,10 @@
 //
 //     node site/build.js MODULE FOLDER [ADDRESS]
 
+import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import fs from 'node:fs'
 import path from 'node:path'
-import { gzipSync } from 'node:zlib'
 
 import preact from '@preact/preset-vite'
 import { build } from 'vite'
@@ -49,7 +49,8 @@ const policy = `default-src 'none'; script-src ${hash(script)} 'wasm-unsafe-eval
 const head = `<meta http-equiv="Content-Security-Policy" content="${policy}" />
     <meta name="page-url" content="${escape(address)}" />
     <style>${styles}</style>`
-const engine = gzipSync(fs.readFileSync(module), { level: 9 }).toString('base64')
+// The program gzip compresses the engine better than Node's zlib does.
+const engine = execFileSync('gzip', ['-9nc', module], { maxBuffer: Infinity }).toString('base64')
 const body = `<script id="engine" type="application/gzip">${engine}</script>\n<script>${script}</script>\n</body>`
 const page = fs
   .readFileSync(path.join(ui, 'index.html'), 'utf8')
