@@ -222,20 +222,20 @@ impl Table<'_> {
             .queries
             .of_pods(LIMITS, &format!(r#",resource="{resource}""#));
 
-        let reached = |usage: &str, limits: String| {
-            let limits = format!("max by (pod, container) ({} > 0)", self.own(limits));
-            format!("max by (pod, container) ({usage}) / {limits} >= {AT_LIMIT}")
+        let reached = |labels: &str, usage: &str, limits: String| {
+            let limits = format!("min by ({labels}) ({} > 0)", self.own(limits));
+            format!("max by ({labels}) ({usage}) / {limits} >= {AT_LIMIT}")
         };
+
+        // The highest usage and the lowest limit of all pods miss nothing, and cost Prometheus less than a join for each pod.
+        let in_any_pod = reached("container", peak, over("min", &limits));
         let is_recorded = over("count", &self.queries.of_containers(needs[0], ""));
 
         Row {
             topic,
             needs,
-            survey: format!(
-                "max({}) or 0 * max({is_recorded})",
-                reached(peak, over("min", &limits))
-            ),
-            query: self.of_own_pods(&reached(usage, self.last(&limits))),
+            survey: format!("max({in_any_pod}) or 0 * max({is_recorded})"),
+            query: self.of_own_pods(&reached("pod, container", usage, self.last(&limits))),
         }
     }
 
