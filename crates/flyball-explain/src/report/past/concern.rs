@@ -5,7 +5,7 @@ mod replicas;
 mod unready;
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_core::time::Span;
 use serde::Serialize;
@@ -18,7 +18,7 @@ use super::times;
 use super::topic::Topic;
 use super::writer::Writer;
 use crate::evidence::symptom::ABOVE_TARGET_MAX;
-use crate::words::{count, in_prose};
+use crate::words::{count, in_prose, list};
 
 /// A text is the name of a metric or of a resource.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -56,6 +56,16 @@ pub(super) struct Episode {
     pub(super) period: Period,
     /// The number of restarts, pods or changes, if the concern is counted and not timed.
     count: Option<i64>,
+    /// What the status of the pods said, such as `OOMKilled`.
+    reasons: Vec<String>,
+}
+
+/// The episodes of one concern in some time.
+#[derive(Default)]
+struct EpisodeSum<'e> {
+    periods: Vec<Period>,
+    count: i64,
+    reasons: BTreeSet<&'e String>,
 }
 
 /// How much of a concern some time has.
@@ -79,6 +89,7 @@ impl Concern {
             concern: self.clone(),
             period,
             count: None,
+            reasons: Vec::new(),
         })
     }
 
@@ -154,7 +165,7 @@ impl Concern {
             Self::MetricsOfNewPods => "metrics were missing during a rollout",
             Self::KedaErrors => "KEDA had errors",
             Self::PossibleFallback(metric) => {
-                &format!("{metric} exactly at its target, as in KEDA's fallback,")
+                &format!("{metric} exactly at its target, like a capped value or KEDA's fallback,")
             }
             Self::NotActivated => "at zero with an active trigger",
             Self::Stuck => "the controller made no progress",
@@ -182,6 +193,7 @@ pub(super) fn episodes(history: &History<'_>) -> Vec<Episode> {
             count: (concern == Concern::OtherWriter).then_some(1),
             concern,
             period: stretch.period,
+            reasons: Vec::new(),
         })
     });
 
@@ -194,6 +206,7 @@ pub(super) fn episodes(history: &History<'_>) -> Vec<Episode> {
                 Topic::FailedPods => Some(observation.pods.len() as i64),
                 _ => None,
             },
+            reasons: observation.reasons_of_pods().to_vec(),
         })
     });
 
@@ -207,22 +220,29 @@ pub(super) fn episodes(history: &History<'_>) -> Vec<Episode> {
 
 /// Adds up the episodes in this time, the longest concern first.
 pub(super) fn totals(episodes: &[Episode], time: Period) -> Vec<Total> {
-    let mut by_concern: BTreeMap<&Concern, (Vec<Period>, i64)> = BTreeMap::new();
+    let mut by_concern: BTreeMap<&Concern, EpisodeSum<'_>> = BTreeMap::new();
     for episode in episodes {
         if let Some(part) = episode.part_in(time) {
-            let (periods, number) = by_concern.entry(&episode.concern).or_default();
-            periods.push(part);
-            *number = number.saturating_add(episode.count.unwrap_or(0));
+            let sum = by_concern.entry(&episode.concern).or_default();
+            sum.periods.push(part);
+            sum.count = sum.count.saturating_add(episode.count.unwrap_or(0));
+            sum.reasons.extend(&episode.reasons);
         }
     }
 
-    let totals = by_concern.into_iter().map(|(concern, (periods, number))| {
-        let length = period::total(&period::joined(periods, Span(0)));
+    let totals = by_concern.into_iter().map(|(concern, sum)| {
+        let length = period::total(&period::joined(sum.periods, Span(0)));
+
+        let mut text = concern.clause(length, sum.count);
+        if !sum.reasons.is_empty() {
+            text = format!("{text} ({})", list(&Vec::from_iter(sum.reasons)));
+        }
+
         Total {
             concern: concern.clone(),
             id: concern.id(),
             seconds: times::seconds(length),
-            text: concern.clause(length, number),
+            text,
         }
     });
 

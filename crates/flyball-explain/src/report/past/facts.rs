@@ -93,6 +93,14 @@ impl Facts {
             let [lowest, highest] = [lowest, highest].map(timed);
             format!("{changes} of the replicas; lowest {lowest}, highest {highest}")
         };
-        Some(format!("{counts} (minReplicas {min}, maxReplicas {max})"))
+
+        let zero = if history.question.is_of_keda() && lowest.replicas == 0 {
+            "; KEDA can scale below the HPA's minimum"
+        } else {
+            ""
+        };
+        Some(format!(
+            "{counts} (minReplicas {min}, maxReplicas {max}{zero})"
+        ))
     }
 }

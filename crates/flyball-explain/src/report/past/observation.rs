@@ -8,6 +8,7 @@ use flyball_core::time::Span;
 
 use super::period::{self, Period};
 use super::scrape::{Scrape, Scrapes};
+use super::times;
 use super::topic::{Topic, TopicSeries};
 use crate::evidence::symptom::{AT_LIMIT_MAX, MISSING_MAX, START_MAX};
 use crate::words::{count, list, number};
@@ -116,10 +117,27 @@ impl Observation {
         self.details.append(&mut other.details);
     }
 
+    /// The details of other topics name a trigger or a condition.
+    pub(super) fn reasons_of_pods(&self) -> &[String] {
+        if self.pods.is_empty() {
+            &[]
+        } else {
+            &self.details
+        }
+    }
+
     pub(super) fn text(&self) -> String {
         let pods = count(self.pods.len() as i64, "pod");
         let containers = list(&Vec::from_iter(&self.containers));
         let when = if self.has_pauses { "at times, " } else { "" };
+
+        // Other pods may have reached the limit for a moment.
+        let at_limit = |resource| {
+            let length = times::length(AT_LIMIT_MAX);
+            format!(
+                "{when}container {containers} was at its {resource} limit for more than {length} in {pods}"
+            )
+        };
 
         let fact = match self.topic {
             Topic::Requests => return list(&self.details),
@@ -135,12 +153,8 @@ impl Observation {
                 let replicas = count(self.amount, "replica");
                 format!("{when}pods were not created for up to {replicas}")
             }
-            Topic::CpuLimit => {
-                format!("{when}container {containers} was at its CPU limit in {pods}")
-            }
-            Topic::MemoryLimit => {
-                format!("{when}container {containers} was at its memory limit in {pods}")
-            }
+            Topic::CpuLimit => at_limit("CPU"),
+            Topic::MemoryLimit => at_limit("memory"),
             Topic::InactiveTrigger => {
                 let value = number(self.amount as f64 / 1000.0);
                 format!("{when}a trigger read up to {value}, but was not active")

@@ -32,6 +32,10 @@ impl TimeFormat {
     }
 
     pub(super) fn interval(self, since_ms: i64, until_ms: i64) -> String {
+        if since_ms == until_ms {
+            return self.time(since_ms);
+        }
+
         let separator = if self.has_date { " to " } else { "-" };
         [self.time(since_ms), self.time(until_ms)].join(separator)
     }

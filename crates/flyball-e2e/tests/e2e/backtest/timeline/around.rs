@@ -42,7 +42,9 @@ fn eventful_night(honours_labels: bool) -> String {
 fn each_fact_has_its_time_also_if_the_scrape_does_not_honour_labels() {
     let out = eventful_night(true);
     let expected = [
-        "03:01:00-03:04:00 at-limit container app was at its memory limit in 1 pod",
+        "pods Pending for 2 min (Unschedulable)",
+        "2 restarts (OOMKilled)",
+        "03:01:00-03:04:00 at-limit container app was at its memory limit for more than 2 min in 1 pod",
         "03:04:00-03:04:30 restart 2 restarts of container app in 1 pod (OOMKilled)",
         "03:05:00-03:07:00 pending 1 pod stayed Pending (Unschedulable)",
         "03:08:00-03:08:30 failed 1 pod failed (Evicted)",
@@ -164,7 +166,7 @@ fn neither_a_fallback_nor_a_short_queue_looks_calm() {
 
     night.scrapes(6, &format!("{queue} queue=100"));
     let expected = [
-        "as in KEDA's fallback, for 3 min",
+        "like a capped value or KEDA's fallback, for 3 min",
         "may be KEDA's fallback for a failing trigger",
     ];
     assert_says(&night.timeline(), &expected, &[]);

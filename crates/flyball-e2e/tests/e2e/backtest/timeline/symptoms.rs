@@ -65,6 +65,13 @@ fn only_large_swings_are_flapping() {
 }
 
 #[test]
+fn only_short_sleeps_at_zero_are_flapping() {
+    let sleeps = |scrapes| overview(&[(4, 1, "min=0"), (scrapes, 0, "min=0 cpu=")].repeat(4));
+    assert_says(&sleeps(4), &["replicas flapped"], &[]);
+    assert_says(&sleeps(5), &["1 autoscaler"], &["flapped"]);
+}
+
+#[test]
 fn a_rollout_is_a_symptom_if_it_stalls_or_doubles_the_replicas() {
     let calm = (4, 4, "");
     let step = |changes| (6, 4, changes);

@@ -11,6 +11,8 @@ use crate::report::past::period::{self, Period};
 
 /// The controller sees what the last pods of a rollout use about this much later.
 const AFTER_ROLLOUT: Span = Span::seconds(120);
+/// A workload that sleeps between jobs doesn't flap, unless it is back from zero within this time.
+const SHORT_SLEEP: Span = Span::seconds(120);
 
 pub(super) fn episodes(history: &History<'_>) -> impl Iterator<Item = Episode> {
     let rollouts = history.rollouts(AFTER_ROLLOUT).into_iter();
@@ -41,14 +43,19 @@ fn flapping(history: &History<'_>) -> Vec<Period> {
 fn turns(history: &History<'_>) -> Vec<Period> {
     let is_far = |low: i32, high: i32| f64::from(high - low) > FLAP_MIN * f64::from(high);
 
+    let mut short_sleeps = history.periods(|moment| moment.replicas() == Some(0));
+    short_sleeps.retain(|sleep| sleep.length() <= SHORT_SLEEP);
+
     let mut turns = Vec::new();
     let mut is_rising = None;
     let mut lowest = i32::MAX;
     let mut highest = 1;
 
     for (period, from, to) in history.changes() {
-        // A workload that sleeps between jobs doesn't flap.
-        let [from, to] = [from, to].map(|count| count.max(1));
+        let is_at_short_sleep = period::covers(&short_sleeps, period.since_ms);
+        let least = i32::from(!is_at_short_sleep);
+        let [from, to] = [from, to].map(|count| count.max(least));
+
         lowest = lowest.min(from);
         highest = highest.max(from);
 
