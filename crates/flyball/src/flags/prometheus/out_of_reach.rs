@@ -11,8 +11,7 @@ const GRAFANA: &str = "Or go through Grafana, with the token of a service accoun
     --prometheus https://GRAFANA/api/datasources/proxy/uid/UID --prometheus-token-file FILE";
 const TENANT: &str = "Name your tenant with --prometheus-tenant NAME. Unless tenants were set up, that of Mimir is anonymous.";
 const TOKEN: &str = "Put a valid token into a file, and add --prometheus-token-file FILE.";
-const PASSWORD: &str =
-    "For a password, as with Grafana Cloud, use --prometheus https://USER:PASSWORD@HOST/PATH.";
+const PASSWORD: &str = "For a password, as with Grafana Cloud, leave out --prometheus and set FLYBALL_PROMETHEUS to https://USER:PASSWORD@HOST/PATH.";
 const CERTIFICATE: &str = "Name the authority of its certificate with --prometheus-ca-file FILE.";
 const CHECK_URL: &str = "Check the URL, and that a port-forward or VPN that it needs is running.";
 /// Its querier needs a token, which the API server does not pass on.
