@@ -93,7 +93,12 @@ impl KubeconfigArgs {
                     || "the default kubeconfig".to_owned(),
                     |path| path.display().to_string(),
                 ),
-                source: error.into(),
+                source: match error {
+                    ConnectError::Kubeconfig { source, .. } if self.kubeconfig.is_some() => {
+                        source.into()
+                    }
+                    other => other.into(),
+                },
             })?,
             transport => transport?,
         };

@@ -75,7 +75,11 @@ impl CommandError {
 /// The message with all its causes.
 impl fmt::Display for CommandError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:#}", self.error)
+        let mut messages: Vec<_> = self.error.chain().map(ToString::to_string).collect();
+
+        // Some libraries put the cause into their own message, too.
+        messages.dedup_by(|cause, message| message.ends_with(&format!(": {cause}")));
+        f.write_str(&messages.join(": "))
     }
 }
 

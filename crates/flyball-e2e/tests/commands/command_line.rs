@@ -87,6 +87,17 @@ fn a_foreign_directory_is_refused_and_not_wiped() {
 }
 
 #[test]
+fn the_error_for_a_missing_kubeconfig_says_nothing_twice() {
+    let mut explain = flyball();
+    explain.args(["explain", "--kubeconfig=missing"]);
+    let message = String::from_utf8(explain.output().unwrap().stderr).unwrap();
+
+    for words in ["--kubeconfig", "(os"] {
+        assert_eq!(message.matches(words).count(), 1, "{message}");
+    }
+}
+
+#[test]
 fn an_unusable_kubeconfig_has_the_exit_code_for_the_cluster() {
     let directory = tempfile::tempdir().unwrap();
     let missing = directory.path().join("missing");
