@@ -223,6 +223,16 @@ fn a_simulation_has_the_syncs_of_the_built_in_controller_and_two_for_a_wake() {
 }
 
 #[test]
+fn a_simulation_names_the_annotation_that_an_hpa_lacks() {
+    let (_, _, errors) = run(flyball().args(["simulate", "burst-3-and-15-seconds", "--assist"]));
+    assert!(
+        errors.starts_with("slow: it has no sync period"),
+        "{errors}"
+    );
+    assert!(!errors.contains("fast:"), "{errors}");
+}
+
+#[test]
 fn a_simulation_can_show_the_way_write() {
     let mut command = flyball();
     command.args([

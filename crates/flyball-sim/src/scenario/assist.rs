@@ -62,10 +62,10 @@ pub fn assist(scenario: &mut Scenario, way: Way) -> Result<Vec<String>, BuildErr
 }
 
 fn notes(autoscaler: &Autoscaler, way: Way) -> Vec<String> {
+    let has_period = Options::of(&autoscaler.hpa).sync_period_seconds.is_some();
+
     // Such an autoscaler uses assist mode only to scale down.
-    if scale_down::managed(&autoscaler.hpa).is_some()
-        && Options::of(&autoscaler.hpa).sync_period_seconds.is_none()
-    {
+    if scale_down::managed(&autoscaler.hpa).is_some() && !has_period {
         return Vec::new();
     }
 
@@ -74,8 +74,12 @@ fn notes(autoscaler: &Autoscaler, way: Way) -> Vec<String> {
         Some(format!(
             "assist mode leaves an HPA with spec.syncPeriodSeconds to its controller; use the annotation {SYNC_PERIOD} instead"
         ))
-    } else {
+    } else if has_period {
         limit.map(|limit| format!("{limit}; {}", limit.advice()))
+    } else {
+        Some(format!(
+            "it has no sync period of its own, so assist mode leaves it alone; add the annotation {SYNC_PERIOD}=3"
+        ))
     };
 
     let problems = Annotated::of(&autoscaler.hpa).beside_built_in().problems;
