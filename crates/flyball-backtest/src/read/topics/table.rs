@@ -40,7 +40,10 @@ impl Table<'_> {
     /// Returns the rows that apply to the autoscaler.
     pub(super) fn rows(&self, scaled_object: Option<&str>) -> Vec<Row> {
         let rows: [_; ROWS_MAX] = [
-            self.rollouts(),
+            match self.queries.kind().as_str() {
+                "statefulset" => self.rollouts_of_stateful_set(),
+                _ => self.rollouts_of_deployment(),
+            },
             self.refused_pods(),
             Some(self.restarts("container", &[RESTARTS])),
             Some(self.memory_limits()),
@@ -63,7 +66,7 @@ impl Table<'_> {
     }
 
     /// A quick rollout is over before the next scrape, but it leaves a new ReplicaSet.
-    fn rollouts(&self) -> Option<Row> {
+    fn rollouts_of_deployment(&self) -> Option<Row> {
         let pods = self.queries.of_workload("status_replicas")?;
         let updated = self.queries.of_workload("status_replicas_updated")?;
         let created = self.queries.of_replica_sets("kube_replicaset_created", "");
@@ -87,12 +90,31 @@ impl Table<'_> {
 
         Some(Row {
             topic: Topic::Rollout,
-            needs: match self.queries.kind().as_str() {
-                "deployment" => &["kube_deployment_status_replicas_updated"],
-                _ => &["kube_statefulset_status_replicas_updated"],
-            },
+            needs: &["kube_deployment_status_replicas_updated"],
             survey: format!("{is_new} or {with_old_pods}"),
             query: format!("{old_pods} or {new_set}"),
+        })
+    }
+
+    /// A terminating pod never counts as updated, so the numbers alone would make each scale-down a rollout. And with `OnDelete`,
+    /// the revisions can still differ after the last old pod has gone. Upstream: `computeReplicaStatus`, 1.37.2.
+    fn rollouts_of_stateful_set(&self) -> Option<Row> {
+        let pods = self.last(&self.queries.of_workload("status_replicas")?);
+        let updated = self.last(&self.queries.of_workload("status_replicas_updated")?);
+        let current = self.queries.of_workload("status_current_revision")?;
+        let update = self.queries.of_workload("status_update_revision")?;
+
+        let more_than_one = |[current, update]: [String; 2]| {
+            let revisions = format!("count(count by (revision) ({current} or {update}))");
+            format!("({revisions} - 1 and on () {current} and on () {update})")
+        };
+        let has_two = more_than_one([self.last(&current), self.last(&update)]);
+
+        Some(Row {
+            topic: Topic::Rollout,
+            needs: &["kube_statefulset_status_{current,update}_revision"],
+            survey: more_than_one([over("max", &current), over("max", &update)]),
+            query: format!("(max({pods} - {updated}) or vector(1)) > 0 and {has_two} > 0"),
         })
     }
 

@@ -23,6 +23,7 @@ pub(super) struct Narrator<'a> {
     pub(super) format: TimeFormat,
     /// Whether Prometheus keeps the values of metrics at all.
     pub(super) has_values: bool,
+    pub(super) is_of_keda: bool,
 }
 
 impl Narrator<'_> {
@@ -40,11 +41,9 @@ impl Narrator<'_> {
     }
 
     fn stretch(&self, stretch: &Stretch) -> Vec<String> {
-        let position = stretch.moments.start;
         let moments = &self.moments[stretch.moments.clone()];
         let unseen = |who: &str| {
-            let around = &self.moments[position.saturating_sub(1)..=position];
-            let values = before_and_after(around);
+            let values = before_and_after(self.scrapes_around(stretch));
             [who.to_owned()].into_iter().chain(values).collect()
         };
 
@@ -56,6 +55,9 @@ impl Narrator<'_> {
                 unseen(&format!("by the HPA, whose event says \"{reason}\""))
             }
             Kind::Change(Writer::Keda) => unseen("probably by KEDA, which scales to and from zero"),
+            Kind::Change(Writer::Other) if self.is_of_keda => unseen(
+                "probably by another writer, such as kubectl, a deployment tool or KEDA itself",
+            ),
             Kind::Change(Writer::Other) => {
                 unseen("probably by another writer, such as kubectl or a deployment tool")
             }
@@ -63,6 +65,20 @@ impl Narrator<'_> {
             Kind::Edit => moments[0].edits.clone(),
             Kind::Gap => vec!["Prometheus has no samples of this autoscaler".to_owned()],
             Kind::Pause => vec!["KEDA's ScaledObject was paused, and had no HPA".to_owned()],
+        }
+    }
+
+    /// Returns the scrape before a change, and the one after it unless its status is older than the change.
+    fn scrapes_around(&self, change: &Stretch) -> &[Moment<'_>] {
+        let position = change.moments.start;
+        let moment = &self.moments[position];
+        let around = &self.moments[position.saturating_sub(1)..=position];
+
+        let reached = change.counts.map(|(_, to)| to);
+        if moment.is_sync_outdated() && reached == moment.replicas() {
+            &around[..1]
+        } else {
+            around
         }
     }
 
@@ -153,6 +169,10 @@ impl Narrator<'_> {
     fn summary(&self, stretches: &[Stretch], moments: &[Moment<'_>]) -> Vec<String> {
         let period = stretch::period(stretches).into_iter();
         let totals = period.flat_map(|period| concern::totals(self.episodes, period));
+
+        // A time of flapping has pauses.
+        let changes = changes(stretches);
+        let totals = totals.filter(|total| total.concern != Concern::Flapping || changes.is_some());
         let mut clauses: Vec<_> = totals.map(|total| total.text).collect();
 
         let edits = stretches.iter().filter(|one| one.kind == Kind::Edit);
@@ -160,7 +180,7 @@ impl Narrator<'_> {
         clauses.extend((!edits.is_empty()).then(|| list(&edits)));
         let is_calm = clauses.is_empty();
 
-        clauses.extend(changes(stretches));
+        clauses.extend(changes);
         clauses.extend(self.failed_metrics(moments));
         clauses.extend(values(moments));
         if is_calm {

@@ -129,6 +129,7 @@ impl Timeline {
             events: &events,
             format: TimeFormat::of(question),
             has_values: scrapes.all.iter().any(Scrape::has_values),
+            is_of_keda: question.is_of_keda(),
         };
 
         let mut timeline = match question.at_ms {

@@ -85,6 +85,33 @@ fn a_rollout_between_two_scrapes_shows_with_the_request_that_it_removed() {
 }
 
 #[test]
+fn a_stateful_set_only_has_a_rollout_with_two_revisions_and_old_pods() {
+    let timeline = |changes| {
+        let mut night = Night::empty();
+        night.hpa["spec"]["scaleTargetRef"]["kind"] = json!("StatefulSet");
+        night.scrapes(4, &format!("pods=4 ready=4 current-a=1 {changes}"));
+        night.timeline()
+    };
+
+    let rollout = ["a new pod template"];
+    assert_says(&timeline("update-b=1 updated=3"), &rollout, &["_revision"]);
+    assert_says(&timeline("update-a=1 updated=3"), &["stays at 4"], &rollout);
+    assert_says(&timeline("update-b=1 updated=4"), &["stays at 4"], &rollout);
+    assert_says(&timeline("updated=3"), &["_revision"], &rollout);
+}
+
+#[test]
+fn a_value_from_before_a_change_is_not_given_as_one_after_it() {
+    let mut night = Night::new();
+    night.hpa["metadata"]["labels"] = json!({"scaledobject.keda.sh/name": "mail"});
+    night.scrapes(3, "replicas=4");
+    night.scrapes(1, "replicas=1 cpu=71");
+
+    let expected = ["or KEDA itself; CPU was at 70% before"];
+    assert_says(&night.timeline(), &expected, &["afterwards"]);
+}
+
+#[test]
 fn a_replica_set_only_counts_if_the_target_owns_it() {
     let timeline = |owner| {
         let new = format!("{POD} old-set=1 new-set=1772420470 {owner}=1 z.of-new-set=1");

@@ -83,6 +83,9 @@ impl Night {
     fn as_scraped(&self, mut series: String) -> String {
         let mut labels = self.labels.to_owned();
 
+        if self.hpa["spec"]["scaleTargetRef"]["kind"] == "StatefulSet" {
+            series = series.replace("deployment", "statefulset");
+        }
         if series.starts_with("kube_") && !self.honours_labels {
             for label in ["namespace=", "pod=", "container="] {
                 series = series.replace(label, &format!("exported_{label}"));
@@ -203,6 +206,10 @@ fn series(key: &str) -> String {
         "new-set" => r#"kube_replicaset_created{namespace="default",replicaset="web-7d9f8b6c54"}"#.to_owned(),
         "set-of-a-rollout" => r#"kube_replicaset_owner{namespace="default",replicaset="web-7d9f8b6c54",owner_kind="Rollout"}"#.to_owned(),
         "own-set" => r#"kube_replicaset_owner{namespace="default",replicaset="web-7d9f8b6c54",owner_kind="Deployment"}"#.to_owned(),
+        "current-a" | "update-a" | "update-b" => {
+            let (field, revision) = key.split_once('-').unwrap();
+            of_workload(&format!("status_{field}_revision")).replace('}', &format!(r#",revision="{revision}"}}"#))
+        }
         _ => of_pod(key),
     }
 }
