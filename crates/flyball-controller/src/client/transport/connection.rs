@@ -4,7 +4,7 @@
 
 use std::io;
 use std::pin::Pin;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -132,8 +132,10 @@ fn client(
         plain(config, material, proxy)?
     };
 
+    // Each request clones the client several times, but only a new connection needs a copy of the dialer's layers.
+    let dialer = Arc::new(dialer);
     let dialer = service_fn(move |server: Uri| {
-        let opening = dialer.clone().oneshot(server.clone());
+        let opening = Dialer::clone(&dialer).oneshot(server.clone());
         async move {
             let opened = tokio::time::timeout(OPEN_LIMIT, opening).await;
             let late = || {

@@ -28,7 +28,7 @@ pub(super) type Place = (String, String);
 pub struct Health {
     tally: Arc<Mutex<Tally>>,
     clock: Clock,
-    monitor: Monitor,
+    monitor: Arc<Monitor>,
     /// From when the list of a round is slow.
     slow_list_ms: i64,
 }
@@ -80,7 +80,7 @@ impl Health {
         Self {
             tally: Arc::default(),
             clock,
-            monitor,
+            monitor: Arc::new(monitor),
             slow_list_ms: PROMPT_MS,
         }
     }
