@@ -155,9 +155,9 @@ impl Target {
 
         let target = project::root().join("target");
         let mut build =
-            project::cargo(&["build", "--profile=dist", "--locked", "--package=flyball"]);
+            project::cargo(&["rustc", "--profile=dist", "--locked", "--package=flyball"]);
         build
-            .args(["--target", self.triple, "--target-dir"])
+            .args(["--bin=flyball", "--target", self.triple, "--target-dir"])
             .arg(&target)
             .env("CARGO_ENCODED_RUSTFLAGS", flags(self)?.join("\x1f"));
         if !self.is_host()
@@ -169,6 +169,10 @@ impl Target {
                 compiler.program,
             );
         }
+        if self.can_pack_relocations() {
+            build.args(["--", "-Clink-arg=-Wl,-z,pack-relative-relocs"]);
+        }
+
         let status = build.status().context("cannot start cargo")?;
         ensure!(
             status.success(),
@@ -177,6 +181,18 @@ impl Target {
         );
         self.store(&target.join(self.triple).join("dist/flyball"))
     }
+
+    /// That saves a megabyte. The linker of Debian 12 can't do it for arm64.
+    fn can_pack_relocations(&self) -> bool {
+        let libc = project::stdout(Command::new("getconf").arg("GNU_LIBC_VERSION"));
+        self.arch == "amd64" && libc.is_ok_and(|libc| reads_packed_relocations(&libc))
+    }
+}
+
+/// With a C library before 2.36, the program would crash at its start. `libc` is a text such as `glibc 2.36`.
+fn reads_packed_relocations(libc: &str) -> bool {
+    let minor = libc.trim().strip_prefix("glibc 2.");
+    minor.and_then(|minor| minor.parse().ok()) >= Some(36)
 }
 
 /// Only a release is checked. The size depends on the version of Rust, and a user's image must not fail because of that.
@@ -220,4 +236,21 @@ fn flags(target: &Target) -> Result<Vec<String>> {
     }
     flags.extend(renamed.iter().map(rename));
     Ok(flags)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn relocations_are_only_packed_for_a_c_library_that_is_known_to_read_them() {
+        for (libc, expected) in [
+            ("glibc 2.36\n", true),
+            ("glibc 2.35\n", false),
+            ("glibc 2.4\n", false),
+            ("", false),
+        ] {
+            assert_eq!(reads_packed_relocations(libc), expected, "{libc}");
+        }
+    }
 }
