@@ -15,26 +15,31 @@ BURN_MS = 50
 
 
 class Load:
-    """Sends requests until the program ends. Set `millicores` to change the load."""
+    """Sends requests until it is closed. Set `millicores` to change the load."""
 
     def __init__(self, millicores: int) -> None:
         self.millicores = millicores
         self._pods: list[str] = []
+        self._is_closed = False
         for work in (self._find_pods, self._send):
             threading.Thread(target=work, daemon=True).start()
 
+    def close(self) -> None:
+        self._is_closed = True
+
     def _find_pods(self) -> None:
-        while True:
+        while not self._is_closed:
             # While the API server is down, the load goes on.
             with contextlib.suppress(OSError):
-                self._pods = admin.ready()
+                self._pods = admin.ready("shop")
             time.sleep(1)
 
     def _send(self) -> None:
         due = time.monotonic()
-        for turn in itertools.count():
+        turns = itertools.count()
+        while not self._is_closed:
             if pods := self._pods:
-                threading.Thread(target=_burn, args=[pods[turn % len(pods)]], daemon=True).start()
+                threading.Thread(target=_burn, args=[pods[next(turns) % len(pods)]], daemon=True).start()
             due += BURN_MS / self.millicores
             time.sleep(max(0, due - time.monotonic()))
 

@@ -4,16 +4,17 @@ use std::process::{Command, ExitCode};
 
 use anyhow::{Result, ensure};
 
-use crate::{dist, golang, project, tools};
+use crate::{dist, project, tools};
 
 /// The programs that the script needs, and Debian's packages of them.
-const PACKAGES: [(&str, &str); 6] = [
+const PACKAGES: [(&str, &str); 7] = [
     ("qemu-system-x86_64", "qemu-system-x86"),
     ("mmdebstrap", "mmdebstrap"),
     ("ip", "iproute2"),
     ("mke2fs", "e2fsprogs"),
     ("buildah", "buildah"),
     ("openssl", "openssl"),
+    ("dnsmasq", "dnsmasq-base"),
 ];
 
 /// Without arguments, builds the program for the image and runs the whole trial. Arguments are those of the script.
@@ -25,17 +26,22 @@ pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
     }
     tools::kubectl()?;
     tools::helm()?;
+    tools::prometheus()?;
+
     if args.is_empty() {
         dist::run(&["image", "amd64"])?;
     }
+
     let root = project::root();
     let own = ["dist/image/amd64", "target/tools/bin"].map(|folder| root.join(folder));
-    let others = golang::path()?;
+    let others = std::env::var_os("PATH").unwrap_or_default();
     let path = std::env::join_paths(own.into_iter().chain(std::env::split_paths(&others)))?;
+
     let status = Command::new(root.join("conformance/node/node"))
         .args(if args.is_empty() { &["trial"] } else { args })
         .env("NODE_DIR", root.join("target/node"))
         .env("PATH", path)
+        .env("XTASK", std::env::current_exe()?)
         .status()?;
     ensure!(
         status.success(),

@@ -1,0 +1,1 @@
+"""Each scenario begins and ends with a cluster that has neither Flyball nor a workload."""
