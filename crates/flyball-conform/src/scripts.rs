@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, bail, ensure};
 
 /// A script and its file.
 #[derive(Clone, Debug)]
@@ -17,7 +17,7 @@ pub struct Placed<S> {
 /// Every script below `folder`, ordered by file. `parse` reads the text of one file.
 ///
 /// # Errors
-/// A file that cannot be read, with its path, and an error of `parse`.
+/// A file that cannot be read, is not named `*.yaml` or has no script, and an error of `parse`.
 pub fn read_all<S>(
     folder: &Path,
     parse: impl Fn(&str) -> Result<Vec<S>>,
@@ -31,6 +31,7 @@ pub fn read_all<S>(
             fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))?;
         let file = path.strip_prefix(folder).unwrap_or(&path).to_owned();
         let read = parse(&text).with_context(|| path.display().to_string())?;
+        ensure!(!read.is_empty(), "{} has no script", path.display());
         scripts.extend(read.into_iter().map(|script| Placed {
             file: file.clone(),
             script,
@@ -48,7 +49,35 @@ fn walk(folder: &Path, files: &mut Vec<PathBuf>) -> Result<()> {
             walk(&path, files)?;
         } else if path.extension().is_some_and(|end| end == "yaml") {
             files.push(path);
+        } else {
+            bail!(
+                "{} would not run: name it *.yaml, or move it",
+                path.display()
+            );
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_that_would_not_run_is_an_error() {
+        for (name, text, expected) in [
+            ("pods.yml", "a script", "pods.yml would not run"),
+            ("pods.yaml", "", "pods.yaml has no script"),
+        ] {
+            let folder = tempfile::tempdir().unwrap();
+            fs::write(folder.path().join(name), text).unwrap();
+
+            let read = read_all(folder.path(), |text| {
+                Ok(text.lines().map(str::to_owned).collect())
+            });
+
+            let error = read.unwrap_err().to_string();
+            assert!(error.contains(expected), "{error}");
+        }
+    }
 }
