@@ -123,6 +123,17 @@ impl Mirror {
         });
     }
 
+    /// Whether an object has existed, and is gone.
+    pub(super) fn has_seen_deletion(&self, namespace: &str, kind: &str, name: &str) -> bool {
+        let key = (kind.to_owned(), name.to_owned());
+        let is_deleted = |space: &Space| {
+            let mut seen = space.uids.values();
+            seen.any(|one| one.0 == kind && one.1 == name) && !space.objects.contains_key(&key)
+        };
+
+        self.held(|held| held.spaces.get(namespace).is_some_and(is_deleted))
+    }
+
     /// A namespace as it is now; empty if it never had objects.
     ///
     /// # Errors

@@ -33,6 +33,8 @@ const QUIET_MS: UnixMs = 400;
 const LAST_QUIET_MS: UnixMs = 1500;
 /// How long the two sides may take to agree.
 const LIMIT_S: u64 = 20;
+/// How long a garbage collector may take to start, and to work through its queue.
+const COLLECTOR_LIMIT: Duration = Duration::from_mins(2);
 /// The time between two checks.
 const PAUSE: Duration = Duration::from_millis(50);
 /// The most actions of a kubelet in one step; if one needs more, it does not end.
@@ -124,6 +126,9 @@ async fn script(pair: &Pair, namespace: &str, script: &Script) -> Result<Outcome
         if index + 1 == script.steps.len() {
             play.quiet_ms = LAST_QUIET_MS;
         }
+        if step.request.is_none() {
+            play.wait_for_collectors(index).await?;
+        }
         let verdicts = play.take(step).await?;
         for verdict in verdicts {
             match verdict {
@@ -187,6 +192,35 @@ impl Play<'_> {
     async fn both(&mut self, genuine: &Request, plane: &Request) -> Result<(Value, Value)> {
         let (expected, actual) = tokio::join!(self.genuine.take(genuine), self.plane.take(plane));
         Ok((expected?, actual?))
+    }
+
+    /// Waits until both garbage collectors have deleted a new ConfigMap whose owner does not exist.
+    ///
+    /// They write no status, so a late one looks like one that has nothing to do. But they take changes in order.
+    async fn wait_for_collectors(&mut self, step_index: usize) -> Result<()> {
+        let name = format!("{}-{step_index}", self.namespace);
+        let owner = json!({"apiVersion": "v1", "kind": "ConfigMap", "name": "absent", "uid": name});
+        let metadata = json!({"name": name, "ownerReferences": [owner]});
+        let create: Request = serde_json::from_value(json!({
+            "do": "POST /api/v1/namespaces/default/configmaps",
+            "body": {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata},
+        }))?;
+        self.send(vec![create.clone()], vec![create]).await?;
+
+        let clock = Clock::system();
+        for (side, mirror) in [
+            ("real", &self.pair.genuine_mirror),
+            ("embedded", &self.pair.plane_mirror),
+        ] {
+            while !mirror.has_seen_deletion("default", "ConfigMap", &name) {
+                ensure!(
+                    clock.elapsed() < COLLECTOR_LIMIT,
+                    "the {side} garbage collector does not delete the ConfigMap {name}"
+                );
+                clock.sleep(PAUSE).await;
+            }
+        }
+        Ok(())
     }
 
     /// Waits until both sides have settled in the same state. The states are `None` if they differ.
