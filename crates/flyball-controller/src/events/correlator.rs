@@ -13,6 +13,7 @@ use flyball_clock::UnixMs;
 use crate::client::token_bucket::TokenBucket;
 use crate::events::event::{Event, EventType, Regarding, StoredEvent};
 use crate::events::lru::Lru;
+use crate::key::ObjectKey;
 
 /// Entries per cache (maxLruCacheEntries).
 const CACHE_ENTRIES: usize = 4096;
@@ -115,6 +116,19 @@ impl EventCorrelator {
             (true, false) => Correlated::Create(stored),
             (true, true) => Correlated::Repeat(stored),
         }
+    }
+
+    /// Frees the entries of a deleted HPA. No event can use them again, because a new HPA has another uid.
+    pub(crate) fn forget(&mut self, hpa: &ObjectKey) {
+        let is_other = |about: &About| {
+            about.name != hpa.name
+                || about.namespace != hpa.namespace
+                || about.api_version != hpa.kind.api_version()
+        };
+
+        self.groups.retain(|(about, _)| is_other(about));
+        self.series.retain(|(about, ..)| is_other(about));
+        self.buckets.retain(is_other);
     }
 
     /// Whether there have been too many different messages with this reason, so that the event
@@ -339,5 +353,22 @@ mod tests {
         let one = created(send(&mut correlator, "a", 5));
         let two = created(send(&mut correlator, "b", 5));
         assert_ne!(one.name, two.name);
+    }
+
+    #[test]
+    fn only_the_events_of_the_deleted_hpa_are_forgotten() {
+        let mut correlator = EventCorrelator::default();
+        created(send(&mut correlator, "no metrics", 0));
+
+        correlator.forget(&ObjectKey::new("default", "mail"));
+        correlator.forget(&ObjectKey::new("shop", "web"));
+        correlator.forget(&ObjectKey {
+            kind: crate::config::Kind::Twin,
+            ..ObjectKey::new("default", "web")
+        });
+        repeated(send(&mut correlator, "no metrics", 1));
+
+        correlator.forget(&ObjectKey::new("default", "web"));
+        created(send(&mut correlator, "no metrics", 2));
     }
 }

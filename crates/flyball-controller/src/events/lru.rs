@@ -33,6 +33,17 @@ impl<K: Ord + Clone, V> Lru<K, V> {
         Some(value)
     }
 
+    /// Removes the entries whose keys are not kept.
+    pub(crate) fn retain(&mut self, is_kept: impl Fn(&K) -> bool) {
+        self.entries.retain(|key, (_, stamp)| {
+            let stays = is_kept(key);
+            if !stays {
+                self.by_age.remove(stamp);
+            }
+            stays
+        });
+    }
+
     /// Sets the value of `key`, and marks it as used; removes the oldest entry if there are too many.
     pub fn put(&mut self, key: K, value: V) {
         self.stamp += 1;

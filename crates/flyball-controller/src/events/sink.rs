@@ -22,6 +22,7 @@ use crate::client::api_error::{ApiError, Asked};
 use crate::client::path;
 use crate::events::correlator::{Correlated, EventCorrelator};
 use crate::events::event::{Event, Regarding, StoredEvent};
+use crate::key::ObjectKey;
 
 /// Events waiting to be written (maxQueuedEvents); more are dropped.
 const BUFFER: usize = 1000;
@@ -36,6 +37,7 @@ const RETRY_AFTER: Duration = Duration::from_secs(10);
 #[derive(Clone, Debug)]
 pub struct EventRecorder {
     sender: mpsc::Sender<(Regarding, Event, UnixMs)>,
+    deletions: mpsc::Sender<ObjectKey>,
     clock: Clock,
 }
 
@@ -43,6 +45,8 @@ pub struct EventRecorder {
 #[derive(Debug)]
 pub struct EventSink {
     receiver: mpsc::Receiver<(Regarding, Event, UnixMs)>,
+    /// Deleted HPAs have their own channel, so that they never take the place of an event.
+    deleted: mpsc::Receiver<ObjectKey>,
     writer: Arc<Writer>,
     correlator: EventCorrelator,
 }
@@ -59,14 +63,17 @@ type Writes = FuturesUnordered<BoxFuture<'static, String>>;
 /// A recorder, and the task that writes its events.
 pub fn channel(client: ApiClient, clock: Clock) -> (EventRecorder, EventSink) {
     let (sender, receiver) = mpsc::channel(BUFFER);
+    let (deletions, deleted) = mpsc::channel(BUFFER);
     let recorder = EventRecorder {
         sender,
+        deletions,
         clock: clock.clone(),
     };
     (
         recorder,
         EventSink {
             receiver,
+            deleted,
             writer: Arc::new(Writer { client, clock }),
             correlator: EventCorrelator::default(),
         },
@@ -94,6 +101,12 @@ impl EventRecorder {
             );
         }
     }
+
+    /// Frees what is remembered of the events of a deleted HPA.
+    pub(crate) fn forget(&self, hpa: &ObjectKey) {
+        // If the channel is full, the entries stay until newer ones replace them.
+        let _ = self.deletions.try_send(hpa.clone());
+    }
 }
 
 impl EventSink {
@@ -114,6 +127,7 @@ impl EventSink {
                         None => drop(behind.remove(&namespace)),
                     }
                 }
+                Some(hpa) = self.deleted.recv() => self.correlator.forget(&hpa),
                 next = self.receiver.recv() => {
                     let Some((regarding, event, at_ms)) = next else {
                         return;

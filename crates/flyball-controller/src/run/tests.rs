@@ -531,6 +531,18 @@ async fn a_deleted_hpa_is_reported_gone_once_and_has_no_history_when_it_is_creat
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_deleted_hpa_leaves_no_series() {
+    let world = World::start(Config::default()).await;
+    world.one().await;
+    assert!(world.metrics().contains("hpa_name=\"web\""));
+
+    world.server.send(HPAS, "DELETED", &hpa(1, 12));
+    world.pass(Duration::from_mins(1)).await;
+
+    assert!(!world.metrics().contains("hpa_name=\"web\""));
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_spec_change_is_followed_by_a_sync_at_once_and_the_waiting_one() {
     let world = World::start(Config::default()).await;
     let first = world.one().await;

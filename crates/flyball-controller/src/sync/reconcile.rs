@@ -161,9 +161,7 @@ impl Reconciler {
         let Some(cached) = self.cache.get(&report.hpa) else {
             let key = &report.hpa;
             tracing::info!(hpa = %key, "Horizontal Pod Autoscaler has been deleted");
-            self.records.consistency().clear_any(key);
-            self.forget(key);
-            self.actor.pace.forget(key);
+            self.forget_deleted(key);
             report.course = Course::Gone;
             return Ok(Next::Nothing);
         };
@@ -217,6 +215,27 @@ impl Reconciler {
         self.remembered().remove(key);
         if let Some(keeper) = &self.keeper {
             keeper.forget(key);
+        }
+    }
+
+    /// Frees all that is kept about an HPA that no longer exists.
+    fn forget_deleted(&self, key: &ObjectKey) {
+        self.records.consistency().clear_any(key);
+        self.forget(key);
+        self.actor.pace.forget(key);
+        self.actor.recorder.forget(key);
+
+        // A twin and a native HPA with the same name share a series.
+        let exists_as = |&kind| {
+            self.cache
+                .get(&ObjectKey {
+                    kind,
+                    ..key.clone()
+                })
+                .is_some()
+        };
+        if !self.kinds.iter().any(exists_as) {
+            self.monitor.forget_desired_replicas(key);
         }
     }
 

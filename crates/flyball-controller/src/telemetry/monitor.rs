@@ -211,12 +211,19 @@ impl Monitor {
         self.objects.dec();
     }
 
-    /// Reports the desired replica count of an HPA. As in upstream, the series is never deleted.
+    /// Reports the desired replica count of an HPA.
     pub fn observe_desired_replicas(&self, hpa: &ObjectKey, replicas: i32) {
         let labels = [hpa.namespace.as_str(), hpa.name.as_str()];
         self.desired_replicas
             .with_label_values(&labels)
             .set(i64::from(replicas));
+    }
+
+    /// Removes the series of a deleted HPA. Upstream keeps it, so its memory grows with each new name.
+    pub(crate) fn forget_desired_replicas(&self, hpa: &ObjectKey) {
+        let labels = [hpa.namespace.as_str(), hpa.name.as_str()];
+        // An error only means that this series did not exist.
+        let _ = self.desired_replicas.remove_label_values(&labels);
     }
 
     /// Counts a sync that was skipped because the cache was older than the last write.

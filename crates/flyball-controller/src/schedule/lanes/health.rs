@@ -212,6 +212,11 @@ impl Tally {
             }
         }
 
+        // A good response only matters for the requests that were sent before it.
+        let oldest_ms = self.in_flight.values().map(|request| request.sent_ms).min();
+        self.good_ms
+            .retain(|_, at_ms| *at_ms > oldest_ms.unwrap_or(now_ms));
+
         let mut backends: BTreeMap<String, Vec<(String, Counts)>> = BTreeMap::new();
         for ((backend, namespace), counts) in counts {
             backends
