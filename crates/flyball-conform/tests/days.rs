@@ -63,7 +63,7 @@ fn planted_bugs_are_found() {
         (Bug::EndedWindows, "before its window ends"),
     ];
 
-    for (bug, problem) in cases_of(bugs) {
+    for (bug, problem) in bugs {
         let found = (0..20).find_map(|seed| day(seed, SIZE, Some(bug)).unwrap().problem);
         let found = found.unwrap_or_else(|| panic!("{bug:?} is not found"));
         assert!(found.contains(problem), "{bug:?}: {found}");

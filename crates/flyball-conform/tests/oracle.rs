@@ -33,13 +33,24 @@ fn lines() -> Vec<String> {
     lines
 }
 
+/// All timelines that were written by hand, and the random ones to try.
+fn to_try(lines: &[String]) -> Vec<&str> {
+    let (mut chosen, random): (Vec<_>, Vec<_>) = lines
+        .iter()
+        .map(String::as_str)
+        .partition(|line| line.contains(r#""theme":"hand""#));
+    assert!(!chosen.is_empty(), "no timeline has the theme `hand`");
+
+    chosen.extend(cases_of(random));
+    chosen
+}
+
 #[test]
 fn every_sync_equals_the_genuine_controllers() {
     let all = lines();
     assert!(all.len() >= 500, "{} lines", all.len());
 
-    let all: Vec<&str> = cases_of(&all).map(String::as_str).collect();
-    let differing: Vec<String> = replay_all(&all)
+    let differing: Vec<String> = replay_all(&to_try(&all))
         .into_iter()
         .filter_map(|(name, verdict)| match verdict {
             Verdict::Failed(difference) => Some(format!("{name}: {difference}")),
@@ -85,9 +96,9 @@ fn each_profile_decides_as_the_controller_of_its_release() {
     for name in ["1.32", "1.33", "1.34", "1.35", "1.36", "1.38"] {
         let lines = of_release(name);
         assert!(lines.len() >= 20, "{name} has {} lines", lines.len());
-        for line in cases_of(lines) {
+        for line in to_try(&lines) {
             if let (timeline, Verdict::Failed(difference)) =
-                replay_release(Release::named(name), &line)
+                replay_release(Release::named(name), line)
             {
                 panic!("{name}, {timeline}: {difference}");
             }

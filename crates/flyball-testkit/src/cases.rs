@@ -14,7 +14,7 @@ pub fn cases<T: Div<Output = T> + From<u8> + Ord>(all: T) -> T {
     (all / step().into()).max(1.into())
 }
 
-/// The cases of a list to try.
+/// The seeds or repetitions to try. Never pass a list of different kinds of cases: continuous integration would not run most of them.
 pub fn cases_of<T>(all: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
     all.into_iter().step_by(step().into())
 }

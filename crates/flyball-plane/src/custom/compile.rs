@@ -204,8 +204,13 @@ mod tests {
         let checker = Checker::new(Gates::default());
         let vectors: Value = serde_json::from_str(VECTORS).unwrap();
         let mut taken = 0;
-        for case in vectors["cases"].as_array().unwrap() {
-            for spec in flyball_testkit::cases_of(mutations(&case["manifest"]["spec"])) {
+        for (number, case) in vectors["cases"].as_array().unwrap().iter().enumerate() {
+            // The manifests are much alike. So that a sample doesn't always skip the same changes, each begins with another one.
+            let mut specs = mutations(&case["manifest"]["spec"]);
+            let first = number % specs.len();
+            specs.rotate_left(first);
+
+            for spec in flyball_testkit::cases_of(specs) {
                 let mut object = json!({
                     "apiVersion": TWIN,
                     "kind": "HorizontalPodAutoscaler",

@@ -11,6 +11,7 @@ mod comparison;
 mod day;
 mod exceptions;
 mod known_faults;
+mod sample;
 mod verdict;
 
 use std::io::Write;
@@ -39,10 +40,9 @@ pub fn run_all(out: &mut dyn Write) -> Result<Tally> {
     run(Case::groups().collect(), Extent::All, out)
 }
 
-/// The same with fewer repetitions: most cases run only one day.
+/// The same with fewer repetitions: each story runs with one metric, and most cases run only one day.
 pub fn run_sample(out: &mut dyn Write) -> Result<Tally> {
-    let groups = flyball_testkit::cases_of(Case::groups());
-    run(groups.collect(), Extent::Sample, out)
+    run(sample::groups(), Extent::Sample, out)
 }
 
 /// Runs the cases whose names contain `name` with these seeds. A single seed also prints the logs.
