@@ -22,10 +22,12 @@ pub struct Change {
 #[derive(Debug)]
 pub struct Watch(pub(crate) UnboundedReceiver<Change>);
 
-/// All changes so far. None is forgotten, so a watch can start at any version.
+/// All changes so far. A watch can start at any version since the last [`Changes::compact`].
 #[derive(Debug, Default)]
 pub struct Changes {
     log: Vec<Change>,
+    /// The number of changes before those in the log.
+    compacted: usize,
     watchers: Vec<Watcher>,
     /// The resources whose watches get nothing at present.
     stalled: BTreeSet<&'static str>,
@@ -42,7 +44,7 @@ struct Watcher {
 impl Changes {
     /// The version of the last change.
     pub fn version(&self) -> usize {
-        self.log.len()
+        self.compacted + self.log.len()
     }
 
     /// The version that the next change will have.
@@ -52,7 +54,14 @@ impl Changes {
 
     /// The changes after `version`, oldest first.
     pub fn after(&self, version: usize) -> &[Change] {
-        self.log.get(version..).unwrap_or_default()
+        let known = version.saturating_sub(self.compacted);
+        self.log.get(known..).unwrap_or_default()
+    }
+
+    /// Frees the memory of all changes so far. A watch that is stalled or closed at this moment misses them.
+    pub fn compact(&mut self) {
+        self.compacted = self.version();
+        self.log = Vec::new();
     }
 
     /// Adds a change of a type such as `MODIFIED`. `object` is one line of JSON, and must have [`Self::next_version`].
@@ -105,8 +114,9 @@ impl Changes {
                 return true;
             }
 
-            let news = self.log.iter().skip(watcher.version);
-            watcher.version = self.log.len();
+            let known = watcher.version.saturating_sub(self.compacted);
+            let news = self.log.iter().skip(known);
+            watcher.version = self.compacted + self.log.len();
 
             news.filter(|change| change.resource == watcher.resource)
                 .all(|change| watcher.sender.send(change.clone()).is_ok())
