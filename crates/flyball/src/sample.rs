@@ -100,7 +100,51 @@ fn is_ours(deployment: &Value) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::{Arc, Mutex};
+    use std::time::Duration;
+
+    use flyball_controller::config::Config;
+    use flyball_controller::report::{Observer, SyncReport};
+    use flyball_controller::run::{Controller, Surroundings};
+    use flyball_controller::transport::Transport;
+    use flyball_plane::Plane;
+
     use super::*;
+
+    /// The replica count that the last sync has decided on.
+    #[derive(Default)]
+    struct Desired(Mutex<Option<i32>>);
+
+    impl Observer for Desired {
+        fn synced(&self, report: SyncReport) {
+            *self.0.lock().unwrap() = report.outcome.map(|outcome| outcome.status.desired);
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_sample_grows_within_25_seconds_and_is_back_in_the_third_minute() {
+        let clock = Clock::starting_at(1_767_225_600_000);
+        let in_memory = flyball_plane::Config::in_memory(1);
+        let plane = Plane::open(in_memory, clock.clone()).await.unwrap();
+        let transport = Transport::in_process(plane.service());
+        let cluster = Cluster::new(transport.clone(), clock.clone());
+        begin(&cluster, &clock).await.unwrap();
+
+        let desired = Arc::new(Desired::default());
+        let surroundings = Surroundings {
+            transport,
+            clock: clock.clone(),
+            registry: prometheus::Registry::new(),
+            observer: desired.clone(),
+        };
+        let _controller = Controller::start(Config::default(), surroundings).unwrap();
+
+        for (second, replicas) in [(9, 2), (25, 6), (90, 6), (179, 2)] {
+            let wait = Duration::from_secs(second).saturating_sub(clock.elapsed());
+            clock.sleep(wait).await;
+            assert_eq!(*desired.0.lock().unwrap(), Some(replicas), "at {second} s");
+        }
+    }
 
     #[test]
     fn a_load_that_was_changed_is_nobody_elses() {

@@ -1,14 +1,10 @@
-//! The first minutes of a new user with `flyball up`, in real time.
-
-use std::time::{Duration, Instant};
+//! The first minute of a new user with `flyball up`. The CLI's `sample.rs` tests the sample's times, in virtual time.
 
 use flyball_e2e::process::{Process, flyball};
 
 #[test]
-#[expect(clippy::disallowed_methods, reason = "the promise is in real time")]
-fn the_sample_grows_within_40_seconds_and_is_back_within_4_minutes() {
+fn up_says_what_to_try_and_prints_the_scale_up_of_the_sample() {
     let directory = tempfile::tempdir().unwrap();
-    let start = Instant::now();
     let mut command = flyball();
     command
         .arg("up")
@@ -19,17 +15,6 @@ fn the_sample_grows_within_40_seconds_and_is_back_within_4_minutes() {
     assert_eq!(
         grown,
         "web 2 -> 6  CPU is at 240% (target 80%): above target"
-    );
-    assert!(
-        start.elapsed() < Duration::from_secs(40),
-        "{:?}",
-        start.elapsed()
-    );
-    up.decision_that(|line| line.starts_with("web ") && line.contains(" -> 2 "));
-    assert!(
-        start.elapsed() < Duration::from_mins(4),
-        "{:?}",
-        start.elapsed()
     );
     assert!(
         up.stderr().contains("kubectl get hpa -w"),
