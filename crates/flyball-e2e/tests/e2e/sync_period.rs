@@ -1,19 +1,14 @@
 //! A sync period for each autoscaler (KEP-6003), with a plane and a controller as separate
 //! processes in real time. `flyball-controller` tests the rules of the queue in virtual time.
 
-use std::collections::BTreeSet;
-use std::ops::RangeInclusive;
-use std::process::Command;
-use std::time::{Duration, Instant};
+mod counts;
 
-use flyball_e2e::deadline::until_one;
+use std::process::Command;
+
 use flyball_e2e::process::{Process, flyball, workspace};
 use serde_json::{Value, json};
 
 use crate::kubectl::Cluster;
-
-/// The time for a new controller to sync every autoscaler.
-const SOON: Duration = Duration::from_mins(1);
 
 pub(crate) const ON: &str = "--feature-gates=HPAConfigurableSyncPeriod=true";
 pub(crate) const OFF: &str = "--feature-gates=HPAConfigurableSyncPeriod=false";
@@ -111,22 +106,6 @@ impl Cluster {
         let file = self.path("objects.yaml");
         std::fs::write(&file, objects).unwrap();
         self.ok(&format!("apply -f {}", file.display()));
-    }
-
-    /// Runs the KEP's three workloads for half a minute, with their periods set in this place, and checks that each is synced that often.
-    pub(crate) fn syncs_by_periods(&self, place: Place, kinds: &str, gate: &str) {
-        let mut expected = Vec::new();
-        for (name, period, times) in [
-            ("short", Some(3), 8..=10),
-            ("usual", None, 1..=2),
-            ("long", Some(60), 0..=0),
-        ] {
-            self.apply(&workload_with(name, period, place));
-            expected.push((name.to_owned(), times));
-        }
-        self.ok("wait --for=condition=Available deploy --all");
-        let controller = self.controller_of(kinds, "15s", gate);
-        syncs_as_often_as(&controller, &expected, Duration::from_secs(30));
     }
 
     fn period_of(&self, autoscaler: &str) -> Value {
@@ -269,67 +248,4 @@ fn with_an_older_api_server_the_global_period_is_used_until_the_object_is_applie
     until_delay(&controller, "web", 2, "global");
     cluster.apply(&manifest);
     until_delay(&controller, "web", 3, "spec");
-}
-
-/// The scenario of the KEP's end-to-end test, once for each place where a period can be set.
-#[test]
-fn three_workloads_are_synced_as_often_as_their_periods_fit_into_two_minutes() {
-    let cluster = Cluster::plane_with(ON);
-    cluster.define_twin();
-    let mut expected = Vec::new();
-    for (place, start) in [
-        (Place::Field, "field"),
-        (Place::Annotation, "annotation"),
-        (Place::Twin, "twin"),
-    ] {
-        for (end, period, times) in [
-            ("short", Some(3), 30..=40),
-            ("usual", None, 7..=8),
-            ("long", Some(60), 1..=2),
-        ] {
-            let name = format!("{start}-{end}");
-            cluster.apply(&workload_with(&name, period, place));
-            expected.push((name, times));
-        }
-    }
-    // Once the replicas have settled, only the periods cause syncs.
-    cluster.ok("wait --for=condition=Available deploy --all");
-    let controller = cluster.controller_of("native,twin", "15s", ON);
-    syncs_as_often_as(&controller, &expected, Duration::from_mins(2));
-}
-
-/// Counts the decisions about each autoscaler for a while, starting with the first one.
-#[track_caller]
-#[expect(clippy::disallowed_methods, reason = "the periods are in real time")]
-pub(crate) fn syncs_as_often_as(
-    controller: &Process,
-    expected: &[(String, RangeInclusive<usize>)],
-    time: Duration,
-) {
-    let decided = |line: &str| {
-        let is_about = |(name, _): &(String, _)| {
-            line.contains(&format!("{name} stays at 1: ")) && line.contains("inside-tolerance")
-        };
-        expected.iter().position(is_about)
-    };
-    // The first sync of each is not periodic, because the controller has just found the autoscaler.
-    let mut found = BTreeSet::new();
-    until_one(SOON, || {
-        found.extend(decided(&controller.line()));
-        let is_whole = found.len() == expected.len();
-        is_whole.then_some(()).ok_or_else(|| format!("{found:?}"))
-    });
-    let start = Instant::now();
-    let mut counts = vec![0; expected.len()];
-    while start.elapsed() < time {
-        if let Some(index) = decided(&controller.line()) {
-            counts[index] += 1;
-        }
-    }
-    for (count, (name, expected)) in counts.iter().zip(expected) {
-        assert!(
-            expected.contains(count),
-            "{name} was synced {count} times: {counts:?}"
-        );
-    }
 }
