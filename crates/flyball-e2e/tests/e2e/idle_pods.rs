@@ -19,7 +19,10 @@ use release::Release;
 use rounds::Removed;
 
 const SOON: Duration = Duration::from_mins(1);
+/// The variable with which the benchmark runs these tests.
+const SCALE_DOWNS: &str = "FLYBALL_SCALE_DOWNS";
 const MARKS: &str = "idlePodsFirst.enabled=true";
+const COST: &str = "controller.kubernetes.io/pod-deletion-cost";
 const TWIN: &str = "autoscaling.flyball.dev/v2";
 const ORDER: (&str, &str) = ("scale-down-order", "least-loaded");
 /// `maxReplicas`, and the size with which a workload begins.
@@ -53,7 +56,7 @@ fn autoscaler(kind: &str, name: &str, options: &[(&str, &str)]) -> Value {
 /// Runs random scale-downs, and prints the result. Returns it with the number of writes of pods.
 #[expect(clippy::print_stdout, reason = "these are the figures for the manual")]
 fn random(title: &str, values: &str, change: impl Fn(&mut Value)) -> (Removed, usize) {
-    let count = std::env::var_os("FLYBALL_SCALE_DOWNS");
+    let count = std::env::var_os(SCALE_DOWNS);
     let count: usize = count.map_or(20, |count| count.to_str().unwrap().parse().unwrap());
     let release = Release::install(values);
     let objects = (0..(count / 2).clamp(1, 16)).map(|number| {
@@ -98,10 +101,40 @@ fn without_the_option_pods_go_whatever_their_load() {
 
 #[test]
 fn beside_the_built_in_controller_they_are_marked_while_its_window_lasts() {
+    let release = Release::install(&format!("{MARKS},mode=assist"));
+    // These jobs need five pods, with or without those of the first three.
+    let mut loads = [10, 20, 30, 700, 800, 900, 1000, 1100];
+    let pods = release.web(loads);
+    let set_window = |seconds: u32| {
+        let mut hpa = autoscaler("Deployment", "web", &[ORDER]);
+        hpa["apiVersion"] = json!("autoscaling/v2");
+        hpa["spec"]["behavior"]["scaleDown"]["stabilizationWindowSeconds"] = json!(seconds);
+        release.cluster.apply(&hpa.to_string());
+    };
+
+    // The window lasts until the test ends it.
+    set_window(3600);
+    let _controller = release.controller();
+    release.until_marked(&pods[..3]);
+
+    loads.reverse();
+    let jobs = pods.iter().cloned().zip(loads);
+    jobs::set(&release.namespace, "web", jobs.collect());
+    release.until_marked(&pods[5..]);
+
+    set_window(0);
+    assert_eq!(release.until_pods(|left| left.len() <= 5), pods[..5]);
+
+    if std::env::var_os(SCALE_DOWNS).is_some() {
+        measure_a_short_window();
+    }
+}
+
+/// Only for the benchmark: on a busy machine, such a window can end before the pods are marked.
+fn measure_a_short_window() {
     let values = format!("{MARKS},mode=assist");
     let (removed, _) = random("with --assist", &values, |autoscaler| {
         autoscaler["apiVersion"] = json!("autoscaling/v2");
-        // Flyball looks once in each sync period, which is a second here, but much longer on a busy machine.
         autoscaler["spec"]["behavior"]["scaleDown"]["stabilizationWindowSeconds"] = json!(20);
     });
     assert!(removed.least_loaded * 100 >= removed.pods * 90, "{removed}");
@@ -145,6 +178,22 @@ impl Release {
                 Err(text + &self.described())
             }
         })
+    }
+
+    /// Waits until exactly these pods have a deletion cost.
+    #[track_caller]
+    fn until_marked(&self, expected: &[String]) {
+        until(SOON, || {
+            let list = self.cluster.object("pods -l app=web");
+            let pods = list["items"].as_array().unwrap().iter();
+            let marked: Vec<_> = pods
+                .filter(|pod| pod["metadata"]["annotations"][COST].is_string())
+                .map(|pod| pod["metadata"]["name"].as_str().unwrap())
+                .collect();
+            (marked == expected)
+                .then_some(())
+                .ok_or_else(|| format!("{marked:?}"))
+        });
     }
 
     fn described(&self) -> String {
