@@ -16,11 +16,12 @@ use crate::genuine;
 use crate::kubectl::Cluster;
 use pods::Pods;
 
-/// Number of HPAs, each with its own target.
-const AUTOSCALERS: usize = 100;
+/// Number of HPAs, each with its own target: every type of metric twice with `behavior`, and twice without. Three controllers sync each
+/// one every second. With many more they fall behind, and then read different values.
+const AUTOSCALERS: usize = 20;
 /// Number of decisions to compare.
 const DECISIONS: u64 = 1000;
-/// The time limit for all decisions.
+/// The time limit for the next sign of progress.
 const SOON: Duration = Duration::from_mins(4);
 const NAMESPACE: &str = "shadowed";
 /// Causes that the shadow must not report: both controllers have the same settings and rules.
@@ -61,18 +62,7 @@ fn a_shadow_agrees_with_the_genuine_autoscaler_and_finds_a_wrong_tolerance() {
     let shadow = controller(&cluster, "shadow", &["--mode=shadow"]);
     let wrong = ["--mode=shadow", "--horizontal-pod-autoscaler-tolerance=0.6"];
     let tolerant = controller(&cluster, "tolerant", &wrong);
-    let report = until(
-        SOON * u32::try_from(decisions().div_ceil(DECISIONS)).unwrap(),
-        || {
-            let report = report(&shadow, "json")?;
-            let parsed: Value = serde_json::from_str(&report).unwrap();
-            if parsed["decisions"].as_u64() >= Some(decisions()) {
-                Ok(parsed)
-            } else {
-                Err(report)
-            }
-        },
-    );
+    let report = until_compared(&shadow, decisions());
     let text = report_text(&shadow);
     let all = report["decisions"].as_u64().unwrap();
     let agreed = report["agreed"].as_u64().unwrap();
@@ -100,6 +90,22 @@ fn a_shadow_agrees_with_the_genuine_autoscaler_and_finds_a_wrong_tolerance() {
     });
     println!("{text}");
     cluster.ok(&format!("delete namespace {NAMESPACE} --wait=false"));
+}
+
+/// Returns the report once it has so many decisions. That may take any time, as long as their number grows.
+fn until_compared(shadow: &Process, decisions: u64) -> Value {
+    let mut latest = Value::Null;
+    while latest["decisions"].as_u64() < Some(decisions) {
+        // In steps, so that the reports leave the processors to the controllers.
+        let next = latest["decisions"].as_u64().unwrap_or(0) + AUTOSCALERS as u64;
+        latest = until(SOON, || {
+            let text = report(shadow, "json")?;
+            let parsed: Value = serde_json::from_str(&text).unwrap();
+            let has_grown = parsed["decisions"].as_u64() >= Some(next);
+            has_grown.then_some(parsed).ok_or(text)
+        });
+    }
+    latest
 }
 
 /// Starts `flyball controller` with these flags and those of the upstream one.
