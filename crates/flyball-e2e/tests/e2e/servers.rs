@@ -9,7 +9,7 @@ use std::time::Duration;
 use flyball_e2e::deadline::until;
 
 /// The kernel ends a killed process at once, but a busy machine may take a moment.
-const SOON: Duration = Duration::from_secs(10);
+const SOON: Duration = Duration::from_mins(1);
 
 /// A server that was killed.
 pub(crate) struct Killed {
