@@ -37,6 +37,10 @@ jobs:
     needs: check
     uses: ./.github/workflows/test.yaml
 
+  long:
+    needs: check
+    uses: ./.github/workflows/long.yaml
+
   macos:
     needs: check
     runs-on: macos-15
@@ -82,7 +86,7 @@ jobs:
 
   # This job may write, so it compiles only xtask, and uses the runner's Buildah, Helm and gh.
   publish:
-    needs: [test, build]
+    needs: [test, long, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

@@ -14,13 +14,14 @@ permissions:
   contents: read
 
 concurrency:
-  group: test-${{ github.workflow }}-${{ github.event.pull_request.number || github.sha }}
+  # A release calls this workflow once for each flag, and those calls must not cancel each other.
+  group: test-${{ github.workflow }}${{ inputs.flag }}-${{ github.event.pull_request.number || github.sha }}
   cancel-in-progress: true
 
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    timeout-minutes: 360
     container:
       # The tests install Debian's packages as root.
       image: rust:1.95-bookworm
@@ -50,7 +51,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: logs-${{ github.run_attempt }}
+          name: logs${{ inputs.flag }}-${{ github.run_attempt }}
           path: |
             target/xtask-logs
             target/screenshots

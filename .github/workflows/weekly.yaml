@@ -10,9 +10,7 @@ permissions:
 
 jobs:
   long:
-    uses: ./.github/workflows/test.yaml
-    with:
-      flag: --long
+    uses: ./.github/workflows/long.yaml
 
   advisories:
     runs-on: ubuntu-24.04

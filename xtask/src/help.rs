@@ -8,7 +8,7 @@ usage: cargo xtask COMMAND
   test STEP...            run only these steps, such as clippy unit
   test -p CRATE [FILTER]  run the tests of one crate
   test --full             run what continuous integration runs; installs tools
-  test --long             run what continuous integration has no time for
+  test --long[=PART]      run what continuous integration has no time for
 
   suite --list            list the cases with real servers, KEDA and Argo CD
   suite NAME...           run some of them; suite --help has the flags

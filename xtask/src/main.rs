@@ -47,6 +47,7 @@ fn main() -> ExitCode {
         ["test"] | ["test", "--quick"] => test::small(),
         ["test", "--full"] => test::full(),
         ["test", "--long"] => test::long(),
+        ["test", flag] if let Some(part) = flag.strip_prefix("--long=") => test::long_part(part),
         ["test", "-p", name, rest @ ..] => test::of_crate(name, rest),
         ["test", steps @ ..] => test::only(steps),
         ["suite", rest @ ..] => suite::run(rest),

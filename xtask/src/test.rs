@@ -4,12 +4,12 @@
 //! belong to the full run, which continuous integration uses. Many of those mostly wait for servers, so steps that only compute run
 //! alongside them.
 //!
-//! Both try a fifth of the cases of long tests. `--long` tries all, and runs the other steps for which continuous integration has no time.
+//! Both try a fifth of the seeds and repetitions of long tests. `--long` tries all, and runs the other steps for which continuous integration has no time.
 
 use std::os::unix::process::CommandExt as _;
 use std::process::{Command, ExitCode};
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 
 use crate::step::{Log, Steps};
 use crate::{
@@ -22,18 +22,31 @@ use crate::{
 
 /// Random requests to the real and the embedded API server.
 const RANDOM_REQUESTS: [&str; 4] = ["--seed", "5", "--random", "10000"];
+/// The written requests, and a few random ones.
+const FEWER_REQUESTS: [&str; 4] = ["--seed", "5", "--random", "200"];
 /// Random scripts for the workload controllers.
 const RANDOM_SCRIPTS: [&str; 4] = ["--seed", "1", "--random", "20"];
 /// The number and the seed of the scenarios for both engines of the simulator. Each takes almost a second of one processor.
 const RANDOM_WORLDS: [&str; 2] = ["60", "1"];
+/// The first of them.
+const FEWER_WORLDS: [&str; 2] = ["12", "1"];
 
 /// The test programs that compute for a minute or more, in virtual time.
 const VIRTUAL_TIME: [&str; 3] = ["changes", "days", "oracle"];
 
-/// The test programs with large clusters, which only `--long` runs.
-const LARGE: [&str; 2] = ["allocations", "large"];
+/// The test programs with large clusters or a whole day, which only `--long` runs.
+const LARGE: [&str; 3] = ["allocations", "large", "leaks"];
 
-/// Makes long tests try a fifth of their cases; `flyball-testkit` reads it.
+type Part = fn(&mut Steps) -> Result<()>;
+
+/// All of `--long`. GitHub ends a job after six hours, so `long.yaml` has a job for each part.
+const LONG_PARTS: [(&str, Part); 3] = [
+    ("computations", long_computations),
+    ("servers", long_with_servers),
+    ("suite", long_suite),
+];
+
+/// Makes long tests try a fifth of their seeds and repetitions; `flyball-testkit` reads it.
 const FEWER_CASES: &str = "FLYBALL_FEWER_CASES";
 
 pub(crate) fn small() -> Result<ExitCode> {
@@ -79,8 +92,24 @@ fn restart() -> Result<Command> {
 }
 
 pub(crate) fn long() -> Result<ExitCode> {
+    run_with_tools(long_steps)
+}
+
+/// Runs one of [`LONG_PARTS`].
+pub(crate) fn long_part(name: &str) -> Result<ExitCode> {
+    let found = LONG_PARTS.into_iter().find(|(known, _)| *known == name);
+    let (_, part) = found.with_context(|| format!("the parts of --long are {}", part_names()))?;
+    run_with_tools(part)
+}
+
+fn part_names() -> String {
+    LONG_PARTS.map(|(name, _)| name).join(", ")
+}
+
+fn run_with_tools(part: Part) -> Result<ExitCode> {
     let mut steps = Steps::only(&[])?;
-    long_steps(&mut steps)?;
+    steps.step("tools", |_| tools::all().map(drop))?;
+    part(&mut steps)?;
     Ok(steps.finish())
 }
 
@@ -127,16 +156,23 @@ fn full_steps(steps: &mut Steps) -> Result<()> {
     panel::steps(steps)
 }
 
-/// All cases of the tests, the counts of instructions, more real servers, the rest of the suite and of the outcomes, large clusters, and the
-/// recorded timelines with each way to save requests.
 fn long_steps(steps: &mut Steps) -> Result<()> {
+    LONG_PARTS.iter().try_for_each(|(_, part)| part(steps))
+}
+
+fn long_suite(steps: &mut Steps) -> Result<()> {
+    steps.step("suite-long", crate::suite::check_long)
+}
+
+/// All cases of the tests, the counts of instructions, large clusters, all outcomes, and the recorded timelines with each way to save requests.
+fn long_computations(steps: &mut Steps) -> Result<()> {
     let all = ["test", "--workspace", "--no-fail-fast", "--tests"];
     steps.cargo("all-cases", &all)?;
     instruction_counts(steps)?;
-    long_with_real_servers(steps)?;
-    panel::all_browser_tests(steps)?;
 
-    steps.step("suite-long", crate::suite::check_long)?;
+    steps.step("worlds-all", |log| {
+        log.run(conform::vectors(&["worlds"])?.args(RANDOM_WORLDS))
+    })?;
     steps.step("large", |log| log.run(tests(&LARGE).arg("--features=long")))?;
     steps.step("outcomes", |log| {
         log.run(&mut conform::vectors(&["outcomes"])?)
@@ -193,7 +229,7 @@ fn with_tools(steps: &mut Steps) -> Result<()> {
     steps.step("chart", |_| chart::check())?;
     steps.step("faults", |log| faults::check(&[], &mut log.file()?))?;
     steps.step("neighbours", |_| tools::argocd_health())?;
-    // Two of these tests wait for minutes without using a processor.
+    // Some of these tests wait for minutes without using a processor.
     let without_genuine = [
         "--skip=aggregator::",
         "--skip=shadowing::",
@@ -222,6 +258,9 @@ fn builds_for_later(steps: &mut Steps) -> Result<()> {
 
 fn with_real_servers(steps: &mut Steps) -> Result<()> {
     steps.step("backtest", backtest)?;
+    steps.step("plane-short", |log| {
+        conform::PLANE.compare(&FEWER_REQUESTS, |command| log.run(command))
+    })?;
     for (name, referee) in [
         ("aggregator", conform::AGGREGATOR),
         ("native", conform::NATIVE),
@@ -234,8 +273,8 @@ fn with_real_servers(steps: &mut Steps) -> Result<()> {
     steps.step("suite", crate::suite::check)
 }
 
-/// The embedded API server next to the real one, the chart's details, and outages of a real server.
-fn long_with_real_servers(steps: &mut Steps) -> Result<()> {
+/// The embedded API server next to the real one, the chart's details, outages of a real server, and all browser tests.
+fn long_with_servers(steps: &mut Steps) -> Result<()> {
     steps.step("plane", |log| {
         conform::PLANE.compare(&RANDOM_REQUESTS, |command| log.run(command))
     })?;
@@ -249,13 +288,13 @@ fn long_with_real_servers(steps: &mut Steps) -> Result<()> {
     ] {
         steps.step(name, |log| referee.compare(&[], |command| log.run(command)))?;
     }
-    Ok(())
+    panel::all_browser_tests(steps)
 }
 
 fn computations(steps: &mut Steps) -> Result<()> {
     virtual_time(steps)?;
     steps.step("worlds", |log| {
-        log.run(conform::vectors(&["worlds"])?.args(RANDOM_WORLDS))
+        log.run(conform::vectors(&["worlds"])?.args(FEWER_WORLDS))
     })?;
     steps.step("wasm", |log| log.run(&mut browser::compare()?))?;
     steps.step("timelines", oracle::check)
@@ -304,4 +343,18 @@ fn generated(log: &Log) -> Result<()> {
         log.run(&mut check)?;
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_long_workflow_has_a_job_for_each_part() {
+        let file = project::root().join(".github/workflows/long.yaml");
+        let workflow = std::fs::read_to_string(file).unwrap();
+
+        let matrix = format!("part: [{}]", part_names());
+        assert!(workflow.contains(&matrix), "long.yaml lacks `{matrix}`");
+    }
 }
