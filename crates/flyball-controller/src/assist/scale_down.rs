@@ -25,6 +25,8 @@ use report::{ScaleDownObstacle, ScaleDownReporter};
 
 /// After so many failed syncs in a row, while those of the built-in controller work, the HPA counts as not managed.
 const FAILURES_MAX: u32 = 3;
+/// **Bound:** the turns that try to correct the stored changes. Each of them can take longer because of that.
+const STORE_TRIES: u32 = 10;
 
 /// It exists while the HPA has both lines.
 pub(super) struct ScaleDownManager {
@@ -36,6 +38,8 @@ pub(super) struct ScaleDownManager {
     last_error: String,
     /// `None` until the first change, or until those of an earlier process are read.
     changes: Option<OwnChanges>,
+    /// Above 0 while the stored changes may differ from those.
+    store_tries_left: u32,
     reporter: ScaleDownReporter,
 }
 
@@ -50,6 +54,7 @@ impl ScaleDownManager {
             failures: 0,
             last_error: String::new(),
             changes: None,
+            store_tries_left: 0,
         }
     }
 
@@ -109,6 +114,7 @@ impl ScaleDownManager {
             built_in_fails: !is_working(&hpa.status),
             changes: self.changes.clone().unwrap_or_default(),
             has_announced: false.into(),
+            has_store_failed: false.into(),
         });
         let report = self.sync(managed.clone()).await?;
 
@@ -117,15 +123,7 @@ impl ScaleDownManager {
             backoff.read_failed(shared.built_in.sync_period, shared.now());
         }
 
-        if let Some((from, to)) = report.replicas_before.zip(report.replicas_after)
-            && from != to
-        {
-            self.changes
-                .get_or_insert_default()
-                .add(to - from, shared.now());
-        } else if managed.has_announced.load(Ordering::Relaxed) {
-            managed.changes.store(&shared.reconciler.actor, hpa).await;
-        }
+        self.keep_changes(hpa, &managed, &report).await;
 
         if let Some(outcome) = &report.outcome {
             self.timers.clone_from(&outcome.status.conditions);
@@ -196,6 +194,34 @@ impl ScaleDownManager {
         let period_start = self.shared.now().minus(behavior.up.longest_period());
 
         is_built_in_limited(hpa, Reason::ScaleUpLimit) && changes.has_removed_since(period_start)
+    }
+
+    /// Adds the change of a sync. A sync without one corrects the stored list, if that lacks a change or has one that was not written.
+    async fn keep_changes(
+        &mut self,
+        hpa: &HorizontalPodAutoscaler,
+        managed: &ManagedSync,
+        report: &SyncReport,
+    ) {
+        let counts = report.replicas_before.zip(report.replicas_after);
+        let added = counts.map_or(0, |(from, to)| to - from);
+
+        if managed.has_announced.load(Ordering::Relaxed) {
+            let is_right = added != 0 && !managed.has_store_failed.load(Ordering::Relaxed);
+            self.store_tries_left = if is_right { 0 } else { STORE_TRIES };
+        }
+
+        if added != 0 {
+            let changes = self.changes.get_or_insert_default();
+            changes.add(added, self.shared.now());
+        } else if self.store_tries_left > 0 {
+            self.store_tries_left -= 1;
+
+            let actor = &self.shared.reconciler.actor;
+            if managed.changes.store(actor, hpa).await {
+                self.store_tries_left = 0;
+            }
+        }
     }
 
     /// After a passing failure, the next turn tries again.

@@ -95,8 +95,8 @@ impl OwnChanges {
         Ok(serde_json::from_str(text.unwrap_or_default()).unwrap_or_default())
     }
 
-    /// A failure only matters after a restart, so it doesn't stop the sync.
-    pub(crate) async fn store(&self, actor: &Actor, hpa: &HorizontalPodAutoscaler) {
+    /// Returns whether that has worked. A failure only matters after a restart, so it doesn't stop the sync.
+    pub(crate) async fn store(&self, actor: &Actor, hpa: &HorizontalPodAutoscaler) -> bool {
         let client = actor.statuses.with_time_limit(TIME_LIMIT);
         let event = self.to_event(hpa, actor.clock.now_ms()).to_string();
         let call = |method, path, format| Call {
@@ -117,10 +117,11 @@ impl OwnChanges {
                 .await;
         }
 
-        if let Err(error) = result {
+        if let Err(error) = &result {
             let hpa = key_of(hpa);
             tracing::warn!(%hpa, %error, "a change was not stored; after a restart, a scale-up policy can delay the next scale-up");
         }
+        result.is_ok()
     }
 
     fn to_event(&self, hpa: &HorizontalPodAutoscaler, now_ms: i64) -> Value {

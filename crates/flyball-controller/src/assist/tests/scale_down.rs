@@ -332,6 +332,24 @@ async fn it_gives_back_what_an_earlier_process_has_stored() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_change_that_was_not_stored_is_sent_again_up_to_ten_times() {
+    let store = "PATCH /api/v1/namespaces/shop/events/flyball-changes-";
+
+    for (first_code, later_code, expected) in [(200, 200, 0), (500, 200, 1), (500, 500, 10)] {
+        let world = World::managed(with_slow_scale_up(), &[]).await;
+        world.server.answer(store, first_code, json!({}));
+        world.scale_down().await;
+
+        world.set(2, 20);
+        world.server.answer(store, later_code, json!({}));
+
+        assert_eq!(world.count(store, 90).await, expected);
+        let lists = json!(world.sent("/metadata/annotations")).to_string();
+        assert_eq!(lists.matches(":-4,").count(), expected, "{lists}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_watch_shows_a_reset_that_the_built_in_controller_has_overwritten() {
     let world = World::managed(disabled(), &[]).await;
     world.set_manager(Some("flyball"), 2);

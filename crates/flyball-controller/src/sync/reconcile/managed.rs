@@ -48,6 +48,8 @@ pub(crate) struct ManagedSync {
     pub(crate) changes: OwnChanges,
     /// The sync sets this when it has stored one more change, which it may then fail to write.
     pub(crate) has_announced: AtomicBool,
+    /// It sets this too if it could not store that change.
+    pub(crate) has_store_failed: AtomicBool,
 }
 
 impl Reconciler {
@@ -202,7 +204,8 @@ impl ManagedSync {
 
             let mut changes = self.changes.clone();
             changes.add(added, attempt.reconciler.now());
-            changes.store(&attempt.reconciler.actor, attempt.hpa).await;
+            let is_stored = changes.store(&attempt.reconciler.actor, attempt.hpa).await;
+            self.has_store_failed.store(!is_stored, Ordering::Relaxed);
         }
     }
 
