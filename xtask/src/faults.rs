@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 
+use crate::suite::programs;
 use crate::{project, tools};
 
 /// Leaves the faults out. Then every script must print `ok`.
@@ -19,7 +20,7 @@ const WITHOUT_FAULT: &str = "--without-fault";
 const AT_ONCE: usize = 4;
 /// The time between two checks of a script.
 const PAUSE: Duration = Duration::from_millis(100);
-/// Number of checks before a script is interrupted: seven minutes. A script ends by itself before that, most after 90 seconds.
+/// Number of checks before a script is interrupted: seven minutes. A script ends by itself before that.
 const LOOKS: usize = 4200;
 /// Number of checks before an interrupted script is killed.
 const LAST_LOOKS: usize = 50;
@@ -42,7 +43,7 @@ pub(crate) fn check(args: &[&str], out: &mut impl Write) -> Result<()> {
     let scripts = scripts(&folder)?;
     tools::openssl()?;
     let runner = Runner {
-        binary: build()?,
+        binary: programs::flyball()?,
         prometheus: tools::prometheus()?,
         logs: project::root().join("target/xtask-logs/faults"),
         flags: flags.into_iter().map(str::to_owned).collect(),
@@ -81,6 +82,8 @@ fn scripts(folder: &Path) -> Result<Vec<PathBuf>> {
     let entries = entries.with_context(|| format!("cannot read {}", folder.display()))?;
     let files: io::Result<Vec<PathBuf>> = entries.map(|entry| Ok(entry?.path())).collect();
     let mut files = files?;
+    ensure_none_is_skipped(&files)?;
+
     files.retain(|file| is_script(file));
     files.sort_by_key(|file| (name(file).find('-'), name(file)));
     ensure!(
@@ -94,19 +97,43 @@ fn scripts(folder: &Path) -> Result<Vec<PathBuf>> {
 fn is_script(file: &Path) -> bool {
     let name = name(file);
     let digits = name.bytes().take_while(u8::is_ascii_digit).count();
-    digits >= 2
-        && name[digits..].starts_with('-')
-        && file.extension().is_some_and(|end| end == "py")
+    digits >= 2 && name[digits..].starts_with('-') && is_python(file)
+}
+
+fn is_python(file: &Path) -> bool {
+    file.extension().is_some_and(|end| end == "py")
+}
+
+fn ensure_none_is_skipped(files: &[PathBuf]) -> Result<()> {
+    let python = files.iter().filter(|file| is_python(file));
+    let sources: io::Result<Vec<String>> = python.map(fs::read_to_string).collect();
+    let sources = sources?.join("\n");
+
+    for file in files {
+        ensure!(
+            !is_skipped(file, &sources),
+            "{} would never run: name it like 01-name.py, or import it in a script",
+            file.display()
+        );
+    }
+    Ok(())
+}
+
+/// Whether a file has a number or is Python, but is neither a script nor imported in `sources`.
+fn is_skipped(file: &Path, sources: &str) -> bool {
+    let name = name(file);
+    let has_number = name.starts_with(|first: char| first.is_ascii_digit());
+    let is_imported = sources.lines().any(|line| {
+        let mut words = line.split_whitespace();
+        matches!(words.next(), Some("from" | "import")) && words.next() == name.strip_suffix(".py")
+    });
+
+    (has_number || is_python(file)) && !is_script(file) && !is_imported
 }
 
 fn name(file: &Path) -> String {
     let name = file.file_name().unwrap_or_default();
     name.to_string_lossy().into_owned()
-}
-
-/// Builds the program that the scripts try.
-fn build() -> Result<PathBuf> {
-    project::program("flyball")
 }
 
 /// The result of a script.
@@ -266,6 +293,23 @@ mod tests {
         ] {
             let wanted = (verdict, text.to_owned());
             assert_eq!(judge(code, output), wanted, "{code:?} {output}");
+        }
+    }
+
+    #[test]
+    fn a_script_with_a_wrong_name_is_noticed() {
+        let sources = "import trial\nfrom mock import Api\n# dead\n";
+        for (name, expected) in [
+            ("01-dead.py", false),
+            ("mock.py", false),
+            ("trial.py", false),
+            ("README.md", false),
+            ("1-dead.py", true),
+            ("01_dead.py", true),
+            ("01-dead.sh", true),
+            ("dead.py", true),
+        ] {
+            assert_eq!(is_skipped(Path::new(name), sources), expected, "{name}");
         }
     }
 

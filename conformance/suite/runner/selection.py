@@ -4,6 +4,7 @@ import dataclasses
 import importlib
 import itertools
 import re
+import sys
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from pathlib import Path
@@ -13,10 +14,18 @@ from suite.neighbours import Neighbour
 
 
 def all_cases() -> list[Case]:
-    """By their files, and in the order of each file."""
+    """By their files, and in the order of each file. A file without a case is an error."""
     package = Path(__file__).parents[1]
-    for file in [*package.glob("cases/*/[!_]*.py"), *package.glob("benchmarks/[!_]*.py")]:
-        importlib.import_module(".".join(file.relative_to(package.parent).with_suffix("").parts))
+    for file in [*package.glob("cases/**/*"), *package.glob("benchmarks/**/*")]:
+        if file.is_dir() or file.name == "__init__.py" or file.name.startswith(".") or file.suffix in (".md", ".pyc"):
+            continue
+        if file.suffix != ".py":
+            sys.exit(f"{file} would never run: a case is a function in a Python file")
+
+        module = ".".join(file.relative_to(package.parent).with_suffix("").parts)
+        importlib.import_module(module)
+        if not any(case.function.__module__ == module for case in DECLARED):
+            sys.exit(f"{file} would never run: mark a function with @case, or move shared code to workloads/")
 
     return sorted(DECLARED, key=lambda case: case.function.__module__)
 

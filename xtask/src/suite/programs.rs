@@ -23,7 +23,7 @@ const ARGO_CD: &str = "argocd-cli=3.4.3";
 /// Prints the path of a program, or of its folder if it has several files. `name` can also be a release of Kubernetes.
 pub(crate) fn install(name: &str) -> Result<ExitCode> {
     let path = match name {
-        "flyball" => named_or("FLYBALL_BINARY", || project::program("flyball"))?,
+        "flyball" => flyball()?,
         "released-flyball" => named_or("FLYBALL_RELEASED_BINARY", build_released)?,
         "released-chart" => released_source()?.join("deploy/chart"),
         "helm" => tools::helm()?,
@@ -49,6 +49,11 @@ pub(crate) fn install(name: &str) -> Result<ExitCode> {
 
     println!("{}", path.display());
     Ok(ExitCode::SUCCESS)
+}
+
+/// The program to test.
+pub(crate) fn flyball() -> Result<PathBuf> {
+    named_or("FLYBALL_BINARY", || project::program("flyball"))
 }
 
 /// The program that an environment variable names, which saves its build.
