@@ -36,9 +36,13 @@ def check(binary: str, faulty: bool) -> Verdict:
             simulated = subprocess.run(words, capture_output=True, text=True, check=True).stdout
             Path(folder, "all.yaml").write_text(f"{json.dumps(scaled)}\n---\n{json.dumps(workload)}")
             linted = subprocess.run([binary, "lint", f"{folder}/all.yaml"], capture_output=True, text=True, check=False)
-        is_warned = bool(re.search(r"(warning|error)\[", linted.stdout))
-        wrong += [name] if re.search(r'"final_replicas": ?0', simulated) and not is_warned else []
-    return not wrong, f"goes to zero, and lint has no warning, in spite of: {', '.join(wrong) or 'nothing'}"
+
+        [replicas] = re.findall(r'"final_replicas": ?(\d+)', simulated)
+        is_warned = "warning[option-bypassed-by-keda]" in linted.stdout
+        if (replicas == "0") != faulty or is_warned != faulty:
+            wrong.append(f"with {name}, {replicas} pods are left, and lint has {'a' if is_warned else 'no'} warning")
+
+    return not wrong, "; ".join(wrong) or "lint warns if the workload goes to zero, and only then"
 
 
 if __name__ == "__main__":
