@@ -14,7 +14,7 @@ CERTIFICATE = """openssl req -x509 -newkey rsa:2048 -nodes -keyout own.key -out 
   -addext subjectAltName=IP:127.0.0.1"""
 
 
-@case(Setup(), "long", neighbours=[PROMETHEUS])
+@case(Setup(), "ci", neighbours=[PROMETHEUS])
 def the_guide_serves_a_first_metric(cluster: Cluster) -> None:
     scene = RulesCluster(cluster)
     (cluster.folder / "adapter.yaml").write_text(block("reference/adapter-rules.md", "A first rule", "yaml"))

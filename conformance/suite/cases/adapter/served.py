@@ -82,7 +82,7 @@ def prepare(cluster: Cluster) -> Subjects[Served]:
 SERVED = Setup(prepare, neighbours=[PROMETHEUS], sharing="in turn")
 
 
-@case(SERVED, "long")
+@case(SERVED, "ci")
 def a_new_hpa_gets_its_metric_and_explain_names_the_rule(served: Served) -> None:
     served.deploy("pdf")
     served.autoscale("pdf", "External", "Queue_Length", queue="pdf")
