@@ -14,7 +14,7 @@ from suite.cluster import ROOT, Cluster
 from suite.kubelet import Kubelet, Pod, new_address, running
 from suite.objects import Object
 from suite.port_forward import forward_port
-from suite.timing import until
+from suite.timing import PATIENCE, until
 
 CHART = ROOT / "deploy/chart"
 LEASE_SECONDS = 15
@@ -109,7 +109,7 @@ class Container:
     def page(self, path: str) -> str:
         """A page of its admin endpoint; empty while it has no address yet."""
         for address in re.findall(r"probes on (\S+)", self.log())[:1]:
-            with urllib.request.urlopen(address + path, timeout=30) as response:
+            with urllib.request.urlopen(address + path, timeout=PATIENCE) as response:
                 return str(response.read().decode())
         return ""
 
@@ -174,23 +174,23 @@ class Release:
             # A refusal also explains why the block has failed.
             assert not container.refusals(), container.refusals()[:3]
 
-    def add_replica(self) -> None:
-        replica = self.start()
+    def add_replica(self, *flags: str) -> None:
+        replica = self.start(*flags)
         self.replicas.append(replica)
         until(f"{replica.name} to be ready", replica.is_ready)
 
-    def roll_out(self) -> None:
+    def roll_out(self, *flags: str) -> None:
         """Replaces the replicas one by one, as a rolling update does."""
         old = self.replicas
         self.replicas = []
 
         for _ in range(self.deployment()["spec"]["replicas"]):
-            self.add_replica()
+            self.add_replica(*flags)
             if old:
                 stopping = old.pop().process
                 assert stopping.poll() is None, f"a replica of {self.name} has ended by itself"
                 stopping.terminate()
-                assert stopping.wait(30) == 0, f"a replica of {self.name} has not stopped properly"
+                assert stopping.wait(PATIENCE) == 0, f"a replica of {self.name} has not stopped properly"
 
     def leader(self) -> Container:
         """A shadow has no election, and only one replica."""

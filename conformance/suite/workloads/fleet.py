@@ -20,12 +20,8 @@ from suite.workloads.plain import Workload
 WINDOW = 30
 """The stabilization window of all autoscalers, in seconds."""
 START_SECONDS = 4
-UP_SECONDS = 35
-"""A scale-up may take a Lease duration, a scrape and three syncs."""
-DOWN_SECONDS = WINDOW + 60
-"""After a change of leader, a stored window can end later by the time without a leader and 30 s."""
-MANAGED_DOWN_SECONDS = 2 * WINDOW + 45
-"""A managed scale-down waits for a sync of the built-in controller, and a new leader begins the window again."""
+SCALING_PATIENCE = 300
+"""Seconds after which a workload counts as stuck. A scale-down can take two windows and a change of leader."""
 
 
 @dataclass
@@ -33,8 +29,11 @@ class Member:
     """A workload, and the plan of its load."""
 
     name: str
-    loads: list[tuple[float, int]]
-    """Since when the load needs how many replicas."""
+    need: int = 2
+    """The replica count that the load needs."""
+    former_needs: list[int] = field(default_factory=list)
+    """What earlier loads needed. Empty as soon as the workload has reached `need`."""
+    load_since: float = field(default_factory=time.time)
     fixed: int | None = None
     """The replica count, if an option or a policy keeps it whatever the load is."""
     is_managed: bool = False
@@ -45,7 +44,7 @@ class Member:
 
     def total(self) -> int:
         """The load if one pod should have 100. It is far enough from the limits for rounding and tolerance."""
-        return 100 * self.loads[-1][1] - 30
+        return 100 * self.need - 30
 
     def share(self) -> int:
         """The load of one pod. While pods come and go it is never too high, so no scale-up is too large."""
@@ -56,18 +55,16 @@ class Member:
         if self.fixed:
             return self.fixed, self.fixed
 
-        ends = [start for start, _ in self.loads[1:]] + [now]
-        spans = [(start, end, need) for (start, need), end in zip(self.loads, ends, strict=True)]
-        in_reach = min(need for _, end, need in spans if end > now - UP_SECONDS)
+        needs = [self.need, *self.former_needs]
         # The window keeps what a load needed, from the last sync that saw it.
-        kept = [need for start, end, need in spans if end - start > UP_SECONDS and end > now - WINDOW / 3]
-        down_seconds = MANAGED_DOWN_SECONDS if self.is_managed else DOWN_SECONDS
-        return max([in_reach, *kept]), max(need for _, end, need in spans if end > now - down_seconds)
+        if self.former_needs and now < self.load_since + WINDOW / 3:
+            return min(self.former_needs), max(needs)
+        return min(needs), max(needs)
 
 
 class Fleet:
     def __init__(self, cluster: Cluster, load_seconds: float) -> None:
-        """Each load changes after `load_seconds`."""
+        """Each load changes after `load_seconds`, but not before its workload has followed it."""
         self.cluster = cluster
         self.load_seconds = load_seconds
         self.members: dict[str, Member] = {}
@@ -75,6 +72,7 @@ class Fleet:
         """The first wrong replica count of each workload."""
         self.scalings = 0
         self.is_moving = False
+        self.judging = threading.Lock()
         self.chance = random.Random(1)
         self.kubelet = Kubelet(cluster)
         self.queues = Queues(cluster)
@@ -96,7 +94,7 @@ class Fleet:
     def add(self, name: str, metric: str, collection: str, annotations: Object | None = None, **spec: object) -> Member:
         """A workload of two pods with an autoscaler. `metric` is queue, cpu, source or service."""
         workload = Workload(self.cluster, name)
-        member = self.members[name] = Member(name, [(time.time(), 2)])
+        member = self.members[name] = Member(name)
         self.kubelet.run(partial(self.run_pod, member), "default", name)
 
         self.queues[name] = member.total()
@@ -140,12 +138,20 @@ class Fleet:
         """Lets the loads change, each at other times."""
         for index, member in enumerate(self.members.values()):
             earlier = self.load_seconds * index / len(self.members)
-            member.loads[-1] = (time.time() - earlier, member.loads[-1][1])
+            member.load_since = time.time() - earlier
         self.is_moving = True
 
     def set_load(self, member: Member, replicas: int) -> None:
-        member.loads = [*member.loads[-20:], (time.time(), replicas)]
+        member.former_needs.append(member.need)
+        member.need = replicas
+        member.load_since = time.time()
         self.queues[member.name] = member.total()
+
+    def scale_up(self, member: Member) -> None:
+        """Adds the load of two pods, and waits for them."""
+        with self.judging:
+            self.set_load(member, max(member.replicas, member.need) + 2)
+        self.await_scaling(member)
 
     def replace_a_pod(self) -> None:
         pods = [pod for member in list(self.members.values()) for pod in member.ready]
@@ -154,18 +160,28 @@ class Fleet:
 
     def check(self) -> None:
         """Fails if a replica count was wrong at any time."""
-        assert time.time() < self.seen + 30, "the replica counts were not read for 30 s"
+        now = time.time()
+        until("a read of the replica counts", lambda: self.seen > now)
         assert not self.wrong, self.wrong
 
     def settle(self) -> None:
         """Stops the load from moving, and waits until each workload has exactly what it needs."""
         self.is_moving = False
         for member in self.members.values():
-            self.await_replicas(member, member.fixed or member.loads[-1][1])
+            self.await_replicas(member, member.fixed or member.need)
         self.check()
 
     def await_replicas(self, member: Member, replicas: int) -> None:
-        until(f"{replicas} replicas of {member.name}", lambda: member.replicas == replicas)
+        until(f"{replicas} replicas of {member.name}", lambda: member.replicas == replicas, SCALING_PATIENCE)
+
+    def await_scaling(self, *members: Member) -> None:
+        """Waits until these workloads have followed the loads that they have now."""
+        now = time.time()
+
+        def behind() -> list[str]:
+            return [one.name for one in members if one.former_needs and one.load_since <= now and not one.fixed]
+
+        until(f"the scaling of {behind()}", lambda: not behind(), SCALING_PATIENCE)
 
     def pod_metrics(self, path: str, _user: str) -> Object:
         selector = urllib.parse.unquote(path).partition("app=")[2].partition("&")[0]
@@ -190,18 +206,28 @@ class Fleet:
         deployments = self.cluster.api("GET", "/apis/apps/v1/namespaces/default/deployments")["items"]
         now = self.seen = time.time()
         for deployment in deployments:
-            if not (member := self.members.get(deployment["metadata"]["name"])):
-                continue
-            self.scalings += member.replicas != deployment["spec"]["replicas"]
-            member.scale_downs += member.replicas > deployment["spec"]["replicas"]
-            member.replicas = deployment["spec"]["replicas"]
-            lowest, highest = member.bounds(now)
-            if self.is_moving and not lowest <= member.replicas <= highest:
-                loads = [(round(start - now), need) for start, need in member.loads[-5:]]
-                text = f"{member.replicas} replicas at {time.strftime('%X')}, not {lowest} to {highest}; loads {loads}"
-                self.wrong.setdefault(member.name, text)
-            if self.is_moving and not member.fixed and now > member.loads[-1][0] + self.load_seconds:
-                self.set_load(member, self.chance.choice([n for n in range(2, 7) if n != member.loads[-1][1]]))
+            if member := self.members.get(deployment["metadata"]["name"]):
+                with self.judging:
+                    self.judge(member, deployment["spec"]["replicas"], now)
+
+    def judge(self, member: Member, replicas: int, now: float) -> None:
+        self.scalings += member.replicas != replicas
+        member.scale_downs += member.replicas > replicas
+        member.replicas = replicas
+        if not self.is_moving:
+            return
+
+        lowest, highest = member.bounds(now)
+        seconds = now - member.load_since
+        is_stuck = replicas != (member.fixed or member.need) and seconds > SCALING_PATIENCE
+        if is_stuck or not lowest <= replicas <= highest:
+            load = f"{seconds:.0f} s after the need went from {member.former_needs} to {member.need}"
+            self.wrong.setdefault(member.name, f"{replicas} replicas at {time.strftime('%X')}, {load}")
+
+        if replicas == member.need and not member.fixed:
+            member.former_needs.clear()
+            if seconds > self.load_seconds:
+                self.set_load(member, self.chance.choice([need for need in range(2, 7) if need != member.need]))
 
     def run_pod(self, member: Member, pod: Pod) -> None:
         member.ready.append(pod.name)

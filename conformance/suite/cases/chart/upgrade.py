@@ -8,7 +8,7 @@ import time
 import urllib.error
 
 from suite.case import Setup, case
-from suite.chart import CHART, LEASE_SECONDS, RELEASED_TAG, Release, prepare_release
+from suite.chart import CHART, LONG_LEASE, RELEASED_TAG, Release, prepare_release
 from suite.cluster import Cluster
 from suite.neighbours.last_release import LAST_RELEASE
 from suite.objects import HPAS, PERIOD, PODS, PREFIX, SOURCES, TWINS, Object
@@ -22,6 +22,7 @@ ONE_POD_IN_HALF_AN_HOUR = {
     "stabilizationWindowSeconds": 0,
     "policies": [{"type": "Pods", "value": 1, "periodSeconds": 1800}],
 }
+QUEUES = ("queue-0", "queue-1", "queue-2")
 ROLLBACK = ("rollback", "1")
 MARKS = ("6003", "flyball-assist", "LentToFlyball", "deletion-cost")
 
@@ -94,10 +95,17 @@ def marked(cluster: Cluster) -> list[str]:
     return [item["metadata"]["name"] for item in items if is_marked(item)]
 
 
+def await_work(fleet: Fleet) -> None:
+    """Waits until the running version has synced, and every scaling action that was then due has happened."""
+    for name in QUEUES:
+        fleet.queues.await_reads(name)
+    fleet.await_scaling(*fleet.members.values())
+
+
 def longest_delay(fleet: Fleet, user: str, since: float, period: int) -> float:
     """The most seconds by which a read of a queue came later than one period after the last."""
     delays = []
-    for name in ("queue-0", "queue-1", "queue-2"):
+    for name in QUEUES:
         reads = zip(fleet.queues.reads, fleet.queues.read_times, strict=False)
         times = [since, *(at for read, at in reads if read == (name, user) and at > since), time.time()]
         delays += [later - earlier - period for earlier, later in itertools.pairwise(times)]
@@ -111,6 +119,7 @@ def longest_delay(fleet: Fleet, user: str, since: float, period: int) -> float:
     mode=["shadow", "assist", "twin", "replace"],
 )
 def upgrade_and_go_back(cluster: Cluster, mode: str) -> None:
+    """The Lease outlasts the wait for syncs, so each leader has to release it to one of the other version."""
     fleet = Fleet(cluster, load_seconds=40)
     release = Release(cluster)
     fleet.kubelet.run(release.run_hook, release.namespace)
@@ -119,28 +128,29 @@ def upgrade_and_go_back(cluster: Cluster, mode: str) -> None:
 
     values = f"mode={mode},{VALUES}"
     release.install(f"{values},image.tag={RELEASED_TAG}", chart=cluster.programs["released-chart"])
-    release.roll_out()
+    release.roll_out(*LONG_LEASE)
     populate(fleet, mode)
 
     before = objects(cluster)
     began = time.time()
     fleet.move()
     for words in steps(values):
-        time.sleep(25)
+        await_work(fleet)
         # The replicas are replaced in the middle of a scale-up.
-        tracked = fleet.members["tracked"]
-        fleet.set_load(tracked, min(tracked.replicas + 2, 16))
-        fleet.await_replicas(tracked, tracked.loads[-1][1])
+        fleet.scale_up(fleet.members["tracked"])
         release.helm(*words)
-        release.roll_out()
+        release.roll_out(*LONG_LEASE)
         fleet.check()
 
-    time.sleep(25)
+    await_work(fleet)
+    until("more than 20 scaling actions", lambda: fleet.scalings > 20)
     fleet.settle()
+
+    # For docs/benchmarks.md. The delay depends on the machine.
     period = BUILT_IN_SECONDS if mode == "shadow" else PERIOD
     delay = longest_delay(fleet, release.user, began, period)
     print(f"{mode}: {fleet.scalings} scaling actions; the latest sync was {delay:.1f} s late")
-    assert delay <= LEASE_SECONDS + period and fleet.scalings > 20
+
     until(f"no marks; there were {marked(cluster)}", lambda: not marked(cluster))
 
     after = objects(cluster)

@@ -11,7 +11,7 @@ from collections import defaultdict
 from pathlib import Path
 
 from suite.case import Setup, case
-from suite.chart import Container, Release
+from suite.chart import LEASE_SECONDS, LONG_LEASE, Container, Release
 from suite.cluster import Cluster
 from suite.objects import HPAS, PREFIX, TWINS
 from suite.workloads.fleet import Fleet
@@ -105,7 +105,15 @@ def change_leader(release: Release, is_crash: bool) -> None:
     release.replicas.remove(leader)
     (leader.process.kill if is_crash else leader.process.terminate)()
     leader.process.wait()
-    release.add_replica()
+
+    if is_crash:
+        # The others wait as long as the Lease says, which would be minutes.
+        leases = f"/apis/coordination.k8s.io/v1/namespaces/{release.namespace}/leases"
+        [lease] = release.cluster.api("GET", leases)["items"]
+        usual = {"spec": {"leaseDurationSeconds": LEASE_SECONDS}}
+        release.cluster.api("PATCH", f"{leases}/{lease['metadata']['name']}", usual)
+
+    release.add_replica(*LONG_LEASE)
 
 
 @case(Setup(release="1.37", server_flags=[NO_AUDIT_LOG]), "named")
@@ -115,7 +123,7 @@ def nothing_leaks(cluster: Cluster, *, minutes: float = 90.0) -> None:
     cluster.start_built_in("10s")
     releases = {mode: Release(cluster, f"flyball-{mode}") for mode in RELEASES}
     for mode, release in releases.items():
-        release.install(chart_values(mode, minutes)).roll_out()
+        release.install(chart_values(mode, minutes)).roll_out(*LONG_LEASE)
 
     populate(fleet)
     fleet.move()
