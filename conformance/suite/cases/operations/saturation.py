@@ -12,7 +12,7 @@ from datetime import datetime
 from pathlib import Path
 
 from suite.case import Setup, case
-from suite.chart import Release
+from suite.chart import LONG_LEASE, Release
 from suite.cluster import Cluster
 from suite.metrics import Queues
 from suite.objects import EXTERNAL, Object
@@ -22,6 +22,7 @@ from suite.workloads.plain import Workload
 SECONDS = 45
 QUEUE_SECONDS = 4.9
 """How long the server lets a request wait for a seat."""
+RENEWALS = 10
 CLIENTS = 40
 """More than the server has seats for workloads."""
 FEW_SEATS = ["--max-requests-inflight=20", "--max-mutating-requests-inflight=10"]
@@ -66,6 +67,26 @@ def was_refused(request: Object) -> bool:
     return bool(request["responseStatus"]["code"] == 429 and request["end"] - request["begin"] > QUEUE_SECONDS)
 
 
+def pauses_after_refusals(requests: list[Object]) -> list[float]:
+    """They count from the earliest time of the refusal, because a busy server logs the end of a request late."""
+    by_path = defaultdict(list)
+    for one in requests:
+        # Only one sync at a time uses the paths with the name of an autoscaler.
+        if "/web-" in one["requestURI"]:
+            by_path[one["verb"], one["requestURI"]].append(one)
+
+    pairs = [pair for same in by_path.values() for pair in itertools.pairwise(same)]
+    return [later["begin"] - earlier["begin"] - QUEUE_SECONDS for earlier, later in pairs if was_refused(earlier)]
+
+
+def lease_codes(requests: list[Object]) -> list[int]:
+    return [one["responseStatus"]["code"] for one in requests if "/leases/" in one["requestURI"]]
+
+
+def renewals(requests: list[Object]) -> int:
+    return lease_codes([one for one in requests if one["verb"] == "update"]).count(200)
+
+
 @case(Setup(release="1.37", server_flags=FEW_SEATS), "long")
 def keeps_its_lease_and_backs_off(cluster: Cluster) -> None:
     queues = Queues(cluster)
@@ -79,37 +100,33 @@ def keeps_its_lease_and_backs_off(cluster: Cluster) -> None:
         queues[workload.name] = 20
         workload.create(workload.manifest())
 
-    release.install("mode=replace,replicaCount=1").roll_out()
+    release.install("mode=replace,replicaCount=1").roll_out(*LONG_LEASE)
     leader = release.replicas[0].process
     queues.await_reads(workloads[-1].name, 2)
     with saturated(cluster, queues):
         began = time.time() + 5
         time.sleep(SECONDS)
+        until("renewals of the Lease", lambda: renewals(requests_of(cluster, release.user, began)) >= RENEWALS)
         requests = requests_of(cluster, release.user, began)
         lasted = time.time() - began
     assert leader.poll() is None, "it has lost its Lease"
+    assert 429 not in lease_codes(requests), "a request for the Lease got no seat"
 
-    leases = [one for one in requests if "/leases/" in one["requestURI"]]
-    renewals = [one["end"] for one in leases if one["verb"] == "update" and one["responseStatus"]["code"] == 200]
-    longest = max(later - earlier for earlier, later in itertools.pairwise([began, *renewals, began + lasted]))
-    by_path = defaultdict(list)
-    for one in requests:
-        # Only one sync at a time uses the paths with the name of an autoscaler.
-        if "/web-" in one["requestURI"]:
-            by_path[one["verb"], one["requestURI"]].append(one)
-
-    pairs = [pair for same in by_path.values() for pair in itertools.pairwise(same)]
-    pauses = [later["begin"] - earlier["end"] for earlier, later in pairs if was_refused(earlier)]
-    others = len(requests) - len(leases)
-    print(f"the Lease was renewed at least every {longest:.1f} s; {others / lasted:.1f} other requests a second")
+    pauses = pauses_after_refusals(requests)
+    others = len(requests) - len(lease_codes(requests))
+    print(f"the Lease was renewed {renewals(requests)} times; {others / lasted:.1f} other requests a second")
     print(f"{len(pauses)} requests were repeated after a 429, at the earliest after {min(pauses, default=0):.1f} s")
     # Without the flood, each of the autoscalers sends two requests every three seconds.
-    assert longest < 5 and others / lasted < len(workloads) / 3
-    # A busy server logs the end of a request a little after it has sent the response.
-    assert min(pauses) > 0.5, "the server asks for a pause of at least a second"
+    assert others / lasted < len(workloads) / 3
+    assert min(pauses) > 1, "the server asks for a pause of at least a second"
 
     queues["web-0"] = 40
     workloads[0].await_size(4)
+
+    # The next leader has the chart's own renew deadline.
+    release.roll_out()
+    leader = release.replicas[0].process
+    queues.await_reads("web-0", 2)
     cluster.tool("kubectl", "delete", "flowschema", "flyball-lease")
     with saturated(cluster, queues):
         until("the loss of the Lease without the FlowSchema", lambda: leader.poll() is not None)
