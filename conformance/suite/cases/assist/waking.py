@@ -11,10 +11,12 @@ from typing import Any
 
 from suite.case import case
 from suite.kubelet import Pod, running
-from suite.objects import FAST, PERIOD, PODS, Object, two_pods_a_minute
+from suite.objects import FAST, PERIOD, PODS, Object
 from suite.timing import until
 from suite.workloads.assisted import WAKING, Assist
 from suite.workloads.plain import Workload, as_written
+
+TWO_PODS_IN_HALF_AN_HOUR = {"scaleUp": {"policies": [{"type": "Pods", "value": 2, "periodSeconds": 1800}]}}
 
 
 def assisted(assist: Assist, name: str, **spec: Any) -> tuple[Workload, Object]:
@@ -119,7 +121,7 @@ def a_window_causes_no_wake(assist: Assist) -> None:
 
 @case(WAKING, "ci")
 def a_policy_holds_and_causes_no_second_wake(assist: Assist) -> None:
-    workload, _ = assisted(assist, "policy", behavior=two_pods_a_minute())
+    workload, _ = assisted(assist, "policy", behavior=TWO_PODS_IN_HALF_AN_HOUR)
     assist.queues["policy"] = 200
     workload.await_size(4)
     assist.queues.await_reads("policy", 5)
@@ -130,8 +132,7 @@ def a_policy_holds_and_causes_no_second_wake(assist: Assist) -> None:
 def wakes_that_an_unseen_step_makes_useless_back_off(assist: Assist) -> None:
     workload = Workload(assist.cluster, "unseen")
     assist.queues["unseen"] = 200
-    policy = {"type": "Pods", "value": 2, "periodSeconds": 1800}
-    workload.create(workload.manifest(behavior={"scaleUp": {"policies": [policy]}}))
+    workload.create(workload.manifest(behavior=TWO_PODS_IN_HALF_AN_HOUR))
     workload.await_size(4)
 
     begin = time.time()

@@ -9,7 +9,7 @@ import urllib.error
 from collections.abc import Iterator
 
 from suite.case import Setup, Subjects, case
-from suite.chart import CHART, Container, Release, sync_period
+from suite.chart import CHART, LONG_LEASE, Container, Release, sync_period
 from suite.cluster import Cluster
 from suite.kubelet import Pod, running
 from suite.metrics import Queues, serve_metrics
@@ -60,7 +60,7 @@ class Trial:
 
     @contextlib.contextmanager
     def controller(self, *flags: str) -> Iterator[Container]:
-        with self.release.controller(*flags) as container:
+        with self.release.controller(*LONG_LEASE, *flags) as container:
             yield container
 
         # The next mode would have to wait until the Lease expires.
