@@ -2,12 +2,21 @@
 
 import time
 
+from cluster import need
 from mock import Api, failure
 from trial import Controller, Verdict, main, wait
 from wire import Answer, Request
 
 PERIOD_S = 2
-LIMIT_S = 30
+RENEWALS_MAX = 2 * PERIOD_S + 1
+"""The renewals of the Lease are the clock: they need no worker, but a busy machine delays them as it does a sync."""
+FLAGS = (
+    f"--horizontal-pod-autoscaler-sync-period={PERIOD_S}s",
+    "--leader-elect=true",
+    "--leader-elect-retry-period=1s",
+    "--leader-elect-renew-deadline=4m",
+    "--leader-elect-lease-duration=5m",
+)
 
 
 def dead(request: Request) -> Answer | None:
@@ -21,14 +30,21 @@ def check(binary: str, faulty: bool) -> Verdict:
         for index in range(8):
             api.workload(f"stuck-{index}")
         api.workload("free", "external")
-        with Controller(binary, api, f"--horizontal-pod-autoscaler-sync-period={PERIOD_S}s"):
-            wait(lambda: all(map(api.conditions, api.load)), 10)
+
+        with Controller(binary, api, *FLAGS):
+            need(lambda: all(map(api.conditions, api.load)), "the first syncs")
             api.faults += [dead] if faulty else []
-            time.sleep(PERIOD_S)
+            died = time.monotonic()
+            need(lambda: len(api.asked("PUT", "/leases/", died)) > PERIOD_S, "the renewals of one period")
+
             api.load["free"] = 300
-            waited = wait(lambda: api.replicas("free") == 3, LIMIT_S)
-    result = f"scaled after {waited:.1f} s" if waited is not None else f"did not scale within {LIMIT_S} s"
-    return waited is not None and waited < 2 * PERIOD_S + 1, f"another autoscaler {result}, period {PERIOD_S} s"
+            rose = time.monotonic()
+            if wait(lambda: api.replicas("free") == 3) is None:
+                return False, "another autoscaler did not scale"
+
+    scaled = api.asked("PUT", "/free/scale")[0].at
+    renewals = sum(request.at < scaled for request in api.asked("PUT", "/leases/", rose))
+    return renewals <= RENEWALS_MAX, f"another autoscaler scaled after {renewals} renewals; a period has {PERIOD_S}"
 
 
 if __name__ == "__main__":

@@ -13,7 +13,7 @@ def check(binary: str, faulty: bool) -> Verdict:
     container = CONTAINER if faulty else ()
     with Api() as api, Controller(binary, api, "--leader-elect=true", under=container) as first:
         # Its last request for autoscalers is the watch.
-        if wait(lambda: "horizontalpodautoscalers" in list(api.watches.values()), 10) is None:
+        if wait(lambda: "horizontalpodautoscalers" in list(api.watches.values())) is None:
             raise RuntimeError(f"the first replica does not lead: {first.log()}")
         second_from = time.monotonic()
         with Controller(binary, api, "--leader-elect=true", under=container):

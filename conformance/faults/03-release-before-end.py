@@ -5,7 +5,7 @@ import threading
 import time
 
 from mock import Api
-from trial import Controller, Verdict, main, wait
+from trial import PATIENCE_S, Controller, Verdict, main, wait
 from wire import Request
 
 SLOW_S = 3
@@ -23,12 +23,12 @@ def check(binary: str, faulty: bool) -> Verdict:
     with Api() as api:
         api.workload("web")
         with Controller(binary, api, "--leader-elect=true") as controller:
-            wait(lambda: api.conditions("web"), 10)
+            wait(lambda: api.conditions("web"))
             api.faults.append(slow)
             api.load["web"] = 300
-            if not in_hand.wait(10):
+            if not in_hand.wait(PATIENCE_S):
                 raise RuntimeError(f"no sync began: {controller.log()}")
-            time.sleep(0 if faulty else 0.5)
+            wait(lambda: faulty or api.replicas("web") == 3)
             controller.process.send_signal(signal.SIGTERM)
             controller.process.wait(30)
         releases = [r.at for r in api.asked("PUT", "/leases/") if not r.body["spec"].get("holderIdentity")]

@@ -13,7 +13,7 @@ def check(binary: str, faulty: bool) -> Verdict:
     with Api() as api:
         api.put("coordination.k8s.io/v1", "leases", "flyball-controller", {"spec": spec}, "kube-system")
         with Controller(binary, api, "--leader-elect=true", *TIMES):
-            waited = wait(lambda: api.asked("PUT", "/leases/"), lasts_s + 10)
+            waited = wait(lambda: api.asked("PUT", "/leases/"))
     if waited is None:
         raise RuntimeError("the Lease was never taken")
     return waited > lasts_s - 0.5, f"a lease of {lasts_s} s was taken after {waited:.1f} s"

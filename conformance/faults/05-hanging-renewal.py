@@ -20,7 +20,7 @@ def check(binary: str, faulty: bool) -> Verdict:
             time.sleep(600)
 
     with Api() as api, Controller(binary, api, "--leader-elect=true", *TIMES) as controller:
-        wait(lambda: api.asked("GET", "/horizontalpodautoscalers"), 10)
+        wait(lambda: api.asked("GET", "/horizontalpodautoscalers"))
         api.faults += [hang_once] if faulty else []
         ended = wait(lambda: not controller.runs(), RENEW_S + 6)
         renewals = api.asked("PUT", "/leases/", since=time.monotonic() - 4)

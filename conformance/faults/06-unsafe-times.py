@@ -19,7 +19,7 @@ def check(binary: str, faulty: bool) -> Verdict:
             flags = [f"--leader-elect-lease-duration={lease}s", f"--leader-elect-renew-deadline={renew}s"]
             flags += [f"--leader-elect-retry-period={retry}s", "--leader-elect=true"]
             running.append(stack.enter_context(Controller(binary, api, *flags)))
-        wait(lambda: not any(controller.runs() for controller in running), 4)
+        wait(lambda: all("probes on" in controller.log() or not controller.runs() for controller in running))
         accepted = [times for times, controller in zip(sets, running, strict=True) if controller.runs()]
     unsafe = ", ".join("/".join(map(str, times)) for times in accepted if times in UNSAFE)
     return accepted == SAFE, f"accepted {len(accepted)} of {len(sets)}, unsafe: {unsafe or 'none'}"

@@ -58,7 +58,7 @@ def check(binary: str, faulty: bool) -> Verdict:
                 Tunnel.port, Tunnel.used = api.port, 0
                 config = kubeconfig(api.url.replace("127.0.0.1", host), cluster=trust | cluster)
                 with Controller(binary, config, env=env) as controller:
-                    reached = wait(lambda: api.requests or not controller.runs(), 5)
+                    reached = wait(lambda: api.requests or not controller.runs())
                     if not api.requests:
                         wrong.append(f"{name} ({'no start' if reached else 'no request'})")
                     elif bool(Tunnel.used) != by_proxy:

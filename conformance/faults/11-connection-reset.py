@@ -1,13 +1,13 @@
 """A connection that is reset before a GET is answered must not fail the sync: the GET is sent again."""
 
-import time
 from collections import Counter
 
+from cluster import need
 from mock import Api
 from trial import Controller, Verdict, main
 from wire import Request
 
-WATCHED_S = 15
+SYNCS = 10
 
 
 def check(binary: str, faulty: bool) -> Verdict:
@@ -24,12 +24,12 @@ def check(binary: str, faulty: bool) -> Verdict:
         api.workload("web")
         api.load["web"] = 300
         api.faults += [reset] if faulty else []
-        with Controller(binary, api):
-            time.sleep(WATCHED_S)
+        with Controller(binary, api) as controller:
+            need(lambda: controller.total("reconciliations_total") >= SYNCS, f"{SYNCS} syncs", 180)
         failed = Counter(r.body["reason"] for r in api.asked("POST", "/events") if r.body["type"] == "Warning")
         size = api.replicas("web")
     reasons = ", ".join(failed) or "no failure"
-    return size == 3 and not failed, f"{size} of 3 pods after {WATCHED_S} s, {reasons}"
+    return size == 3 and not failed, f"{size} of 3 pods after {SYNCS} syncs, {reasons}"
 
 
 if __name__ == "__main__":

@@ -24,7 +24,7 @@ def check(binary: str, faulty: bool) -> Verdict:
         api.workload("half")
         api.load["half"] = 300
         with Controller(binary, api):
-            waited = wait(lambda: api.replicas("half") == 3 and "ScalingActive" in api.conditions("empty"), 6)
+            waited = wait(lambda: api.replicas("half") == 3 and "ScalingActive" in api.conditions("empty"))
         message = api.conditions("empty").get("ScalingActive", {}).get("message", "no condition")
     right = waited is not None and "no metrics returned" in message
     scaled = "scaled" if waited is not None else "did not scale"

@@ -12,7 +12,7 @@ def check(binary: str, faulty: bool) -> Verdict:
     """The server drops the open watches without a packet, and answers new requests."""
     with Api() as api, Controller(binary, api):
         api.workload("web")
-        wait(lambda: api.conditions("web"), 10)
+        wait(lambda: api.conditions("web"))
         gone = time.monotonic()
         api.drop_watches("horizontalpodautoscalers", silently=faulty)
         waited = wait(lambda: api.asked("GET", "/horizontalpodautoscalers", gone), LIMIT_S)

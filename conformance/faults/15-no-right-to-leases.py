@@ -15,7 +15,7 @@ def check(binary: str, faulty: bool) -> Verdict:
     with Api() as api:
         api.faults += [forbidden] if faulty else []
         with Controller(binary, api, "--leader-elect=true") as controller:
-            wait(lambda: len(api.asked("GET", "/leases/")) > 1, 10)
+            wait(lambda: len(api.asked("GET", "/leases/")) > 1)
             ready = controller.admin("/readyz")[0] == 200
             metric = "leader_election_master_status" in controller.admin("/metrics")[1]
             message = "lease" in controller.log() and "Forbidden" in controller.log()

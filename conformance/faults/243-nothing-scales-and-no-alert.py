@@ -9,7 +9,6 @@ import urllib.request
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-import trial
 from cluster import Cluster, need
 from mock import failure
 from trial import Controller, Verdict, main, wait, write
@@ -71,5 +70,4 @@ def check(binary: str, faulty: bool) -> Verdict:
 
 
 if __name__ == "__main__":
-    trial.LIMIT_S = 250
     main(check)

@@ -3,7 +3,6 @@
 import re
 from pathlib import Path
 
-import trial
 from ballast import Ballast
 from cluster import Cluster, need
 from trial import Controller, Verdict, main
@@ -36,5 +35,4 @@ def check(binary: str, faulty: bool) -> Verdict:
 
 
 if __name__ == "__main__":
-    trial.LIMIT_S = 390
     main(check)

@@ -34,7 +34,7 @@ def check(binary: str, faulty: bool) -> Verdict:
             if not faulty:
                 return not is_named(), "took over"
             other_acts(api)
-            is_reported = wait(is_named, 20) is not None
+            is_reported = wait(is_named) is not None
             since = time.monotonic()
             for _ in range(ROUNDS):
                 other_acts(api)

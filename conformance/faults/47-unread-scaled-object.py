@@ -1,10 +1,8 @@
 """While a ScaledObject can't be read, its autoscaler must wait and warn, because it may be paused. Others must go on."""
 
-import time
-
 from cluster import need
 from mock import failure
-from trial import Controller, Verdict, main
+from trial import Controller, Verdict, main, wait
 from workers import KEDA, Workers
 
 
@@ -20,7 +18,7 @@ def check(binary: str, faulty: bool) -> Verdict:
             api.faults.append(lambda r: failure(500, "InternalError") if r.resource == "scaledobjects" else None)
         with Controller(binary, api):
             need(lambda: api.replicas("web") == 4, "the scale-up of the other autoscaler")
-            time.sleep(2)
+            wait(lambda: not faulty or "FailedGetScaledObject" in dict(api.events_of("mail")))
             api.faults.clear()
             need(lambda: api.conditions("mail"), "the first sync")
     warned = "FailedGetScaledObject" in dict(api.events_of("mail"))

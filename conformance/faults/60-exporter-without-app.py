@@ -20,7 +20,7 @@ def check(binary: str, faulty: bool) -> Verdict:
             need(lambda: api.value("web") == 10, "the first value")
             api.pages["web"] = lambda _: SIDECAR if faulty else 503
             wait(lambda: api.replicas("web") != 6, 10)
-            wait(lambda: api.problems("web"), 15)
+            wait(lambda: api.problems("web"))
         replicas = api.replicas("web")
         return replicas == 6 and bool(api.problems("web")), f"6 busy pods became {replicas}; {api.told('web')}"
 

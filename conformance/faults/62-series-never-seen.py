@@ -32,7 +32,7 @@ def check(binary: str, faulty: bool) -> Verdict:
             api.source(name, {"name": "rps", "rate": selector, "absentAsZero": True}, periodSeconds=1)
             api.autoscaler(name, per_pod("rps", "50"))
         with controller(binary, api, *QUICK):
-            wait(lambda: all(api.replicas(name) == 1 for name in IDLE), 30)
+            wait(lambda: all(api.replicas(name) == 1 for name in IDLE))
             wait(lambda: any(api.replicas(name) < 3 for name in BUSY), 3)
         replicas = {name: api.replicas(name) for name in selectors}
         is_named = not faulty or all(api.problems(name) == ["NoSeries"] for name in BUSY)

@@ -35,7 +35,7 @@ def check(binary: str, faulty: bool) -> Verdict:
             )
             api.autoscaler(name, total(name, "waiting", averageValue="10"))
         with controller(binary, api, *flags):
-            wait(lambda: api.replicas("idle") == 1, 30)
+            wait(lambda: api.replicas("idle") == 1)
             wait(lambda: api.replicas("worker") < 6, 3)
         busy, idle = api.replicas("worker"), api.replicas("idle")
         is_right = (busy, idle) == (6, 1) and (

@@ -19,13 +19,13 @@ def check(binary: str, faulty: bool) -> Verdict:
         api.source("web", {"name": "busy", "gauge": "busy"}, periodSeconds=1)
         with controller(binary, api, "--mode=shadow") as shadow:
             need(lambda: len(api.scrapes) >= 8, "four rounds")
-            wait(lambda: not faulty or "status 503" in shadow.log(), 15)
+            wait(lambda: not faulty or "status 503" in shadow.log())
             lines, before = shadow.log().count("status 503"), api.told("web")
         certificate(Path(folder), "tls")
         with controller(
             binary, api, "--mode=shadow", "--serve-custom-metrics=127.0.0.1:0", f"--custom-metrics-cert-dir={folder}"
         ):
-            wait(lambda: api.told("web") != "no status", 15)
+            wait(lambda: api.told("web") != "no status")
         expected = "Ready=False, problems: HTTPError" if faulty else "Ready=True, problems: none"
         is_right = (lines, before, api.told("web")) == (int(faulty), "no status", expected)
         return is_right, f"lines in the log: {lines}; without serving: {before}; with it: {api.told('web')}"

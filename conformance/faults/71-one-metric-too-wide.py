@@ -31,7 +31,7 @@ def check(binary: str, faulty: bool) -> Verdict:
         with controller(binary, api, EACH_SECOND):
             need(lambda: api.value("web") == 10, "the first value")
             api.pages["web"] = lambda _: page(30, (200, 503) if faulty else (200,))
-            wait(lambda: api.replicas("web") > 2, 15)
+            wait(lambda: api.replicas("web") > 2)
         replicas = api.replicas("web")
         return replicas > 2, f"2 pods at three times their target became {replicas}"
 

@@ -29,7 +29,7 @@ def check(binary: str, faulty: bool) -> Verdict:
         with controller(binary, api, EACH_SECOND):
             need(lambda: api.value("ahead"), "the first value")
             time.sleep(4)
-            wait(lambda: all(api.value(name) for name in AGES_S), 10)
+            wait(lambda: all(api.value(name) for name in AGES_S))
         seen = {name: api.value(name) for name in AGES_S}
         return all(49 < (value or 0) < 51 for value in seen.values()), f"the true rate is 50; the values are {seen}"
 

@@ -12,7 +12,7 @@ from functools import partial
 from pathlib import Path
 
 from mock import Api, pod_metrics
-from trial import kubeconfig, wait, write
+from trial import PATIENCE_S, kubeconfig, wait, write
 from wire import Answer, Conversation, Object, Request
 
 NATIVE, TWIN, HPAS = "autoscaling/v2", "autoscaling.flyball.dev/v2", "horizontalpodautoscalers"
@@ -170,7 +170,7 @@ def is_list_of_round(request: Request) -> bool:
     return (request.version, request.resource) == (METRICS, "pods") and "labelSelector" not in request.query
 
 
-def need(condition: Callable[[], object], what: str, limit_s: float = 40) -> None:
+def need(condition: Callable[[], object], what: str, limit_s: float = PATIENCE_S) -> None:
     """Waits for something without which the script cannot run."""
     if wait(condition, limit_s) is None:
         raise TimeoutError(f"timed out waiting for {what}")

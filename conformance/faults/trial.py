@@ -23,7 +23,10 @@ from wire import Object
 
 Verdict = tuple[bool, str]
 """Whether the controller did what is right, and a text with the figures."""
-LIMIT_S = 90
+LIMIT_S = 390
+"""Ends a script that hangs, before `cargo xtask` does."""
+PATIENCE_S = 60
+"""How long to wait for something that has to happen. It says nothing about the controller's speed."""
 
 
 class Controller:
@@ -68,10 +71,10 @@ class Controller:
 
     def admin(self, path: str) -> tuple[int, str]:
         """Status and text of a path such as /readyz."""
-        wait(lambda: "on http://" in self.log(), 10)
+        wait(lambda: "on http://" in self.log())
         url = re.search(r"on (http://[\d.:]+)", self.log())
         try:
-            with urllib.request.urlopen(f"{url and url[1]}{path}", timeout=5) as answer:
+            with urllib.request.urlopen(f"{url and url[1]}{path}", timeout=PATIENCE_S) as answer:
                 return answer.status, answer.read().decode()
         except urllib.error.HTTPError as error:
             return error.code, error.read().decode()
@@ -104,7 +107,7 @@ def write(file: Path, value: Object) -> Path:
     return file
 
 
-def wait(condition: Callable[[], object], limit_s: float) -> float | None:
+def wait(condition: Callable[[], object], limit_s: float = PATIENCE_S) -> float | None:
     """Waits until the condition holds. Returns the seconds that took, or None after the limit."""
     started = time.monotonic()
     while (waited := time.monotonic() - started) < limit_s:
