@@ -57,10 +57,14 @@ class Move(AdapterCluster):
         print(f"{step}: all replica counts are right for a load of {self.exporter.load}; failed syncs: {dict(new)}")
         assert max(new.values(), default=0) <= 2
 
-        for api, series in (("custom", "llm:waiting"), ("external", "backlog")):
-            senders = {is_flyball for is_flyball, query in self.proxy.queries if series in query}
-            assert api not in of_adapter or False in senders, api
-            assert api in of_adapter or True in senders, api
+        self.await_query("llm:waiting", of_flyball="custom" not in of_adapter)
+        self.await_query("backlog", of_flyball="external" not in of_adapter)
+
+    def await_query(self, series: str, of_flyball: bool) -> None:
+        def senders() -> set[bool]:
+            return {is_flyball for is_flyball, query in self.proxy.queries if series in query}
+
+        until(f"a query for {series} from the right server", lambda: of_flyball in senders())
 
     def doctor(self) -> str:
         return " ".join(self.cluster.run("flyball", "doctor", "--all-namespaces", code=None).split())
@@ -82,8 +86,9 @@ class Move(AdapterCluster):
         service = {"apiVersion": "v1", "kind": "Service", "metadata": name, "spec": spec}
 
         items = [service, api_service("metrics.k8s.io", name | {"port": port})]
-        manifests = {"apiVersion": "v1", "kind": "List", "items": items}
-        (self.cluster.folder / "metrics-server.yaml").write_text(json.dumps(manifests))
+        # For a List, kubectl needs the whole OpenAPI schema, which a busy server doesn't build in time.
+        manifests = "".join(f"---\n{json.dumps(item)}\n" for item in items)
+        (self.cluster.folder / "metrics-server.yaml").write_text(manifests)
 
 
 def change_authority(move: Move, switch: str) -> None:
