@@ -1,5 +1,5 @@
 """Runs the commands of docs/prometheus-adapter.md, with the way back, while the built-in controller follows a rising
-load. No step may cost an HPA more than two syncs, and no HPA may set a wrong replica count."""
+load. No step may cost an HPA more than two syncs while its API is registered, and no HPA may set a wrong replica count."""
 
 import base64
 import json
@@ -35,6 +35,24 @@ class Move(AdapterCluster):
         found = {one["metadata"]["name"]: one[part][field] for one in self.cluster.api("GET", DEPLOYMENTS)["items"]}
         return {one.name: found[one.name] for one in self.workloads}
 
+    def failed_syncs(self) -> Counter[str]:
+        failures = Counter[str]()
+        for event in self.cluster.api("GET", "/api/v1/namespaces/default/events")["items"]:
+            if event["reason"] == "FailedComputeMetricsReplicas":
+                failures[event["involvedObject"]["name"]] += event["count"]
+        return failures
+
+    def remove_adapter(self, commands: str) -> None:
+        """Only custom metrics have an API between these commands, whose duration depends on the machine."""
+        self.cluster.shell(commands)
+        self.adapter.process.kill()
+
+        failures = self.failed_syncs()
+        for one in self.workloads:
+            if one.metric_spec()["type"] in ("External", "Resource"):
+                print(f"{one.name}: {failures[one.name] - self.failures[one.name]} failed syncs between the commands")
+                self.failures[one.name] = failures[one.name]
+
     def raise_load(self, step: str, of_adapter: set[str]) -> None:
         """Each workload must follow with exactly one scale-up. The generation of a Deployment counts them.
 
@@ -47,10 +65,7 @@ class Move(AdapterCluster):
         time.sleep(SYNC_SECONDS + 5)
         assert self.deployments("metadata", "generation") == {name: pods - 1 for name, pods in needed.items()}
 
-        failures = Counter[str]()
-        for event in self.cluster.api("GET", "/api/v1/namespaces/default/events")["items"]:
-            if event["reason"] == "FailedComputeMetricsReplicas":
-                failures[event["involvedObject"]["name"]] += event["count"]
+        failures = self.failed_syncs()
         new = failures - self.failures
         self.failures = failures
 
@@ -179,8 +194,7 @@ def the_guide_leads_there_and_back(cluster: Cluster, adapter_has_memory: bool) -
         assert "its APIService still belongs to monitoring/prometheus-adapter" in move.doctor()
         move.raise_load("metrics-server", of_adapter=set())
 
-    cluster.shell(remove if adapter_has_memory else remove.replace(apply, ""))
-    move.adapter.process.kill()
+    move.remove_adapter(remove if adapter_has_memory else remove.replace(apply, ""))
     move.raise_load("removal", of_adapter=set())
 
     assert "prometheus-adapter" not in move.doctor()
