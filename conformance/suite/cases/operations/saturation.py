@@ -20,8 +20,10 @@ from suite.timing import until
 from suite.workloads.plain import Workload
 
 SECONDS = 45
-QUEUE_SECONDS = 4.9
-"""How long the server lets a request wait for a seat."""
+QUEUE_SECONDS = 14.9
+"""How long the server lets a request wait for a seat: a quarter of its timeout of a minute."""
+ENOUGH_WORKERS = "--concurrent-horizontal-pod-autoscaler-syncs=100"
+"""With fewer, Flyball cancels queued requests to give other syncs a worker, before the server refuses them."""
 RENEWALS = 10
 CLIENTS = 40
 """More than the server has seats for workloads."""
@@ -63,7 +65,7 @@ def requests_of(cluster: Cluster, user: str, since: float) -> list[Object]:
 
 
 def was_refused(request: Object) -> bool:
-    """The server also logs a 429 if Flyball cancels a queued request, which it does to give another sync its worker."""
+    """The server also logs a 429 if Flyball cancels a queued request."""
     return bool(request["responseStatus"]["code"] == 429 and request["end"] - request["begin"] > QUEUE_SECONDS)
 
 
@@ -100,13 +102,14 @@ def keeps_its_lease_and_backs_off(cluster: Cluster) -> None:
         queues[workload.name] = 20
         workload.create(workload.manifest())
 
-    release.install("mode=replace,replicaCount=1").roll_out(*LONG_LEASE)
+    release.install("mode=replace,replicaCount=1").roll_out(ENOUGH_WORKERS, *LONG_LEASE)
     leader = release.replicas[0].process
     queues.await_reads(workloads[-1].name, 2)
     with saturated(cluster, queues):
         began = time.time() + 5
         time.sleep(SECONDS)
         until("renewals of the Lease", lambda: renewals(requests_of(cluster, release.user, began)) >= RENEWALS)
+        until("a repeated request", lambda: pauses_after_refusals(requests_of(cluster, release.user, began)))
         requests = requests_of(cluster, release.user, began)
         lasted = time.time() - began
     assert leader.poll() is None, "it has lost its Lease"
@@ -115,7 +118,7 @@ def keeps_its_lease_and_backs_off(cluster: Cluster) -> None:
     pauses = pauses_after_refusals(requests)
     others = len(requests) - len(lease_codes(requests))
     print(f"the Lease was renewed {renewals(requests)} times; {others / lasted:.1f} other requests a second")
-    print(f"{len(pauses)} requests were repeated after a 429, at the earliest after {min(pauses, default=0):.1f} s")
+    print(f"{len(pauses)} requests were repeated after a 429, at the earliest after {min(pauses):.1f} s")
     # Without the flood, each of the autoscalers sends two requests every three seconds.
     assert others / lasted < len(workloads) / 3
     assert min(pauses) > 1, "the server asks for a pause of at least a second"
