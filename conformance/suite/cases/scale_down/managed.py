@@ -115,21 +115,28 @@ def the_maximum_wins_over_busy_pods_and_a_schedule(app: App) -> None:
 @case(APPS, "long", cause=["schedule", "load"])
 def the_built_in_controller_repeats_an_old_number(app: App, cause: str) -> None:
     """While it waits for a value that needs 4 pods, Flyball wants 6. From 1.34 on, it still writes its 4."""
+    # A wake only takes effect after the slow sync.
+    is_woken = app.stage.minor >= 37 and cause == "load"
 
     def slow_read() -> int:
         if cause == "schedule":
             app.schedule(replicas=6, seconds=300)
         else:
             app.metric = lambda: 60
-        time.sleep(12)
+
+        if is_woken:
+            time.sleep(12)
+        else:
+            until("the write of Flyball", lambda: 6 in app.replicas)
         return 40
 
     with autoscaled(app.deploy(2)):
         app.next_read[BUILT_IN] = slow_read
-        time.sleep(100)
+        until("the slow read", lambda: 40 in app.built_in_reads, patience=150)
+        for _ in range(5):
+            app.await_built_in_sync()
 
-    if app.stage.minor >= 37 and cause == "load":
-        # A wake only takes effect after the slow sync.
+    if is_woken:
         assert app.replicas == [2, 4, 6]
     else:
         assert app.replicas == ([2, 6, 4, 6] if app.stage.minor >= 34 else [2, 6])
@@ -143,7 +150,7 @@ def flyball_decides_again_after_a_conflict(app: App, has_conflict: bool) -> None
     def slow_read() -> int:
         app.metric = lambda: 80 if has_conflict else 10
         app.await_built_in_sync()
-        time.sleep(2)
+        until("the write of the built-in controller", lambda: not has_conflict or 8 in app.replicas)
         return 10
 
     app.deploy(4)

@@ -52,6 +52,7 @@ def removed_pods_come_back(app: App, history: str, follows_scale_up: bool) -> No
         scale_down(app, [5, 3, 0] if history == "three steps" else [0])
 
         if history == "restart":
+            app.await_event("ScaleChangesStored")
             controller.close()
             controller.enter_context(app.flyball("managed"))
 
