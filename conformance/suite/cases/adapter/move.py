@@ -1,5 +1,5 @@
 """Runs the commands of docs/prometheus-adapter.md, with the way back, while the built-in controller follows a rising
-load. No step may cost an HPA more than two syncs, and no HPA may set a wrong replica count."""
+load. No step may cost an HPA more than two syncs while its API is registered, and no HPA may set a wrong replica count."""
 
 import base64
 import json
@@ -35,6 +35,24 @@ class Move(AdapterCluster):
         found = {one["metadata"]["name"]: one[part][field] for one in self.cluster.api("GET", DEPLOYMENTS)["items"]}
         return {one.name: found[one.name] for one in self.workloads}
 
+    def failed_syncs(self) -> Counter[str]:
+        failures = Counter[str]()
+        for event in self.cluster.api("GET", "/api/v1/namespaces/default/events")["items"]:
+            if event["reason"] == "FailedComputeMetricsReplicas":
+                failures[event["involvedObject"]["name"]] += event["count"]
+        return failures
+
+    def remove_adapter(self, commands: str) -> None:
+        """Only custom metrics have an API between these commands, whose duration depends on the machine."""
+        self.cluster.shell(commands)
+        self.adapter.process.kill()
+
+        failures = self.failed_syncs()
+        for one in self.workloads:
+            if one.metric_spec()["type"] in ("External", "Resource"):
+                print(f"{one.name}: {failures[one.name] - self.failures[one.name]} failed syncs between the commands")
+                self.failures[one.name] = failures[one.name]
+
     def raise_load(self, step: str, of_adapter: set[str]) -> None:
         """Each workload must follow with exactly one scale-up. The generation of a Deployment counts them.
 
@@ -47,20 +65,21 @@ class Move(AdapterCluster):
         time.sleep(SYNC_SECONDS + 5)
         assert self.deployments("metadata", "generation") == {name: pods - 1 for name, pods in needed.items()}
 
-        failures = Counter[str]()
-        for event in self.cluster.api("GET", "/api/v1/namespaces/default/events")["items"]:
-            if event["reason"] == "FailedComputeMetricsReplicas":
-                failures[event["involvedObject"]["name"]] += event["count"]
+        failures = self.failed_syncs()
         new = failures - self.failures
         self.failures = failures
 
         print(f"{step}: all replica counts are right for a load of {self.exporter.load}; failed syncs: {dict(new)}")
         assert max(new.values(), default=0) <= 2
 
-        for api, series in (("custom", "llm:waiting"), ("external", "backlog")):
-            senders = {is_flyball for is_flyball, query in self.proxy.queries if series in query}
-            assert api not in of_adapter or False in senders, api
-            assert api in of_adapter or True in senders, api
+        self.await_query("llm:waiting", of_flyball="custom" not in of_adapter)
+        self.await_query("backlog", of_flyball="external" not in of_adapter)
+
+    def await_query(self, series: str, of_flyball: bool) -> None:
+        def senders() -> set[bool]:
+            return {is_flyball for is_flyball, query in self.proxy.queries if series in query}
+
+        until(f"a query for {series} from the right server", lambda: of_flyball in senders())
 
     def doctor(self) -> str:
         return " ".join(self.cluster.run("flyball", "doctor", "--all-namespaces", code=None).split())
@@ -82,8 +101,9 @@ class Move(AdapterCluster):
         service = {"apiVersion": "v1", "kind": "Service", "metadata": name, "spec": spec}
 
         items = [service, api_service("metrics.k8s.io", name | {"port": port})]
-        manifests = {"apiVersion": "v1", "kind": "List", "items": items}
-        (self.cluster.folder / "metrics-server.yaml").write_text(json.dumps(manifests))
+        # For a List, kubectl needs the whole OpenAPI schema, which a busy server doesn't build in time.
+        manifests = "".join(f"---\n{json.dumps(item)}\n" for item in items)
+        (self.cluster.folder / "metrics-server.yaml").write_text(manifests)
 
 
 def change_authority(move: Move, switch: str) -> None:
@@ -174,8 +194,7 @@ def the_guide_leads_there_and_back(cluster: Cluster, adapter_has_memory: bool) -
         assert "its APIService still belongs to monitoring/prometheus-adapter" in move.doctor()
         move.raise_load("metrics-server", of_adapter=set())
 
-    cluster.shell(remove if adapter_has_memory else remove.replace(apply, ""))
-    move.adapter.process.kill()
+    move.remove_adapter(remove if adapter_has_memory else remove.replace(apply, ""))
     move.raise_load("removal", of_adapter=set())
 
     assert "prometheus-adapter" not in move.doctor()
