@@ -30,6 +30,8 @@ class Setup:
     neighbours: Sequence[Neighbour] = ()
     server_flags: Sequence[str] = ()
     sharing: Literal["side by side", "in turn", "never"] = "side by side"
+    at_once: int | None = None
+    """The most cases that run side by side. Without it, they pile up on a slow machine, and slow the server further."""
     starts_last: bool = False
     """For cases that need quick responses, which the start of another cluster would delay."""
 

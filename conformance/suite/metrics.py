@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from suite.cluster import Cluster, Quiet, Server
 from suite.objects import EXTERNAL, FLYBALL, Object
-from suite.timing import until
+from suite.timing import PATIENCE, until
 
 
 def serve_metrics(cluster: Cluster, group: str, version: str, answer: Callable[[str, str], Object]) -> None:
@@ -82,4 +82,4 @@ class Queues(dict[str, int]):
         """Waits until Flyball has read a queue this many more times."""
         read = (name, FLYBALL)
         enough = self.reads.count(read) + count
-        until(f"reads of {name}", lambda: self.reads.count(read) >= enough)
+        until(f"reads of {name}", lambda: self.reads.count(read) >= enough, count * PATIENCE)

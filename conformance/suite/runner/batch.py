@@ -62,7 +62,7 @@ def describe(subject: object) -> str:
 def all_pass(cluster: Cluster, batch: Batch) -> bool:
     cases = [case for case in on_releases(all_cases(), [batch.release]) if case.name in batch.names]
     setup = cases[0].setup
-    threads = len(cases) if setup.sharing == "side by side" else 1
+    threads = (setup.at_once or len(cases)) if setup.sharing == "side by side" else 1
 
     for neighbour in neighbours_of(cases):
         if neighbour.start:

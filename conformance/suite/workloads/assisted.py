@@ -24,5 +24,5 @@ def prepare_waking(cluster: Cluster, built_in_period: str = "1h") -> Subjects[As
     yield lambda: assist
 
 
-WAKING = Setup(prepare_waking, release="1.37", starts_last=True)
+WAKING = Setup(prepare_waking, release="1.37", at_once=6, starts_last=True)
 """The built-in controller syncs only once an hour, so every scale-up is the result of a wake."""

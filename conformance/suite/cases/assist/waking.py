@@ -1,7 +1,7 @@
 """--assist alongside the upstream autoscaler of Kubernetes 1.37, under the chart's RBAC and admission policy.
 
-That autoscaler syncs only once an hour here, so every step of a workload is the result of a wake, and no case depends
-on how fast the machine is."""
+That autoscaler syncs only once an hour here, so every step of a workload is the result of a wake. Flyball waits
+only seconds for the sync after a wake, so few cases run at once."""
 
 import json
 import time
