@@ -1,7 +1,7 @@
 """--assist alongside the upstream autoscaler of Kubernetes 1.37, under the chart's RBAC and admission policy.
 
-That autoscaler syncs only once an hour here, so every step of a workload is the result of a wake, and no case depends
-on how fast the machine is."""
+That autoscaler syncs only once an hour here, so every step of a workload is the result of a wake. Flyball waits
+only seconds for the sync after a wake, so few cases run at once."""
 
 import json
 import time
@@ -93,6 +93,8 @@ def with_a_value_target_only_the_first_step_comes_early(assist: Assist) -> None:
     assist.queues["value"] = 20
     workload.await_size(4)
 
+    # The removal of the mark causes a sync, which would count pods that have become ready since Flyball's last read.
+    workload.await_tidy()
     for _ in range(4):
         start_pods()
         assist.queues.await_reads("value")
