@@ -105,30 +105,23 @@ fn is_python(file: &Path) -> bool {
 }
 
 fn ensure_none_is_skipped(files: &[PathBuf]) -> Result<()> {
-    let python = files.iter().filter(|file| is_python(file));
-    let sources: io::Result<Vec<String>> = python.map(fs::read_to_string).collect();
-    let sources = sources?.join("\n");
-
     for file in files {
+        let source = fs::read_to_string(file).unwrap_or_default();
         ensure!(
-            !is_skipped(file, &sources),
-            "{} would never run: name it like 01-name.py, or import it in a script",
+            !is_skipped(file, &source),
+            "{} would never run: name it like 01-name.py",
             file.display()
         );
     }
     Ok(())
 }
 
-/// Whether a file has a number or is Python, but is neither a script nor imported in `sources`.
-fn is_skipped(file: &Path, sources: &str) -> bool {
-    let name = name(file);
-    let has_number = name.starts_with(|first: char| first.is_ascii_digit());
-    let is_imported = sources.lines().any(|line| {
-        let mut words = line.split_whitespace();
-        matches!(words.next(), Some("from" | "import")) && words.next() == name.strip_suffix(".py")
-    });
+/// Whether a file has the number or the function of a script, but not its name.
+fn is_skipped(file: &Path, source: &str) -> bool {
+    let has_number = name(file).starts_with(|first: char| first.is_ascii_digit());
+    let has_check = is_python(file) && source.lines().any(|line| line.starts_with("def check("));
 
-    (has_number || is_python(file)) && !is_script(file) && !is_imported
+    (has_number || has_check) && !is_script(file)
 }
 
 fn name(file: &Path) -> String {
@@ -298,18 +291,17 @@ mod tests {
 
     #[test]
     fn a_script_with_a_wrong_name_is_noticed() {
-        let sources = "import trial\nfrom mock import Api\n# dead\n";
-        for (name, expected) in [
-            ("01-dead.py", false),
-            ("mock.py", false),
-            ("trial.py", false),
-            ("README.md", false),
-            ("1-dead.py", true),
-            ("01_dead.py", true),
-            ("01-dead.sh", true),
-            ("dead.py", true),
+        let script = "import trial\ndef check(binary, faulty):";
+        for (name, source, expected) in [
+            ("01-dead.py", script, false),
+            ("mock.py", "import json", false),
+            ("README.md", script, false),
+            ("1-dead.py", "", true),
+            ("01_dead.py", "", true),
+            ("01-dead.sh", "", true),
+            ("dead.py", script, true),
         ] {
-            assert_eq!(is_skipped(Path::new(name), sources), expected, "{name}");
+            assert_eq!(is_skipped(Path::new(name), source), expected, "{name}");
         }
     }
 
