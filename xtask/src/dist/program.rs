@@ -182,7 +182,7 @@ impl Target {
         self.store(&target.join(self.triple).join("dist/flyball"))
     }
 
-    /// That saves a megabyte. The linker of Debian 12 can't do it for arm64.
+    /// Packed relocations save a megabyte. They are only tested on amd64.
     fn can_pack_relocations(&self) -> bool {
         let libc = project::stdout(Command::new("getconf").arg("GNU_LIBC_VERSION"));
         self.arch == "amd64" && libc.is_ok_and(|libc| reads_packed_relocations(&libc))

@@ -38,7 +38,7 @@ pub(super) struct ScaleDownManager {
     last_error: String,
     /// `None` until the first change, or until those of an earlier process are read.
     changes: Option<OwnChanges>,
-    /// Above 0 while the stored changes may differ from those.
+    /// How many more turns try to store `changes`, because the event may have another list.
     store_tries_left: u32,
     reporter: ScaleDownReporter,
 }

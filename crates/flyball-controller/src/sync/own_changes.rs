@@ -95,7 +95,7 @@ impl OwnChanges {
         Ok(serde_json::from_str(text.unwrap_or_default()).unwrap_or_default())
     }
 
-    /// Returns whether that has worked. A failure only matters after a restart, so it doesn't stop the sync.
+    /// Returns whether the event was written. A failure only matters after a restart, so it doesn't stop the sync.
     pub(crate) async fn store(&self, actor: &Actor, hpa: &HorizontalPodAutoscaler) -> bool {
         let client = actor.statuses.with_time_limit(TIME_LIMIT);
         let event = self.to_event(hpa, actor.clock.now_ms()).to_string();

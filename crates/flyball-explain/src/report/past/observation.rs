@@ -117,7 +117,7 @@ impl Observation {
         self.details.append(&mut other.details);
     }
 
-    /// The details of other topics name a trigger or a condition.
+    /// Returns reasons such as `OOMKilled`. Without pods there are none: the details then name a trigger or a condition.
     pub(super) fn reasons_of_pods(&self) -> &[String] {
         if self.pods.is_empty() {
             &[]
