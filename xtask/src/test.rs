@@ -166,8 +166,7 @@ fn long_suite(steps: &mut Steps) -> Result<()> {
 
 /// All cases of the tests, the counts of instructions, large clusters, all outcomes, and the recorded timelines with each way to save requests.
 fn long_computations(steps: &mut Steps) -> Result<()> {
-    let all = ["test", "--workspace", "--no-fail-fast", "--tests"];
-    steps.cargo("all-cases", &all)?;
+    steps.cargo("all-cases", &["test", "--workspace", "--no-fail-fast"])?;
     instruction_counts(steps)?;
 
     steps.step("worlds-all", |log| {
