@@ -233,6 +233,14 @@ fn a_simulation_names_the_annotation_that_an_hpa_lacks() {
 }
 
 #[test]
+fn a_simulation_advises_no_annotation_for_cpu_alone() {
+    let (_, _, errors) = run(flyball().args(["simulate", "article-spike", "--assist"]));
+
+    assert!(errors.contains("add a metric that follows"), "{errors}");
+    assert!(!errors.contains(PERIOD), "{errors}");
+}
+
+#[test]
 fn a_simulation_can_show_the_way_write() {
     let mut command = flyball();
     command.args([

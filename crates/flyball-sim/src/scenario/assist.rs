@@ -76,6 +76,11 @@ fn notes(autoscaler: &Autoscaler, way: Way) -> Vec<String> {
         ))
     } else if has_period {
         limit.map(|limit| format!("{limit}; {}", limit.advice()))
+    } else if limit_of_metrics(autoscaler) == Some(Limit::ResourcesAlone) {
+        Some(format!(
+            "it has no sync period of its own, and would gain little from one with only CPU and memory; {}",
+            Limit::ResourcesAlone.advice()
+        ))
     } else {
         Some(format!(
             "it has no sync period of its own, so assist mode leaves it alone; add the annotation {SYNC_PERIOD}=3"

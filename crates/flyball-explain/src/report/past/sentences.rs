@@ -104,7 +104,7 @@ impl Narrator<'_> {
 
         if self.may_be_fallback(moments) {
             clauses.push(
-                "a value exactly at its target may be KEDA's fallback for a failing trigger, or capped, as Kafka's lag is by the partitions"
+                "a value exactly at its target may be KEDA's fallback for a failing trigger, or a cap: for Kafka, KEDA allows one pod per partition"
                     .to_owned(),
             );
         }
