@@ -93,8 +93,6 @@ def with_a_value_target_only_the_first_step_comes_early(assist: Assist) -> None:
     assist.queues["value"] = 20
     workload.await_size(4)
 
-    # The removal of the mark causes a sync, which would count pods that have become ready since Flyball's last read.
-    workload.await_tidy()
     for _ in range(4):
         start_pods()
         assist.queues.await_reads("value")

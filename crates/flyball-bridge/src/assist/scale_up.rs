@@ -39,10 +39,11 @@ impl ScaleUpSeries {
         self.grown_for = self.recommended;
     }
 
-    /// Whether a scale-up for `best` would come in addition to those of the built-in controller, whose period is `built_in`.
+    /// Whether a sync for `best` could scale up in addition to the periodic syncs of the built-in controller, whose period is `built_in`.
     ///
     /// Each sync multiplies the ready pods by the ratio of a `Value` target, so more syncs give more pods for the same value.
     /// Only the first scale-up of a series may come early. The same is true of a `Pods` metric whose recommendation grows with the pods.
+    /// That includes times when no scale-up is due, because more pods can become ready before the sync.
     pub fn would_compound(&mut self, best: &Recommended, built_in: Span, now: Instant) -> bool {
         self.recommended = best.replicas;
 
@@ -57,6 +58,7 @@ impl ScaleUpSeries {
             });
 
         multiplies
+            && best.hold != Some(Hold::InsideTolerance)
             && self
                 .grown_at
                 .is_some_and(|at| now.since(at) < longest_gap(built_in))

@@ -378,8 +378,8 @@ impl AssistedHpa {
         match estimate.map(|estimate| (estimate, estimate.due)) {
             // The built-in controller has made this period's step by itself.
             Some((estimate, _)) if estimate.has_grown => return self.backoff.grown(),
-            // Removing the mark would cause that scale-up, too.
-            Some((estimate, Some(_))) if estimate.would_compound => return,
+            // Removing the mark causes a sync, too.
+            Some((estimate, _)) if estimate.would_compound => return,
             Some((estimate, Some(due))) if self.backoff.may_wake(now) => {
                 self.last_turn = now;
                 return self.act(hpa, policy, estimate.size, due, period).await;
@@ -580,12 +580,19 @@ impl AssistedHpa {
     }
 
     fn report(&self, hpa: &HorizontalPodAutoscaler, from: i32, to: i32, gained: Option<Span>) {
-        let how = match self.way(hpa) {
-            Way::Write => "Flyball has set the replica count",
-            _ => "Flyball has woken the built-in controller",
+        let (how, whose) = match self.way(hpa) {
+            Way::Write => (
+                "Flyball has set the replica count",
+                "the built-in controller's",
+            ),
+            _ => ("Flyball has woken the built-in controller", "its"),
         };
-        let earlier =
-            gained.map(|time| format!(", about {} s before its next sync", (time.0 + 500) / 1000));
+        let earlier = gained.map(|time| {
+            format!(
+                ", about {} s before {whose} next sync",
+                (time.0 + 500) / 1000
+            )
+        });
         let message = format!("From {from} to {to}: {how}{}", earlier.unwrap_or_default());
         if let Some(time) = gained {
             self.shared.metrics.gained(time);

@@ -32,7 +32,7 @@ pub(super) struct EstimatedSync {
     pub(super) size: i32,
     /// The replica count to scale up to, if a scale-up is due.
     pub(super) due: Option<i32>,
-    /// Whether that scale-up must be left to the built-in controller; see [`ScaleUpSeries::would_compound`].
+    /// Whether the next sync must be left to the built-in controller; see [`ScaleUpSeries::would_compound`].
     pub(super) would_compound: bool,
     /// Whether another client has scaled it up since the last read.
     pub(super) has_grown: bool,

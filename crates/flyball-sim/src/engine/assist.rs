@@ -104,7 +104,7 @@ impl Assist {
             .and_then(|best| due_scale_up(from, outcome.status.desired, best));
         let would_compound =
             best.is_some_and(|best| self.series.would_compound(best, built_in, now));
-        if due.is_some() && would_compound {
+        if would_compound && !is_periodic {
             return Turn::Look;
         }
 

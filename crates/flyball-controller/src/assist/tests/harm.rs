@@ -144,3 +144,32 @@ async fn small_steps_down_add_up_to_an_undone_write() {
         );
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_mark_stays_while_starting_pods_could_multiply_a_value_target() {
+    let mut with_value = hpa("True");
+    with_value["spec"]["metrics"][0]["external"]["target"] =
+        json!({"type": "Value", "value": "20"});
+    let removal = format!("GET {HPA}");
+
+    for (value_after_wake, stays) in [(40, true), (20, false)] {
+        let world = World::start(Way::Wake, with_value.clone()).await;
+        for name in ["web-a", "web-b"] {
+            let pod = json!({
+                "metadata": {"namespace": "shop", "name": name, "labels": {"app": "web"}},
+                "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]},
+            });
+            world.server.send("/api/v1/pods", "ADDED", &pod);
+        }
+
+        world.set(2, 40);
+        assert_eq!(world.count("PATCH", 3).await, 1);
+
+        // Two ready pods at twice the target recommend the four that exist.
+        world.set(4, value_after_wake);
+        world.count(&removal, 3).await;
+
+        assert_eq!(world.count(&removal, 15).await == 0, stays);
+        assert_eq!(world.count(&removal, 15).await > 0, stays);
+    }
+}
