@@ -121,6 +121,9 @@ impl AssistedHpa {
         self.shared.metrics.moved(self.state, None);
         self.shared.read_limit.forget(&self.key);
         self.shared.reconciler.writes().forget(&self.key);
+        if self.shared.hpas.get(&self.key).is_none() {
+            self.shared.recorder.forget(&self.key);
+        }
     }
 
     async fn follow(&mut self) {
@@ -157,6 +160,10 @@ impl AssistedHpa {
             } else {
                 self.last_turn = due.max(now.minus(Span(period.0 / 10)));
                 self.turn(&hpa, period).await;
+
+                if let Some(scale_down) = &mut self.scale_down {
+                    Box::pin(scale_down.end_turn(&hpa)).await;
+                }
             }
         }
     }

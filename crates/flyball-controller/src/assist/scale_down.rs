@@ -1,6 +1,7 @@
 //! Manages the scale-down of one HPA (`--manage-scale-down`): says whether a sync may run, and keeps what the next one needs.
 //! The sync itself is that of a twin, with the differences in `sync/reconcile/managed.rs`.
 
+mod change_store;
 mod report;
 
 use std::sync::Arc;
@@ -17,16 +18,15 @@ use flyball_core::{History, Policy};
 use super::Assistant;
 use super::backoff::{RetryBackoff, is_working};
 use crate::key::ObjectKey;
-use crate::sync::own_changes::{OwnChanges, has_long_scale_up_policy};
+use crate::sync::own_changes::Announcement;
 use crate::sync::reconcile::{ManagedSync, is_built_in_limited};
 use crate::sync::remembered::Remembered;
 use crate::sync::report::SyncReport;
+use change_store::ChangeStore;
 use report::{ScaleDownObstacle, ScaleDownReporter};
 
 /// After so many failed syncs in a row, while those of the built-in controller work, the HPA counts as not managed.
 const FAILURES_MAX: u32 = 3;
-/// **Bound:** the turns that try to correct the stored changes. Each of them can take longer because of that.
-const STORE_TRIES: u32 = 10;
 
 /// It exists while the HPA has both lines.
 pub(super) struct ScaleDownManager {
@@ -36,10 +36,7 @@ pub(super) struct ScaleDownManager {
     last_replicas: Option<i32>,
     failures: u32,
     last_error: String,
-    /// `None` until the first change, or until those of an earlier process are read.
-    changes: Option<OwnChanges>,
-    /// How many more turns try to store `changes`, because the event may have another list.
-    store_tries_left: u32,
+    store: ChangeStore,
     reporter: ScaleDownReporter,
 }
 
@@ -47,14 +44,13 @@ impl ScaleDownManager {
     pub(super) fn new(shared: Arc<Assistant>, key: ObjectKey) -> Self {
         Self {
             reporter: ScaleDownReporter::new(shared.clone()),
+            store: ChangeStore::new(shared.clone()),
             shared,
             key,
             timers: Vec::new(),
             last_replicas: None,
             failures: 0,
             last_error: String::new(),
-            changes: None,
-            store_tries_left: 0,
         }
     }
 
@@ -96,9 +92,7 @@ impl ScaleDownManager {
         };
 
         let shared = self.shared.clone();
-        if self.changes.is_none() && has_long_scale_up_policy(policy, shared.built_in.sync_period) {
-            self.restore_changes(hpa).await;
-        }
+        self.store.restore(hpa, policy).await;
 
         // While one metric fails, the others can still need more pods.
         let may_read = backoff.may_read(&hpa.status, shared.now())
@@ -112,9 +106,9 @@ impl ScaleDownManager {
             last_replicas: self.last_replicas,
             may_read: may_read.into(),
             built_in_fails: !is_working(&hpa.status),
-            changes: self.changes.clone().unwrap_or_default(),
-            has_announced: false.into(),
-            has_store_failed: false.into(),
+            changes: self.store.changes().clone(),
+            may_announce: self.store.may_announce(),
+            announcement: Announcement::NotMade.into(),
         });
         let report = self.sync(managed.clone()).await?;
 
@@ -123,7 +117,9 @@ impl ScaleDownManager {
             backoff.read_failed(shared.built_in.sync_period, shared.now());
         }
 
-        self.keep_changes(hpa, &managed, &report).await;
+        let counts = report.replicas_before.zip(report.replicas_after);
+        let added = counts.map_or(0, |(from, to)| to - from);
+        self.store.record(added, *managed.announcement());
 
         if let Some(outcome) = &report.outcome {
             self.timers.clone_from(&outcome.status.conditions);
@@ -144,6 +140,11 @@ impl ScaleDownManager {
             self.reporter.decided(hpa, report.outcome.as_ref()?);
         }
         has_metrics.then_some(report)
+    }
+
+    /// Does what can wait until a turn has made its scale-up.
+    pub(super) async fn end_turn(&mut self, hpa: &HorizontalPodAutoscaler) {
+        self.store.correct(hpa).await;
     }
 
     /// Returns KEDA's pauses, or why there must be no sync.
@@ -188,51 +189,13 @@ impl ScaleDownManager {
 
     /// Whether the built-in controller waits for a scale-up policy that doesn't count the pods that Flyball has removed.
     fn delays_scale_up(&self, hpa: &HorizontalPodAutoscaler, policy: &Policy) -> bool {
-        let Some((changes, behavior)) = self.changes.as_ref().zip(policy.behavior.as_ref()) else {
+        let Some(behavior) = &policy.behavior else {
             return false;
         };
         let period_start = self.shared.now().minus(behavior.up.longest_period());
 
-        is_built_in_limited(hpa, Reason::ScaleUpLimit) && changes.has_removed_since(period_start)
-    }
-
-    /// Adds the change of a sync. A sync without one corrects the stored list, if that lacks a change or has one that was not written.
-    async fn keep_changes(
-        &mut self,
-        hpa: &HorizontalPodAutoscaler,
-        managed: &ManagedSync,
-        report: &SyncReport,
-    ) {
-        let counts = report.replicas_before.zip(report.replicas_after);
-        let added = counts.map_or(0, |(from, to)| to - from);
-
-        if managed.has_announced.load(Ordering::Relaxed) {
-            let is_right = added != 0 && !managed.has_store_failed.load(Ordering::Relaxed);
-            self.store_tries_left = if is_right { 0 } else { STORE_TRIES };
-        }
-
-        if added != 0 {
-            let changes = self.changes.get_or_insert_default();
-            changes.add(added, self.shared.now());
-        } else if self.store_tries_left > 0 {
-            self.store_tries_left -= 1;
-
-            let actor = &self.shared.reconciler.actor;
-            if managed.changes.store(actor, hpa).await {
-                self.store_tries_left = 0;
-            }
-        }
-    }
-
-    /// After a passing failure, the next turn tries again.
-    async fn restore_changes(&mut self, hpa: &HorizontalPodAutoscaler) {
-        self.changes = match OwnChanges::restore(&self.shared.reconciler.actor, hpa).await {
-            Ok(changes) => Some(changes),
-            Err(error) => {
-                tracing::warn!(hpa = %self.key, %error, "the changes from before the start can't be read");
-                (error.code() == Some(403)).then(OwnChanges::default)
-            }
-        };
+        is_built_in_limited(hpa, Reason::ScaleUpLimit)
+            && self.store.changes().has_removed_since(period_start)
     }
 
     fn count_failure(&mut self, error: Option<&String>) {
@@ -247,11 +210,10 @@ impl ScaleDownManager {
 
 impl Drop for ScaleDownManager {
     fn drop(&mut self) {
-        self.shared.reconciler.remembered().remove(&self.key);
-        self.shared
-            .reconciler
-            .monitor
-            .scale_downs
-            .set_managed(&self.key, false);
+        let reconciler = &self.shared.reconciler;
+
+        reconciler.remembered().remove(&self.key);
+        reconciler.monitor.scale_downs.set_managed(&self.key, false);
+        reconciler.monitor.forget_desired_replicas(&self.key);
     }
 }

@@ -50,6 +50,7 @@ fn scaled_object(annotations: &Value, paused: &str) -> Value {
 struct World {
     server: Scripted,
     clock: Clock,
+    registry: Registry,
     _controller: Controller,
 }
 
@@ -81,16 +82,18 @@ impl World {
         let mut patched = hpa;
         patched["metadata"]["generation"] = 2.into();
         server.serve(&format!("PATCH {HPA}"), patched);
+        let registry = Registry::new();
         let surroundings = Surroundings {
             transport: server.transport(),
             clock: clock.clone(),
-            registry: Registry::new(),
+            registry: registry.clone(),
             observer: Arc::new(Unobserved),
         };
         let controller = setup.start(surroundings);
         let world = Self {
             server,
             clock,
+            registry,
             _controller: controller.unwrap(),
         };
         world.set(2, 20);

@@ -24,7 +24,7 @@ use crate::sync::act::{Actor, regarding};
 /// The annotation of the event that has the list as JSON. Another format needs another name.
 const ANNOTATION: &str = "autoscaling.flyball.dev/scale-changes-v1";
 /// **Bound:** the longest period that a scaling policy can have, with one change for each sync in it.
-const KEEP: Span = Span::seconds(1800);
+pub(crate) const KEEP: Span = Span::seconds(1800);
 /// How long a request for the event may delay a sync.
 const TIME_LIMIT: Duration = Duration::from_secs(1);
 const ASKED: Asked<'static> = Asked {
@@ -36,6 +36,15 @@ const ASKED: Asked<'static> = Asked {
 pub(crate) fn has_long_scale_up_policy(policy: &Policy, built_in_period: Span) -> bool {
     let behavior = policy.behavior.as_ref();
     behavior.is_some_and(|behavior| behavior.up.longest_period() > built_in_period)
+}
+
+/// Whether a sync has stored its change before it tried to scale.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Announcement {
+    NotMade,
+    Stored,
+    /// The request has failed, but the event may have the change all the same.
+    Failed,
 }
 
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
@@ -56,6 +65,10 @@ impl OwnChanges {
             added,
             unix_ms: now.0,
         });
+    }
+
+    pub(crate) fn prepend(&mut self, earlier: Self) {
+        self.0.splice(..0, earlier.0);
     }
 
     /// Whether more pods were removed than added after the time `since`.

@@ -7,6 +7,8 @@ use flyball_api::time::Time;
 use super::*;
 
 const NINE_FOR_AN_HOUR: &str = "9 from 0 0 * * * to 0 1 * * * in UTC";
+const RESTORE: &str = "GET /api/v1/namespaces/shop/events/flyball-changes-";
+const STORE: &str = "PATCH /api/v1/namespaces/shop/events/flyball-changes-";
 
 /// It has a scale-down window of a minute, and the built-in controller would scale down.
 fn disabled() -> Value {
@@ -27,6 +29,12 @@ fn with_slow_scale_up() -> Value {
     hpa["spec"]["behavior"]["scaleUp"] =
         json!({"policies": [{"type": "Pods", "value": 1, "periodSeconds": 300}]});
     hpa
+}
+
+/// The event of an earlier process.
+fn five_removed() -> Value {
+    let list = r#"[{"added":-5,"unixMs":946684700000}]"#;
+    json!({"metadata": {"annotations": {"autoscaling.flyball.dev/scale-changes-v1": list}}})
 }
 
 fn managing() -> Setup {
@@ -319,11 +327,7 @@ async fn it_gives_back_the_pods_of_several_steps() {
 #[tokio::test(start_paused = true)]
 async fn it_gives_back_what_an_earlier_process_has_stored() {
     let world = World::with_setup(managing(), with_slow_scale_up()).await;
-    let stored = json!({"autoscaling.flyball.dev/scale-changes-v1": r#"[{"added":-5,"unixMs":946684700000}]"#});
-    let request = "GET /api/v1/namespaces/shop/events/flyball-changes-";
-    world
-        .server
-        .serve(request, json!({"metadata": {"annotations": stored}}));
+    world.server.serve(RESTORE, five_removed());
 
     world.annotate(&[]);
     world.set(2, 200);
@@ -332,21 +336,70 @@ async fn it_gives_back_what_an_earlier_process_has_stored() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_change_that_was_not_stored_is_sent_again_up_to_ten_times() {
-    let store = "PATCH /api/v1/namespaces/shop/events/flyball-changes-";
-
-    for (first_code, later_code, expected) in [(200, 200, 0), (500, 200, 1), (500, 500, 10)] {
+async fn a_change_that_was_not_stored_is_sent_again_for_half_an_hour() {
+    for (first_code, seconds, expected) in [(200, 5, 0), (500, 5, 1), (429, 600, 1), (500, 1800, 0)]
+    {
         let world = World::managed(with_slow_scale_up(), &[]).await;
-        world.server.answer(store, first_code, json!({}));
+        world.server.answer(STORE, first_code, json!({}));
         world.scale_down().await;
 
         world.set(2, 20);
-        world.server.answer(store, later_code, json!({}));
+        let retries = world.count(STORE, seconds).await as u64;
+        assert!(retries <= 5 + seconds / 30, "{retries} in {seconds} s");
 
-        assert_eq!(world.count(store, 90).await, expected);
+        world.server.bodies();
+        world.server.serve(STORE, json!({}));
+
+        assert_eq!(world.count(STORE, 90).await, expected);
         let lists = json!(world.sent("/metadata/annotations")).to_string();
         assert_eq!(lists.matches(":-4,").count(), expected, "{lists}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn stored_changes_are_not_replaced_before_they_are_read() {
+    let world = World::managed(with_slow_scale_up(), &[]).await;
+    world.server.answer(RESTORE, 500, json!({}));
+    world.server.serve(STORE, json!({}));
+    world.scale_down().await;
+    world.set(2, 20);
+
+    world.server.serve(RESTORE, five_removed());
+
+    assert_eq!(world.count(STORE, 40).await, 1);
+    let list = json!(world.sent("/metadata/annotations")).to_string();
+    assert!(list.contains(":-5,") && list.contains(":-4,"), "{list}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_refused_scale_is_announced_once_and_stored_when_it_works() {
+    let world = World::managed(with_slow_scale_up(), &[]).await;
+    let write = format!("PUT {SCALE}");
+    world.server.serve(STORE, json!({}));
+    world.server.answer(&write, 403, json!({}));
+    assert_eq!(world.count(STORE, 150).await, 2);
+
+    world.server.serve(&write, json!({}));
+
+    assert_eq!(world.count(STORE, 3).await, 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_series_of_a_deleted_autoscaler_ends() {
+    let world = World::managed(disabled(), &[]).await;
+    let has_series = || {
+        let families = world.registry.gather();
+        families
+            .iter()
+            .any(|one| one.name().ends_with("desired_replicas"))
+    };
+    world.scale_down().await;
+    assert!(has_series());
+
+    world.server.send(HPAS, "DELETED", &disabled());
+    world.count(QUEUE, 6).await;
+
+    assert!(!has_series());
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,8 +1,8 @@
 //! How a sync differs if assist mode manages scale-down. The built-in controller owns the status and scales up for the metrics, so
 //! this sync only scales down and applies the options. `assist/scale_down.rs` decides when it runs.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::internal::ManagedScaleDown;
@@ -28,7 +28,7 @@ use super::{ATTEMPTS, KEEPS_CHANGING, Reconciler};
 use crate::cache::hpa_cache::key_of;
 use crate::key::ObjectKey;
 use crate::sync::gather::{TimedReading, first_failure};
-use crate::sync::own_changes::{OwnChanges, has_long_scale_up_policy};
+use crate::sync::own_changes::{Announcement, OwnChanges, has_long_scale_up_policy};
 use crate::sync::report::{Course, SyncReport};
 
 /// What such a sync needs from assist mode.
@@ -46,10 +46,9 @@ pub(crate) struct ManagedSync {
     /// Without that, there is no reason for a fallback, even if Flyball's own reads fail.
     pub(crate) built_in_fails: bool,
     pub(crate) changes: OwnChanges,
-    /// The sync sets this when it has stored one more change, which it may then fail to write.
-    pub(crate) has_announced: AtomicBool,
-    /// It sets this too if it could not store that change.
-    pub(crate) has_store_failed: AtomicBool,
+    /// Whether the sync stores its change before it scales, and what became of that.
+    pub(crate) may_announce: bool,
+    pub(crate) announcement: Mutex<Announcement>,
 }
 
 impl Reconciler {
@@ -199,14 +198,25 @@ impl ManagedSync {
 
     /// Stores the number of pods that are about to be `added` or removed, if a later process may have to give them back.
     pub(super) async fn announce(&self, attempt: &Attempt<'_>, added: i32) {
-        if has_long_scale_up_policy(&attempt.policy, self.built_in_period) {
-            self.has_announced.store(true, Ordering::Relaxed);
-
-            let mut changes = self.changes.clone();
-            changes.add(added, attempt.reconciler.now());
-            let is_stored = changes.store(&attempt.reconciler.actor, attempt.hpa).await;
-            self.has_store_failed.store(!is_stored, Ordering::Relaxed);
+        if !self.may_announce {
+            return;
         }
+
+        let mut changes = self.changes.clone();
+        changes.add(added, attempt.reconciler.now());
+
+        let is_stored = changes.store(&attempt.reconciler.actor, attempt.hpa).await;
+        *self.announcement() = if is_stored {
+            Announcement::Stored
+        } else {
+            Announcement::Failed
+        };
+    }
+
+    pub(crate) fn announcement(&self) -> MutexGuard<'_, Announcement> {
+        self.announcement
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The history, with all changes of Flyball and the scale-up that another client has made since the last sync.
