@@ -1,6 +1,6 @@
 //! When the changes of a managed scale-down are read from their event, and when they are written to it.
 //!
-//! A sync announces its change there before it scales, so that a crash can't lose it. Whatever is wrong after that is corrected at
+//! A sync announces its change there before it scales, in case the process ends right afterwards. Whatever is wrong after that is corrected at
 //! the end of a turn, where it delays no scale-up.
 
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use crate::assist::Assistant;
 use crate::cache::hpa_cache::key_of;
 use crate::sync::own_changes::{Announcement, KEEP, OwnChanges, has_long_scale_up_policy};
 
-/// **Bound:** the wait after a failed request doubles from the first of these times up to the second.
+/// **Bound:** the wait after a failed write doubles from the first of these times up to the second.
 const WAIT_MIN: Span = Span::seconds(1);
 const WAIT_MAX: Span = Span::seconds(30);
 
@@ -24,11 +24,11 @@ pub(super) struct ChangeStore {
     is_needed: bool,
     /// Whether the event was read. An earlier write would replace the changes of the last process.
     is_restored: bool,
-    /// Whether the last announced change was not made. Without this, a refused scale would cost two writes of the event in each turn.
-    was_announced_in_vain: bool,
+    /// Set when an announced change was not made. Otherwise a refused scale would cost two writes of the event in each turn.
+    no_announcement_until: Instant,
     /// Set while the event may have another list. After this time, no policy counts the difference.
     wrong_until: Option<Instant>,
-    /// The last wait after a failed request, and its end.
+    /// The last wait after a failed write, and its end.
     wait: Span,
     no_retry_until: Instant,
 }
@@ -40,7 +40,7 @@ impl ChangeStore {
             changes: OwnChanges::default(),
             is_needed: false,
             is_restored: false,
-            was_announced_in_vain: false,
+            no_announcement_until: Instant::default(),
             wrong_until: None,
             wait: Span(0),
             no_retry_until: Instant::default(),
@@ -52,9 +52,10 @@ impl ChangeStore {
     }
 
     /// Adds the changes of an earlier process, if `policy` needs them and they are not read yet.
+    /// A scale-up may be waiting for them, so each turn tries.
     pub(super) async fn restore(&mut self, hpa: &HorizontalPodAutoscaler, policy: &Policy) {
         self.is_needed = has_long_scale_up_policy(policy, self.shared.built_in.sync_period);
-        if !self.is_needed || self.is_restored || !self.may_retry() {
+        if !self.is_needed || self.is_restored {
             return;
         }
 
@@ -68,12 +69,11 @@ impl ChangeStore {
                 self.is_restored = error.code() == Some(403);
             }
         }
-        self.set_wait(self.is_restored);
     }
 
     /// Whether the next sync should store its change before it scales.
     pub(super) fn may_announce(&self) -> bool {
-        self.may_write() && !self.was_announced_in_vain
+        self.may_write() && self.shared.now() >= self.no_announcement_until
     }
 
     /// Records a sync that has `added` this number of pods, which is negative for a scale-down.
@@ -86,8 +86,9 @@ impl ChangeStore {
         let now = self.shared.now();
         if has_scaled {
             self.changes.add(added, now);
+        } else {
+            self.no_announcement_until = now.plus(WAIT_MAX);
         }
-        self.was_announced_in_vain = !has_scaled;
 
         let is_right = has_scaled && announcement == Announcement::Stored;
         self.wrong_until = (!is_right).then(|| now.plus(KEEP));
@@ -95,32 +96,22 @@ impl ChangeStore {
 
     /// Writes the event if it lacks a change, or has one that was not made.
     pub(super) async fn correct(&mut self, hpa: &HorizontalPodAutoscaler) {
-        let is_wrong = Some(self.shared.now()) < self.wrong_until;
-        if !(is_wrong && self.may_write() && self.may_retry()) {
+        let now = self.shared.now();
+        let is_wrong = self.wrong_until.is_some_and(|end| now < end);
+        if !is_wrong || !self.may_write() || now < self.no_retry_until {
             return;
         }
 
-        let is_stored = self.changes.store(&self.shared.reconciler.actor, hpa).await;
-        if is_stored {
+        if self.changes.store(&self.shared.reconciler.actor, hpa).await {
             self.wrong_until = None;
+            self.wait = Span(0);
+        } else {
+            self.wait = Span(2 * self.wait.0).clamp(WAIT_MIN, WAIT_MAX);
+            self.no_retry_until = now.plus(self.wait);
         }
-        self.set_wait(is_stored);
     }
 
     fn may_write(&self) -> bool {
         self.is_needed && self.is_restored
-    }
-
-    fn may_retry(&self) -> bool {
-        self.shared.now() >= self.no_retry_until
-    }
-
-    fn set_wait(&mut self, has_succeeded: bool) {
-        self.wait = if has_succeeded {
-            Span(0)
-        } else {
-            Span(2 * self.wait.0).clamp(WAIT_MIN, WAIT_MAX)
-        };
-        self.no_retry_until = self.shared.now().plus(self.wait);
     }
 }

@@ -366,18 +366,20 @@ async fn stored_changes_are_not_replaced_before_they_are_read() {
 
     world.server.serve(RESTORE, five_removed());
 
-    assert_eq!(world.count(STORE, 40).await, 1);
+    assert_eq!(world.count(STORE, 3).await, 1);
     let list = json!(world.sent("/metadata/annotations")).to_string();
     assert!(list.contains(":-5,") && list.contains(":-4,"), "{list}");
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_refused_scale_is_announced_once_and_stored_when_it_works() {
+async fn a_refused_scale_is_announced_twice_a_minute_and_stored_when_it_works() {
     let world = World::managed(with_slow_scale_up(), &[]).await;
     let write = format!("PUT {SCALE}");
     world.server.serve(STORE, json!({}));
     world.server.answer(&write, 403, json!({}));
-    assert_eq!(world.count(STORE, 150).await, 2);
+
+    // The window ends after a minute, and each announcement is taken back.
+    assert_eq!(world.count(STORE, 140).await, 6);
 
     world.server.serve(&write, json!({}));
 
