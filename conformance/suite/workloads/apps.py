@@ -238,7 +238,20 @@ class App:
         until(f"the event {reason} with {text!r} in {self.namespace}", has_come, patience)
 
     def await_pods(self, count: int, patience: int = 150) -> None:
-        until(f"{count} ready pods in {self.namespace}", lambda: len(self.ready) == count, patience)
+        """Waits for the replica count, too, because the pods can be a whole change behind it."""
+
+        def has_settled() -> bool:
+            return self.replicas[-1:] == [count] and len(self.ready) == count
+
+        until(f"{count} ready pods in {self.namespace}", has_settled, patience)
+
+    def seconds_until_scaled(self) -> float:
+        """A busy machine makes this longer, so assert only a lower limit."""
+        began = time.monotonic()
+        before = len(self.replicas)
+
+        until(f"a scale in {self.namespace}", lambda: len(self.replicas) > before, patience=150)
+        return time.monotonic() - began
 
     def await_built_in_sync(self) -> None:
         before = len(self.built_in_reads)
@@ -287,4 +300,4 @@ def prepare_apps(cluster: Cluster) -> Subjects[App]:
     yield lambda: App(stage)
 
 
-APPS = Setup(prepare_apps)
+APPS = Setup(prepare_apps, at_once=16)

@@ -76,7 +76,7 @@ class Workers:
         self.spec["triggers"][0]["metadata"]["listLength"] = str(self.queue.kind.slots)
 
     def deploy(self, replicas: int = 1, grace_seconds: int = 30) -> None:
-        """Returns after the first sync of the built-in controller that has read the metric."""
+        """Returns after the first sync of the built-in controller that has read the metric, or found no replicas."""
         labels = {"app": self.name}
         pod = {"containers": [{"name": "worker", "image": "worker"}], "terminationGracePeriodSeconds": grace_seconds}
         template = {"metadata": {"labels": labels}, "spec": pod}
@@ -87,8 +87,11 @@ class Workers:
             self.cluster.api("POST", SOURCES, self.source)
         self.cluster.api("POST", SCALED_OBJECTS, self.scaled_object)
 
-        hpa = f"{HPAS}/keda-hpa-{self.name}"
-        until(f"a sync of {self.name}", lambda: "ValidMetricFound" in str(self.cluster.api("GET", hpa)))
+        def has_synced() -> bool:
+            hpa = str(self.cluster.api("GET", f"{HPAS}/keda-hpa-{self.name}"))
+            return "ValidMetricFound" in hpa or "ScalingDisabled" in hpa
+
+        until(f"a sync of {self.name}", has_synced)
 
     def annotate(self, annotations: Object) -> None:
         self.cluster.api("PATCH", f"{SCALED_OBJECTS}/{self.name}", {"metadata": {"annotations": annotations}})
@@ -98,4 +101,5 @@ class Workers:
         return [f"{event['reason']}: {event['message']}" for event in self.cluster.api("GET", path)["items"]]
 
     def await_replicas(self, replicas: int) -> None:
-        until(f"{replicas} replicas of {self.name}", lambda: self.queue.replicas[-1] == replicas, patience=180)
+        """A scale-down can have to wait for a job of 210 s, and then for the stabilization window."""
+        until(f"{replicas} replicas of {self.name}", lambda: self.queue.replicas[-1] == replicas, patience=300)

@@ -4,6 +4,7 @@ import time
 
 from suite.case import case
 from suite.objects import CPU, TWIN, options, window
+from suite.timing import until
 from suite.workloads.apps import APPS, App
 
 
@@ -38,9 +39,8 @@ def the_busy_timeout_ends_new_jobs(app: App) -> None:
     app.autoscale(TWIN, waits, syncPeriodSeconds=3, behavior=window(5))
 
     with app.flyball("idle-pods-first"):
-        time.sleep(75)
-
-    assert not app.interrupted or "BusyPodsRemoved" in app.warnings()
+        until("an interrupted job", lambda: app.interrupted, patience=150)
+        app.await_event("BusyPodsRemoved")
 
 
 @case(APPS, "ci")
@@ -67,10 +67,10 @@ def a_low_value_after_an_outage_removes_pods(app: App) -> None:
     app.autoscale(TWIN, options(fallback_replicas="5", fallback_after="6s"), syncPeriodSeconds=3, behavior=window(20))
 
     with app.flyball("twin"):
-        time.sleep(6)
+        until("a whole sync", lambda: app.flyball_reads >= 2)
         app.metric = lambda: None
         time.sleep(32)
-        app.metric = lambda: 0
-        time.sleep(8)
+        assert app.replicas == [12]
 
-    assert app.replicas == [12]
+        app.metric = lambda: 0
+        assert app.seconds_until_scaled() > 8

@@ -8,7 +8,7 @@ from suite.cluster import Cluster
 from suite.neighbours.keda import KEDA
 from suite.neighbours.redis import REDIS, redis
 from suite.objects import ALWAYS_SIX, FAST, HPAS, MANAGED, SCALED_OBJECTS, options
-from suite.timing import until
+from suite.timing import PATIENCE, until
 from suite.workloads.queue_guide import PAGE, Guide, Workers
 
 FAILURE_THRESHOLD = 3
@@ -23,7 +23,7 @@ def prepare(cluster: Cluster) -> Subjects[Workers]:
     assert not guide.release.refusals(), guide.release.refusals()
 
 
-GUIDE = Setup(prepare, neighbours=[REDIS, KEDA])
+GUIDE = Setup(prepare, neighbours=[REDIS, KEDA], at_once=6)
 
 
 def start_example(workers: Workers) -> None:
@@ -69,7 +69,7 @@ def a_job_outlasts_the_cooldown(workers: Workers, minimum: int, metric: str) -> 
     if minimum == 0 and metric == "waiting":
         until("an interrupted job", workers.queue.interrupted, patience=150)
         return
-    until("the job", lambda: not workers.queue.unfinished(), patience=150)
+    until("the job", lambda: not workers.queue.unfinished(), patience=120 + PATIENCE)
     assert not workers.queue.busy_pods_removed()
 
 

@@ -63,9 +63,8 @@ def a_rollout_is_stuck(app: App, alone: bool) -> None:
 def the_load_falls(app: App, alone: bool) -> None:
     with autoscaled(app.deploy(10), alone):
         app.metric = lambda: 40
-        time.sleep(WINDOW / 2)
-        assert app.replicas == [10]
-        time.sleep(2 * WINDOW)
+        assert app.seconds_until_scaled() > WINDOW / 2
+        time.sleep(1.5 * WINDOW)
 
     assert app.replicas == [10, 4]
 
@@ -92,6 +91,7 @@ def flyball_stops(app: App, alone: bool) -> None:
     app.await_pods(6)
     app.metric = lambda: 20
     time.sleep(110)
+    app.await_pods(2 if alone else 6)
     assert app.replicas == ([2, 6, 2] if alone else [2, 6])
 
     if not alone:
@@ -107,6 +107,7 @@ def the_maximum_wins_over_busy_pods_and_a_schedule(app: App) -> None:
         app.start_jobs(app.ready)
         app.patch_hpa({"spec": {"maxReplicas": 5}})
         app.schedule(replicas=9, seconds=300)
+        app.await_pods(5)
         time.sleep(90)
 
     assert app.replicas == [8, 5]
@@ -157,7 +158,8 @@ def flyball_decides_again_after_a_conflict(app: App, has_conflict: bool) -> None
     with handed_over(app, managed_hpa(app, seconds=0, annotations={})):
         time.sleep(30)
         app.next_read[FLYBALL] = slow_read
-        time.sleep(70)
+        app.await_pods(8 if has_conflict else 1)
+        time.sleep(WINDOW)
 
     assert app.replicas == ([4, 8] if has_conflict else [4, 1])
 
@@ -180,13 +182,16 @@ def argo_cd_syncs_only_if_git_has_replicas(app: App, has_replicas: bool) -> None
     with managing(app):
         first_sync = status()["operationState"]["startedAt"]
         app.metric = lambda: 50
-        time.sleep(30)
-        app.metric = lambda: 20
-        time.sleep(70)
+        if has_replicas:
+            until("another sync", lambda: started(status(), first_sync) != first_sync, patience=190)
+            return
 
-    if has_replicas:
-        until("another sync", lambda: started(status(), first_sync) != first_sync)
-    else:
-        assert app.replicas == [1, 5, 2]
-        assert status()["operationState"]["startedAt"] == first_sync
-        assert status()["sync"]["status"] == "Synced" and status()["health"]["status"] == "Healthy"
+        app.await_pods(5)
+        app.metric = lambda: 20
+        app.await_pods(2)
+        time.sleep(WINDOW)
+
+    until("a healthy application", lambda: status()["health"]["status"] == "Healthy")
+    assert app.replicas == [1, 5, 2]
+    assert status()["operationState"]["startedAt"] == first_sync
+    assert status()["sync"]["status"] == "Synced"
