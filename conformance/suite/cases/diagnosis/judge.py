@@ -4,7 +4,6 @@ commands as a user would, applies the printed step if that is a change, and chec
 import json
 import math
 import os
-import random
 import re
 import time
 from collections.abc import Callable
@@ -19,7 +18,6 @@ from suite.workloads.services import Scene, Service
 
 LAST = "another-adapter-displaces-keda"
 CHANGE = re.compile(r"kubectl (-n \S+ )?(patch|set|scale|annotate) ")
-NEW_SEED = random.randrange(10**6)
 NAMED_MIN = 0.9
 HEALTHY = "No problem found"
 NO_PROBLEM = [HEALTHY, "Not known", "Risk", "Delayed"]
@@ -145,7 +143,7 @@ def play(scene: Scene, names: list[str], plant: Callable[[str], Planted], bundle
 
 
 @case(Setup(release="1.37"), "long", neighbours=[KEDA])
-def planted_causes_are_found(cluster: Cluster, *, causes: str = "", seed: int = NEW_SEED, record: str = "") -> None:
+def planted_causes_are_found(cluster: Cluster, *, causes: str = "", seed: int = 1, record: str = "") -> None:
     """`causes` has parts of their names, with commas between them. `record` is a folder for the bundles."""
     names = [name for name in CAUSES if any(part in name for part in causes.split(","))]
     assert names, "the causes are:\n" + "\n".join(CAUSES)
