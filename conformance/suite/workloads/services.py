@@ -169,7 +169,8 @@ class Service:
 
     def deploy(self, *containers: Object) -> "Service":
         self.create("apps/v1", "Deployment", {"replicas": self.initial, **self.workload(*containers)})
-        self.wait("the pods", lambda: len(self.pods()) >= self.initial)
+        # With an AverageValue target, an HPA divides by the count in the status, which can lag behind the pods.
+        self.wait("the pods", lambda: len(self.pods()) >= self.initial and self.replicas_in_status() >= self.initial)
         return self
 
     def edit(self, spec: Object, manager: str = "editor") -> None:
@@ -220,6 +221,9 @@ class Service:
 
     def replicas(self) -> int:
         return int(self.api("GET", "apps/v1", f"deployments/{self.name}")["spec"]["replicas"])
+
+    def replicas_in_status(self) -> int:
+        return int(self.api("GET", "apps/v1", f"deployments/{self.name}/scale")["status"]["replicas"])
 
     def has(self, replicas: float) -> Callable[[], bool]:
         return lambda: self.replicas() == replicas
