@@ -27,6 +27,8 @@ class Truth:
     """Starts an ordinary change, during which the workload is judged again and again."""
     in_bundle: str = ""
     """The words for a bundle, if that leaves out the evidence."""
+    alternating_states: tuple[str, ...] = ()
+    """If the cluster goes back and forth between these states, two commands can rightly see different ones."""
 
 
 Cause = Callable[[Service], Truth]
@@ -508,8 +510,14 @@ def keda_refuses_the_trigger(it: Service) -> Truth:
 
 @cause
 def keda_idle_count_of_one(it: Service) -> Truth:
+    """After each write of KEDA that ends in a conflict, the ScaledObject is not ready for a while."""
     it.deploy().scale_with_keda(minReplicaCount=it.initial, idleReplicaCount=1).await_repeated_rescale()
-    return Truth("fault", "idleReplicaCount", lambda: it.shows("TooFewReplicas") and it.replicas() == it.initial)
+    return Truth(
+        "fault",
+        "idleReplicaCount",
+        lambda: it.shows("TooFewReplicas") and it.replicas() == it.initial,
+        alternating_states=("Other writer", "Failing"),
+    )
 
 
 @cause

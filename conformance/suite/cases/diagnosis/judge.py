@@ -91,7 +91,10 @@ class Planted:
         codes = {"fault": [5], "warning": [0, 5], "delay": [0], "healthy": [0]}[level]
         if code not in codes:
             self.errors.append(f"doctor exits with {code}: " + unwrapped(doctor))
-        if not is_changing and self.heading(doctor) != heading:
+
+        states = {heading, self.heading(doctor)}
+        agree = len(states) == 1 or states.issubset(self.truth.alternating_states)
+        if not is_changing and not agree:
             self.errors.append(f"doctor lists it under {self.heading(doctor)!r}, the overview under {heading!r}")
         if not is_changing and (code == 5) != (heading not in NO_PROBLEM):
             self.errors.append(f"doctor exits with {code}, but the overview lists it under {heading!r}")
