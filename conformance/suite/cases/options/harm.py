@@ -42,6 +42,8 @@ def the_busy_timeout_ends_new_jobs(app: App) -> None:
         until("an interrupted job", lambda: app.interrupted, patience=150)
         app.await_event("BusyPodsRemoved")
 
+    assert "BusyPodsRemoved" in app.warnings()
+
 
 @case(APPS, "ci")
 def the_remaining_pods_share_a_node(app: App) -> None:
