@@ -238,7 +238,7 @@ class App:
         until(f"the event {reason} with {text!r} in {self.namespace}", has_come, patience)
 
     def await_pods(self, count: int, patience: int = 150) -> None:
-        """Waits for the replica count, too, because the pods can be a whole change behind it."""
+        """Waits for the replica count, too, because the pods may still match an earlier count."""
 
         def has_settled() -> bool:
             return self.replicas[-1:] == [count] and len(self.ready) == count

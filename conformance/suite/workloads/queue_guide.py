@@ -101,5 +101,5 @@ class Workers:
         return [f"{event['reason']}: {event['message']}" for event in self.cluster.api("GET", path)["items"]]
 
     def await_replicas(self, replicas: int) -> None:
-        """A scale-down can have to wait for a job of 210 s, and then for the stabilization window."""
+        """A scale-down may have to wait for a job of 210 s, and then for the stabilization window."""
         until(f"{replicas} replicas of {self.name}", lambda: self.queue.replicas[-1] == replicas, patience=300)

@@ -11,6 +11,9 @@ from suite.timing import until
 from suite.workloads.apps import APPS, App
 from suite.workloads.managed import WINDOW, autoscaled, handed_over, managed_hpa, managing
 
+QUIET_SECONDS = 60
+"""How long a case watches that nothing else follows the expected scale."""
+
 
 @case(APPS, "ci")
 def idle_pods_go_and_busy_pods_stay(app: App) -> None:
@@ -159,7 +162,7 @@ def flyball_decides_again_after_a_conflict(app: App, has_conflict: bool) -> None
         time.sleep(30)
         app.next_read[FLYBALL] = slow_read
         app.await_pods(8 if has_conflict else 1)
-        time.sleep(WINDOW)
+        time.sleep(QUIET_SECONDS)
 
     assert app.replicas == ([4, 8] if has_conflict else [4, 1])
 
@@ -189,7 +192,7 @@ def argo_cd_syncs_only_if_git_has_replicas(app: App, has_replicas: bool) -> None
         app.await_pods(5)
         app.metric = lambda: 20
         app.await_pods(2)
-        time.sleep(WINDOW)
+        time.sleep(QUIET_SECONDS)
 
     until("a healthy application", lambda: status()["health"]["status"] == "Healthy")
     assert app.replicas == [1, 5, 2]
