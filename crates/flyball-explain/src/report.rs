@@ -15,7 +15,7 @@ pub mod pods;
 mod recorded;
 pub(crate) mod routine;
 pub(crate) mod scaled_object;
-mod short;
+pub(crate) mod short;
 pub(crate) mod symptoms;
 pub(crate) mod trouble;
 mod unchecked;

@@ -12,6 +12,7 @@ use crate::report::facts::Cells;
 use crate::report::group::Group;
 use crate::report::impact::Impact;
 use crate::report::routine::Routine;
+use crate::report::short;
 use crate::style::Style;
 
 /// One autoscaler of an overview. Rows are sorted by harm, by what is wrong, and then by name.
@@ -49,7 +50,7 @@ impl Row {
             cause: "",
             autoscaler: explanation.autoscaler.clone(),
             finding: explanation.answer.text.clone(),
-            short_finding: String::new(),
+            short_finding: short::of_explanation(explanation, group).to_owned(),
             since: String::new(),
             is_hurt: false,
             routine: None,

@@ -146,8 +146,10 @@ impl Table {
         let cells: Vec<_> = rows.iter().map(|row| self.cells(row)).collect();
 
         let mut widths = widths(cells.iter().chain([&headings]));
-        if rows.iter().all(|row| row.since.is_empty()) {
-            widths[SINCE] = 0;
+        for (column, width) in widths.iter_mut().enumerate().skip(SINCE) {
+            if cells.iter().all(|row| row[column].is_empty()) {
+                *width = 0;
+            }
         }
         if let Some(columns) = screen.columns
             && self.listing != Listing::Wide

@@ -1,6 +1,7 @@
 //! Short findings for what the sentence about a sync says. A rule writes its own.
 
 use super::Report;
+use super::explanation::Explanation;
 use super::group::Group;
 use super::trouble::subject::Subject;
 use crate::change::enough;
@@ -74,23 +75,30 @@ pub(super) fn added_to(report: Report) -> Report {
 }
 
 fn of_answer(report: &Report) -> &'static str {
-    let answer = &report.explanation.answer;
+    match Group::of(report) {
+        Group::Unknown if report.is_manifest => "no status",
+        group => of_explanation(&report.explanation, group),
+    }
+}
+
+/// Empty for a healthy autoscaler.
+pub(crate) fn of_explanation(explanation: &Explanation, group: Group) -> &'static str {
+    let answer = &explanation.answer;
     let among = |table: &[(Id, &'static str)]| {
         table
             .iter()
             .find_map(|(id, short)| answer.has(*id).then_some(*short))
     };
 
-    match Group::of(report) {
+    match group {
         Group::Problem(State::AtMaximum) => among(&DOUBTS).unwrap_or("limited by maxReplicas"),
-        Group::Problem(State::Off) | Group::LongOff if report.explanation.from == Some(0) => {
+        Group::Problem(State::Off) | Group::LongOff if explanation.from == Some(0) => {
             "its target has 0 replicas"
         }
         Group::Problem(State::Off) | Group::LongOff => "scaling is paused",
         Group::Problem(_) => among(&FAILURES).unwrap_or("its sync fails"),
         Group::Delayed => "the scale-up has to wait",
         Group::Risk => among(&DOUBTS).unwrap_or("a metric is doubtful"),
-        Group::Unknown if report.is_manifest => "no status",
         Group::Unknown => "too little is known",
         Group::Healthy => "",
     }

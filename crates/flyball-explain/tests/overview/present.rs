@@ -3,6 +3,8 @@
 use flyball_api::internal::Screen;
 use flyball_explain::State;
 use flyball_explain::internal::{Examination, Group, Listing, Scope, Table, WebRow, row_of_report};
+use flyball_explain::overview::{Row, overview};
+use flyball_explain::text::Style;
 use flyball_testkit::Dice;
 
 use super::workload::{CALM, DAY, Workload};
@@ -227,4 +229,18 @@ fn idle_pods_above_a_tiny_request_do_not_contradict_an_empty_queue() {
             );
         }
     }
+}
+
+#[test]
+fn rows_of_explanations_have_no_empty_column() {
+    let row = Row::new(&THROTTLED.report("web").explanation);
+    let text = overview(vec![row], Style::Plain);
+    let lines: Vec<_> = text
+        .lines()
+        .skip_while(|it| !it.contains("STATE"))
+        .collect();
+
+    let headings: Vec<_> = lines[0].split_whitespace().collect();
+    assert_eq!(headings, ["AUTOSCALER", "STATE", "FINDING"]);
+    assert!(lines[1].ends_with("limited by maxReplicas"), "{text}");
 }
