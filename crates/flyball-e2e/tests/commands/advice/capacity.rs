@@ -66,6 +66,7 @@ fn pods_that_a_status_shows_at_their_limit_are_overloaded_by_an_unknown_load() {
         for command in ["simulate", "tune"] {
             let out = printed(&repository, &format!("{command} {arguments}"));
             assert_eq!(out.contains("true load is unknown"), is_at_limit, "{out}");
+            assert_eq!(out.contains("Measure again"), is_at_limit, "{out}");
         }
     }
 }

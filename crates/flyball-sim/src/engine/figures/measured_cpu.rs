@@ -18,7 +18,7 @@ const OFTEN_PERCENT: i64 = 5;
 
 /// What an answer says about such a load.
 pub(crate) const TRUE_LOAD_UNKNOWN: &str = "The pods were measured at their CPU limit, so the true load is unknown, and may be much higher. \
-    More pods cost at least what is shown.";
+    More pods cost at least what is shown. Measure again with them.";
 
 /// Whether the pods of the autoscaler with this index were measured at their limit.
 pub(crate) fn is_at_limit(world: &World, at: usize, yardstick: &Yardstick) -> bool {
