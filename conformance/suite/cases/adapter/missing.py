@@ -1,14 +1,16 @@
 """A metric is missing because of a usual mistake. The HPA's status, `explain` and the check of rules must say why."""
 
 import json
+import time
 from dataclasses import dataclass
 
 from suite.case import Setup, case
 from suite.cluster import Cluster
-from suite.neighbours.prometheus import PROMETHEUS, PROMETHEUS_URL
+from suite.neighbours.prometheus import PROMETHEUS, PROMETHEUS_URL, query_prometheus, start_prometheus
 from suite.objects import Object
 from suite.timing import until
-from suite.workloads.adapter_rules import SERIES, SUM, rule
+from suite.workloads.adapter_cluster import autoscale, deploy
+from suite.workloads.adapter_rules import SERIES, SUM, Reader, rule
 from suite.workloads.rules_cluster import RULES_FILE, SESSIONS, RulesCluster
 
 HPAS = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers"
@@ -49,6 +51,12 @@ def more_series(pod: str) -> list[str]:
     ]
 
 
+def check_rules(cluster: Cluster, *flags: str) -> dict[str, str]:
+    """What the check says about each HPA."""
+    findings = json.loads(cluster.execute("flyball", *CHECK, *flags, "-o=json").stdout)["findings"]
+    return {one["text"].split()[0]: one["text"] for one in findings}
+
+
 @case(Setup(), "long", neighbours=[PROMETHEUS])
 def each_mistake_in_a_rule_is_named(cluster: Cluster) -> None:
     scene = RulesCluster(cluster, more_series)
@@ -59,8 +67,7 @@ def each_mistake_in_a_rule_is_named(cluster: Cluster) -> None:
 
     cluster.shell("kubectl get hpa -o yaml > hpas.yaml")
     for files in ([], ["--filename=hpas.yaml"]):
-        findings = json.loads(cluster.execute("flyball", *CHECK, *files, "-o=json").stdout)["findings"]
-        texts = {one["text"].split()[0]: one["text"] for one in findings}
+        texts = check_rules(cluster, *files)
 
         assert "would get sessions: 10 from rules[0]" in texts["default/web"]
         for mistake in MISTAKES:
@@ -78,3 +85,24 @@ def each_mistake_in_a_rule_is_named(cluster: Cluster) -> None:
         # As with the adapter, a result without values is an empty list, and the built-in controller gets no message.
         status = cluster.shell(f"kubectl describe hpa {mistake.hpa}")
         assert ("no metrics returned" if "its result" in mistake.reason else mistake.reason) in status, status
+
+
+@case(Setup(), "long", neighbours=[PROMETHEUS])
+def late_samples_differ_from_an_exporter_that_is_not_scraped(cluster: Cluster) -> None:
+    for name in ("late", "unscraped"):
+        deploy(cluster, name, 1)
+        autoscale(cluster, name, Reader(0, name, "External", name, 10).metric_spec())
+
+    twenty_minutes_ago_ms = int(time.time() - 1200) * 1000
+    start_prometheus(cluster, lambda: f'late{{namespace="default"}} 10 {twenty_minutes_ago_ms}\n')
+    until("the late sample", lambda: query_prometheus("late[1h]"))
+
+    for_all_series = rule('{namespace!=""}', f"sum(last_over_time({SERIES}[1h]))")
+    (cluster.folder / "rules.yaml").write_text(json.dumps({"externalRules": [for_all_series]}))
+
+    texts = check_rules(cluster)
+    assert "no sample within --metrics-max-age" in texts["default/late"], texts
+    assert "no series with a similar name" in texts["default/unscraped"], texts
+
+    texts = check_rules(cluster, "--metrics-max-age=1h")
+    assert "would get late: 10" in texts["default/late"], texts
