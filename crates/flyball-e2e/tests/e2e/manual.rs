@@ -118,6 +118,7 @@ fn the_page_about_tuning_works_in_parts() {
     let mut reader = on_a_plane();
     reader.link("day.yaml", "scenarios/article-spike.yaml");
     reader.follow("docs/tuning.md");
+    reader.follow("docs/reference/advice.md");
 }
 
 #[test]
