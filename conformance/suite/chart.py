@@ -141,6 +141,8 @@ class Release:
         """Each container so far."""
         self.replicas: list[Container] = []
         """The running controllers that `roll_out` and `add_replica` have started."""
+        self.is_reachable = True
+        """Whether the API server reaches new pods. A firewall can prevent that."""
 
     def helm(self, command: str, *words: object, code: int | None = 0) -> str:
         return self.cluster.run("helm", command, self.name, *words, f"--namespace={self.namespace}", code=code)
@@ -242,6 +244,9 @@ class Release:
 
     def route_to(self, container: Container) -> None:
         """Stands in for kube-proxy. Only a release that serves metrics has this Service."""
+        if not self.is_reachable:
+            return
+
         service = f"/api/v1/namespaces/{self.namespace}/services/{self.name}-metrics"
         with contextlib.suppress(urllib.error.HTTPError):
             own, *others = (one["port"] for one in self.cluster.api("GET", service)["spec"]["ports"])

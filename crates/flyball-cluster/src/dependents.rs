@@ -86,7 +86,10 @@ pub async fn on_served_metrics(
 
     let apis = ApiServices::read(cluster).await?;
     let own = format!("{home}/{service}");
-    let has_served = |api: &ApiService| api.service() == own && !api.has_never_served();
+    let has_served = |api: &ApiService, object: &Value, request: &Request<'_>| {
+        api.service() == own && (!api.has_never_served() || may_work_without_api(object, request))
+    };
+
     let is_lost = |object: &Value, request: &Request<'_>| {
         let servers = || {
             apis.iter()
@@ -94,7 +97,7 @@ pub async fn on_served_metrics(
         };
         let is_twin = object["apiVersion"] != "autoscaling/v2";
 
-        let has_it_now = is_twin || servers().any(has_served);
+        let has_it_now = is_twin || servers().any(|api| has_served(api, object, request));
         let has_other_server = servers().any(|api| api.service() != own);
         let stays = is_twin && kept.scales_twins || servers().any(|api| kept.serves(api));
         has_it_now && !has_other_server && !(stays && is_in(object, kept.namespaces))
@@ -104,7 +107,7 @@ pub async fn on_served_metrics(
     let loses_rule = |object: &Value, request: &Request<'_>| {
         let api = apis.preferred(group_of(&request.subject));
         let stays = kept.has_rules && is_in(object, kept.namespaces);
-        !stays && api.is_some_and(|api| has_served(api) && kept.serves(api))
+        !stays && api.is_some_and(|api| has_served(api, object, request) && kept.serves(api))
     };
 
     let depends = |object: &&Value| {
@@ -122,6 +125,24 @@ pub async fn on_served_metrics(
         })
     };
     Ok(autoscalers.into_iter().filter(depends).map(title).collect())
+}
+
+/// Flyball's own controller needs no API for a metric. In place of the built-in one, it writes the value into the status. A managed
+/// scale-down leaves no such sign.
+fn may_work_without_api(autoscaler: &Value, request: &Request<'_>) -> bool {
+    let is_requested = |status: &Value| {
+        ["pods", "object", "external"]
+            .iter()
+            .any(|part| status[part]["metric"]["name"] == request.metric)
+    };
+    let statuses = autoscaler["status"]["currentMetrics"].as_array();
+
+    statuses.into_iter().flatten().any(is_requested) || asks_for_managed_scale_down(autoscaler)
+}
+
+fn asks_for_managed_scale_down(object: &Value) -> bool {
+    let annotation = object["metadata"]["annotations"][MANAGE_SCALE_DOWN].as_str();
+    annotation.is_some_and(|value| !value.trim().eq_ignore_ascii_case("false"))
 }
 
 /// Those whose scale-down the release manages, except in the namespaces `kept`. For upgrades,
@@ -150,8 +171,7 @@ pub async fn on_scale_down(
             Some("autoscaling/v2") if keda::owner_of_object(object).is_none() => &object["spec"],
             _ => return false,
         };
-        let annotation = object["metadata"]["annotations"][MANAGE_SCALE_DOWN].as_str();
-        annotation.is_some_and(|value| !value.trim().eq_ignore_ascii_case("false"))
+        asks_for_managed_scale_down(object)
             && spec["behavior"]["scaleDown"]["selectPolicy"] == "Disabled"
     };
     Ok(objects.iter().filter(depends).map(title).collect())

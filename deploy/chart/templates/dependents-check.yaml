@@ -5,6 +5,10 @@ An uninstall and a rollback render no template, so crates/flyball-cluster/src/de
 {{- ternary (include "flyball.namespacesOf" .) "[]" (has "--manage-scale-down" (first .spec.template.spec.containers).args) -}}
 {{- end -}}
 
+{{- define "flyball.asksForManagedScaleDown" -}}
+{{- if ne (dig "metadata" "annotations" "autoscaling.flyball.dev/manage-scale-down" "false" . | trim | lower) "false" }}true{{ end -}}
+{{- end -}}
+
 {{- define "flyball.rights.findDependents" -}}
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers]
@@ -91,7 +95,7 @@ An uninstall and a rollback render no template, so crates/flyball-cluster/src/de
 {{- $names := list }}
 {{- range $autoscalers }}
 {{- $isKedaHpa := dig "metadata" "ownerReferences" list . | toJson | contains `"kind":"ScaledObject"` }}
-{{- $isAnnotated := ne (dig "metadata" "annotations" "autoscaling.flyball.dev/manage-scale-down" "false" . | trim | lower) "false" }}
+{{- $isAnnotated := include "flyball.asksForManagedScaleDown" . }}
 {{- $policy := dig "advanced" "horizontalPodAutoscalerConfig" .spec .spec | dig "behavior" "scaleDown" "selectPolicy" "" }}
 {{- if and $isAnnotated (eq $policy "Disabled") (not $isKedaHpa) (not (has .metadata.namespace $kept)) }}
 {{- $names = append $names (print .metadata.namespace "/" .metadata.name) }}

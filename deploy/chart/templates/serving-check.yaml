@@ -9,6 +9,14 @@
 {{- end -}}
 {{- end -}}
 
+{{- /* Nothing unless Flyball's own controller may read the `metric` of this `hpa`. `may_work_without_api` has the same rule. */}}
+{{- define "flyball.mayWorkWithoutApi" -}}
+{{- range (.hpa.status).currentMetrics -}}
+  {{- if eq (dig (.type | default "" | lower) "metric" "name" "" .) $.metric }}true{{ end -}}
+{{- end -}}
+{{- include "flyball.asksForManagedScaleDown" .hpa -}}
+{{- end -}}
+
 {{- /* Refuses an upgrade that takes served metrics away from HPAs. Only a release that serves looks at other namespaces. */}}
 {{- $service := include "flyball.servingName" . }}
 {{- if and .Release.IsUpgrade (include "flyball.checksDependents" .) (lookup "v1" "Service" .Release.Namespace $service) }}
@@ -16,9 +24,10 @@
 {{- $registered := include "flyball.apiServices" . | fromJsonArray }}
 {{- $watched := include "flyball.namespaces" . | fromJsonArray }}
 
-{{- /* The API groups that this release serves now, those that it goes on serving, those that another server has,
+{{- /* The API groups that this release has now, those that it has ever served, those that it goes on serving, those that another server has,
 and those in which HPAs read this release although another server has them, too. */}}
 {{- $before := list }}
+{{- $served := list }}
 {{- $after := list }}
 {{- $others := list }}
 {{- $preferred := list }}
@@ -28,8 +37,9 @@ and those in which HPAs read this release although another server has them, too.
 {{- if and $isSwitched (not $serves) }}
 {{- fail (printf "after this upgrade, %s would have no server. Set podMetrics.enabled and podMetrics.serve.enabled, or first run `flyball switch --back`" .metadata.name) }}
 {{- end }}
-{{- if not (include "flyball.hasNeverServed" .) }}
 {{- $before = append $before .spec.group }}
+{{- if not (include "flyball.hasNeverServed" .) }}
+{{- $served = append $served .spec.group }}
 {{- end }}
 {{- if and $serves (or $isSwitched (has .metadata.name $registered)) }}
 {{- $after = append $after .spec.group }}
@@ -65,12 +75,15 @@ and those in which HPAs read this release although another server has them, too.
 {{- $namespace := $hpa.metadata.namespace }}
 {{- range $hpa.spec.metrics }}
 {{- $group := ternary "external.metrics.k8s.io" "custom.metrics.k8s.io" (eq .type "External") }}
-{{- $hasSource := hasKey $sourced (print $namespace "/" (dig (lower .type) "metric" "name" "" .)) }}
+{{- $metric := dig (lower .type) "metric" "name" "" . }}
+{{- $hasSource := hasKey $sourced (print $namespace "/" $metric) }}
 {{- $needsRule := and $hadRules (not $hasSource) (has .type (list "Pods" "Object" "External")) }}
 {{- $isWatched := or (not $watched) (has $namespace $watched) }}
 {{- $stays := and (has $group $after) $isWatched (or $hasSource $hasRules) }}
 {{- $hasOtherServer := and (has $group $others) (not (has $group $preferred)) }}
-{{- if and (or $hasSource $needsRule) (has $group $before) (not $hasOtherServer) (not $stays) }}
+{{- $needsNoApi := include "flyball.mayWorkWithoutApi" (dict "hpa" $hpa "metric" $metric) }}
+{{- $hasItNow := or (has $group $served) (and (has $group $before) $needsNoApi) }}
+{{- if and (or $hasSource $needsRule) $hasItNow (not $hasOtherServer) (not $stays) }}
 {{- $names = append $names (print $namespace "/" $hpa.metadata.name) }}
 {{- end }}
 {{- $isServed := and $isWatched (or $hasSource (and $hadRules $hasRules)) }}
@@ -86,10 +99,13 @@ and those in which HPAs read this release although another server has them, too.
 
 {{- with uniq $names }}
 {{- $values := "podMetrics.enabled=true,podMetrics.serve.enabled=true" }}
-{{- if and (has $custom $before) (not (has (print "v1beta2." $custom) $registered)) (not (has $custom $after)) }}
+{{- $losesCustom := and (has $custom $before) (not (has $custom $after)) }}
+{{- $losesExternal := and (has "external.metrics.k8s.io" $before) (not (has "external.metrics.k8s.io" $after)) }}
+{{- $serve := ($.Values.podMetrics).serve | default dict }}
+{{- if and $serve.preview (or $losesExternal (and $losesCustom (not $serve.preferred))) }}
 {{- $values = print $values ",podMetrics.serve.preview=false" }}
 {{- end }}
-{{- if and (has "external.metrics.k8s.io" $before) (not (has "external.metrics.k8s.io" $after)) }}
+{{- if $losesExternal }}
 {{- $values = print $values ",podMetrics.serve.external=true" }}
 {{- end }}
 {{- fail (printf "after this upgrade, these HPAs would lose the metrics that Flyball serves: %s. Keep your rules and namespaces, and add `--reuse-values --set %s`. To go on anyway, set checkDependents=false, and set it back afterwards" (join ", " .) $values) }}

@@ -42,7 +42,7 @@ fn refusal(why: &str, namespace: Option<&str>) -> ClusterError {
     let scope = namespace.map_or_else(|| "-A".to_owned(), |name| format!("--all -n {name}"));
     ClusterError::Refused(format!(
         "twins may lose their controller, but they can't be listed ({why}); return them with `flyball adopt --to native {scope}`, \
-         then roll back with --no-hooks: first to the deployed revision, and then to the one that you want"
+         then roll back with --no-hooks: first to the revision that Helm applied last, and then to the one that you want"
     ))
 }
 

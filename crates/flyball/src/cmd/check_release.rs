@@ -52,16 +52,20 @@ pub(crate) struct Args {
     cluster: KubeconfigArgs,
 }
 
+/// Helm takes a stopped rollback for the current revision, so the next command would leave the running one's objects behind.
+const AFTER_ROLLBACK: &str =
+    "If this is a rollback, follow \"A rollback stops\" in docs/upgrade.md";
+
 #[derive(Debug, Error)]
 enum Needed {
     #[error(
-        "these autoscalers would lose the metrics that Flyball serves: {}. First give them another adapter, or delete their \
-         MetricSources if no rule serves them. To go on anyway, return any twins and give Helm --no-hooks", .0.join(", ")
+        "these autoscalers would lose the metrics that Flyball serves: {}. First give them another adapter, or remove those \
+         metrics from them. To go on anyway, return any twins and give Helm --no-hooks. {AFTER_ROLLBACK}", .0.join(", ")
     )]
     Metrics(Vec<String>),
     #[error(
         "these autoscalers would never scale down again: {}. First set `selectPolicy: Max` in their scaleDown. To go on \
-         anyway, give Helm --no-hooks", .0.join(", ")
+         anyway, give Helm --no-hooks. {AFTER_ROLLBACK}", .0.join(", ")
     )]
     ScaleDown(Vec<String>),
     #[error("the APIServices of an adapter still point at Flyball; first run `{0}`")]
