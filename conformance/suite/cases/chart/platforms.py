@@ -93,6 +93,16 @@ def the_pods_of_jobs_only_inherit_the_opt_out_from_a_sidecar(release: Release, v
         assert ("sidecar.istio.io/inject" in job) == (choice == "false")
 
 
+@case(PLATFORMS, "long")
+def the_pods_of_jobs_have_the_node_affinity(release: Release) -> None:
+    term = {"matchExpressions": [{"key": "kubernetes.io/arch", "operator": "In", "values": ["amd64"]}]}
+    affinity = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
+
+    with requiring(release.cluster, "object.spec.?affinity.?nodeAffinity.hasValue()"):
+        release.install(ALL_JOBS, f"--set-json=affinity.nodeAffinity={json.dumps(affinity)}", "--wait")
+        release.helm("uninstall")
+
+
 @case(Setup(), "long")
 def probes_work_over_ipv4_and_ipv6(cluster: Cluster) -> None:
     """The cluster has a network of its own, so the sysctl and the chart's address affect nothing else."""

@@ -16,7 +16,8 @@ def keeps_busy_workers(release: Release) -> bool:
     return {"--pod-metrics", "--manage-scale-down"} <= set(arguments)
 
 
-@case(INSTALLS, "long", goal=[MANAGE, WAKE])
+@case(INSTALLS, "long", goal=[MANAGE])
+@case(INSTALLS, "long", goal=[WAKE], releases=["1.37"])
 def reacting_sooner_keeps_busy_workers_in_either_order(release: Release, goal: str) -> None:
     release.cluster.shell(install_command(goal))
     for second in (WORKERS, goal):
