@@ -511,3 +511,4 @@ const _: () = { fn f<'a>(a0: &'a str, a1: &str) -> &'a str { flyball_api::target
 // New in 6cb816d3
 // New in a92ff04f
 // New in db70f4c6
+// New in 28c8dc36

@@ -132,3 +132,4 @@ const _: fn(&flyball_api::autoscaling::v2::HorizontalPodAutoscaler, flyball_core
 const _: () = { fn f(v: &flyball_bridge::assist::Limit) { use flyball_bridge::assist::Limit as It; match v { It::NotShorter(a0) => { let t = (a0,); let _: (&flyball_core::time::Span,) = t; } It::NoScaleUp => {} It::StrictScaleUp => {} It::NoWake => {} It::NoRoomForMark => {} It::ResourcesAlone => {} It::Cached(a0) => { let t = (a0,); let _: (&flyball_core::time::Span,) = t; } It::VisibleToArgoCd => {} It::Unanswered => {} It::ReadsHideLag => {} It::CachedLag(a0) => { let t = (a0,); let _: (&flyball_core::time::Span,) = t; } It::Undone(a0) => { let t = (a0,); let _: (&flyball_core::time::Span,) = t; } _ => {} } } };
 // New in a92ff04f
 // New in db70f4c6
+// New in 28c8dc36

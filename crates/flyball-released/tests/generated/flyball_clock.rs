@@ -23,3 +23,4 @@ const _: () = { fn f(v: *mut (flyball_clock::UnixMs,)) -> *mut (i64,) { v } };
 // New in 6cb816d3
 // New in a92ff04f
 // New in db70f4c6
+// New in 28c8dc36

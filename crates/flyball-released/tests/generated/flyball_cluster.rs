@@ -77,3 +77,6 @@ const _: () = { async fn f(a0: &flyball_cluster::Cluster, a1: Option<&str>, a2: 
 // New in 6cb816d3
 // New in a92ff04f
 // New in db70f4c6
+// New in 28c8dc36
+const _: () = { fn f(a0: &flyball_cluster::Cluster, a1: &str, a2: Option<&str>) -> impl Send { flyball_cluster::doctor::examine(a0, a1, a2) } }; // Send
+const _: () = { fn f(a0: &flyball_cluster::Cluster, a1: &str, a2: Option<&str>, a3: Option<flyball_core::release::Release>) -> impl Send { flyball_cluster::doctor::examine_with(a0, a1, a2, a3) } }; // Send

@@ -443,3 +443,4 @@ const _: () = { fn f(v: flyball_manifest::target::SimilarNames) -> impl Clone + 
 // New in 6cb816d3
 // New in a92ff04f
 // New in db70f4c6
+// New in 28c8dc36

@@ -18,3 +18,4 @@ const _: () = { fn f() -> impl Iterator<Item = (&'static str, &'static str)> { f
 // New in 6cb816d3
 // New in a92ff04f
 // New in db70f4c6
+// New in 28c8dc36

@@ -32,3 +32,4 @@ const _: () = { fn f(a0: tokio::net::TcpListener, a1: flyball_panel::Sights, a2:
 // New in 6cb816d3
 // New in a92ff04f
 // New in db70f4c6
+// New in 28c8dc36

@@ -686,3 +686,4 @@ use flyball_plane::manifest::resolve::read::values as _;
 use flyball_plane::manifest::resolve::read::why_incomplete as _;
 const _: () = { fn f(v: flyball_plane::manifest::target::SimilarNames) -> flyball_manifest::target::SimilarNames { v } };
 // New in db70f4c6
+// New in 28c8dc36

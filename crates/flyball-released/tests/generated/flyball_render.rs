@@ -26,3 +26,4 @@ use flyball_render::mentions_autoscaler as _;
 // New in 6cb816d3
 // New in a92ff04f
 // New in db70f4c6
+// New in 28c8dc36

@@ -118,3 +118,4 @@ const _: fn(flyball_trace::Inputs, Option<i32>) -> flyball_trace::Inputs = <flyb
 // New in 6cb816d3
 // New in a92ff04f
 // New in db70f4c6
+// New in 28c8dc36

@@ -11,3 +11,4 @@ const _: extern "C" fn() -> usize = flyball_wasm::respond;
 // New in 6cb816d3
 // New in a92ff04f
 // New in db70f4c6
+// New in 28c8dc36

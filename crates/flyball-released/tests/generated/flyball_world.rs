@@ -304,3 +304,4 @@ const _: () = { fn f(v: flyball_world::view::Write) -> impl Clone + PartialEq + 
 // New in 6cb816d3
 // New in a92ff04f
 // New in db70f4c6
+// New in 28c8dc36
