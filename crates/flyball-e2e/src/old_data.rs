@@ -13,6 +13,7 @@ pub fn unpack(folder: &Path) {
         "6cb816d3.tar.gz",
         "a92ff04f.tar.gz",
         "db70f4c6.tar.gz",
+        "28c8dc36.tar.gz",
     ] {
         let mut tar = Command::new("tar");
         tar.args(["--extract", "--gzip", "--file"])

@@ -103,6 +103,7 @@ fn a_bundle_of_an_earlier_version_gets_the_same_answer() {
             json!({"from": 6, "to": 6, "hold": "stabilization-window"}),
         ),
         ("db70f4c6/bundle.json", json!({"from": 8, "to": 6})),
+        ("28c8dc36/bundle.json", json!({"from": 6, "to": 8})),
     ] {
         let arguments = ["explain", "-f", bundle, "-o", "json"];
 
