@@ -108,11 +108,12 @@ fn add_pods(scrapes: &mut Scrapes, mut samples: Samples, queries: &Queries<'_>) 
 }
 
 fn set_condition(scrape: &mut Scrape, labels: &Labels, value: f64) {
-    let condition = match label(labels, "condition") {
-        "AbleToScale" => &mut scrape.is_able,
-        "ScalingActive" => &mut scrape.is_active,
-        "ScalingLimited" => &mut scrape.is_limited,
-        "ScaledToZero" => &mut scrape.is_scaled_to_zero,
+    // Azure may return the values of labels in any case.
+    let condition = match &*label(labels, "condition").to_ascii_lowercase() {
+        "abletoscale" => &mut scrape.is_able,
+        "scalingactive" => &mut scrape.is_active,
+        "scalinglimited" => &mut scrape.is_limited,
+        "scaledtozero" => &mut scrape.is_scaled_to_zero,
         _ => return,
     };
     *condition = Some(value > 0.0);
@@ -181,4 +182,24 @@ fn missing_count(scrapes: &[Scrape], queries: &Queries<'_>) -> Option<(Topic, &'
         .iter()
         .all(|scrape| scrape.pods.is_none())
         .then_some((Topic::UncreatedPods, series))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_condition_is_recognized_in_any_case() {
+        for name in ["ScalingLimited", "scalinglimited", "SCALINGLIMITED"] {
+            let mut scrape = Scrape::default();
+
+            set_condition(
+                &mut scrape,
+                &[("condition".into(), name.into())].into(),
+                1.0,
+            );
+
+            assert_eq!(scrape.is_limited, Some(true), "{name}");
+        }
+    }
 }
