@@ -1,7 +1,7 @@
 //! The connection to a cluster, and single requests for objects as JSON. It leaves repetitions to
 //! [`ApiClient`].
 
-mod gzip;
+pub(crate) mod connect;
 pub(crate) mod waits;
 
 use std::sync::Arc;
@@ -12,6 +12,7 @@ use flyball_clock::Clock;
 use flyball_controller::api_client::{ApiClient, Call, ClientMetrics, Rate};
 use flyball_controller::api_error::{ApiError, Asked};
 use flyball_controller::config::Kind;
+use flyball_controller::internal::{ConnectionError, TransportExt as _, compressed};
 use flyball_controller::path::{collection, segment, with_query};
 use flyball_controller::rest_mapper::{MapError, Mapping, RestMapper};
 use flyball_controller::transport::{Body, Transport};
@@ -21,11 +22,14 @@ use serde_json::Value;
 use thiserror::Error;
 use tokio::sync::Mutex;
 
+use connect::SharedInfo;
 use waits::Waits;
 
 const JSON: &str = "application/json";
 /// The default of `--request-timeout`. The API server itself gives up on a metrics API after 5 s or more.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+/// **Bound:** the size of one unpacked response, in bytes.
+const UNPACKED_MAX: u64 = 1 << 30;
 const UNNAMED: Asked<'static> = Asked {
     resource: "",
     name: "",
@@ -41,8 +45,12 @@ const UNLIMITED: Rate = Rate {
 #[non_exhaustive]
 pub enum ClusterError {
     /// No response, or not one of an API server.
-    #[error("the API server does not answer: check that it runs and is not overloaded")]
+    #[error("the request got no response from the API server")]
     NoAnswer(#[source] Box<ApiError>),
+    /// The login, a certificate, the network or the server has failed; the whole message, with what to do.
+    #[doc(hidden)]
+    #[error("{0}")]
+    Connection(String),
     /// The object exists already.
     #[error("it exists already")]
     Exists,
@@ -81,6 +89,12 @@ impl From<ApiError> for ClusterError {
     }
 }
 
+impl From<ConnectionError> for ClusterError {
+    fn from(error: ConnectionError) -> Self {
+        Self::Connection(error.to_string())
+    }
+}
+
 /// A connection to the API server of a cluster. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Cluster {
@@ -89,6 +103,7 @@ pub struct Cluster {
     /// The time limit for a metric, and for the checks of `doctor`.
     pub(crate) request_timeout: Duration,
     pub(crate) waits: Waits,
+    info: SharedInfo,
     transport: Transport,
     /// Locked, so that of many lookups at the same time only the first one reads the discovery.
     mapper: Arc<Mutex<RestMapper>>,
@@ -99,8 +114,9 @@ impl Cluster {
     #[expect(clippy::missing_panics_doc, reason = "the registry is new")]
     pub fn new(transport: Transport, clock: Clock) -> Self {
         let metrics = ClientMetrics::register(&Registry::new()).expect("the registry is empty");
+        let info = SharedInfo::default();
         let client = ApiClient::new(
-            gzip::compressed(transport.clone()),
+            info.reading_dates(compressed(transport.clone(), UNPACKED_MAX), clock.clone()),
             clock.clone(),
             UNLIMITED,
             metrics,
@@ -111,6 +127,7 @@ impl Cluster {
             clock,
             request_timeout: REQUEST_TIMEOUT,
             waits: Waits::default(),
+            info,
             transport,
         }
     }
@@ -132,16 +149,13 @@ impl Cluster {
 
     /// Reads the object at `path`.
     pub async fn read(&self, path: &str) -> Result<Value, ClusterError> {
-        Ok(self.get(path).await?)
+        self.get(path).await.map_err(|error| self.explained(error))
     }
 
     /// The minor version of the server's Kubernetes, such as 34. `None` if it doesn't tell, which some clusters forbid.
     pub async fn minor_version(&self) -> Option<u8> {
-        let version = self
-            .with_time_limit(self.request_timeout)
-            .get("/version")
-            .await;
-        flyball_core::release::minor_of(version.ok()?["gitVersion"].as_str()?)
+        let limited = self.with_time_limit(self.request_timeout);
+        connect::read_version(&limited).await.ok()?
     }
 
     /// Lists the collection at `path`, and gives each page to `take`. So no response gets too large.
@@ -153,7 +167,13 @@ impl Cluster {
         let mut token = String::new();
         loop {
             let page = with_query(path.to_owned(), &[("limit", "250"), ("continue", &token)]);
-            let list = self.read(&page).await?;
+            let list = self.get(&page).await.map_err(|error| match error.code() {
+                // Callers skip a list that is refused, but these say nothing about permissions.
+                Some(401 | 429 | 500..) => {
+                    ConnectionError::of_request(&self.transport, &error).into()
+                }
+                _ => self.explained(error),
+            })?;
             take(&list);
             match list["metadata"]["continue"].as_str() {
                 None | Some("") => return Ok(()),
@@ -176,7 +196,9 @@ impl Cluster {
     /// Merges `change` into the object at `path`, and returns the result.
     pub async fn merge(&self, path: &str, change: &Value) -> Result<Value, ClusterError> {
         let body = Some(("application/merge-patch+json", change));
-        Ok(self.send(Method::PATCH, path, body).await?)
+        self.send(Method::PATCH, path, body)
+            .await
+            .map_err(|error| self.explained(error))
     }
 
     /// Fails if the server says that there is no such namespace. Call it when nothing was found, because a list is just empty then.
@@ -194,13 +216,16 @@ impl Cluster {
 
     /// Creates an object in the collection at `path`.
     pub(crate) async fn create(&self, path: &str, object: &Value) -> Result<Value, ClusterError> {
-        Ok(self.post(path, object).await?)
+        self.post(path, object)
+            .await
+            .map_err(|error| self.explained(error))
     }
 
     /// Deletes the object at `path` with these options.
     pub(crate) async fn delete(&self, path: &str, options: &Value) -> Result<(), ClusterError> {
         self.send(Method::DELETE, path, Some((JSON, options)))
-            .await?;
+            .await
+            .map_err(|error| self.explained(error))?;
         Ok(())
     }
 
@@ -237,6 +262,14 @@ impl Cluster {
         }
     }
 
+    /// If a user's connection or login has failed, the error says which, and names the cluster.
+    fn explained(&self, error: ApiError) -> ClusterError {
+        if matches!(error.code(), None | Some(401)) && self.transport.cluster_name().is_some() {
+            return ConnectionError::of_request(&self.transport, &error).into();
+        }
+        error.into()
+    }
+
     async fn send(
         &self,
         method: Method,
@@ -258,20 +291,5 @@ pub fn with_request_timeout(cluster: Cluster, request_timeout: Duration) -> Clus
     Cluster {
         request_timeout,
         ..cluster
-    }
-}
-
-/// Sends a small request within that time limit.
-///
-/// # Errors
-/// The API server doesn't respond. A refusal is a response.
-pub async fn check_response(cluster: &Cluster) -> Result<(), ClusterError> {
-    match cluster
-        .with_time_limit(cluster.request_timeout)
-        .read("/version")
-        .await
-    {
-        Err(error @ ClusterError::NoAnswer(_)) => Err(error),
-        _ => Ok(()),
     }
 }

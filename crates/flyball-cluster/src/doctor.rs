@@ -2,7 +2,7 @@
 
 pub(crate) mod examination;
 mod metrics_apis;
-mod requests;
+pub(crate) mod requests;
 
 use flyball_core::release::Release;
 use flyball_explain::doctor::Report;

@@ -447,7 +447,9 @@ impl<'a> Handover<'a> {
     async fn unfinished(&self, error: HandoverError) -> HandoverError {
         let is_certain = !matches!(
             error,
-            HandoverError::Cluster(ClusterError::NoAnswer(_) | ClusterError::Missing(_))
+            HandoverError::Cluster(
+                ClusterError::NoAnswer(_) | ClusterError::Connection(_) | ClusterError::Missing(_)
+            )
         );
         if !is_certain || !matches!(self.find(self.from).await, Ok(Some(_))) {
             return error;

@@ -2,8 +2,9 @@
 
 pub use crate::adapter::readers::{autoscalers_and_sources, object_kinds, target_pods};
 pub use crate::adapter::switch::{SwitchError, prefers_flyball, switch_back, switch_to_flyball};
+pub use crate::client::connect::{ServerInfo, connect, server_info, server_time, while_connected};
 pub use crate::client::waits::awaited;
-pub use crate::client::{check_response, with_request_timeout};
+pub use crate::client::with_request_timeout;
 pub use crate::collect::all_autoscalers::autoscalers_and_scaled_objects;
 pub use crate::collect::collected::Collected;
 pub use crate::collect::reader::Reader;
@@ -11,6 +12,7 @@ pub use crate::collect::scaled_objects::summary_scope;
 pub use crate::dependents::{KeptMetrics, on_scale_down, on_served_metrics, switched_adapter};
 pub use crate::diagnosis::diagnose;
 pub use crate::doctor::examination::examination;
+pub use crate::doctor::requests::without_connection;
 pub use crate::handover::release::twins_of_release;
 pub use crate::timeline::{events_of_autoscaler, warnings_of_namespace};
 

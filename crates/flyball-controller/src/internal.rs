@@ -1,7 +1,10 @@
 //! Items that only Flyball's own crates use. They promise nothing, and can change in any release.
 
 pub use crate::cache::pod_watch::WatchedPods;
-pub use crate::client::transport::impersonation::connect_as;
+pub use crate::client::transport::choice::{ChosenCluster, ClusterChoice};
+pub use crate::client::transport::extension::TransportExt;
+pub use crate::client::transport::failure::ConnectionError;
+pub use crate::client::transport::gzip::compressed;
 pub use crate::leader::lifecycle::run_replica;
 pub use crate::metrics::rules::check::{RuleCheck, TargetPods, Verdict};
 pub use crate::metrics::rules::kinds::read_kinds;

@@ -9,6 +9,7 @@ pub(crate) mod edit;
 pub mod files;
 pub(crate) mod gaps;
 pub mod inputs;
+pub(crate) mod metric_error;
 pub mod paste;
 pub mod question;
 pub(crate) mod rescales;

@@ -4,9 +4,28 @@ use flyball_explain::Report;
 
 use crate::{Live, Options};
 
+/// Names the cluster of the live view. From now on, its table comes only from [`show_reports`].
+pub fn show_cluster(live: &Live, name: String) {
+    live.change_reading(|reading| reading.cluster = name);
+}
+
 /// Makes these reports the table of the live view. They are those of all autoscalers.
-pub fn show_reports(live: &Live, reports: &[Report]) {
-    live.set_diagnoses(reports, true);
+pub fn show_reports(live: &Live, reports: &[Report], now_ms: i64) {
+    live.set_troubles(reports);
+
+    live.change_reading(|reading| {
+        reading.read_ms = Some(now_ms);
+        reading.failing_since_ms = None;
+        reading.error = None;
+    });
+}
+
+/// Keeps the table, and says why it is old, until there is a new one.
+pub fn show_failure(live: &Live, why: String, now_ms: i64) {
+    live.change_reading(|reading| {
+        reading.failing_since_ms.get_or_insert(now_ms);
+        reading.error = Some(why);
+    });
 }
 
 /// Makes the web UI open its first scenario under "My service", and not under "Experiment".

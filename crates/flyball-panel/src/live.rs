@@ -3,6 +3,7 @@
 
 mod latest;
 mod picture;
+mod reading;
 mod scenario;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -23,6 +24,7 @@ use serde_json::Value;
 use tokio::sync::{Notify, watch};
 
 use self::latest::{Diagnosis, Latest};
+use self::reading::Reading;
 
 /// **Bound:** stored decisions of all autoscalers together, about 40 MB. The oldest are removed
 /// first.
@@ -56,11 +58,13 @@ struct Shared {
     /// The latest decision of each autoscaler that has one in `decisions`.
     latest: Mutex<BTreeMap<String, Arc<Latest>>>,
     diagnoses: Mutex<Arc<Diagnoses>>,
+    /// `None` in a program that only passes on decisions.
+    reading: Mutex<Option<Reading>>,
     /// The autoscaler that a page shows until the user chooses another one.
     first: OnceLock<String>,
     /// Notified by each request of a page.
     looks: Notify,
-    /// The number of decisions and complete diagnoses so far.
+    /// The number of decisions and readings so far.
     count: watch::Sender<u64>,
 }
 
@@ -68,13 +72,11 @@ struct Shared {
 #[derive(Default)]
 struct Diagnoses {
     by_name: BTreeMap<String, Diagnosis>,
-    /// Whether the cluster has no other autoscalers.
-    is_complete: bool,
 }
 
 impl Diagnoses {
-    /// The rows of the table. If the diagnoses are not complete, the latest decisions fill in.
-    fn rows(&self, latest: &BTreeMap<String, Arc<Latest>>) -> Vec<Row> {
+    /// The rows of the table. With a reader they never come from decisions, which fail without a connection.
+    fn rows(&self, has_reader: bool, latest: &BTreeMap<String, Arc<Latest>>) -> Vec<Row> {
         let of_decision = |(name, it): (&String, &Arc<Latest>)| {
             let row = self.by_name.get(name).map(|one| &one.row);
             // A risk must not hide a problem that the decision shows.
@@ -82,7 +84,7 @@ impl Diagnoses {
             row.unwrap_or_else(|| it.row()).clone()
         };
 
-        let mut rows: Vec<_> = if self.is_complete {
+        let mut rows: Vec<_> = if has_reader {
             self.by_name.values().map(|one| one.row.clone()).collect()
         } else {
             latest.iter().map(of_decision).collect()
@@ -116,6 +118,8 @@ pub(crate) struct Sight {
     headline: String,
     /// Whether the rows come from the diagnosis, and not only from decisions.
     is_diagnosed: bool,
+    #[serde(flatten)]
+    reading: Option<Reading>,
     /// The facts and the next steps of `autoscaler`.
     diagnosis: Option<Diagnosis>,
     /// The autoscaler of `run`.
@@ -145,6 +149,7 @@ impl Live {
             decisions: Mutex::default(),
             latest: Mutex::default(),
             diagnoses: Mutex::default(),
+            reading: Mutex::default(),
             first: OnceLock::new(),
             looks: Notify::new(),
             count: watch::Sender::new(0),
@@ -180,21 +185,16 @@ impl Live {
     /// Shows the answers of these reports in place of those for the latest decisions, until the next call. They are for trouble that
     /// a decision doesn't show, such as a quota.
     pub fn set_troubles(&self, reports: &[Report]) {
-        self.set_diagnoses(reports, false);
-    }
-
-    pub(crate) fn set_diagnoses(&self, reports: &[Report], is_complete: bool) {
         let entry =
             |report: &Report| (report.explanation.autoscaler.clone(), Diagnosis::of(report));
         let by_name = reports.iter().map(entry).collect();
-        *self.diagnoses() = Arc::new(Diagnoses {
-            by_name,
-            is_complete,
-        });
+        *self.diagnoses() = Arc::new(Diagnoses { by_name });
+    }
 
-        if is_complete {
-            self.0.count.send_modify(|count| *count += 1);
-        }
+    /// Tells the pages how the reader is doing.
+    pub(crate) fn change_reading(&self, change: impl FnOnce(&mut Reading)) {
+        change(self.reading().get_or_insert_default());
+        self.0.count.send_modify(|count| *count += 1);
     }
 
     pub(crate) fn set_first(&self, autoscaler: String) {
@@ -222,8 +222,9 @@ impl Live {
             .filter(|(_, it)| picture::is_stuck(&it.record));
         let stuck = stuck.map(|(name, _)| name.clone()).collect();
 
+        let reading = self.reading().clone();
         let diagnoses = self.diagnoses().clone();
-        let rows = diagnoses.rows(&latest);
+        let rows = diagnoses.rows(reading.is_some(), &latest);
 
         let autoscalers: Vec<_> = latest.into_keys().collect();
         let first = || Some(rows.first()?.autoscaler.clone());
@@ -243,7 +244,8 @@ impl Live {
             autoscalers,
             stuck,
             headline: headline(rows.iter().map(|row| row.group)),
-            is_diagnosed: diagnoses.is_complete,
+            is_diagnosed: reading.as_ref().is_some_and(|it| it.read_ms.is_some()),
+            reading,
             diagnosis: autoscaler
                 .as_ref()
                 .and_then(|name| diagnoses.by_name.get(name))
@@ -279,6 +281,13 @@ impl Live {
 
     fn latest(&self) -> MutexGuard<'_, BTreeMap<String, Arc<Latest>>> {
         self.0.latest.lock().expect("no holder of this lock panics")
+    }
+
+    fn reading(&self) -> MutexGuard<'_, Option<Reading>> {
+        self.0
+            .reading
+            .lock()
+            .expect("no holder of this lock panics")
     }
 
     fn diagnoses(&self) -> MutexGuard<'_, Arc<Diagnoses>> {

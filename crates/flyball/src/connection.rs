@@ -1,25 +1,31 @@
-//! Which cluster and namespace a command works on: the flags of kubectl, for all commands. It sends no request.
+//! Which cluster and namespace a command works on: the flags of kubectl, for all commands.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Once;
+use std::time::Duration;
 
 use flyball_api::internal::CommandLine;
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
-use flyball_controller::internal::connect_as;
+use flyball_cluster::internal::{connect, with_request_timeout};
+use flyball_controller::internal::{ChosenCluster, ClusterChoice};
 use flyball_controller::transport::{ConnectError, Transport};
 use thiserror::Error;
 
-use crate::{data_dir, output};
+use crate::{CommandError, data_dir, output, progress};
+
+/// How long the first response may take without `--request-timeout`, as in kubectl. A VPN can be slow to begin.
+const CONNECT_LIMIT: Duration = Duration::from_secs(32);
 
 /// The kubeconfig is missing or cannot be used.
 #[derive(Debug, Error)]
-#[error(
-    "{path} cannot be used as a kubeconfig: start `flyball up` first, or name another one with --kubeconfig"
-)]
-pub(crate) struct KubeconfigError {
-    path: String,
-    source: Box<dyn std::error::Error + Send + Sync>,
+enum KubeconfigError {
+    #[error(
+        "the kubeconfig {0} does not exist: start `flyball up` first, or name another one with --kubeconfig"
+    )]
+    Missing(String),
+    #[error("the kubeconfig {path} can't be used: {why}. To use another one, pass --kubeconfig.")]
+    Broken { path: String, why: String },
 }
 
 /// There is no kubeconfig at all.
@@ -78,31 +84,47 @@ pub(crate) struct ClusterArgs {
 }
 
 impl KubeconfigArgs {
-    /// The cluster. The error advises to start a local one, unless only the context is wrong.
-    pub(crate) fn connect(&self) -> crate::Result<Cluster> {
-        let transport = match self.transport() {
-            // If KUBECONFIG is set, the other message says which files are missing.
-            Err(ConnectError::NoCluster { .. })
-                if self.kubeconfig.is_none() && std::env::var_os("KUBECONFIG").is_none() =>
-            {
-                Err(NoCluster::with_advice())?
+    /// Logs in to the cluster, and reads its release and its time.
+    pub(crate) async fn connect(&self) -> crate::Result<Cluster> {
+        self.connect_within(None).await
+    }
+
+    /// The same with the value of `--request-timeout`.
+    pub(crate) async fn connect_within(
+        &self,
+        request_timeout: Option<Duration>,
+    ) -> crate::Result<Cluster> {
+        let chosen = self.find().map_err(|error| self.with_advice(error))?;
+        let mut cluster = Cluster::new(chosen.for_user(progress::make_way)?, Clock::system());
+        if let Some(limit) = request_timeout {
+            cluster = with_request_timeout(cluster, limit);
+        }
+
+        let limit = request_timeout.unwrap_or(CONNECT_LIMIT);
+        Box::pin(progress::while_reading(&cluster, connect(&cluster, limit))).await?;
+        Ok(cluster)
+    }
+
+    /// Whether a kubeconfig or the pod names a cluster. It sends no request.
+    pub(crate) fn has_cluster(&self) -> bool {
+        self.find().is_ok()
+    }
+
+    /// Only a user without a kubeconfig is advised to start the test cluster.
+    fn with_advice(&self, error: ConnectError) -> CommandError {
+        let is_named = self.kubeconfig.is_some() || std::env::var_os("KUBECONFIG").is_some();
+
+        match error {
+            ConnectError::NoCluster { .. } if !is_named => NoCluster::with_advice().into(),
+            ConnectError::Kubeconfig { path, .. } if !Path::new(&path).exists() => {
+                KubeconfigError::Missing(path).into()
             }
-            Err(error @ ConnectError::NoCluster { .. }) if self.kubeconfig.is_none() => Err(error)?,
-            Err(error) if self.context.is_none() => Err(KubeconfigError {
-                path: self.kubeconfig.as_ref().map_or_else(
-                    || "the default kubeconfig".to_owned(),
-                    |path| path.display().to_string(),
-                ),
-                source: match error {
-                    ConnectError::Kubeconfig { source, .. } if self.kubeconfig.is_some() => {
-                        source.into()
-                    }
-                    other => other.into(),
-                },
-            })?,
-            transport => transport?,
-        };
-        Ok(Cluster::new(transport, Clock::system()))
+            ConnectError::Kubeconfig { path, source } => {
+                let why = source.to_string();
+                KubeconfigError::Broken { path, why }.into()
+            }
+            other => other.into(),
+        }
     }
 
     /// The same flags for a command of kubectl in some advice, so that it reaches the same cluster.
@@ -126,15 +148,19 @@ impl KubeconfigArgs {
             .collect()
     }
 
-    /// The connection to the cluster, without that advice.
+    /// The transport for a server, which keeps trying while the cluster can't be reached. It sends no request yet.
     pub(crate) fn transport(&self) -> Result<Transport, ConnectError> {
-        let file = self.kubeconfig.as_deref();
-        let context = self.context.as_deref();
-        let environment = std::env::vars_os().collect();
-        match &self.as_user {
-            Some(user) => connect_as(file, context, &environment, user, &self.as_group),
-            None => Transport::connect_in_context(file, context, &environment),
-        }
+        self.find()?.for_controller()
+    }
+
+    fn find(&self) -> Result<ChosenCluster, ConnectError> {
+        let choice = ClusterChoice {
+            kubeconfig: self.kubeconfig.as_deref(),
+            context: self.context.as_deref(),
+            as_user: self.as_user.as_deref(),
+            as_groups: &self.as_group,
+        };
+        choice.find(&std::env::vars_os().collect())
     }
 }
 

@@ -7,7 +7,9 @@ use std::io;
 use std::path::Path;
 
 use flyball_cluster::{Cluster, ClusterError};
+use flyball_controller::internal::TransportExt as _;
 use flyball_explain::Controller;
+use flyball_panel::internal::show_cluster;
 use flyball_panel::{Live, Manifests, Options, Sights};
 use flyball_plane::Token;
 use serde_json::json;
@@ -65,10 +67,18 @@ impl LivePanel {
             let cluster = own.clone();
             Box::pin(async move { manifests(&cluster, namespace, name).await }) as _
         };
+        let live = Live::new(token.clone(), now_ms, Box::new(read));
+
+        let name = cluster.transport().cluster_name();
+        show_cluster(
+            &live,
+            name.unwrap_or_else(|| "the test cluster of flyball up".to_owned()),
+        );
+
         Self {
             listener,
-            live: Live::new(token.clone(), now_ms, Box::new(read)),
             token,
+            live,
             cluster,
         }
     }

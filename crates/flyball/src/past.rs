@@ -9,6 +9,7 @@ use flyball_backtest::internal::{ScrapeReader, read_events};
 use flyball_backtest::{BacktestError, Subject};
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
+use flyball_cluster::internal::server_time;
 use flyball_explain::Controller;
 use flyball_explain::internal::{PastQuestion, Timeline};
 use serde_json::Value;
@@ -77,7 +78,7 @@ impl PastRequest<'_> {
             return Err(not_one([]).into());
         }
 
-        let cluster = self.cluster.config.connect()?;
+        let cluster = self.cluster.config.connect().await?;
         let lookup = Lookup::new(&cluster, &self.cluster, self.all_namespaces);
         let objects = lookup.all(self.autoscaler).await?;
 
@@ -86,7 +87,7 @@ impl PastRequest<'_> {
 
     pub(crate) async fn timeline(&self, found: &FoundAutoscaler) -> crate::Result<Timeline> {
         let cluster = &found.cluster;
-        let question = self.question(found, self.controller_of(cluster).await?)?;
+        let question = self.question(found, self.controller_of(cluster)?)?;
         let events = || read_events(cluster, &found.subject, &found.hpa);
         let of_events = async |lack: &str| -> crate::Result<Timeline> {
             let events = events()
@@ -147,7 +148,7 @@ impl PastRequest<'_> {
         controller: Controller,
     ) -> crate::Result<PastQuestion> {
         let since_ms = self.time.start;
-        let until_ms = self.time.end.min(Clock::system().now_ms());
+        let until_ms = self.time.end.min(server_time(&found.cluster).0);
         if !(1..=LENGTH_MAX_MS / 1000).contains(&((until_ms - since_ms) / 1000)) {
             let why = "--since must be in the past, and at most 35 days before --until; times of day are in UTC";
             return Err(UsageError(why.to_owned()).into());
@@ -165,9 +166,9 @@ impl PastRequest<'_> {
     }
 
     /// The feature gates don't follow the release: a cluster only stores a tolerance if its gate is on.
-    async fn controller_of(&self, cluster: &Cluster) -> Result<Controller, UsageError> {
+    fn controller_of(&self, cluster: &Cluster) -> Result<Controller, UsageError> {
         let mut controller = self.controller.controller(None);
-        if let Some(release) = self.release.of_cluster(cluster).await? {
+        if let Some(release) = self.release.of_cluster(cluster)? {
             controller.settings.gates = controller.settings.gates.in_release(release);
         }
         Ok(controller)

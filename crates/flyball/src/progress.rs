@@ -1,6 +1,6 @@
 //! Shows the progress of long work on a terminal. Prints nothing if stderr is not a terminal.
 
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
@@ -17,6 +17,19 @@ const EVERY: Duration = Duration::from_millis(100);
 const QUIET: Duration = Duration::from_secs(1);
 
 static SHOWN: Mutex<Option<ProgressBar>> = Mutex::new(None);
+static IS_LOGGING_IN: AtomicBool = AtomicBool::new(false);
+
+/// Leaves the terminal to a credential plugin, or takes it back.
+pub(crate) fn make_way(is_logging_in: bool) {
+    IS_LOGGING_IN.store(is_logging_in, Ordering::SeqCst);
+    remove();
+}
+
+fn remove() {
+    if let Some(bar) = shown().take() {
+        bar.finish_and_clear();
+    }
+}
 
 /// Takes the progress off the terminal while `print` runs, so that it doesn't stay between the results.
 pub(crate) fn hidden_during<T>(print: impl FnOnce() -> T) -> T {
@@ -34,31 +47,16 @@ fn shown() -> MutexGuard<'static, Option<ProgressBar>> {
 
 /// Runs `read`. If that takes long, a line says which responses of the cluster it waits for.
 pub(crate) async fn while_reading<T>(cluster: &Cluster, read: impl Future<Output = T>) -> T {
-    let line = ProgressBar::no_length();
-    if line.is_hidden() {
+    if ProgressBar::no_length().is_hidden() {
         return read.await;
-    }
-    if let Ok(style) = ProgressStyle::with_template("Waiting for {wide_msg}") {
-        line.set_style(style);
     }
 
     let show = async {
         let clock = Clock::system();
         clock.sleep(QUIET).await;
-        *shown() = Some(line.clone());
 
         loop {
-            let names = awaited(cluster).join(", ");
-            let names = if names.is_empty() {
-                "the API server"
-            } else {
-                &names
-            };
-
-            // Drawing it again would erase the prompt of a login plugin.
-            if line.message() != names {
-                line.set_message(names.to_owned());
-            }
+            show_wait(&awaited(cluster));
             clock.sleep(EVERY).await;
         }
     };
@@ -68,9 +66,28 @@ pub(crate) async fn while_reading<T>(cluster: &Cluster, read: impl Future<Output
         never = show => never,
     };
 
-    line.finish_and_clear();
-    *shown() = None;
+    remove();
     result
+}
+
+fn show_wait(names: &[String]) {
+    // While this is locked, no plugin starts.
+    let mut shown = shown();
+    if IS_LOGGING_IN.load(Ordering::SeqCst) {
+        return;
+    }
+
+    let line = shown.get_or_insert_with(|| {
+        let style = ProgressStyle::with_template("Waiting for {wide_msg}");
+        ProgressBar::no_length().with_style(style.expect("the template is valid"))
+    });
+    let message = match names {
+        [] => "the API server".to_owned(),
+        _ => names.join(", "),
+    };
+    if line.message() != message {
+        line.set_message(message);
+    }
 }
 
 /// Runs `work`, which counts the finished parts of `all`, and shows the count.
@@ -99,7 +116,6 @@ pub(crate) fn watch<T: Send>(
         work.join()
     });
 
-    bar.finish_and_clear();
-    *shown() = None;
+    remove();
     result.unwrap_or_else(|panic| std::panic::resume_unwind(panic))
 }

@@ -2,6 +2,7 @@
 //! the bundle. Without any of them it follows the default release.
 
 use flyball_cluster::Cluster;
+use flyball_cluster::internal::server_info;
 use flyball_core::policy::Profile;
 use flyball_core::release::{self, Release};
 
@@ -78,18 +79,17 @@ impl Choice<'_> {
         Ok(minor.map(nearest))
     }
 
-    /// The same for this cluster, which is only asked if the flags leave the release open.
-    pub(crate) async fn of_cluster(self, cluster: &Cluster) -> Result<Option<Release>, UsageError> {
-        let is_given = self.kube_version.and_then(release::minor_of).is_some();
-        let is_open = self
-            .profile
-            .map_or(!is_given, |named| named == Named::Cluster);
-        let minor = if is_open {
-            cluster.minor_version().await
-        } else {
-            None
-        };
-        self.release(minor)
+    /// The same for a cluster that is connected.
+    pub(crate) fn of_cluster(self, cluster: &Cluster) -> Result<Option<Release>, UsageError> {
+        let release = self.release(server_info(cluster).minor_version)?;
+
+        if release.is_none() && self.profile.is_none() {
+            note(&format!(
+                "the cluster does not tell its release, so Kubernetes {} is assumed",
+                Release::DEFAULT
+            ));
+        }
+        Ok(release)
     }
 
     /// The profile of a scenario for the `release` that these flags have led to; `None` if it needs none.

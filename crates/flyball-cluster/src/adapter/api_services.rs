@@ -1,7 +1,7 @@
 //! The APIServices of a cluster: which Service is behind each metrics API.
 
 use flyball_api::time::Time;
-use flyball_explain::internal::is_of_flyball;
+use flyball_explain::internal::{is_of_flyball, is_unavailable};
 use flyball_series::internal::Subject;
 use serde_json::Value;
 
@@ -94,6 +94,10 @@ impl ApiService {
 
     pub(super) fn is_available(&self) -> bool {
         self.availability()["status"] == "True"
+    }
+
+    pub(crate) fn is_down(&self) -> bool {
+        is_unavailable(&self.0)
     }
 
     /// Whether it has been unavailable since it was created. The condition's time only changes with its status.

@@ -1,9 +1,9 @@
 //! Why something was not read, in a form that many autoscalers can share.
 
 use flyball_controller::api_error::ApiError;
+use flyball_controller::internal::TransportExt as _;
 use flyball_explain::internal::{OWN_TIMEOUT, is_timeout, unread_resource};
 use serde_json::Value;
-use tokio::time::timeout;
 
 use super::kind::Kind;
 use crate::Cluster;
@@ -70,9 +70,10 @@ pub(crate) async fn in_time<T>(
 ) -> Result<T, Failure> {
     let limit = cluster.request_timeout;
 
-    match timeout(limit, request).await {
-        Ok(response) => Ok(response?),
-        Err(_) => Err(Failure {
+    tokio::select! {
+        biased;
+        response = request => Ok(response?),
+        () = cluster.transport().time_limit(&cluster.clock, limit) => Err(Failure {
             code: Some(OWN_TIMEOUT),
             message: format!("no response within {} s", limit.as_secs_f64()),
         }),

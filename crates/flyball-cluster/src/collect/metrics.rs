@@ -19,11 +19,12 @@ use super::failure::Failure;
 use super::pods::{Pods, TargetPods};
 use super::targets::Reference;
 use crate::Cluster;
+use crate::client::connect::server_time;
 use usage::Usage;
 
 /// The responses of the metrics APIs.
 pub(super) struct Metrics {
-    /// When the first requests were sent.
+    /// When the first requests were sent, by the server's clock.
     pub(super) asked_at: Instant,
     /// The usage of all pods, if it was listed.
     pub(super) usage: Option<Result<Usage, Failure>>,
@@ -56,7 +57,7 @@ impl Metrics {
         pods: &Pods,
         usage_scope: Option<&str>,
     ) -> Self {
-        let asked_at = Instant(cluster.clock.now_ms());
+        let asked_at = server_time(cluster);
 
         let mut needs: Vec<_> = autoscalers
             .iter()

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use flyball_api::object;
 use flyball_api::selector::Selector;
+use flyball_controller::internal::ConnectionError;
 use futures::future::{join_all, try_join};
 use serde_json::Value;
 
@@ -13,6 +14,7 @@ use super::collected::Collected;
 use super::requests::Requests;
 use super::scaled_objects::ScaledObjects;
 use super::watch::WatchedList;
+use crate::client::connect::{connect, while_connected};
 use crate::{Cluster, ClusterError};
 
 /// Reads what decides autoscalers, once or again and again.
@@ -42,6 +44,25 @@ impl Reader {
             lists_all_usage: false,
             watches: BTreeMap::new(),
         }
+    }
+
+    /// Runs one of many readings. Its result only counts if the connection has worked before, during and after it.
+    ///
+    /// # Errors
+    /// There is no connection. The watches are then given up, because they may have missed changes.
+    pub async fn connected<T>(
+        &mut self,
+        read: impl AsyncFnOnce(&mut Self) -> T,
+    ) -> Result<T, ConnectionError> {
+        let cluster = self.cluster.clone();
+        let check = || connect(&cluster, cluster.request_timeout);
+
+        let reading = async {
+            check().await?;
+            let result = while_connected(&cluster, Box::pin(read(self))).await?;
+            check().await.map(|()| result)
+        };
+        reading.await.inspect_err(|_| self.watches.clear())
     }
 
     /// Reads the autoscalers of a namespace, or of the cluster, whose labels match a selector.

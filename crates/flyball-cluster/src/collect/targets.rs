@@ -13,7 +13,7 @@ use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use super::failure::Failure;
-use super::kind::{Kind, PLAIN_TARGETS};
+use super::kind::{Kind, PLAIN_TARGETS, PODS};
 use super::list::{Metadata, Object};
 use super::requests::Requests;
 use crate::Cluster;
@@ -228,8 +228,11 @@ impl Target {
         let details = json!({"kind": reference.kind, "name": reference.name});
         let status = json!({"kind": "Status", "code": failure.code, "message": failure.message, "details": details});
 
+        // Only the target says which pods are meant.
+        let pods = failure.mark(&PODS).filter(|_| failure.code != Some(403));
+
         Self {
-            others: vec![status],
+            others: [status].into_iter().chain(pods).collect(),
             ..Self::default()
         }
     }

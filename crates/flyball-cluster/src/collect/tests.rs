@@ -1,7 +1,9 @@
 //! The reader with a fake API server, in virtual time.
 
+mod connecting;
 mod cost;
 mod outages;
+mod own_trouble;
 mod same_verdict;
 mod server;
 mod workloads;

@@ -7,7 +7,7 @@ use flyball_controller::config::Kind;
 use flyball_controller::path::{collection, with_query};
 use flyball_controller::rights::{RIGHTS, Source};
 use flyball_core::release::Release;
-use flyball_core::time::{Instant, Span};
+use flyball_core::time::Instant;
 use flyball_explain::doctor::apis::{self, Api};
 use flyball_explain::doctor::rights::{self, Right, User};
 use flyball_explain::doctor::sources::Sources;
@@ -21,9 +21,10 @@ use futures::stream::{self, StreamExt as _};
 use serde_json::{Value, json};
 
 use super::metrics_apis;
-use super::requests::{self, trouble};
+use super::requests::{may_be_own, trouble, without_connection};
 use crate::adapter::api_services::ApiServices;
 use crate::adapter::{self, health};
+use crate::client::connect::{connect, server_info, server_time};
 use crate::collect::all_autoscalers::drop_field_lists;
 use crate::collect::collected::Collected;
 use crate::collect::reader::Reader;
@@ -80,17 +81,15 @@ pub async fn examination(
     let unlimited = cluster;
     let cluster = &cluster.with_time_limit(cluster.request_timeout);
 
-    let (reply, ahead) = requests::first(cluster).await;
-    let reached = server::reached(&reply);
-    if reached.is_problem() {
-        return Examination {
-            of_cluster: vec![reached],
-            ..Examination::default()
-        };
+    if !server_info(cluster).has_responded
+        && let Err(error) = connect(unlimited, cluster.request_timeout).await
+    {
+        return without_connection(&error);
     }
 
-    let mut findings = vec![reached, server::clocks(ahead)];
-    let minor = cluster.minor_version().await;
+    let info = server_info(cluster);
+    let minor = info.minor_version;
+    let mut findings = vec![server::reached(&Ok(())), server::clocks(info.ahead)];
 
     let examiner = Examiner {
         cluster: unlimited,
@@ -109,11 +108,9 @@ pub async fn examination(
     let usage = metrics_apis::usage(unlimited, namespace, collected.as_ref().ok()).await;
     let replies = [usage, custom, external];
 
-    // By the clock of the server.
     let read_at = collected
         .as_ref()
-        .map_or_else(|_| Instant(cluster.clock.now_ms()), Collected::read_at);
-    let read_at = read_at.plus(ahead.unwrap_or(Span(0)));
+        .map_or_else(|_| server_time(cluster), Collected::read_at);
     let found = collected.map(|collected| examiner.explain(collected, read_at));
 
     let has_flyball = found
@@ -124,6 +121,9 @@ pub async fn examination(
 
     // Not every user may list APIServices.
     let servers = ApiServices::read(cluster).await.unwrap_or_default();
+    let autoscalers = found
+        .as_ref()
+        .map_or(&[][..], |found| found.collected.autoscalers());
     let mut refusals = Vec::new();
     let mut unread = Vec::new();
     let mut silent = Vec::new();
@@ -136,6 +136,9 @@ pub async fn examination(
         if asked.reply == Err(Trouble::Forbidden) {
             unread.push(NotRead::forbidden(api.group()));
             refusals.push(asked.finding(read_at));
+        } else if let Some(finding) = metrics_apis::only_unread(&asked, &servers, autoscalers) {
+            unread.push(NotRead::failed(api.group()));
+            findings.push(finding);
         } else {
             findings.push(api_finding(&asked, &servers, read_at));
         }
@@ -145,7 +148,10 @@ pub async fn examination(
     findings.extend(health::of_rules(cluster, &lists).await);
 
     let needed = rights::of_reader(namespace, |group| examiner.groups.contains_key(group));
-    let answers = checked(cluster, needed).await;
+    let mut answers = checked(cluster, needed).await;
+    let failed = answers.extract_if(.., |(_, answer)| answer.as_ref().is_err_and(may_be_own));
+    unread.extend(failed.map(|_| NotRead::failed("your permissions")));
+
     let of_reader = rights::findings(User::Reader, &answers);
     let refused: Vec<_> = answers
         .iter()
@@ -165,9 +171,6 @@ pub async fn examination(
     }
 
     if let Some(namespace) = as_controller {
-        let autoscalers = found
-            .as_ref()
-            .map_or(&[][..], |found| found.collected.autoscalers());
         let needed = of_controller(cluster, namespace, autoscalers).await;
         findings.extend(rights::findings(
             User::Controller,
@@ -336,7 +339,10 @@ fn asked<'a>(
         // Without pods, an empty list is right.
         (Api::Resource, Ok(list)) if !has_pods && list["items"][0].is_null() => None,
         (Api::Resource, Ok(list)) => Some(vec![list]),
-        _ => found.map(|found| metrics_apis::answers(api, &found.collected)),
+        // Nothing is requested for an autoscaler whose target was not read.
+        _ => found
+            .map(|found| metrics_apis::answers(api, &found.collected))
+            .filter(|answers| !answers.is_empty()),
     };
     let trouble = lists.as_deref().and_then(metrics_apis::trouble_with_values);
 

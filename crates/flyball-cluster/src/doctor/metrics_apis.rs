@@ -1,11 +1,15 @@
 //! What `doctor` knows of each metrics API: from a probe, and from the requests for the metrics of the autoscalers.
 
-use flyball_explain::doctor::Trouble;
-use flyball_explain::doctor::apis::Api;
-use flyball_explain::internal::api_of_answer;
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_explain::doctor::apis::{Api, Asked};
+use flyball_explain::doctor::{Finding, Trouble};
+use flyball_explain::internal::{api_of_answer, is_about_metric, reports_outage};
+use serde::Deserialize as _;
 use serde_json::Value;
 
+use super::requests::may_be_own;
 use crate::Cluster;
+use crate::adapter::api_services::ApiServices;
 use crate::collect::collected::Collected;
 use crate::collect::failure::{Failure, in_time};
 use crate::collect::metrics::usage::Usage;
@@ -62,8 +66,48 @@ pub(super) fn trouble_with_values(answers: &[&Value]) -> Option<Trouble> {
     }
 
     // A skipped request has no code.
-    let silent = failures.iter().filter(|failure| failure.is_silence());
-    silent.max_by_key(|failure| failure.code).map(trouble)
+    let unserved = answers.iter().filter(|answer| !is_about_metric(answer));
+    let unserved = unserved.map(|status| Failure::of_status(status));
+    unserved
+        .max_by_key(|failure| failure.code)
+        .as_ref()
+        .map(trouble)
+}
+
+/// The finding for an API that only Flyball could not read: neither its APIService nor an autoscaler shows a failure.
+pub(super) fn only_unread(
+    asked: &Asked<'_>,
+    servers: &ApiServices,
+    autoscalers: &[Value],
+) -> Option<Finding> {
+    let trouble = asked
+        .reply
+        .as_ref()
+        .err()
+        .filter(|trouble| may_be_own(trouble))?;
+    let group = asked.api.group();
+
+    let is_down = servers
+        .iter()
+        .any(|api| api.group() == group && api.is_down());
+    let mut hpas = autoscalers
+        .iter()
+        .flat_map(HorizontalPodAutoscaler::deserialize);
+    if is_down || hpas.any(|hpa| reports_outage(&hpa, group)) {
+        return None;
+    }
+
+    let what = match trouble {
+        Trouble::Silent(_) => "did not respond",
+        _ => "could not be read",
+    };
+    Some(Finding {
+        id: group,
+        text: format!(
+            "{group} {what} ({trouble}). No autoscaler reports that, so it is not known whether the API works."
+        ),
+        next: None,
+    })
 }
 
 /// The sentence about an API that has only responded to some requests.

@@ -1,44 +1,32 @@
-//! The request whose headers matter, and why requests fail in the words of the findings.
+//! Why requests fail, in the words of the findings.
 
 use std::error::Error;
 
 use flyball_controller::api_error::ApiError;
-use flyball_core::time::{Instant, Span};
-use flyball_explain::doctor::{Trouble, server};
-use http::{Request, Uri, header};
+use flyball_controller::internal::ConnectionError;
+use flyball_explain::doctor::{Finding, Trouble};
+use flyball_explain::internal::Examination;
 
-use crate::Cluster;
-
-/// Whether the server answers, and how far its clock is ahead of this machine's.
-pub(super) async fn first(cluster: &Cluster) -> (Result<(), Trouble>, Option<Span>) {
-    let mut request = Request::default();
-    *request.uri_mut() = Uri::from_static("/version");
-
-    let sent = Instant(cluster.clock.now_ms());
-    let response = tokio::select! {
-        response = cluster.transport().send(request) => response,
-        () = cluster.clock.sleep(cluster.request_timeout) => {
-            Err(format!("no answer within {} s", cluster.request_timeout.as_secs_f64()).into())
-        }
-    };
-    let answered = Instant(cluster.clock.now_ms());
-
-    let response = match response {
-        Ok(response) => response,
-        Err(error) => return (Err(Trouble::Silent(first_cause(&*error))), None),
+/// The result of `doctor` if it can't connect.
+pub fn without_connection(error: &ConnectionError) -> Examination {
+    let finding = Finding {
+        id: "server",
+        text: format!(
+            "Flyball can't connect to {}: {}.",
+            error.cluster, error.cause
+        ),
+        next: Some(error.advice.to_owned()),
     };
 
-    let date = response.headers().get(header::DATE);
-    let date = date.and_then(|date| date.to_str().ok());
-    let ahead = date.and_then(|date| server::ahead(date, sent, answered));
+    Examination {
+        of_cluster: vec![finding],
+        ..Examination::default()
+    }
+}
 
-    let status = response.status();
-    let reply = if status.is_success() {
-        Ok(())
-    } else {
-        Err(Trouble::of_status(status.as_u16(), status.to_string()))
-    };
-    (reply, ahead)
+/// Whether the cause may be on the way from Flyball to the API server.
+pub(super) const fn may_be_own(trouble: &Trouble) -> bool {
+    !matches!(trouble, Trouble::Forbidden | Trouble::Missing)
 }
 
 pub(super) fn trouble(error: ApiError) -> Trouble {

@@ -17,6 +17,7 @@ use tower::BoxError;
 use crate::client::api_error::{ApiError, Asked, failure};
 use crate::client::failures::Failures;
 use crate::client::token_bucket::TokenBucket;
+use crate::client::transport::extension::TransportExt as _;
 use crate::client::transport::{Body, CredentialsRenewed, Transport};
 use retry::{Cause, Repeats};
 
@@ -279,7 +280,7 @@ impl ApiClient {
         tokio::select! {
             biased;
             result = attempt => result,
-            () = self.clock.sleep(limit) => {
+            () = self.transport.time_limit(&self.clock, limit) => {
                 let seconds = (limit.as_secs_f64() * 100.0).round() / 100.0;
                 let cause = format!("no answer within {seconds} s");
                 Err(Failure::new(call, Cause::Final, cause.into()))

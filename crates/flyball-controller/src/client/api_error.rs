@@ -3,6 +3,7 @@
 //! Source: apimachinery/pkg/api/errors (NewGenericServerResponse), client-go/rest (Request, Result.Error), v0.37.2.
 
 use std::error::Error;
+use std::io;
 
 use bytes::Bytes;
 use flyball_api::protobuf::{self, Malformed};
@@ -243,6 +244,19 @@ fn suffix(method: &Method, asked: Asked<'_>) -> String {
         (resource, "") => format!(" ({verb} {resource})"),
         (resource, name) => format!(" ({verb} {resource} {name})"),
     }
+}
+
+/// The error and each of its causes.
+pub(crate) fn causes(error: &BoxError) -> impl Iterator<Item = &(dyn Error + 'static)> {
+    let first: &(dyn Error + 'static) = &**error;
+
+    std::iter::successors(Some(first), |&error| {
+        // The source of an io::Error skips the error inside it.
+        let inner = error
+            .downcast_ref::<io::Error>()
+            .and_then(io::Error::get_ref);
+        inner.map_or_else(|| error.source(), |inner| Some(inner))
+    })
 }
 
 /// The error with its causes, down to the operating system's. The outermost message of hyper's

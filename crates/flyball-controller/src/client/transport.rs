@@ -1,15 +1,19 @@
 //! The connection to an API server, as one service that can be cloned. Each call of
 //! [`Transport::send`] is one attempt; [`crate::client::api_client`] repeats them.
 
+pub(crate) mod choice;
 mod connection;
 mod credentials;
 pub(crate) mod direct;
 pub mod environment;
-pub(crate) mod impersonation;
+pub(crate) mod extension;
+pub(crate) mod failure;
+pub(crate) mod gzip;
 mod kubeconfig;
 mod plugin;
 mod proxy;
 mod server;
+mod terminal;
 mod tls;
 
 use std::fmt;
@@ -17,7 +21,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bytes::Bytes;
-use flyball_clock::Clock;
 use http::{Request, Response};
 use http_body_util::combinators::UnsyncBoxBody;
 use http_body_util::{BodyExt, Full};
@@ -29,6 +32,7 @@ pub use kubeconfig::KubeconfigError;
 pub(crate) use server::CredentialsRenewed;
 pub use server::ServerError;
 
+use choice::{ClusterChoice, Session};
 use environment::Environment;
 
 /// A response body, streamed.
@@ -40,6 +44,8 @@ pub struct Transport {
     service: BoxCloneSyncService<Request<Full<Bytes>>, Response<Body>, BoxError>,
     namespace: Arc<str>,
     server: Arc<str>,
+    /// Only if a user runs the command.
+    session: Option<Arc<Session>>,
 }
 
 /// Why no connection to an API server can be set up.
@@ -86,6 +92,7 @@ impl Transport {
             service: BoxCloneSyncService::new(service),
             namespace: "default".into(),
             server: "".into(),
+            session: None,
         }
     }
 
@@ -133,20 +140,12 @@ impl Transport {
         context: Option<&str>,
         environment: &Environment,
     ) -> Result<Self, ConnectError> {
-        Self::with_access(kubeconfig::find(kubeconfig, context, environment)?)
-    }
-
-    fn with_access(access: kubeconfig::Access) -> Result<Self, ConnectError> {
-        let server = access.config.cluster_url.to_string();
-        let url = server.as_str().into();
-        let namespace = access.config.default_namespace.as_str().into();
-        let transport = server::service(access, Clock::system())
-            .map_err(|source| ConnectError::Client { server, source })?;
-        Ok(Self {
-            namespace,
-            server: url,
-            ..transport
-        })
+        let choice = ClusterChoice {
+            kubeconfig,
+            context,
+            ..ClusterChoice::default()
+        };
+        choice.find(environment)?.for_controller()
     }
 
     /// Sends one request.

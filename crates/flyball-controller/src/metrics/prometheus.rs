@@ -25,6 +25,7 @@ use crate::client::api_error::reasons;
 use crate::client::path::with_query;
 pub use crate::client::transport::direct::{Endpoint, SetupError};
 use crate::client::transport::environment::Environment;
+use crate::client::transport::gzip::compressed;
 use crate::client::transport::{Body, Transport};
 
 /// **Bound:** how often a query is sent again to a server that is busy or starting.
@@ -75,7 +76,8 @@ impl Prometheus {
     /// A client for the server below the path `prefix` of another one, such as the API server's proxy for a Service.
     pub fn through(transport: Transport, prefix: &str, clock: Clock) -> Self {
         Self {
-            transport,
+            // Each reader has its own limits, and gets the unpacked bytes.
+            transport: compressed(transport, u64::MAX),
             prefix: prefix.trim_end_matches('/').to_owned(),
             headers: HeaderMap::new(),
             clock,
@@ -104,7 +106,7 @@ impl Prometheus {
         Self { time_limit, ..self }
     }
 
-    /// The same client with another limit for the bytes of an answer. The default is 64 MiB.
+    /// The same client with another limit for the unpacked bytes of an answer. The default is 64 MiB.
     #[must_use]
     pub fn with_size_limit(self, size_limit: usize) -> Self {
         Self { size_limit, ..self }

@@ -103,14 +103,17 @@ fn an_unusable_kubeconfig_has_the_exit_code_for_the_cluster() {
     let missing = directory.path().join("missing");
     let broken = directory.path().join("broken");
     std::fs::write(&broken, "clusters: 7").unwrap();
-    for file in [&missing, &broken] {
+    for (file, words) in [
+        (&missing, "start `flyball up` first"),
+        (&broken, "must have lists of clusters"),
+    ] {
         let mut controller = flyball();
         controller.args(["controller", "--kubeconfig"]).arg(file);
         refused(&mut controller, 5, "name another one with --kubeconfig");
         let mut load = flyball();
         load.args(["load", "deploy/web", "--cpu=6", "--kubeconfig"])
             .arg(file);
-        refused(&mut load, 5, "start `flyball up` first");
+        refused(&mut load, 5, words);
     }
 
     let folder = tempfile::tempdir().unwrap();
@@ -118,7 +121,11 @@ fn an_unusable_kubeconfig_has_the_exit_code_for_the_cluster() {
     let mut load = flyball();
     load.args(["load", "deploy/web", "--cpu=6", "--data-dir"])
         .arg(folder.path().join("data"));
-    refused(&mut load, 5, "the API server does not answer");
+    refused(
+        &mut load,
+        5,
+        "the network request failed: Connection refused",
+    );
 }
 
 #[test]

@@ -79,14 +79,10 @@ pub fn clocks(ahead: Option<Span>) -> Finding {
     }
     let side = if ahead.0 < 0 { "ahead of" } else { "behind" };
     let text = format!(
-        "The clock of this machine is {} {side} that of the API server, so ages that `flyball explain` prints are wrong.",
+        "The clock of this machine is {} {side} that of the API server. Ages use the server's time.",
         span(Span(ahead.0.abs()))
     );
-    Finding::problem(
-        "clocks",
-        text,
-        "Compare both with a time server; `timedatectl` shows whether this machine does that by itself.",
-    )
+    Finding::fine("clocks", text)
 }
 
 /// Reads `Wed, 23 Dec 2026 04:14:42 GMT` as milliseconds since 1970.
@@ -122,17 +118,17 @@ mod tests {
     }
 
     #[test]
-    fn only_a_difference_that_matters_is_a_problem() {
-        for (ahead, problem) in [
+    fn a_difference_is_named_but_is_no_problem_of_the_cluster() {
+        for (ahead, words) in [
             (None, None),
             (Some(5000), None),
             (Some(90_000), Some("1 min 30 s behind")),
             (Some(-6000), Some("6 s ahead of")),
         ] {
             let finding = clocks(ahead.map(Span));
-            assert_eq!(finding.is_problem(), problem.is_some(), "{ahead:?}");
+            assert!(!finding.is_problem(), "{ahead:?}");
             assert!(
-                finding.text.contains(problem.unwrap_or_default()),
+                finding.text.contains(words.unwrap_or_default()),
                 "{finding:?}"
             );
         }

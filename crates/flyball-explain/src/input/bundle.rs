@@ -311,7 +311,11 @@ impl Bundle {
 
     /// The target as the status shows it, if the files have no object of its kind: the user has not asked kubectl for it.
     fn unread_target(&self, hpa: &HorizontalPodAutoscaler) -> Option<Value> {
-        self.lacks_kind(&hpa.spec.scale_target_ref.kind)
+        // A missing permission has its own answer, with a step.
+        let has_failed =
+            super::unread::failed_target(self, hpa).is_some_and(|status| status["code"] != 403);
+
+        (has_failed || self.lacks_kind(&hpa.spec.scale_target_ref.kind))
             .then(|| target_in_status(hpa))?
     }
 

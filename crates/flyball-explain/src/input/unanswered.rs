@@ -1,11 +1,14 @@
-//! Requests for metrics that got no response. The reader is less patient than a controller, so that alone shows no fault.
+//! Flyball's own failed requests for metrics. It has another way to the cluster than the controller, and less patience. So a metric
+//! is only "not read", unless the HPA's status or the APIService shows the failure, too.
 //!
-//! Such a request leaves a `Status` in a bundle. It has the code [`OWN_TIMEOUT`], or none if the metrics API was not reached.
+//! Such a request leaves a `Status` in a bundle. Without a response, it has the code [`OWN_TIMEOUT`] or none.
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, MetricSpec};
+use flyball_api::object;
 use serde_json::Value;
 
 use crate::input::bundle::Bundle;
+use crate::input::metric_error::{Cause, Unread};
 use crate::input::question::{api, group};
 use crate::input::served::{Absent, current, entry, identifier};
 use crate::input::situation::Situation;
@@ -13,6 +16,8 @@ use crate::input::unread::{NotRead, WhyNotRead};
 
 /// The status code of a request that the reader has ended itself, after `--request-timeout`.
 pub const OWN_TIMEOUT: u16 = 408;
+/// The message for a request that the reader has not sent.
+pub const SKIPPED: &str = "not read, because other requests to this API took too long";
 
 /// Whether a status code means that a server did not respond.
 pub fn is_timeout(code: u64) -> bool {
@@ -37,18 +42,86 @@ pub(crate) fn trust_status(bundle: &Bundle, situation: &mut Situation) {
     }
 }
 
-/// Whether a metric was skipped, or only the reader's request for it has timed out.
+/// Whether the request for a metric has failed, and that says nothing about the controller's.
 pub(crate) fn is_unknown(bundle: &Bundle, hpa: &HorizontalPodAutoscaler, index: usize) -> bool {
-    let status = hpa
-        .spec
-        .metrics
-        .get(index)
-        .and_then(|spec| request_of(bundle, spec));
+    let spec = hpa.spec.metrics.get(index);
+    let status = spec.and_then(|spec| request_of(bundle, spec));
 
-    match status.and_then(why_not_read) {
-        Some(WhyNotRead::TimedOut) => works_for_controller(hpa, index),
-        why => why.is_some(),
+    status
+        .is_some_and(|status| is_own_failure(bundle, hpa, status, works_for_controller(hpa, index)))
+}
+
+fn is_own_failure(
+    bundle: &Bundle,
+    hpa: &HorizontalPodAutoscaler,
+    status: &Value,
+    works_for_controller: bool,
+) -> bool {
+    let group = api_of_answer(status);
+
+    match status["code"].as_u64() {
+        // `Served` knows about missing permissions.
+        Some(403) => false,
+        // The request has not got as far as the metrics API.
+        None | Some(401 | 429) => true,
+        _ if is_down(bundle, group) => false,
+        _ if works_for_controller => true,
+        // No sync reads the metrics of a workload at zero, so only the API's own words can show that they fail.
+        _ => !is_about_metric(status) && !reports_outage(hpa, group),
     }
+}
+
+/// Whether the `Status` of a request says that a metric is missing or broken. Other errors can come from any gateway.
+pub fn is_about_metric(status: &Value) -> bool {
+    // The client has these words for a response that is not a `Status`.
+    let message = status["message"].as_str().unwrap_or_default();
+    let is_foreign = message.starts_with("an error on the server (");
+
+    matches!(status["code"].as_u64(), Some(400 | 404 | 422 | 500)) && !is_foreign
+}
+
+/// Whether an HPA's status fits an outage of the metrics API with this group.
+pub fn reports_outage(hpa: &HorizontalPodAutoscaler, api_group: &str) -> bool {
+    // While another metric works, the status only lacks the value.
+    if is_active(hpa) {
+        let mut metrics = hpa.spec.metrics.iter().enumerate();
+        return metrics.any(|(index, spec)| {
+            group(api(&spec.r#type)) == api_group && !works_for_controller(hpa, index)
+        });
+    }
+
+    let conditions = hpa.status.conditions.iter();
+    conditions
+        .filter_map(|condition| Unread::reported(&condition.message))
+        .filter(|unread| group(unread.api) == api_group)
+        .any(|unread| {
+            matches!(
+                unread.cause,
+                Cause::NoApi | Cause::Down | Cause::NoResponse | Cause::Other
+            )
+        })
+}
+
+/// Whether an APIService says that its server can't be reached.
+pub fn is_unavailable(api_service: &Value) -> bool {
+    let mut conditions = api_service["status"]["conditions"]
+        .as_array()
+        .into_iter()
+        .flatten();
+    conditions.any(|one| one["type"] == "Available" && one["status"] != "True")
+}
+
+fn is_down(bundle: &Bundle, group: &str) -> bool {
+    let is_of_group = |one: &&Value| {
+        object::name(one)
+            .split_once('.')
+            .is_some_and(|(_, own)| own == group)
+    };
+    bundle
+        .of("APIService")
+        .iter()
+        .filter(is_of_group)
+        .any(is_unavailable)
 }
 
 fn request_of<'a>(bundle: &'a Bundle, spec: &MetricSpec) -> Option<&'a Value> {
@@ -64,11 +137,14 @@ pub(crate) fn failed_request<'a>(bundle: &'a Bundle, api: &str, name: &str) -> O
     })
 }
 
-/// The metrics APIs with such a request.
-pub(crate) fn apis(bundle: &Bundle) -> impl Iterator<Item = NotRead> {
+/// The metrics APIs that were not read for this autoscaler.
+pub(crate) fn apis(
+    bundle: &Bundle,
+    hpa: &HorizontalPodAutoscaler,
+) -> impl Iterator<Item = NotRead> {
     bundle.of("Status").iter().filter_map(|status| {
         Some(NotRead {
-            why: why_not_read(status)?,
+            why: why_not_read(bundle, hpa, status)?,
             name: api_of_answer(status).to_owned(),
         })
     })
@@ -83,18 +159,32 @@ fn path(answer: &Value) -> &str {
     answer["metadata"]["selfLink"].as_str().unwrap_or_default()
 }
 
-fn why_not_read(status: &Value) -> Option<WhyNotRead> {
-    match &status["code"] {
-        _ if path(status).is_empty() => None,
-        Value::Null => Some(WhyNotRead::Skipped),
-        code => (*code == OWN_TIMEOUT).then_some(WhyNotRead::TimedOut),
+fn why_not_read(
+    bundle: &Bundle,
+    hpa: &HorizontalPodAutoscaler,
+    status: &Value,
+) -> Option<WhyNotRead> {
+    let mut metrics = hpa.spec.metrics.iter();
+    let index = metrics.position(|spec| request_of(bundle, spec) == Some(status));
+    let works = index.is_some_and(|index| works_for_controller(hpa, index));
+
+    if path(status).is_empty() {
+        None
+    } else if status["message"] == SKIPPED {
+        Some(WhyNotRead::Skipped)
+    } else if status["code"] == OWN_TIMEOUT {
+        Some(WhyNotRead::TimedOut)
+    } else {
+        is_own_failure(bundle, hpa, status, works).then_some(WhyNotRead::Failed)
     }
 }
 
 /// A failed sync can leave the values of an earlier one in the status.
 fn works_for_controller(hpa: &HorizontalPodAutoscaler, index: usize) -> bool {
-    let mut conditions = hpa.status.conditions.iter();
-    let is_active = conditions.any(|one| one.r#type == "ScalingActive" && one.status == "True");
+    is_active(hpa) && entry(hpa, index).and_then(current).is_some()
+}
 
-    is_active && entry(hpa, index).and_then(current).is_some()
+fn is_active(hpa: &HorizontalPodAutoscaler) -> bool {
+    let mut conditions = hpa.status.conditions.iter();
+    conditions.any(|one| one.r#type == "ScalingActive" && one.status == "True")
 }

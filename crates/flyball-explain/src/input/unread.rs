@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::object;
 use serde_json::{Value, json};
 
@@ -16,6 +17,18 @@ pub fn unread_resource(resource: &str) -> Value {
 
 pub(crate) fn resources(bundle: &Bundle) -> impl Iterator<Item = &str> {
     bundle.of(KIND).iter().map(object::name)
+}
+
+/// The `Status` of the failed request for an autoscaler's target.
+pub(crate) fn failed_target<'a>(
+    bundle: &'a Bundle,
+    hpa: &HorizontalPodAutoscaler,
+) -> Option<&'a Value> {
+    let target = &hpa.spec.scale_target_ref;
+
+    bundle.of("Status").iter().find(|status| {
+        status["details"]["kind"] == *target.kind && status["details"]["name"] == *target.name
+    })
 }
 
 /// Something that a cluster did not return.
@@ -36,7 +49,7 @@ pub enum WhyNotRead {
     Forbidden,
     /// A metrics API did not respond within `--request-timeout`.
     TimedOut,
-    /// A metrics API was not asked, or the request did not reach it.
+    /// A metrics API was not asked, because other requests to it took too long.
     Skipped,
 }
 
@@ -45,6 +58,14 @@ impl NotRead {
     pub fn forbidden(name: impl Into<String>) -> Self {
         Self {
             why: WhyNotRead::Forbidden,
+            name: name.into(),
+        }
+    }
+
+    /// What a request has failed for.
+    pub fn failed(name: impl Into<String>) -> Self {
+        Self {
+            why: WhyNotRead::Failed,
             name: name.into(),
         }
     }

@@ -15,7 +15,7 @@ use crate::input::served::Answer;
 use crate::input::situation::Situation;
 use crate::input::sources::Sources;
 use crate::input::unanswered;
-use crate::input::unread::NotRead;
+use crate::input::unread::{NotRead, WhyNotRead};
 use crate::state::State;
 
 /// A place where a symptom would not have been seen.
@@ -25,6 +25,8 @@ enum BlindSpot {
     /// A metric of this API.
     Metric(&'static str),
     Usage,
+    /// A resource such as `events`, whose request has failed.
+    Failed(String),
 }
 
 /// Lists what the cluster did not return, and withholds a verdict that the facts don't support.
@@ -36,7 +38,7 @@ pub(super) fn add(report: &mut Report, bundle: &Bundle, situation: &Situation) {
         .map(|api| NotRead::forbidden(group(api)));
     let unread: BTreeSet<_> = NotRead::in_bundle(bundle)
         .chain(apis)
-        .chain(unanswered::apis(bundle))
+        .chain(unanswered::apis(bundle, &situation.hpa))
         .collect();
     report
         .explanation
@@ -78,8 +80,11 @@ impl BlindSpot {
             Some(Self::ScaledObject)
         } else if let Some(api) = api_without_answer(bundle, situation) {
             Some(Self::Metric(api))
+        } else if lacks_usage(situation) {
+            Some(Self::Usage)
         } else {
-            lacks_usage(situation).then_some(Self::Usage)
+            let failed = unread.iter().find(|one| one.why == WhyNotRead::Failed)?;
+            Some(Self::Failed(failed.name.clone()))
         }
     }
 
@@ -90,6 +95,7 @@ impl BlindSpot {
             Self::ScaledObject => "scaledobjects".to_owned(),
             Self::Metric(api) => group(api),
             Self::Usage => group("resource"),
+            Self::Failed(name) => name.clone(),
         }
     }
 
@@ -107,6 +113,10 @@ impl BlindSpot {
             Self::Metric(_) => (
                 "its metrics were not read",
                 "whether the metrics work now: the input has no answer of their API",
+            ),
+            Self::Failed(_) => (
+                "not everything was read",
+                "what the failed request would have shown",
             ),
             Self::Usage => (
                 "the usage of pods is not known",

@@ -11,12 +11,12 @@ use flyball_core::groups::Class;
 use flyball_core::request::RequestProblem;
 use flyball_core::time::Instant;
 
+use crate::input::metric_error::Unread;
 use crate::input::question;
 use crate::input::served::Answer;
 use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::{count, list, span};
-use unread::Unread;
 
 const REQUESTS: &str = "spec.template.spec.containers[].resources.requests";
 /// The types of metrics.

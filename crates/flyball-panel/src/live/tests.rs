@@ -200,3 +200,29 @@ async fn a_paused_autoscaler_names_the_pause_and_is_not_stuck_at_its_maximum() {
         json!({"kind": "without-option", "option": "option-paused", "replicas": 6})
     );
 }
+
+#[tokio::test]
+async fn the_table_of_a_reader_ignores_decisions_and_outlasts_a_failure() {
+    use crate::internal::{show_cluster, show_failure, show_reports};
+
+    let records = growing();
+    let reports = [flyball_explain::Report::recorded(&records[0]).unwrap()];
+    let live = live(records);
+    let seen = async || json!(live.look(&Look::default()).await);
+
+    show_cluster(&live, "prod".to_owned());
+    assert_eq!(seen().await["rows"], json!([]));
+
+    show_reports(&live, &reports, 10);
+    let before = seen().await;
+    show_failure(&live, "refused".to_owned(), 20);
+    show_failure(&live, "silent".to_owned(), 30);
+
+    let during = seen().await;
+    assert_eq!(during["rows"], before["rows"]);
+    let state = ["cluster", "read_ms", "failing_since_ms", "error"].map(|key| &during[key]);
+    assert_eq!(json!(state), json!(["prod", 10, 20, "silent"]));
+
+    show_reports(&live, &reports, 40);
+    assert_eq!(seen().await["error"], Value::Null);
+}

@@ -80,7 +80,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         return Err(UsageError(text.to_owned()).into());
     }
 
-    let cluster = args.cluster.config.connect()?;
+    let cluster = args.cluster.config.connect().await?;
     let (from, to) = match args.to {
         Target::Twin => (Kind::Native, Kind::Twin),
         Target::Native => (Kind::Twin, Kind::Native),

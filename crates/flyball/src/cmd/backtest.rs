@@ -32,10 +32,12 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
 
     let has_files = !args.files.paths().is_empty();
     let needs_cluster = !has_files || !args.prometheus.is_direct();
-    let live = needs_cluster
-        .then(|| args.cluster.config.connect())
-        .transpose()
-        .map_err(|error| args.names.with_path_reading(error))?;
+    let live = if needs_cluster {
+        let cluster = args.cluster.config.connect().await;
+        Some(cluster.map_err(|error| args.names.with_path_reading(error))?)
+    } else {
+        None
+    };
 
     let source = if has_files { None } else { live.as_ref() };
     let subjects = subjects::find(&args, source).await;
@@ -47,7 +49,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     let server = live.as_ref().map(|live| live.transport().server());
     let choice = args.render.choice(args.profile);
     let profile = choice.scenario_profile(match &live {
-        Some(live) => choice.of_cluster(live).await?,
+        Some(live) => choice.of_cluster(live)?,
         None => choice.release(None)?,
     });
     let mut options = args.options(&clock, &format!("{server:?} {address} {profile:?}"))?;

@@ -1,9 +1,8 @@
 //! `flyball bundle`: everything that decides an autoscaler in one file, for a colleague.
 
 use flyball_api::time::Time;
-use flyball_clock::Clock;
 use flyball_cluster::Cluster;
-use flyball_cluster::internal::Reader;
+use flyball_cluster::internal::{Reader, server_info, server_time};
 use flyball_explain::share::{COLLECTED, redact, set_minor_version, share};
 use serde_json::{Value, json};
 
@@ -66,7 +65,7 @@ async fn read(cluster: &Cluster, args: &Args) -> crate::Result<Vec<Value>> {
     let namespace = flags::metadata(&own, "namespace");
 
     let (objects, read_at_ms) = if flags::is_scaled_object(&own) {
-        (vec![own.clone()], Clock::system().now_ms())
+        (vec![own.clone()], server_time(cluster).0)
     } else {
         let collected = Reader::new(cluster).named(std::slice::from_ref(&own)).await;
         (collected.each().flatten().collect(), collected.read_at().0)
@@ -78,7 +77,7 @@ async fn read(cluster: &Cluster, args: &Args) -> crate::Result<Vec<Value>> {
         "kind": COLLECTED,
         "metadata": {"name": name, "namespace": namespace, "creationTimestamp": time},
     });
-    if let Some(minor) = cluster.minor_version().await {
+    if let Some(minor) = server_info(cluster).minor_version {
         set_minor_version(&mut collected, minor);
     }
 

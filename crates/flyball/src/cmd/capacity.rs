@@ -69,7 +69,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
 }
 
 async fn of_cluster(args: &Args) -> crate::Result<Vec<Value>> {
-    let cluster = args.cluster.config.connect()?;
+    let cluster = args.cluster.config.connect().await?;
     let namespace = args.cluster.scope(&cluster, args.all_namespaces);
 
     let unlisted = |error| {

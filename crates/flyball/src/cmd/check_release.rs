@@ -89,7 +89,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         return Ok(adapter_rules::check(rules)?);
     }
 
-    let cluster = args.cluster.connect()?;
+    let cluster = args.cluster.connect().await?;
 
     let names = on_scale_down(&cluster, &args.namespace, &args.release, &args.except)
         .await

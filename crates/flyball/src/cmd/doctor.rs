@@ -4,7 +4,8 @@ mod readers;
 mod rules;
 
 use flyball_api::internal::CommandLine;
-use flyball_cluster::internal::examination;
+use flyball_cluster::Cluster;
+use flyball_cluster::internal::{examination, without_connection};
 use flyball_explain::internal::Examination;
 use thiserror::Error;
 
@@ -90,12 +91,23 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         return Err(args.pointer_to_explain().into());
     }
 
+    let mut examined = if args.rules.adapter_config.is_some() {
+        "rules"
+    } else {
+        "cluster"
+    };
     let mut found = match &args.rules.adapter_config {
         Some(file) => Examination {
             of_cluster: rules::findings(&args, file).await?,
             ..Examination::default()
         },
-        None => examine_cluster(&args).await?,
+        None => match args.timeout.connect(&args.cluster.config).await {
+            Ok(cluster) => examine_cluster(&cluster, &args).await?,
+            Err(error) => {
+                examined = "connection";
+                error.downcast_ref().map(without_connection).ok_or(error)?
+            }
+        },
     };
     found.add_flags(&args.cluster.config.kubectl_flags());
 
@@ -116,22 +128,17 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         let problems = Problems {
             of_autoscalers: report.problems - of_cluster,
             of_cluster,
-            examined: if args.rules.adapter_config.is_some() {
-                "rules"
-            } else {
-                "cluster"
-            },
+            examined,
         };
         return Err(problems.into());
     }
     Ok(())
 }
 
-async fn examine_cluster(args: &Args) -> crate::Result<Examination> {
-    let cluster = args.timeout.apply(args.cluster.config.connect()?);
+async fn examine_cluster(cluster: &Cluster, args: &Args) -> crate::Result<Examination> {
     let namespace = args
         .cluster
-        .scope(&cluster, args.all_namespaces)
+        .scope(cluster, args.all_namespaces)
         .unwrap_or_default();
     let named = args.cluster.namespace.as_deref();
     let as_controller = args.as_controller.then(|| named.unwrap_or_default());
@@ -141,10 +148,10 @@ async fn examine_cluster(args: &Args) -> crate::Result<Examination> {
         ..Choice::default()
     };
     let profile = match args.profile {
-        Some(_) => Some(choice.of_cluster(&cluster).await?.unwrap_or_default()),
+        Some(_) => Some(choice.of_cluster(cluster)?.unwrap_or_default()),
         None => None,
     };
 
-    let examination = Box::pin(examination(&cluster, namespace, as_controller, profile));
-    Ok(progress::while_reading(&cluster, examination).await)
+    let examination = Box::pin(examination(cluster, namespace, as_controller, profile));
+    Ok(progress::while_reading(cluster, examination).await)
 }

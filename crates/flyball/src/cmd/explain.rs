@@ -7,6 +7,7 @@ mod live;
 mod past;
 mod recorded;
 mod upgrade;
+mod watch;
 
 use std::path::PathBuf;
 

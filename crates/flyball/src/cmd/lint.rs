@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use clap::ValueEnum;
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
+use flyball_cluster::internal::server_time;
 use flyball_lint::internal::{findings_on_screen, is_unchecked_folder};
 use flyball_lint::output as forms;
 use flyball_lint::{CLUSTER, CONFIG_FILE, Config, RULES, Report, Severity};
@@ -150,9 +151,10 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
             return Err(UsageError(format!("name files or folders{or}")).into());
         }
 
-        let cluster = args.cluster.config.connect()?;
+        let cluster = args.cluster.config.connect().await?;
         let objects = of_cluster(&cluster, &args).await?;
-        let release = args.render.choice(None).of_cluster(&cluster).await?;
+        let release = args.render.choice(None).of_cluster(&cluster)?;
+        let config = config.at(server_time(&cluster).0);
         Linter::of_text(CLUSTER, objects, config.in_release(release))
     } else {
         let config = config.in_release(args.render.choice(None).release(None)?);

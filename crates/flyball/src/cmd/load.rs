@@ -155,7 +155,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     );
     args.cluster.config.kubeconfig = Some(kubeconfig);
 
-    let cluster = args.cluster.config.connect().context(&place)?;
+    let cluster = args.cluster.config.connect().await.context(&place)?;
     let namespace = args.cluster.namespace(&cluster);
 
     let fields = [("cpu", args.cpu), ("memory", args.memory)];

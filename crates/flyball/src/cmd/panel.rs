@@ -9,6 +9,7 @@ use std::time::Duration;
 use flyball_clock::Clock;
 use flyball_cluster::collect;
 use flyball_controller::config::{Config, Detail, Mode};
+use flyball_controller::internal::TransportExt as _;
 use flyball_controller::report::{Observer, SyncReport};
 use flyball_controller::run::{Controller, Surroundings};
 use flyball_core::release::Release;
@@ -125,11 +126,11 @@ async fn simulate(
 async fn watch(args: Args, arguments: &Arguments, listener: TcpListener) -> crate::Result<()> {
     let (cluster, named) = if arguments.has_name() {
         let (cluster, named) = arguments
-            .in_cluster(&args.cluster, args.all_namespaces)
+            .in_cluster(&args.cluster, &args.timeout, args.all_namespaces)
             .await?;
         (cluster, Some(named))
     } else {
-        (args.cluster.config.connect()?, None)
+        (args.timeout.connect(&args.cluster.config).await?, None)
     };
 
     // The owner of a service often may not read other namespaces.
@@ -144,12 +145,11 @@ async fn watch(args: Args, arguments: &Arguments, listener: TcpListener) -> crat
     }
 
     let clock = Clock::system();
-    let transport = cluster.transport().clone();
-    let release = args.autoscaler.choice().of_cluster(&cluster).await?;
+    let release = args.autoscaler.choice().of_cluster(&cluster)?;
     let release = release.filter(|release| *release != Release::DEFAULT);
 
     // The table has its own connection, which hanging requests of the controller can't fill.
-    let cluster = args.timeout.connect(&args.cluster.config).await?;
+    let transport = cluster.transport().with_own_connections()?;
     let live_panel = LivePanel::new(listener, Token::generate()?, cluster, clock.now_ms());
     if let Some(named) = &named {
         flyball_panel::internal::show_first(&live_panel.live(), flags::key(named));
@@ -173,7 +173,7 @@ async fn watch(args: Args, arguments: &Arguments, listener: TcpListener) -> crat
     let tables = async {
         let pause = troubles.search().await;
         first_table.notify_one();
-        clock.sleep(pause).await;
+        troubles.pause(pause).await;
         troubles.keep_current().await
     };
 
@@ -206,7 +206,8 @@ struct Shown(Live);
 
 impl Observer for Shown {
     fn synced(&self, report: SyncReport) {
-        if let Some(record) = report.record {
+        // Without a connection, the chart would fall to zero pods. If the target is really missing, the table says so.
+        if let Some(record) = report.record.filter(|record| record.from.is_some()) {
             self.0.decided(record);
         }
     }

@@ -36,7 +36,7 @@ impl HasExitCode for SwitchError {
 }
 
 pub(crate) async fn run(args: Args) -> crate::Result<()> {
-    let cluster = args.cluster.connect()?;
+    let cluster = args.cluster.connect().await?;
     let changed = if args.back {
         switch_back(&cluster, &args.adapter, args.force).await?
     } else {

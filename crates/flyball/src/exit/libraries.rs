@@ -6,6 +6,7 @@ use flyball_backtest::BacktestError;
 use flyball_cluster::ClusterError;
 use flyball_cluster::handover::HandoverError;
 use flyball_controller::api_error::ApiError;
+use flyball_controller::internal::ConnectionError;
 use flyball_controller::lease::UnsafeTimes;
 use flyball_controller::transport::ConnectError;
 use flyball_explain::BundleError;
@@ -25,7 +26,7 @@ use super::{Exit, HasExitCode, exit_code};
 exit_code!(Unexpected: serde_json::Error, std::string::FromUtf8Error, tokio::task::JoinError);
 exit_code!(Unexpected: AdapterError, ApiError, ListenError, prometheus::Error);
 exit_code!(Usage: ConfigError, UnsafeTimes, WishError);
-exit_code!(Cluster: BacktestError, ConnectError);
+exit_code!(Cluster: BacktestError, ConnectError, ConnectionError);
 exit_code!(Object: BuildError, BundleError, MergeError, ReplayError);
 
 impl HasExitCode for io::Error {
@@ -73,7 +74,7 @@ impl HasExitCode for MetricsServerError {
 impl HasExitCode for ClusterError {
     fn exit(&self) -> Exit {
         match self {
-            Self::NoAnswer(_) => Exit::Cluster,
+            Self::NoAnswer(_) | Self::Connection(_) => Exit::Cluster,
             _ => Exit::Object,
         }
     }

@@ -169,10 +169,11 @@ impl Arguments {
     pub(crate) async fn in_cluster(
         &self,
         flags: &ClusterArgs,
+        timeout: &super::TimeoutArgs,
         all_namespaces: bool,
     ) -> crate::Result<(Cluster, Value)> {
         let found = async {
-            let cluster = flags.config.connect()?;
+            let cluster = timeout.connect(&flags.config).await?;
             let autoscaler = Lookup::new(&cluster, flags, all_namespaces)
                 .one(&self.name)
                 .await?;

@@ -88,7 +88,10 @@ impl<'a> Lookup<'a> {
             .await;
         let may_be_elsewhere = match &here {
             Ok(found) => found.is_empty(),
-            Err(error) => !matches!(error, ClusterError::NoAnswer(_)),
+            Err(error) => !matches!(
+                error,
+                ClusterError::NoAnswer(_) | ClusterError::Connection(_)
+            ),
         };
 
         if may_be_elsewhere && let Some(reading) = name.with_namespace() {

@@ -3,16 +3,15 @@
 use std::time::Duration;
 
 use flyball_cluster::Cluster;
-use flyball_cluster::internal::{check_response, with_request_timeout};
 
 use crate::connection::KubeconfigArgs;
-use crate::{go_flag, progress};
+use crate::go_flag;
 
 /// Stands for no limit. The API server ends a request long before.
 const UNLIMITED: Duration = Duration::from_hours(24);
 
 /// How long a command waits.
-#[derive(Debug, clap::Args)]
+#[derive(Debug, Default, clap::Args)]
 pub(crate) struct TimeoutArgs {
     /// How long to wait for a metric, such as 30s; 0 leaves that to the API server. A large list may take longer [default: 10s]
     #[arg(long, value_name = "DURATION", value_parser = parse)]
@@ -20,22 +19,9 @@ pub(crate) struct TimeoutArgs {
 }
 
 impl TimeoutArgs {
-    /// The cluster with this time limit.
-    pub(crate) fn apply(&self, cluster: Cluster) -> Cluster {
-        match self.request_timeout {
-            Some(limit) => with_request_timeout(cluster, limit),
-            None => cluster,
-        }
-    }
-
-    /// The same, if the API server responds in time. Without the flag it may take longer, as during a login in a browser.
+    /// Connects to the cluster, with this time limit.
     pub(crate) async fn connect(&self, config: &KubeconfigArgs) -> crate::Result<Cluster> {
-        let cluster = self.apply(config.connect()?);
-
-        if self.request_timeout.is_some() {
-            progress::while_reading(&cluster, check_response(&cluster)).await?;
-        }
-        Ok(cluster)
+        config.connect_within(self.request_timeout).await
     }
 }
 

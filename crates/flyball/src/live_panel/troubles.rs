@@ -5,19 +5,22 @@ use std::time::Duration;
 
 use flyball_api::selector::Selector;
 use flyball_clock::Clock;
-use flyball_cluster::Cluster;
-use flyball_cluster::internal::{Reader, diagnose};
+use flyball_cluster::internal::{Reader, diagnose, server_info, while_connected};
+use flyball_cluster::{Cluster, ClusterError};
+use flyball_controller::internal::TransportExt as _;
 use flyball_core::release::Release;
 use flyball_explain::internal::report_without_hpa;
 use flyball_explain::{Options, Report};
 use flyball_panel::Live;
-use flyball_panel::internal::show_reports;
+use flyball_panel::internal::{show_failure, show_reports};
 
 /// The pause between two searches is a second for each autoscaler, within these bounds.
 const PAUSE_MIN: Duration = Duration::from_secs(3);
 const PAUSE_MAX: Duration = Duration::from_secs(15);
 /// If no page has asked for this time, none is open.
 const SILENCE: Duration = Duration::from_secs(10);
+/// A login that takes longer is probably waiting for the user.
+const QUIET_LOGIN: Duration = Duration::from_secs(5);
 
 /// Looks for trouble that the decisions of a controller don't show.
 pub(crate) struct Troubles {
@@ -37,43 +40,79 @@ impl Troubles {
         loop {
             tokio::select! {
                 biased;
-                () = self.live.looked_at() => clock.sleep(self.search().await).await,
-                () = clock.sleep(SILENCE) => {
-                    self.live.set_troubles(&[]);
-                    self.reader = None;
+                () = self.live.looked_at() => {
+                    let pause = self.search().await;
+                    self.pause(pause).await;
                 }
+                () = clock.sleep(SILENCE) => self.reader = None,
             }
         }
     }
 
     /// Makes the table once, and returns the pause before the next search.
     pub(crate) async fn search(&mut self) -> Duration {
-        self.options.release = self.cluster.minor_version().await.map(Release::nearest);
-
-        let Some(reports) = self.reports().await else {
-            // The page reports that the decisions have stopped.
-            self.live.set_troubles(&[]);
-            return PAUSE_MAX;
+        let login = show_long_login(self.cluster.clone(), self.live.clone());
+        let reports = tokio::select! {
+            biased;
+            reports = Box::pin(self.reports()) => reports,
+            never = login => match never {},
         };
 
-        show_reports(&self.live, &reports);
-        Duration::from_secs(reports.len() as u64).clamp(PAUSE_MIN, PAUSE_MAX)
+        match reports {
+            Ok(reports) => {
+                show_reports(&self.live, &reports, Clock::system().now_ms());
+                Duration::from_secs(reports.len() as u64).clamp(PAUSE_MIN, PAUSE_MAX)
+            }
+            Err(error) => {
+                self.fail(&error);
+                PAUSE_MIN
+            }
+        }
     }
 
-    /// `None` if the cluster can't be read.
-    async fn reports(&mut self) -> Option<Vec<Report>> {
+    /// Waits for the next search, unless the connection is lost before.
+    pub(crate) async fn pause(&mut self, time: Duration) {
+        if let Err(error) = while_connected(&self.cluster, Clock::system().sleep(time)).await {
+            self.fail(&error.into());
+        }
+    }
+
+    fn fail(&mut self, error: &ClusterError) {
+        show_failure(&self.live, error.to_string(), Clock::system().now_ms());
+        self.reader = None;
+    }
+
+    async fn reports(&mut self) -> Result<Vec<Report>, ClusterError> {
         let reader = self
             .reader
             .get_or_insert_with(|| Reader::watching(&self.cluster, true));
+        let namespace = self.namespace.as_deref();
         let collected = reader
-            .overview(self.namespace.as_deref(), &Selector::everything())
-            .await
-            .ok()?;
+            .connected(async |reader| reader.overview(namespace, &Selector::everything()).await)
+            .await??;
+
+        self.options.release = server_info(&self.cluster)
+            .minor_version
+            .map(Release::nearest);
         self.options.at = Some(collected.read_at());
 
         let found = collected.map(|objects| diagnose(objects, &self.options).ok());
         let mut reports: Vec<_> = found.into_iter().flatten().collect();
         reports.extend(collected.without_hpa().iter().map(report_without_hpa));
-        Some(reports)
+        Ok(reports)
+    }
+}
+
+/// No time limit ends a login, and the user is looking at the browser.
+async fn show_long_login(cluster: Cluster, live: Live) -> Infallible {
+    let clock = Clock::system();
+
+    loop {
+        clock.sleep(QUIET_LOGIN).await;
+
+        if cluster.transport().is_logging_in() {
+            let why = "the login is not finished. Look at the terminal in which Flyball runs.";
+            show_failure(&live, why.to_owned(), clock.now_ms());
+        }
     }
 }

@@ -56,7 +56,7 @@ impl PastRequest<'_> {
     ) -> crate::Result<Vec<(FoundAutoscaler, PastQuestion)>> {
         let mut objects = collect::autoscalers(cluster, namespace).await?;
         objects.extend(collect::without_autoscaler(cluster, namespace).await);
-        let controller = self.controller_of(cluster).await?;
+        let controller = self.controller_of(cluster)?;
 
         let mut questions = Vec::new();
         for found in objects

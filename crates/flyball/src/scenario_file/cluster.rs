@@ -4,6 +4,7 @@ use flyball_api::internal::RunningPods;
 use flyball_api::keda::owner_of_object;
 use flyball_api::list;
 use flyball_api::target::Reference;
+use flyball_cluster::internal::server_info;
 use flyball_cluster::{Cluster, collect};
 use flyball_controller::path::segment;
 use flyball_explain::Bundle;
@@ -17,7 +18,7 @@ use super::notes::with_assumptions;
 use super::period;
 use super::source::{Source, reviewed};
 use crate::connection::ClusterArgs;
-use crate::flags::{self, Arguments};
+use crate::flags::{self, Arguments, TimeoutArgs};
 use crate::output;
 
 /// The name that messages have in place of a file's.
@@ -63,7 +64,9 @@ pub(crate) async fn of_cluster(
 }
 
 async fn live_objects(arguments: &Arguments, args: &ClusterArgs) -> crate::Result<LiveObjects> {
-    let (cluster, found) = arguments.in_cluster(args, false).await?;
+    let (cluster, found) = arguments
+        .in_cluster(args, &TimeoutArgs::default(), false)
+        .await?;
     let autoscaler = flags::as_hpa(&found);
     let target = Reference::read(&autoscaler["spec"]["scaleTargetRef"]);
 
@@ -100,7 +103,7 @@ async fn live_objects(arguments: &Arguments, args: &ClusterArgs) -> crate::Resul
     let objects = documents.flat_map(|text| Contents::read(FILE, text.as_bytes()).objects);
     Ok(LiveObjects {
         objects: objects.collect(),
-        minor_version: cluster.minor_version().await,
+        minor_version: server_info(&cluster).minor_version,
         unused_periods,
     })
 }

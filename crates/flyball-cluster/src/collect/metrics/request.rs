@@ -2,6 +2,7 @@
 
 use flyball_controller::api_error::ApiError;
 use flyball_controller::path::{segment, with_query};
+use flyball_explain::internal::SKIPPED;
 use flyball_explain::question::Question;
 use serde_json::Value;
 
@@ -42,7 +43,7 @@ fn is_unserved(error: &ApiError) -> bool {
 pub(super) fn skipped(question: &Question) -> Value {
     let failure = Failure {
         code: None,
-        message: "not read, because other requests to this API took too long".to_owned(),
+        message: SKIPPED.to_owned(),
     };
     failed(question, question.api.versions[0], &failure)
 }

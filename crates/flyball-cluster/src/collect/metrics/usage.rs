@@ -37,9 +37,16 @@ impl Usage {
                 _ => std::future::pending().await,
             }
         };
+        let download = async {
+            match cluster.bytes(&path).await {
+                // This failure would count for all autoscalers, and some clusters have it now and then.
+                Err(error) if error.code() == Some(503) => cluster.bytes(&path).await,
+                response => response,
+            }
+        };
         let body = tokio::select! {
             biased;
-            body = cluster.waits.during(GROUP, cluster.bytes(&path)) => body?,
+            body = cluster.waits.during(GROUP, Box::pin(download)) => body?,
             failure = silence => return Err(failure),
         };
 

@@ -1,16 +1,13 @@
 //! A verdict doesn't depend on what else was read.
 
-use std::fs;
-use std::path::Path;
-
+use flyball_api::object;
 use flyball_api::selector::Selector;
-use flyball_api::{object, time};
 use flyball_core::time::Instant;
 use flyball_explain::internal::{Group, doctor_options};
 use flyball_testkit::cases;
 use serde_json::Value;
 
-use super::workloads::{NOW, POD, on_cpu, restart};
+use super::workloads::{NOW, POD, on_cpu, recorded, restart};
 use super::{Reader, Server, again, reports};
 use crate::diagnosis::diagnose;
 
@@ -61,33 +58,14 @@ async fn assert_same_everywhere(case: &str, now_ms: i64, objects: &[Value]) -> G
 
 #[tokio::test(start_paused = true)]
 async fn each_recorded_cause_gets_the_answer_of_its_bundle() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../fixtures/diagnosis");
-    let mut causes = 0;
-
-    for file in fs::read_dir(folder)
-        .unwrap()
-        .map(|entry| entry.unwrap().path())
-    {
-        let text = fs::read_to_string(&file).unwrap();
-        let objects: Vec<Value> = text.lines().flat_map(serde_json::from_str).collect();
-        let now_ms = time::parse(
-            objects[0]["metadata"]["creationTimestamp"]
-                .as_str()
-                .unwrap(),
-        )
-        .unwrap();
-
-        if objects[1]["kind"] == "HorizontalPodAutoscaler" {
-            Box::pin(assert_same_everywhere(
-                &file.to_string_lossy(),
-                now_ms,
-                &objects[1..],
-            ))
-            .await;
-            causes += 1;
-        }
+    for cause in recorded() {
+        Box::pin(assert_same_everywhere(
+            &cause.name,
+            cause.now_ms,
+            &cause.objects,
+        ))
+        .await;
     }
-    assert!(causes > 50, "{causes}");
 }
 
 #[tokio::test(start_paused = true)]

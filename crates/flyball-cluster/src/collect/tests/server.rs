@@ -1,8 +1,7 @@
 //! A read-only API server in virtual time, with pages, selectors, compression and watches. It records its requests.
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
-use std::io::Write as _;
+use std::io::{self, Write as _};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
@@ -13,6 +12,7 @@ use flyball_api::selector::Selector;
 use flyball_api::{list, object};
 use flyball_clock::Clock;
 use flyball_controller::transport::{Body, Transport};
+use flyball_core::time::Instant;
 use futures::StreamExt as _;
 use futures::channel::mpsc::{UnboundedSender, unbounded};
 use http::{Request, Response, header};
@@ -42,11 +42,22 @@ pub(super) struct State {
     pub(super) delays: Vec<(&'static str, u64)>,
     /// Requests that contain one of these texts are refused.
     pub(super) forbidden: Vec<&'static str>,
+    /// Requests that end with this text fail.
+    pub(super) fault: Option<(String, Fault)>,
+    /// The header `Date` of all responses.
+    pub(super) date: Option<&'static str>,
     pub(super) requests: Vec<String>,
     pub(super) sent_pods: usize,
     pub(super) sent_bytes: usize,
     /// By their path.
     pub(super) watches: BTreeMap<String, UnboundedSender<Value>>,
+}
+
+/// How a request fails on its way to the API server.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Fault {
+    Status(u16),
+    LostConnection,
 }
 
 impl Server {
@@ -73,6 +84,10 @@ impl Server {
         Cluster::new(Transport::in_process(service), self.clock.clone())
     }
 
+    pub(super) fn started_at(&self) -> Instant {
+        Instant(self.clock.now_ms() - self.clock.elapsed().as_millis() as i64)
+    }
+
     /// How many requests contain this text.
     pub(super) fn count(&self, text: &str) -> usize {
         self.state()
@@ -82,7 +97,7 @@ impl Server {
             .count()
     }
 
-    async fn respond(self, request: Request<Full<Bytes>>) -> Result<Response<Body>, Infallible> {
+    async fn respond(self, request: Request<Full<Bytes>>) -> Result<Response<Body>, io::Error> {
         let url = percent_decode_str(&request.uri().to_string())
             .decode_utf8_lossy()
             .into_owned();
@@ -104,7 +119,13 @@ impl Server {
         }
 
         let mut state = self.state();
-        let answer = if state.forbidden.iter().any(|text| url.contains(text)) {
+        let fault = state.fault.clone().filter(|(end, _)| url.ends_with(end));
+        let answer = if let Some((_, fault)) = fault {
+            match fault {
+                Fault::Status(code) => json!({"code": code}),
+                Fault::LostConnection => return Err(io::ErrorKind::ConnectionReset.into()),
+            }
+        } else if state.forbidden.iter().any(|text| url.contains(text)) {
             json!({"code": 403})
         } else if query.contains_key("watch") {
             return Ok(Response::new(state.watch(path)));
@@ -116,6 +137,10 @@ impl Server {
 
         let mut response =
             Response::builder().status(answer["code"].as_u64().unwrap_or(200) as u16);
+        if let Some(date) = state.date {
+            response = response.header(header::DATE, date);
+        }
+
         let mut body = answer.to_string().into_bytes();
         if body.len() > PLAIN_MAX && request.headers().contains_key(header::ACCEPT_ENCODING) {
             let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
@@ -176,6 +201,7 @@ impl State {
         let (version, rest) = match &segments[..] {
             ["api", version, rest @ ..] => ((*version).to_owned(), rest),
             ["apis", group, version, rest @ ..] => (format!("{group}/{version}"), rest),
+            ["version"] => return Some(json!({"gitVersion": "v1.37.2"})),
             _ => return Some(json!({"versions": [{"version": "v1"}]})),
         };
         let (namespace, rest) = match rest {

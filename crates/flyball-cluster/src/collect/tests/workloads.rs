@@ -1,4 +1,7 @@
-//! Healthy workloads, in the form of a bundle.
+//! Healthy and recorded workloads, in the form of a bundle.
+
+use std::fs;
+use std::path::Path;
 
 use flyball_api::time;
 use serde_json::{Value, json};
@@ -92,4 +95,34 @@ pub(super) fn restart(pod: &mut Value) {
     let end = json!({"reason": "Error", "finishedAt": time::print(NOW - 120_000)});
     pod["status"]["containerStatuses"] =
         json!([{"name": "app", "restartCount": 16, "lastState": {"terminated": end}}]);
+}
+
+/// An HPA of a real cluster, with everything that decides it.
+pub(super) struct Recorded {
+    pub(super) name: String,
+    pub(super) now_ms: i64,
+    pub(super) objects: Vec<Value>,
+}
+
+/// The causes in `fixtures/diagnosis` that have an HPA.
+pub(super) fn recorded() -> Vec<Recorded> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../fixtures/diagnosis");
+    let mut all = Vec::new();
+
+    for entry in fs::read_dir(folder).unwrap().map(Result::unwrap) {
+        let text = fs::read_to_string(entry.path()).unwrap();
+        let mut objects: Vec<Value> = text.lines().flat_map(serde_json::from_str).collect();
+        let collected = objects.remove(0);
+
+        all.push(Recorded {
+            name: entry.file_name().into_string().unwrap(),
+            now_ms: time::parse(collected["metadata"]["creationTimestamp"].as_str().unwrap())
+                .unwrap(),
+            objects,
+        });
+    }
+
+    all.retain(|one| one.objects[HPA]["kind"] == "HorizontalPodAutoscaler");
+    assert!(all.len() > 50, "{}", all.len());
+    all
 }

@@ -11,6 +11,8 @@ use std::time::Duration;
 use http::{HeaderMap, Method, StatusCode, header};
 use tower::BoxError;
 
+use crate::client::api_error::causes;
+
 /// **Bound:** how often one request is sent again.
 const REPEATS: u32 = 10;
 /// The wait after a lost connection. The first repetition has none: most connections are lost
@@ -83,19 +85,13 @@ impl Cause {
     pub(super) fn of_error(error: &BoxError) -> Self {
         let connects = error.downcast_ref::<hyper_util::client::legacy::Error>();
         let connects = connects.is_some_and(hyper_util::client::legacy::Error::is_connect);
-        let mut next: Option<&(dyn Error + 'static)> = Some(&**error);
-        while let Some(error) = next {
+        for error in causes(error) {
             match Self::of_link(error) {
                 // A timeout while connecting is not a lost connection.
                 Some(Self::Lost) if connects && is_timeout(error) => return Self::Final,
                 Some(cause) => return cause,
                 None => {}
             }
-            // The source of an io::Error skips the error inside it.
-            let inner = error
-                .downcast_ref::<io::Error>()
-                .and_then(io::Error::get_ref);
-            next = inner.map_or_else(|| error.source(), |inner| Some(inner));
         }
         Self::Final
     }

@@ -4,7 +4,7 @@
 
 use std::io;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -92,7 +92,7 @@ impl Connections {
 
     /// The client for the next request; `plugin` is the certificate of a credential plugin.
     pub(super) fn client(&self, plugin: Option<&Identity>) -> HttpClient {
-        let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut current = self.current();
         let now = self.clock.elapsed();
         let is_due = current.read_at.is_none_or(|at| now >= at + READ_EVERY);
         let is_other =
@@ -107,6 +107,27 @@ impl Connections {
             }
         }
         current.client.clone()
+    }
+
+    /// Uses the certificate of a plugin at once, if it has given one.
+    pub(super) fn switch_to(&self, plugin: Option<&Identity>) -> Result<(), TlsError> {
+        let mut current = self.current();
+        if plugin.is_none() || plugin == current.material.identity.as_ref() {
+            return Ok(());
+        }
+        self.renew(&mut current, plugin)
+    }
+
+    /// Makes later requests open new connections.
+    pub(super) fn drop_all(&self) {
+        let mut current = self.current();
+        if let Ok(client) = client(&self.config, &current.material, self.proxy.as_ref()) {
+            current.client = client;
+        }
+    }
+
+    fn current(&self) -> MutexGuard<'_, Current> {
+        self.current.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn renew(&self, current: &mut Current, plugin: Option<&Identity>) -> Result<(), TlsError> {

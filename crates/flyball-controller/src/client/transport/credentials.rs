@@ -14,27 +14,46 @@ use thiserror::Error;
 use tokio::sync::Mutex;
 
 use super::plugin::{Plugin, PluginError};
+use super::terminal::Terminal;
 use super::tls::Identity;
 
 /// **Bound:** in this time, a token file is read at most once, and a plugin is run again at most
 /// once after it has failed or its credentials were refused.
 const RENEW_EVERY: Duration = Duration::from_secs(1);
+/// The same for a user's plugin. Each run may print an error, or open a browser.
+const ASK_USER_EVERY: Duration = Duration::from_secs(15);
 
 /// How to authenticate.
+#[derive(Clone)]
 pub(super) enum Login {
     /// No credentials, or only a client certificate.
     Nothing,
     /// A fixed header.
     Header(HeaderValue),
+    /// The header with the token of the auth-provider `oidc`, which only kubectl renews.
+    IdToken(HeaderValue),
     /// The token in a file, or `token` if the file cannot be read.
     TokenFile {
         /// The file.
         file: PathBuf,
+        /// What messages call it.
+        name: String,
         /// The token that the kubeconfig has in addition to the file.
         token: Option<HeaderValue>,
     },
     /// The output of a program.
     Plugin(Box<Plugin>),
+}
+
+impl Login {
+    /// The token in a file whose path is no secret.
+    pub(super) fn of_file(file: PathBuf) -> Self {
+        Self::TokenFile {
+            name: file.display().to_string(),
+            file,
+            token: None,
+        }
+    }
 }
 
 /// The credentials for a request.
@@ -50,10 +69,10 @@ pub(super) struct Proof {
 #[derive(Debug, Error)]
 pub(super) enum CredentialsError {
     /// The token file cannot be read.
-    #[error("the token file {} cannot be read: {source}", file.display())]
+    #[error("the token file {name} cannot be read: {source}")]
     TokenFile {
         /// The file.
-        file: PathBuf,
+        name: String,
         /// The cause.
         source: io::Error,
     },
@@ -74,6 +93,8 @@ pub(super) struct Credentials(Arc<Inner>);
 
 struct Inner {
     login: Login,
+    /// `None` in a process without a user.
+    terminal: Option<Terminal>,
     clock: Clock,
     state: Mutex<State>,
 }
@@ -83,8 +104,14 @@ struct State {
     proof: Option<Arc<Proof>>,
     /// By the wall clock; `None` if they do not expire.
     expires_ms: Option<i64>,
-    /// When new credentials were last looked for, and the error if there were none.
-    tried: Option<(Duration, Option<String>)>,
+    last_attempt: Option<Attempt>,
+}
+
+/// An attempt to get new credentials.
+struct Attempt {
+    ended: Duration,
+    followed_refusal: bool,
+    failure: Option<String>,
 }
 
 impl State {
@@ -96,12 +123,17 @@ impl State {
 
 impl Credentials {
     /// No file is read and no program is run before the first request.
-    pub(super) fn new(login: Login, clock: Clock) -> Self {
+    pub(super) fn new(login: Login, terminal: Option<Terminal>, clock: Clock) -> Self {
         Self(Arc::new(Inner {
             login,
+            terminal,
             clock,
             state: Mutex::default(),
         }))
+    }
+
+    pub(super) fn terminal(&self) -> Option<&Terminal> {
+        self.0.terminal.as_ref()
     }
 
     /// The credentials for the next request.
@@ -130,7 +162,10 @@ impl Credentials {
     }
 
     /// Runs in its own task, so that cancelling a request does not stop the plugin.
-    async fn renew(&self, refused: Option<Arc<Proof>>) -> Result<Arc<Proof>, CredentialsError> {
+    pub(super) async fn renew(
+        &self,
+        refused: Option<Arc<Proof>>,
+    ) -> Result<Arc<Proof>, CredentialsError> {
         let inner = self.0.clone();
         let renewal = tokio::spawn(async move { inner.renew(refused).await });
         let renewed = renewal.await;
@@ -148,27 +183,47 @@ impl Inner {
         if let Some(known) = known.filter(|known| !is_refused(known)) {
             return Ok(known.clone());
         }
-        let now = self.clock.elapsed();
-        match (&state.tried, &state.proof) {
-            (Some((at, _)), _) if now >= *at + RENEW_EVERY => {}
-            (Some((_, Some(failure))), _) => return Err(CredentialsError::Again(failure.clone())),
-            (Some((_, None)), Some(proof)) => return Ok(proof.clone()),
-            _ => {}
+
+        if let Some(last) = &state.last_attempt
+            && self.clock.elapsed() < last.ended + self.pause_after(last, refused.is_some())
+        {
+            if let Some(failure) = &last.failure {
+                return Err(CredentialsError::Again(failure.clone()));
+            }
+            if let Some(proof) = &state.proof {
+                return Ok(proof.clone());
+            }
         }
+
         let made = self.make(&mut state).await;
-        let failure = made.as_ref().err().map(ToString::to_string);
-        state.tried = Some((now, failure));
+        state.last_attempt = Some(Attempt {
+            ended: self.clock.elapsed(),
+            followed_refusal: refused.is_some(),
+            failure: made.as_ref().err().map(ToString::to_string),
+        });
         made
+    }
+
+    /// For how long the result of an attempt is reused.
+    fn pause_after(&self, last: &Attempt, is_refused: bool) -> Duration {
+        let is_refused_again = is_refused && last.followed_refusal;
+
+        match self.terminal {
+            Some(_) if last.failure.is_some() || is_refused_again => ASK_USER_EVERY,
+            // A command repeats the request only once, and at once.
+            Some(_) if is_refused => Duration::ZERO,
+            _ => RENEW_EVERY,
+        }
     }
 
     async fn make(&self, state: &mut State) -> Result<Arc<Proof>, CredentialsError> {
         let (proof, expires_ms) = match &self.login {
             Login::Nothing => (Proof::default(), None),
-            Login::Header(header) => (Proof::of(header.clone()), None),
-            Login::TokenFile { file, token } => {
+            Login::Header(header) | Login::IdToken(header) => (Proof::of(header.clone()), None),
+            Login::TokenFile { file, name, token } => {
                 let again_ms = self.clock.now_ms() + RENEW_EVERY.as_millis() as i64;
                 let last = state.proof.as_ref().and_then(|proof| proof.header.clone());
-                let header = match (read_token(file), last.or_else(|| token.clone())) {
+                let header = match (read_token(file, name), last.or_else(|| token.clone())) {
                     (Ok(header), _) => header,
                     (Err(error), None) => return Err(error),
                     (Err(error), Some(last)) => {
@@ -179,7 +234,10 @@ impl Inner {
                 (Proof::of(header), Some(again_ms))
             }
             Login::Plugin(plugin) => {
-                let made = plugin.run().await?;
+                let made = match &self.terminal {
+                    Some(terminal) => terminal.lend_to(plugin.run()).await?,
+                    None => plugin.run_with_time_limit().await?,
+                };
                 let header = made.token.as_deref().map(bearer).transpose()?;
                 let identity = made.identity;
                 (Proof { header, identity }, made.expires_ms)
@@ -212,9 +270,9 @@ pub(super) fn bearer(token: &str) -> Result<HeaderValue, CredentialsError> {
     Ok(value)
 }
 
-fn read_token(file: &PathBuf) -> Result<HeaderValue, CredentialsError> {
+fn read_token(file: &PathBuf, name: &str) -> Result<HeaderValue, CredentialsError> {
     let failed = |source| CredentialsError::TokenFile {
-        file: file.clone(),
+        name: name.to_owned(),
         source,
     };
     let text = fs::read_to_string(file).map_err(failed)?;
@@ -240,11 +298,8 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let file = folder.path().join("token");
         let clock = Clock::starting_at(0);
-        let login = Login::TokenFile {
-            file: file.clone(),
-            token: None,
-        };
-        let credentials = Credentials::new(login, clock.clone());
+        let login = Login::of_file(file.clone());
+        let credentials = Credentials::new(login, None, clock.clone());
         let error = credentials.current().await.err().expect("no file");
         assert!(
             error.to_string().contains("token cannot be read"),
@@ -279,7 +334,7 @@ mod tests {
             ..ExecConfig::default()
         };
         let plugin = Plugin::new(&entry, None).expect("a plugin");
-        Credentials::new(Login::Plugin(Box::new(plugin)), clock.clone())
+        Credentials::new(Login::Plugin(Box::new(plugin)), None, clock.clone())
     }
 
     #[tokio::test]

@@ -90,7 +90,7 @@ impl Endpoint {
                     [user, password].map(|text| percent_decode_str(text).decode_utf8_lossy());
                 Login::Header(proxy::basic(&user, &password))
             }
-            (None, Some(file)) => Login::TokenFile { file, token: None },
+            (None, Some(file)) => Login::of_file(file),
             (None, None) => Login::Nothing,
         };
 
@@ -105,12 +105,13 @@ impl Endpoint {
         config.accept_invalid_certs = self.insecure;
         let roots = self.ca_file.clone().map(Pem::File);
         let access = Access {
+            context: None,
             config,
             certificates: Sources { roots, identity },
             login,
             proxy,
         };
-        Ok(server::service(access, clock)?)
+        Ok(server::service(&access, clock)?)
     }
 }
 

@@ -3,16 +3,20 @@
 //!
 //! Source: client-go tools/clientcmd (loader.go, client_config.go) and rest/config.go (InClusterConfig).
 
+mod file;
+
 use std::path::{Path, PathBuf};
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
+use flyball_api::words::harmless;
 use http::Uri;
-use kube::config::{AuthInfo, Cluster, Context, ExecAuthCluster, Kubeconfig};
+use kube::config::{AuthInfo, AuthProviderConfig, Cluster, ExecAuthCluster};
 use secrecy::{ExposeSecret, SecretString};
 use thiserror::Error;
 use tower::BoxError;
 
+use self::file::{Document, Entry};
 use super::ConnectError;
 use super::credentials::{Login, bearer};
 use super::environment::Environment;
@@ -24,7 +28,10 @@ use super::tls::{Pem, Sources};
 const SERVICE_ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /// A cluster, and how to connect to it.
+#[derive(Clone)]
 pub(super) struct Access {
+    /// The name of the context, if it is from a kubeconfig.
+    pub(super) context: Option<String>,
     /// Address, namespace, server name for TLS, and the user to impersonate. The other fields are not used.
     pub(super) config: kube::Config,
     /// Certificates.
@@ -35,12 +42,25 @@ pub(super) struct Access {
     pub(super) proxy: Option<Proxy>,
 }
 
+impl Access {
+    /// The context and the address, for messages.
+    pub(super) fn name(&self) -> String {
+        let address = self.config.cluster_url.to_string();
+        let address = address.trim_end_matches('/');
+
+        match &self.context {
+            Some(context) => format!("context {} ({address})", harmless(context)),
+            None => address.to_owned(),
+        }
+    }
+}
+
 /// A problem in a kubeconfig.
 #[derive(Debug, Error)]
 pub enum KubeconfigError {
     /// The file cannot be read, or is not a kubeconfig.
-    #[error(transparent)]
-    File(#[from] kube::config::KubeconfigError),
+    #[error("{}", std::error::Error::source(.0).unwrap_or(.0))]
+    File(kube::config::KubeconfigError),
     /// `current-context` is not set.
     #[error("current-context is not set: choose one with `kubectl config use-context NAME`")]
     NoContext,
@@ -66,8 +86,14 @@ pub enum KubeconfigError {
     },
 }
 
+impl From<kube::config::KubeconfigError> for KubeconfigError {
+    fn from(error: kube::config::KubeconfigError) -> Self {
+        Self::File(error)
+    }
+}
+
 /// Kubeconfig files in order of precedence: if several have an entry, the first one counts.
-struct Files(Vec<(PathBuf, Kubeconfig)>);
+struct Files(Vec<Document>);
 
 /// The cluster of the file `named`; else of the files in `KUBECONFIG`; else of `~/.kube/config`;
 /// else the cluster that this pod runs in, which has no `context`.
@@ -93,8 +119,10 @@ pub(super) fn find(
     let files = places
         .iter()
         .filter(|file| named.is_some() || file.exists());
-    let files = Files(files.map(|file| read(file)).collect::<Result<_, _>>()?);
-    let mut access = if files.is_empty() {
+    let documents: Vec<_> = files.map(|file| read(file)).collect::<Result<_, _>>()?;
+    let files = Files(documents.into_iter().flatten().collect());
+
+    let mut access = if files.0.iter().all(Document::is_empty) {
         let around =
             in_cluster(environment, Path::new(SERVICE_ACCOUNT)).filter(|_| context.is_none());
         around.ok_or(ConnectError::NoCluster { files: places })?
@@ -108,9 +136,9 @@ pub(super) fn find(
     Ok(access)
 }
 
-fn read(file: &Path) -> Result<(PathBuf, Kubeconfig), ConnectError> {
-    let read = Kubeconfig::read_from(file).map_err(|error| of(file, error.into()))?;
-    Ok((file.to_owned(), read))
+fn read(path: &Path) -> Result<Vec<Document>, ConnectError> {
+    let unreadable = |cause| kube::config::KubeconfigError::ReadConfig(cause, path.to_owned());
+    file::read(path).map_err(|cause| of(path, unreadable(cause).into()))
 }
 
 fn of(file: &Path, source: KubeconfigError) -> ConnectError {
@@ -120,73 +148,64 @@ fn of(file: &Path, source: KubeconfigError) -> ConnectError {
     }
 }
 
-/// An empty text counts as not set, as in Go.
-fn full(text: Option<&String>) -> Option<&str> {
-    text.map(String::as_str).filter(|text| !text.is_empty())
+/// The first word of a name that was not found. After a typo, YAML appends the next lines to it, and those can have a secret.
+pub(super) fn shown_name(name: &str) -> String {
+    match name.split_once(char::is_whitespace) {
+        Some((first, _)) => format!("{first} ..."),
+        None => name.to_owned(),
+    }
 }
 
 impl Files {
-    /// Whether no file has a cluster, user or context.
-    fn is_empty(&self) -> bool {
-        let mut files = self.0.iter().map(|(_, file)| file);
-        files.all(|file| file.clusters.is_empty() && file.contexts.is_empty())
+    fn entry(&self, kind: &str, name: &str) -> Option<Entry<'_>> {
+        self.0
+            .iter()
+            .find_map(|document| document.entry(kind, name))
     }
 
-    /// The first entry for which `pick` returns a value, and its file.
-    fn first<'a, T>(&'a self, pick: impl Fn(&'a Kubeconfig) -> Option<T>) -> Option<(&'a Path, T)> {
-        let mut files = self.0.iter();
-        files.find_map(|(path, file)| Some((path.as_path(), pick(file)?)))
-    }
-
+    /// There must be at least one file.
     fn access(&self, named: Option<&str>) -> Result<Access, ConnectError> {
-        let first = self
-            .0
-            .first()
-            .map_or_else(|| Path::new(""), |(path, _)| path);
-        let chosen = self.first(|file| full(file.current_context.as_ref()));
-        let chosen = named.map(|name| (first, name)).or(chosen);
-        let (file, chosen) = chosen.ok_or_else(|| of(first, KubeconfigError::NoContext))?;
-
         let missing = |file, by: String, kind, name: &str| {
-            let name = name.to_owned();
+            let name = shown_name(name);
             of(file, KubeconfigError::Missing { by, kind, name })
         };
-        let context = self.first(|file| {
-            let mut contexts = file.contexts.iter();
-            let context = contexts.find(|context| context.name == chosen)?;
-            Some(context.context.clone().unwrap_or_default())
-        });
-        let by = named.map_or("current-context", |_| "--context");
-        let (file, context): (_, Context) =
-            context.ok_or_else(|| missing(file, by.to_owned(), "context", chosen))?;
-
-        let cluster = self.first(|file| {
-            let mut clusters = file.clusters.iter();
-            let cluster = clusters.find(|cluster| cluster.name == context.cluster)?;
-            Some(cluster.cluster.clone().unwrap_or_default())
-        });
-        let by = || format!("the context {chosen:?}");
-        let (origin, cluster) =
-            cluster.ok_or_else(|| missing(file, by(), "cluster", &context.cluster))?;
-
         let broken = |file, kind, name: &str| {
             let name = name.to_owned();
             move |why| of(file, KubeconfigError::Entry { kind, name, why })
         };
-        let mut access =
-            to_cluster(&cluster).map_err(broken(origin, "cluster", &context.cluster))?;
-        if let Some(namespace) = full(context.namespace.as_ref()) {
+
+        let first = &*self.0[0].path;
+        let current = self
+            .0
+            .iter()
+            .find_map(|one| Some((&*one.path, one.current_context()?)));
+        let chosen = named.map(|name| (first, name)).or(current);
+        let (file, chosen) = chosen.ok_or_else(|| of(first, KubeconfigError::NoContext))?;
+
+        let by = named.map_or("current-context", |_| "--context");
+        let context = self.entry("context", chosen);
+        let context = context.ok_or_else(|| missing(file, by.to_owned(), "context", chosen))?;
+
+        let name = context.text("cluster");
+        let by = format!("the context {chosen:?}");
+        let entry = self.entry("cluster", name);
+        let entry = entry.ok_or_else(|| missing(context.file, by, "cluster", name))?;
+        let cluster = entry.parse().map_err(broken(entry.file, "cluster", name))?;
+
+        let mut access = to_cluster(&cluster).map_err(broken(entry.file, "cluster", name))?;
+        access.context = Some(chosen.to_owned());
+        let namespace = context.text("namespace");
+        if !namespace.is_empty() {
             namespace.clone_into(&mut access.config.default_namespace);
         }
 
         // As in client-go, a user that does not exist means no credentials.
-        let name = context.user.unwrap_or_default();
-        let user = self.first(|file| {
-            let user = file.auth_infos.iter().find(|user| user.name == name)?;
-            Some(user.auth_info.clone().unwrap_or_default())
-        });
-        if let Some((origin, user)) = user {
-            as_user(&mut access, &user, &cluster).map_err(broken(origin, "user", &name))?;
+        let name = context.text("user");
+        if let Some(entry) = self.entry("user", name) {
+            let added = entry
+                .parse()
+                .and_then(|user| as_user(&mut access, &user, &cluster));
+            added.map_err(broken(entry.file, "user", name))?;
         }
         Ok(access)
     }
@@ -194,12 +213,15 @@ impl Files {
 
 /// How to connect to a cluster, without credentials.
 fn to_cluster(cluster: &Cluster) -> Result<Access, BoxError> {
-    let server = full(cluster.server.as_ref()).ok_or("it has no server: add its URL")?;
+    let server = cluster
+        .server
+        .as_deref()
+        .ok_or("it has no server: add its URL")?;
     let roots = pem(
-        cluster.certificate_authority_data.as_ref(),
-        cluster.certificate_authority.as_ref(),
-    );
-    let roots = roots.map_err(|why| format!("certificate-authority-data {why}"))?;
+        "certificate-authority",
+        cluster.certificate_authority_data.as_deref(),
+        cluster.certificate_authority.as_deref(),
+    )?;
     let skips = cluster.insecure_skip_tls_verify.unwrap_or_default();
     if skips && roots.is_some() {
         return Err(
@@ -214,17 +236,14 @@ fn to_cluster(cluster: &Cluster) -> Result<Access, BoxError> {
     } else {
         format!("http://{server}")
     };
-    let uri = server.parse::<Uri>().ok();
-    let uri = uri.filter(|uri| matches!(uri.scheme_str(), Some("http" | "https")));
-    let uri = uri.ok_or_else(|| format!("its server {server:?} is not an http or https URL"))?;
+    let uri = address(&server).ok_or("its server is not an http or https URL")?;
 
     let mut config = kube::Config::new(uri);
     config.accept_invalid_certs = skips;
-    config.tls_server_name = full(cluster.tls_server_name.as_ref()).map(str::to_owned);
-    let proxy = full(cluster.proxy_url.as_ref())
-        .map(Proxy::parse)
-        .transpose();
+    config.tls_server_name.clone_from(&cluster.tls_server_name);
+    let proxy = cluster.proxy_url.as_deref().map(Proxy::parse).transpose();
     Ok(Access {
+        context: None,
         config,
         certificates: Sources {
             roots,
@@ -233,6 +252,27 @@ fn to_cluster(cluster: &Cluster) -> Result<Access, BoxError> {
         login: Login::Nothing,
         proxy: proxy.map_err(|why| format!("its proxy-url is not valid: {why}"))?,
     })
+}
+
+/// The URL without a password or a query. Neither is sent, and messages must not have them.
+fn address(server: &str) -> Option<Uri> {
+    let uri: Uri = server.parse().ok()?;
+    // After a typo in the scheme, a password is part of the path.
+    if uri.path().contains('@') && uri.path().contains(':') {
+        return None;
+    }
+
+    let scheme = uri
+        .scheme_str()
+        .filter(|scheme| ["http", "https"].contains(scheme))?;
+    let port = uri
+        .port()
+        .map(|port| format!(":{port}"))
+        .unwrap_or_default();
+
+    format!("{scheme}://{}{port}{}", uri.host()?, uri.path())
+        .parse()
+        .ok()
 }
 
 /// Adds the credentials of `user`.
@@ -258,24 +298,39 @@ fn as_user(access: &mut Access, user: &AuthInfo, cluster: &Cluster) -> Result<()
                 .then(|| ExecAuthCluster::try_from(cluster));
             Login::Plugin(Box::new(Plugin::new(exec, known.transpose()?)?))
         }
-        (Login::Nothing, None, Some(old)) => {
-            let name = &old.name;
-            let why = format!("the auth-provider {name:?} is not supported: use an exec plugin");
-            return Err(why.into());
-        }
+        (Login::Nothing, None, Some(provider)) => of_provider(provider)?,
         (login, _, _) => login,
     };
     Ok(())
 }
 
+/// kubectl itself has only `oidc` left.
+fn of_provider(provider: &AuthProviderConfig) -> Result<Login, BoxError> {
+    if provider.name != "oidc" {
+        let name = shown_name(&provider.name);
+        return Err(
+            format!("the auth-provider {name:?} is not supported: use an exec plugin").into(),
+        );
+    }
+
+    let token = provider.config.get("id-token");
+    let token = token.ok_or("its auth-provider has no id-token: any kubectl command gets one")?;
+    Ok(Login::IdToken(bearer(token)?))
+}
+
 /// The certificate of a user, and its key.
 fn identity(user: &AuthInfo) -> Result<Option<(Pem, Pem)>, BoxError> {
-    let data = user.client_certificate_data.as_ref();
-    let certificate = pem(data, user.client_certificate.as_ref())
-        .map_err(|why| format!("client-certificate-data {why}"))?;
-    let data = secret(user.client_key_data.as_ref());
-    let key = pem(data.as_ref(), user.client_key.as_ref())
-        .map_err(|why| format!("client-key-data {why}"))?;
+    let data = user.client_certificate_data.as_deref();
+    let certificate = pem(
+        "client-certificate",
+        data,
+        user.client_certificate.as_deref(),
+    )?;
+
+    // Without a certificate, the file of the key is not needed.
+    let file = user.client_key.as_deref().filter(|_| certificate.is_some());
+    let key = pem("client-key", secret(user.client_key_data.as_ref()), file)?;
+
     match (certificate, key) {
         (Some(certificate), Some(key)) => Ok(Some((certificate, key))),
         (Some(_), None) => Err("it has a client-certificate and no client-key: add it".into()),
@@ -286,10 +341,10 @@ fn identity(user: &AuthInfo) -> Result<Option<(Pem, Pem)>, BoxError> {
 /// The token or password of a user. A token file takes precedence over a token.
 fn login(user: &AuthInfo) -> Result<Login, BoxError> {
     let token = secret(user.token.as_ref());
-    let token = token.map(|token| bearer(&token)).transpose()?;
-    let file = full(user.token_file.as_ref());
+    let token = token.map(bearer).transpose()?;
+    let file = user.token_file.as_deref();
     let password = secret(user.password.as_ref());
-    let name = full(user.username.as_ref());
+    let name = user.username.as_deref();
     let has_password = name.is_some() || password.is_some();
     Ok(match (file, token) {
         (Some(_), _) | (_, Some(_)) if has_password => {
@@ -297,32 +352,39 @@ fn login(user: &AuthInfo) -> Result<Login, BoxError> {
         }
         (Some(file), token) => Login::TokenFile {
             file: file.into(),
+            // By mistake, the field can have the token itself.
+            name: "of the kubeconfig (tokenFile)".to_owned(),
             token,
         },
         (None, Some(token)) => Login::Header(token),
         (None, None) if has_password => {
             let password = password.unwrap_or_default();
-            Login::Header(proxy::basic(name.unwrap_or_default(), &password))
+            Login::Header(proxy::basic(name.unwrap_or_default(), password))
         }
         (None, None) => Login::Nothing,
     })
 }
 
-fn secret(secret: Option<&SecretString>) -> Option<String> {
-    let secret = secret.map(|secret| secret.expose_secret().to_owned());
-    secret.filter(|secret| !secret.is_empty())
+fn secret(secret: Option<&SecretString>) -> Option<&str> {
+    secret.map(ExposeSecret::expose_secret)
 }
 
 /// Base64 text takes precedence over a file.
-fn pem(data: Option<&String>, file: Option<&String>) -> Result<Option<Pem>, &'static str> {
-    if let Some(data) = full(data) {
+fn pem(field: &str, data: Option<&str>, file: Option<&str>) -> Result<Option<Pem>, String> {
+    if let Some(data) = data {
         let data: String = data.split_ascii_whitespace().collect();
-        let text = BASE64_STANDARD
-            .decode(data)
-            .map_err(|_| "is not valid base64")?;
+        let text = BASE64_STANDARD.decode(data);
+        let text = text.map_err(|_| format!("{field}-data is not valid base64"))?;
         return Ok(Some(Pem::Text(text)));
     }
-    Ok(full(file).map(|file| Pem::File(file.into())))
+
+    // By mistake, the field can have the key itself, so the error leaves out the path.
+    if let Some(Err(cause)) = file.map(std::fs::metadata) {
+        return Err(format!(
+            "the file of its {field} can't be read: {cause}; correct the path, or use {field}-data"
+        ));
+    }
+    Ok(file.map(|file| Pem::File(file.into())))
 }
 
 /// The cluster that this pod runs in, if any. The files with the token and the certificate
@@ -339,15 +401,13 @@ fn in_cluster(environment: &Environment, account: &Path) -> Option<Access> {
     let token = account.join("token");
     let authority = account.join("ca.crt");
     token.is_file().then(|| Access {
+        context: None,
         config: kube::Config::new(server),
         certificates: Sources {
             roots: authority.is_file().then_some(Pem::File(authority)),
             identity: None,
         },
-        login: Login::TokenFile {
-            file: token,
-            token: None,
-        },
+        login: Login::of_file(token),
         proxy: None,
     })
 }

@@ -12,10 +12,13 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 use tokio::process::Command;
 
+use super::kubeconfig::shown_name;
 use super::tls::Identity;
 
-/// How long a plugin may run; client-go has no limit.
+/// How long the plugin of a controller may run; client-go has no limit.
 const RUN_LIMIT: Duration = Duration::from_mins(2);
+/// The zero value of a time in Go, in the year 1. It means that credentials don't expire.
+const NEVER_MS: i64 = -62_135_596_800_000;
 /// The API versions that client-go supports.
 const VERSIONS: [&str; 2] = [
     "client.authentication.k8s.io/v1",
@@ -23,6 +26,7 @@ const VERSIONS: [&str; 2] = [
 ];
 
 /// A program that prints credentials.
+#[derive(Clone)]
 pub(super) struct Plugin {
     command: String,
     args: Vec<String>,
@@ -131,9 +135,7 @@ impl Plugin {
         let version = entry.api_version.clone().unwrap_or_default();
         if !VERSIONS.contains(&version.as_str()) {
             let known = VERSIONS.join(" or ");
-            return Err(wrong(&format!(
-                "the apiVersion {version:?}: it must be {known}"
-            )));
+            return Err(wrong(&format!("an unknown apiVersion: it must be {known}")));
         }
 
         let mode = match &entry.interactive_mode {
@@ -163,7 +165,13 @@ impl Plugin {
         })
     }
 
-    /// Runs the program and reads its output.
+    /// [`Self::run`] for a process in which no user can end a plugin that hangs.
+    pub(super) async fn run_with_time_limit(&self) -> Result<PluginCredentials, PluginError> {
+        let result = tokio::time::timeout(RUN_LIMIT, self.run()).await;
+        result.map_err(|_| PluginError::TooLong(self.command.clone()))?
+    }
+
+    /// Runs the program and reads its output. What it writes to stderr appears at once.
     pub(super) async fn run(&self) -> Result<PluginCredentials, PluginError> {
         let has_terminal = io::stdin().is_terminal();
         let interactive = match self.mode {
@@ -171,7 +179,7 @@ impl Plugin {
             ExecInteractiveMode::IfAvailable => has_terminal,
             ExecInteractiveMode::Always if has_terminal => true,
             ExecInteractiveMode::Always => {
-                return Err(PluginError::NoTerminal(self.command.clone()));
+                return Err(PluginError::NoTerminal(shown_name(&self.command)));
             }
         };
 
@@ -190,19 +198,20 @@ impl Plugin {
         } else {
             Stdio::null()
         };
-        let output = Command::new(&self.command)
+        // `output` would replace stderr with a pipe.
+        let child = Command::new(&self.command)
             .args(&self.args)
             .envs(self.env.iter().map(|(name, value)| (name, value)))
             .env("KUBERNETES_EXEC_INFO", question)
             .stdin(stdin)
+            .stdout(Stdio::piped())
             .stderr(Stdio::inherit())
             .kill_on_drop(true)
-            .output();
+            .spawn();
 
-        let output = tokio::time::timeout(RUN_LIMIT, output).await;
-        let output = output.map_err(|_| PluginError::TooLong(self.command.clone()))?;
+        let output = async { child?.wait_with_output().await }.await;
         let output = output.map_err(|source| PluginError::Start {
-            command: self.command.clone(),
+            command: shown_name(&self.command),
             source,
             hint: self.hint(),
         })?;
@@ -220,12 +229,10 @@ impl Plugin {
             })
     }
 
-    /// The hint of the kubeconfig without control characters, which could change the terminal.
+    /// The hint of the kubeconfig on one line, and without control characters, which could change the terminal.
     fn hint(&self) -> String {
-        let hint = self.hint.trim().chars();
-        let hint: String = hint
-            .filter(|c| !c.is_control() || c.is_whitespace())
-            .collect();
+        let words: Vec<_> = self.hint.split_whitespace().collect();
+        let hint = words.join(" ").replace(char::is_control, "");
         if hint.is_empty() {
             hint
         } else {
@@ -233,13 +240,17 @@ impl Plugin {
         }
     }
 
+    /// The output is secret, so an error has neither a part of it nor a message of the parser.
     fn read(&self, output: &[u8]) -> Result<PluginCredentials, InputError> {
         let answer: ExecCredential = serde_json::from_slice(output)
-            .map_err(|error| format!("something that is not an ExecCredential: {error}"))?;
+            .or_else(|_| serde_saphyr::from_slice(output).map_err(drop))
+            .map_err(|()| "something that is not an ExecCredential in JSON or YAML")?;
         if answer.api_version != self.version {
-            let has = answer.api_version;
-            let wants = &self.version;
-            return Err(format!("the version {has:?}, but its exec entry says {wants:?}").into());
+            return Err(format!(
+                "another apiVersion than its exec entry has ({})",
+                self.version
+            )
+            .into());
         }
 
         let status = answer.status.ok_or("no status")?;
@@ -263,7 +274,8 @@ impl Plugin {
 
         let expires_ms = status
             .expiration_timestamp
-            .map(jiff::Timestamp::as_millisecond);
+            .map(jiff::Timestamp::as_millisecond)
+            .filter(|at| *at != NEVER_MS);
         Ok(PluginCredentials {
             token,
             identity,
@@ -328,7 +340,7 @@ mod tests {
             ),
             (
                 "echo '{}'".to_owned(),
-                "printed the version \"\", but its exec entry says",
+                "printed another apiVersion than its exec entry has",
             ),
             (status("null"), "printed no status"),
             (status("{}"), "printed neither a token nor a certificate"),
@@ -339,6 +351,41 @@ mod tests {
         ] {
             let error = run(&script, |_| ()).await.err().expect("no credentials");
             assert!(error.contains(expected), "{error}");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_plugin_of_a_controller_has_a_time_limit() {
+        let entry = ExecConfig {
+            api_version: Some(VERSIONS[1].to_owned()),
+            command: Some("sleep".to_owned()),
+            args: Some(vec!["600".to_owned()]),
+            ..ExecConfig::default()
+        };
+
+        let result = Plugin::new(&entry, None)
+            .unwrap()
+            .run_with_time_limit()
+            .await;
+
+        assert!(matches!(result, Err(PluginError::TooLong(_))));
+    }
+
+    #[tokio::test]
+    async fn no_error_quotes_what_a_plugin_has_printed() {
+        for output in [
+            "s3cret",
+            r#""s3cret""#,
+            r#"{"apiVersion": "s3cret"}"#,
+            r#"{"status": "s3cret"}"#,
+            r#"{"status": {"expirationTimestamp": "s3cret"}}"#,
+            r#"{"status": {"token": "s3cret""#,
+        ] {
+            let error = run(&format!("echo '{output}'"), |_| ())
+                .await
+                .err()
+                .unwrap();
+            assert!(!error.contains("s3cret"), "{error}");
         }
     }
 

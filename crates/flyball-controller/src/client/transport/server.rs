@@ -13,7 +13,7 @@ use tower::{BoxError, ServiceBuilder, service_fn};
 
 use super::Transport;
 use super::connection::Connections;
-use super::credentials::Credentials;
+use super::credentials::{Credentials, Proof};
 use super::kubeconfig::Access;
 use super::proxy::{Protocol, Proxy};
 use super::tls::TlsError;
@@ -33,41 +33,108 @@ pub enum ServerError {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct CredentialsRenewed;
 
-struct Server {
-    connections: Connections,
-    credentials: Credentials,
+pub(super) struct Server {
+    pub(super) connections: Connections,
+    pub(super) credentials: Credentials,
     /// The credentials for a proxy that receives the requests themselves.
     proxy_login: Option<HeaderValue>,
 }
 
-/// A transport to the server of `access`.
-pub(super) fn service(access: Access, clock: Clock) -> Result<Transport, ServerError> {
-    let config = access.config;
-    let address = config.base_uri_layer();
-    let impersonation = config.extra_headers_layer();
-    let impersonation = impersonation.map_err(|e| ServerError::Impersonation(Box::new(e)))?;
-    let forwards = config.cluster_url.scheme_str() == Some("http");
-    let proxy = access.proxy.as_ref();
-    let proxy = proxy.filter(|proxy| forwards && proxy.protocol == Protocol::Http);
-    let server = Arc::new(Server {
-        proxy_login: proxy.and_then(Proxy::authorization),
-        credentials: Credentials::new(access.login, clock.clone()),
-        connections: Connections::new(config, access.certificates, access.proxy, clock)?,
-    });
-    let service = service_fn(move |request| {
-        let server = server.clone();
-        async move { server.send(request).await }
-    });
-    let layers = ServiceBuilder::new().layer(address).layer(impersonation);
-    Ok(Transport::in_process(layers.service(service)))
+/// A transport to the server of `access`, for a process without a user.
+pub(super) fn service(access: &Access, clock: Clock) -> Result<Transport, ServerError> {
+    let credentials = Credentials::new(access.login.clone(), None, clock.clone());
+    Server::new(access, credentials, clock)?.transport(&access.config)
 }
 
 impl Server {
+    pub(super) fn new(
+        access: &Access,
+        credentials: Credentials,
+        clock: Clock,
+    ) -> Result<Arc<Self>, ServerError> {
+        let Access {
+            config,
+            certificates,
+            proxy,
+            ..
+        } = access.clone();
+
+        let is_plain = config.cluster_url.scheme_str() == Some("http");
+        let forwarder = proxy
+            .as_ref()
+            .filter(|proxy| is_plain && proxy.protocol == Protocol::Http);
+
+        Ok(Arc::new(Self {
+            proxy_login: forwarder.and_then(Proxy::authorization),
+            credentials,
+            connections: Connections::new(config, certificates, proxy, clock)?,
+        }))
+    }
+
+    pub(super) fn transport(
+        self: &Arc<Self>,
+        config: &kube::Config,
+    ) -> Result<Transport, ServerError> {
+        let impersonation = config.extra_headers_layer();
+        let impersonation = impersonation.map_err(|e| ServerError::Impersonation(Box::new(e)))?;
+        let layers = ServiceBuilder::new()
+            .layer(config.base_uri_layer())
+            .layer(impersonation);
+
+        let server = self.clone();
+        let service = service_fn(move |request| {
+            let server = server.clone();
+            async move {
+                match server.credentials.terminal() {
+                    Some(_) => Box::pin(server.send_for_user(request)).await,
+                    None => server.send_for_controller(request).await,
+                }
+            }
+        });
+
+        Ok(Transport {
+            namespace: config.default_namespace.as_str().into(),
+            server: config.cluster_url.to_string().into(),
+            ..Transport::in_process(layers.service(service))
+        })
+    }
+
+    /// Leaves it to the client to repeat a 401, because a controller may no longer want the request.
+    async fn send_for_controller(
+        &self,
+        request: Request<Full<Bytes>>,
+    ) -> Result<Response<Incoming>, BoxError> {
+        let proof = self.credentials.current().await?;
+        let mut response = self.send(request, &proof).await?;
+
+        if response.status() == StatusCode::UNAUTHORIZED && self.credentials.replace(&proof).await {
+            response.extensions_mut().insert(CredentialsRenewed);
+        }
+        Ok(response)
+    }
+
+    /// Repeats a 401 once, with new credentials if there are any.
+    async fn send_for_user(
+        &self,
+        request: Request<Full<Bytes>>,
+    ) -> Result<Response<Incoming>, BoxError> {
+        let proof = self.credentials.current().await?;
+        self.connections.switch_to(proof.identity.as_ref())?;
+        let response = self.send(request.clone(), &proof).await?;
+        if response.status() != StatusCode::UNAUTHORIZED {
+            return Ok(response);
+        }
+
+        let proof = self.credentials.renew(Some(proof)).await?;
+        self.connections.switch_to(proof.identity.as_ref())?;
+        self.send(request, &proof).await
+    }
+
     async fn send(
         &self,
         mut request: Request<Full<Bytes>>,
+        proof: &Proof,
     ) -> Result<Response<Incoming>, BoxError> {
-        let proof = self.credentials.current().await?;
         let headers = request.headers_mut();
         if let Some(value) = &proof.header {
             headers.insert(header::AUTHORIZATION, value.clone());
@@ -75,12 +142,9 @@ impl Server {
         if let Some(value) = &self.proxy_login {
             headers.insert(header::PROXY_AUTHORIZATION, value.clone());
         }
+
         let client = self.connections.client(proof.identity.as_ref());
-        let mut response = client.request(request).await?;
-        if response.status() == StatusCode::UNAUTHORIZED && self.credentials.replace(&proof).await {
-            response.extensions_mut().insert(CredentialsRenewed);
-        }
-        Ok(response)
+        Ok(client.request(request).await?)
     }
 }
 

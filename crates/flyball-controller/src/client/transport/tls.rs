@@ -67,8 +67,8 @@ pub enum TlsError {
     #[error("the certificate authority contains no certificate in PEM form")]
     NoAuthority,
     /// A certificate or key is not valid PEM.
-    #[error("a certificate or key is not valid PEM: {0}")]
-    Pem(#[from] pem::Error),
+    #[error("a certificate or key is not valid PEM")]
+    Pem(pem::Error),
     /// Certificate and key do not belong together, or have an unsupported type.
     #[error("the client certificate and its key cannot be used: {0}")]
     Identity(#[from] rustls::Error),
@@ -78,6 +78,13 @@ pub enum TlsError {
     /// The certificate authority cannot be used.
     #[error("the certificate authority cannot be used: {0}")]
     Settings(Box<kube::Error>),
+}
+
+/// The cause is not a source, and so is never printed: it can quote a line of a key.
+impl From<pem::Error> for TlsError {
+    fn from(error: pem::Error) -> Self {
+        Self::Pem(error)
+    }
 }
 
 impl Pem {
@@ -140,7 +147,17 @@ impl Material {
             let chain = CertificateDer::pem_slice_iter(&identity.certificate);
             let chain = chain.collect::<Result<Vec<_>, _>>()?;
             let key = PrivateKeyDer::from_pem_slice(&identity.key)?;
-            let identity = CertifiedKey::from_der(chain, key, settings.crypto_provider())?;
+            let key = settings
+                .crypto_provider()
+                .key_provider
+                .load_private_key(key)?;
+
+            let identity = CertifiedKey::new(chain, key);
+            match identity.keys_match() {
+                // rustls can't read X.509 v1, which MicroK8s issues. The server checks this certificate anyway.
+                Ok(()) | Err(rustls::Error::InvalidCertificate(_)) => {}
+                Err(error) => return Err(error.into()),
+            }
             settings.client_auth_cert_resolver = Arc::new(SingleCertAndKey::from(identity));
         }
         Ok(settings)

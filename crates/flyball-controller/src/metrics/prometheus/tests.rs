@@ -250,3 +250,19 @@ async fn a_server_gets_only_the_credentials_of_its_endpoint() {
     let token = received(|endpoint| endpoint.token_file = Some(file.path().to_owned()));
     assert!(token.await.contains("authorization: Bearer secret\r\n"));
 }
+
+#[tokio::test]
+async fn an_answer_is_compressed_and_its_unpacked_size_is_limited() {
+    let answer = success("scalar", &json!([5, "1.5"])).to_string() + &" ".repeat(1 << 20);
+    let server = crate::client::transport::gzip::tests::serving(answer.as_bytes(), |_| ());
+    let client = Prometheus::through(server, "", Clock::system());
+
+    let whole = client.instant("a", None).await;
+    let limited = client.with_size_limit(1 << 19).instant("a", None).await;
+
+    assert_eq!(whole.unwrap()[0].points, [(5.0, 1.5)]);
+    assert!(
+        matches!(limited, Err(QueryError::TooLarge(_))),
+        "{limited:?}"
+    );
+}

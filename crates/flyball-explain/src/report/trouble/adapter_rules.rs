@@ -7,8 +7,8 @@ use serde_json::Value;
 use super::Finding;
 use super::subject::{Subject, text};
 use crate::change::Next;
+use crate::input::metric_error::{Cause, Unread};
 use crate::input::served::identifier;
-use crate::sentences::failure::unread::{Cause, Unread};
 use crate::statement::{Id, Statement};
 
 /// Each error of Flyball's server about a rule has one of these.

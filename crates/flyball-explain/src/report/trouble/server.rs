@@ -6,9 +6,9 @@ use super::subject::{Subject, kubectl, text};
 use crate::change::Next;
 use crate::evidence::keda::owner;
 use crate::input::api_service::{api_service_advice, serving_advice};
+use crate::input::metric_error::{Cause, Unread};
 use crate::input::question::group;
 use crate::report::cluster_cause::ClusterCause;
-use crate::sentences::failure::unread::{Cause, Unread};
 use crate::statement::Id;
 
 /// Where to look if an API fails; `None` if its APIService is not known.

@@ -7,9 +7,9 @@ use flyball_series::source::MetricSource;
 use super::subject::Subject;
 use super::{Finding, metrics};
 use crate::change::Next;
+use crate::input::metric_error::{Cause, Unread};
 use crate::input::served::identifier;
 use crate::input::sources::Sources;
-use crate::sentences::failure::unread::{Cause, Unread};
 use crate::sentences::sources::{NOT_READ, problems, state};
 use crate::statement::{Id, Statement};
 

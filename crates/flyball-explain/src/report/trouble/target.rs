@@ -9,6 +9,7 @@ use super::trial::giving;
 use crate::change::{Next, is_similar};
 use crate::input::gaps::Gap;
 use crate::input::situation::Memory;
+use crate::input::unread::failed_target;
 use crate::state::State;
 use crate::statement::{Id, Statement};
 
@@ -59,10 +60,9 @@ fn is_not_found(message: &str) -> bool {
 
 /// The request for the target has failed, so nothing says that it is missing.
 pub(super) fn forbidden(subject: &Subject<'_>) -> Option<Finding> {
-    let target = &subject.hpa.spec.scale_target_ref;
-    let status = subject.objects("Status").find(|status| {
-        status["details"]["kind"] == *target.kind && status["details"]["name"] == *target.name
-    })?;
+    // Otherwise, the HPA's status stands in for the target.
+    let status = failed_target(subject.case.bundle, subject.hpa)
+        .filter(|_| subject.case.situation.scale.is_err())?;
     let why = if status["code"] == 403 {
         format!("you may not read {}", subject.target())
     } else {

@@ -41,7 +41,7 @@ pub(super) async fn at_start(
     }
 
     for _ in 0..ATTEMPTS {
-        if let Ok(Some(release)) = choice.of_cluster(cluster).await {
+        if let Ok(Some(release)) = choice.release(cluster.minor_version().await) {
             tracing::info!("Deciding as Kubernetes {release}, the release of the cluster");
             return Ok(Some(release));
         }

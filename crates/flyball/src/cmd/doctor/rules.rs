@@ -55,10 +55,11 @@ pub(super) async fn findings(args: &Args, file: &Path) -> crate::Result<Vec<Find
     let prometheus = &args.rules.prometheus;
     let paths = args.rules.files.paths();
 
-    let cluster = match args.cluster.config.connect() {
-        _ if prometheus.is_direct() && !paths.is_empty() => None,
-        Err(_) if prometheus.is_direct() && !args.names_cluster() => None,
-        connected => Some(connected?),
+    let lacks_cluster = !args.names_cluster() && !args.cluster.config.has_cluster();
+    let cluster = if prometheus.is_direct() && (!paths.is_empty() || lacks_cluster) {
+        None
+    } else {
+        Some(args.timeout.connect(&args.cluster.config).await?)
     };
     let readers = match &cluster {
         _ if !paths.is_empty() => {

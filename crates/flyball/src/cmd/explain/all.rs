@@ -9,8 +9,8 @@ use flyball_explain::Report;
 use flyball_explain::internal::{Table, report_without_hpa, row_of_report};
 
 use super::history::History;
-use super::live::{EVERY, report, with_flags};
-use super::{Args, Unexplained};
+use super::live::{report, with_flags};
+use super::{Args, Unexplained, watch};
 use crate::{flags, output, progress};
 
 /// The result of one look at the cluster.
@@ -27,57 +27,42 @@ pub(super) async fn run(
     release: Option<Release>,
     args: &Args,
 ) -> crate::Result<()> {
-    let mut reader = Reader::watching(cluster, args.watch);
-    let first = Overview::read(cluster, &mut reader, release, args).await?;
+    let read = async |reader: &mut Reader| Overview::read(cluster, reader, release, args).await;
     if args.watch {
-        return watch(first, cluster, reader, release, args).await;
+        let mut printed = None;
+        return watch::repeat(cluster, read, |overview| {
+            show_again(overview.as_ref(), &mut printed, args)
+        })
+        .await;
     }
 
-    first.print(args)?;
-    match first.errors.len() {
+    let overview = progress::while_reading(cluster, read(&mut Reader::new(cluster))).await?;
+    overview.print(args)?;
+    match overview.errors.len() {
         0 => Ok(()),
         count => Err(Unexplained(count).into()),
     }
 }
 
-/// Redraws the table in a terminal. Other output is appended whenever the table changes.
-async fn watch(
-    first: Overview,
-    cluster: &Cluster,
-    mut reader: Reader,
-    release: Option<Release>,
+/// Redraws the table in a terminal. Other output is appended whenever the table differs from the `printed` one.
+fn show_again(
+    overview: Option<&Overview>,
+    printed: &mut Option<String>,
     args: &Args,
 ) -> crate::Result<()> {
-    let mut current: crate::Result<_> = Ok(first);
-    let mut printed = None;
-
-    loop {
-        let height = if args.prints_all_reports() {
-            None
-        } else {
-            output::visible_rows()
-        };
-        if height.is_some() {
-            output::clear()?;
-        }
-
-        let text = current
-            .as_ref()
-            .ok()
-            .map(|it| it.table.text(output::screen()));
-        match (&current, height) {
-            (Ok(overview), Some(height)) => overview.draw(height)?,
-            (Ok(overview), None) if text != printed => overview.print(args)?,
-            (Ok(_), None) => {}
-            (Err(error), _) => output::to_stderr(format_args!(
-                "the cluster can't be read, trying again: {error}"
-            )),
-        }
-        printed = text;
-
-        Clock::system().sleep(EVERY).await;
-        current = Overview::read(cluster, &mut reader, release, args).await;
+    let height = output::visible_rows().filter(|_| !args.prints_all_reports());
+    if height.is_some() {
+        output::clear()?;
     }
+
+    let text = overview.map(|it| it.table.text(output::screen()));
+    match (overview, height) {
+        (Some(overview), Some(height)) => overview.draw(height)?,
+        (Some(overview), None) if text != *printed => overview.print(args)?,
+        _ => {}
+    }
+    *printed = text;
+    Ok(())
 }
 
 impl Overview {
@@ -96,8 +81,7 @@ impl Overview {
             (row, args.prints_all_reports().then(|| Box::new(report)))
         };
 
-        let collected =
-            progress::while_reading(cluster, reader.overview(namespace, &selector)).await?;
+        let collected = reader.overview(namespace, &selector).await?;
         let options = args.options(release, Some(collected.read_at()), args.pods);
         let found = collected.map(|objects| {
             let name = flags::metadata(&objects[0], "name").to_owned();

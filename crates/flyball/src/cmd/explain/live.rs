@@ -1,8 +1,5 @@
 //! Explains autoscalers of a cluster that are named, once or again and again.
 
-use std::time::Duration;
-
-use flyball_clock::Clock;
 use flyball_cluster::internal::{Reader, diagnose};
 use flyball_core::release::Release;
 use flyball_explain::internal::{add_flags, report_without_hpa};
@@ -10,17 +7,14 @@ use flyball_explain::{BundleError, Options, Report};
 use serde_json::Value;
 
 use super::history::History;
-use super::{Args, key};
+use super::{Args, key, watch};
 use crate::flags::{Lookup, is_scaled_object};
 use crate::progress::while_reading;
-
-/// The default sync period of the built-in controller.
-pub(super) const EVERY: Duration = Duration::from_secs(15);
 
 pub(super) async fn run(args: &Args) -> crate::Result<()> {
     let names = args.autoscaler.names()?;
     let cluster = args.timeout.connect(&args.cluster.config).await?;
-    let release = while_reading(&cluster, args.choice().of_cluster(&cluster)).await?;
+    let release = args.choice().of_cluster(&cluster)?;
 
     if let Some(to) = args.upgrade_to {
         return super::upgrade::of_cluster(&cluster, release, to, args).await;
@@ -30,26 +24,28 @@ pub(super) async fn run(args: &Args) -> crate::Result<()> {
     }
 
     let lookup = Lookup::new(&cluster, &args.cluster, args.all_namespaces);
-    let mut reader = Reader::watching(&cluster, args.watch);
-    let mut last = Vec::new();
-    loop {
-        let reports = while_reading(&cluster, read(&lookup, &mut reader, release, args)).await?;
+    let read = async |reader: &mut Reader| read(&lookup, reader, release, args).await;
+    if !args.watch {
+        let reports = while_reading(&cluster, read(&mut Reader::new(&cluster))).await?;
+        args.print(&reports)?;
+        return Ok(());
+    }
 
-        // With --watch, print again only when an answer changes.
-        let answers: Vec<_> = reports
-            .iter()
+    // An answer is printed again when it has changed, and after an error.
+    let mut printed = Vec::new();
+    let show = |reports: Option<Vec<Report>>| {
+        let all = reports.iter().flatten();
+        let answers: Vec<_> = all
             .map(|one| without_ages(&one.explanation.answer.text))
             .collect();
-        if answers != last {
-            last = answers;
+
+        if let Some(reports) = reports.filter(|_| answers != printed) {
             args.print(&reports)?;
         }
-
-        if !args.watch {
-            return Ok(());
-        }
-        Clock::system().sleep(EVERY).await;
-    }
+        printed = answers;
+        Ok(())
+    };
+    watch::repeat(&cluster, read, show).await
 }
 
 /// Reads all named autoscalers together, so that they wait for a slow API only once.

@@ -49,8 +49,8 @@ pub(super) async fn overview(args: &Args) -> crate::Result<()> {
 
     // Someone without a cluster has probably forgotten the records.
     let may_mean_records = !args.names_cluster() && !args.choice.all_namespaces;
-    let cluster = match args.config.connect() {
-        Err(error) if may_mean_records => {
+    let cluster = match args.config.connect().await {
+        Err(error) if may_mean_records && !args.config.has_cluster() => {
             let text = format!("{error}\nWithout a cluster, name a folder or an address: {ORIGIN}");
             return Err(UsageError(text).into());
         }

@@ -3,13 +3,19 @@
 use std::fs;
 
 use super::*;
+use crate::client::transport::choice::ClusterChoice;
+use crate::client::transport::credentials::Credentials;
 
 /// A folder with kubeconfig files.
 struct Folder(tempfile::TempDir);
 
 impl Folder {
     fn new() -> Self {
-        Self(tempfile::tempdir().expect("a folder"))
+        let folder = Self(tempfile::tempdir().expect("a folder"));
+        for certificate in ["a", "b", "a.crt", "a.key", "ca.crt"] {
+            folder.write(certificate, "");
+        }
+        folder
     }
 
     fn path(&self, name: &str) -> PathBuf {
@@ -137,7 +143,7 @@ fn an_error_names_the_file_and_the_entry_and_says_what_to_do() {
         (
             "server: 'ftp://x'",
             "",
-            "its server \"ftp://x\" is not an http or https URL",
+            "its server is not an http or https URL",
         ),
         (
             "server: 'https://x', proxy-url: 'ftp://me:secret@x'",
@@ -172,7 +178,7 @@ fn an_error_names_the_file_and_the_entry_and_says_what_to_do() {
         (
             SERVER,
             "exec: {apiVersion: v1, command: x}",
-            "the apiVersion \"v1\": it must be client.authentication.k8s.io/v1 or",
+            "an unknown apiVersion: it must be client.authentication.k8s.io/v1 or",
         ),
         (
             SERVER,
@@ -233,4 +239,116 @@ fn a_pod_finds_the_cluster_around_it() {
     assert_eq!(found.config.cluster_url, "https://[fd00::1]:443/");
     assert!(matches!(found.login, Login::TokenFile { token: None, .. }));
     assert!(found.certificates.can_change());
+}
+
+#[test]
+fn plain_values_get_the_type_of_their_field() {
+    let cluster = format!("{SERVER}, insecure-skip-tls-verify: yes, certificate-authority: ''");
+
+    for token in ["123", "007", "no", "true", "1_000"] {
+        let found = Folder::new()
+            .with(&cluster, &format!("token: {token}, exec: null"))
+            .unwrap();
+
+        assert!(found.config.accept_invalid_certs);
+        assert!(
+            matches!(found.login, Login::Header(header) if header == format!("Bearer {token}")),
+            "{token}"
+        );
+    }
+}
+
+/// It is valid base64, and a half of it is still recognized.
+const SECRET: &str = "ZqZqZqZqZqZq";
+
+/// The text with one mistake at each position, and without each line.
+fn with_typos(text: &str) -> Vec<String> {
+    let mut all = Vec::new();
+
+    for position in 0..text.len() {
+        let (before, after) = text.split_at(position);
+        all.push(before.to_owned());
+        all.push(after.to_owned());
+        all.push(format!("{before}{}", &after[1..]));
+        all.push(format!("{before}{}", after.split_once('\n').unwrap().1));
+
+        if before.ends_with([' ', '\n', ':']) {
+            all.extend(
+                ["  ", "\t", "\n", "\"", "[", "*", "!", "- "]
+                    .map(|typo| format!("{before}{typo}{after}")),
+            );
+        }
+    }
+    all
+}
+
+/// All that can be printed about a kubeconfig before the first request.
+async fn printed(file: &Path) -> String {
+    let environment = Environment::default();
+    let access = match find(Some(file), None, &environment) {
+        Ok(access) => access,
+        error => return message(error),
+    };
+
+    let choice = ClusterChoice {
+        kubeconfig: Some(file),
+        ..ClusterChoice::default()
+    };
+    let setup = access
+        .certificates
+        .identity
+        .as_ref()
+        .and_then(|_| choice.find(&environment).ok()?.for_user(|_| ()).err());
+    let credentials = Credentials::new(
+        access.login.clone(),
+        None,
+        flyball_clock::Clock::starting_at(0),
+    );
+    let login = credentials.current().await.err();
+
+    format!(
+        "{} {} {setup:?} {login:?}",
+        access.name(),
+        access.config.default_namespace
+    )
+}
+
+#[tokio::test]
+async fn no_message_has_a_secret_wherever_the_file_is_cut_or_mistyped() {
+    let folder = Folder::new();
+    let context =
+        "current-context: here\ncontexts:\n- name: here\n  context: {cluster: c, user: u}\n";
+    let clusters = "clusters:\n- name: c\n  cluster:\n    insecure-skip-tls-verify: true\n    server: https://api\n";
+    let user = format!("{clusters}users:\n- name: u\n  user:\n");
+
+    for (start, end) in [
+        (clusters, "    proxy-url: http://me:SECRET@proxy:3128\n"),
+        (
+            "clusters:\n- name: c\n  cluster:\n",
+            "    server: https://me:SECRET@api:6443\n",
+        ),
+        (clusters, "users:\n- name: u\n  user:\n    token: SECRET\n"),
+        (&user, "    username: me\n    password: SECRET\n"),
+        (&user, "    tokenFile: SECRET\n"),
+        (
+            &user,
+            "    client-certificate: a\n    client-key-data: SECRET\n",
+        ),
+        (&user, "    client-certificate: a\n    client-key: SECRET\n"),
+        (
+            &user,
+            "    auth-provider:\n      name: oidc\n      config:\n        id-token: SECRET\n",
+        ),
+        (
+            &user,
+            "    exec:\n      apiVersion: client.authentication.k8s.io/v1beta1\n      command: ./no-plugin\n      \
+             args:\n        - --secret=SECRET\n      env:\n        - name: KEY\n          value: SECRET\n",
+        ),
+    ] {
+        for end in with_typos(&end.replace("SECRET", SECRET)) {
+            let text = printed(&folder.write("config", &format!("{context}{start}{end}"))).await;
+
+            assert!(!text.contains(&SECRET[..6]), "{end}\n{text}");
+        }
+    }
 }
