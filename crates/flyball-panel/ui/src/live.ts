@@ -29,6 +29,13 @@ interface Sight {
   headline: string
   /** Whether the rows come from the diagnosis, and not only from decisions. */
   is_diagnosed: boolean
+  /** The context and the address. */
+  cluster?: string
+  /** When the rows were made. */
+  read_ms?: number | null
+  /** Since when the cluster can't be read, and why. */
+  failing_since_ms?: number | null
+  error?: string | null
   diagnosis: { answer: string; facts: Fact[]; next: NextStep[] } | null
   autoscaler: string | null
   run: Run | null

@@ -12,6 +12,9 @@ import { Picture } from '../parts/Picture'
 import { autoscaler, isPhone } from '../state'
 import { capital, wallClock } from '../words'
 
+/** A table is also old without an error, for example after the machine has slept. */
+const OLD_AFTER_MS = 60_000
+
 export function Live() {
   return canWatch() ? <Watch /> : <HowTo />
 }
@@ -57,7 +60,7 @@ function Watch() {
   const seen = sight.value
   const row = seen?.rows.find((one) => one.autoscaler === seen.autoscaler)
   return (
-    <div class="live">
+    <div class="live" data-old={!!seen?.error || !!lost.value}>
       <div class="fleet">
         <Status />
         {!!seen?.rows.length && <Autoscalers all={seen.rows} />}
@@ -81,19 +84,29 @@ function Status() {
   const [seen, loss] = [sight.value, lost.value]
   const period = autoscaler.value?.period_seconds ?? 15
   const isLate = !!seen?.run && now.value - seen.last_ms > (2 * period + 5) * 1000
+  const isOld = !!seen?.read_ms && now.value - seen.read_ms > OLD_AFTER_MS
+  const isBad = !!loss || !!seen?.error || isOld || isLate
 
   const said = () => {
     if (loss) return `${seen ? `Connection lost at ${wallClock(loss.at)}` : 'No connection'}: ${loss.why}`
+    if (seen?.error && seen.failing_since_ms) return `Not live since ${wallClock(seen.failing_since_ms)}: ${seen.error}`
+    if (isOld) return 'The table is old. Reading the cluster again'
     if (!seen?.run)
       return seen?.diagnosis ? 'Live. There is no decision for this autoscaler' : 'Waiting for the first decision'
     return `${isLate ? 'No decision since' : 'Live. Last decision at'} ${wallClock(seen.last_ms)}`
   }
   return (
     <div class="watch">
-      <h1>{seen?.is_diagnosed ? seen.headline : 'Reading the cluster'}</h1>
-      <p role={loss || isLate ? 'alert' : undefined} class={loss || isLate ? 'pulse bad' : 'pulse'}>
+      <h1>{seen?.is_diagnosed ? seen.headline : seen?.error ? 'The cluster was not read' : 'Reading the cluster'}</h1>
+      <p role={isBad ? 'alert' : undefined} class={isBad ? 'pulse bad' : 'pulse'}>
         {said()}
       </p>
+      {seen?.cluster && (
+        <p class="why source">
+          {capital(seen.cluster)}
+          {!!seen.read_ms && `, as it was at ${wallClock(seen.read_ms)}`}
+        </p>
+      )}
       {restarted.value !== null && (
         <p class="why">
           The controller has restarted at {wallClock(restarted.value)}. Its earlier decisions are not shown.
