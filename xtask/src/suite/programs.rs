@@ -17,6 +17,8 @@ const KEDA: &str = "github.com/kedacore/keda/v2";
 const HTTP_ADD_ON: &str = "github.com/kedacore/http-add-on@v0.15.0";
 /// The Go module of metrics-server, with its version.
 const METRICS_SERVER: &str = "sigs.k8s.io/metrics-server@v0.8.1";
+/// The Go module of kubelogin, a credential plugin for OpenID Connect, with its version.
+const KUBELOGIN: &str = "github.com/int128/kubelogin@v1.36.4";
 /// The program `argocd` of this package is also Argo CD's controller and repo server.
 const ARGO_CD: &str = "argocd-cli=3.4.3";
 
@@ -37,6 +39,7 @@ pub(crate) fn install(name: &str) -> Result<ExitCode> {
         "metrics-server" => {
             build_packages(name, &download(METRICS_SERVER)?, &["cmd/metrics-server"])?.join(name)
         }
+        "kubelogin" => build_kubelogin()?,
         "prometheus" => tools::prometheus()?,
         "kube-state-metrics" => {
             tools::kube_state_metrics()?;
@@ -101,6 +104,14 @@ fn build_operator(name: &str, module: &str, packages: &[&str]) -> Result<PathBuf
         std::os::unix::fs::symlink(source.join("config/crd/bases"), definitions)?;
     }
     Ok(folder)
+}
+
+fn build_kubelogin() -> Result<PathBuf> {
+    let program = project::root().join("target/tools/bin/kubelogin");
+    if !program.exists() {
+        golang::build(&download(KUBELOGIN)?, ".", "-s -w", &program)?;
+    }
+    Ok(program)
 }
 
 /// The folder with the source of a Go module.

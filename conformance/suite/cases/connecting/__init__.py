@@ -1,0 +1,1 @@
+"""Flyball works wherever kubectl works."""
