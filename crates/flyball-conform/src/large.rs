@@ -27,6 +27,8 @@ pub struct Population {
     pub pods: usize,
     /// So many of the first autoscalers have a sync period of 3 seconds.
     pub fast: usize,
+    /// So many of the last autoscalers have a sync period of a minute.
+    pub slow: usize,
     /// So many of the first autoscalers read an external metric instead of cpu. All in a namespace read the same.
     pub external: usize,
     /// Whether all are in one namespace, instead of one each.

@@ -90,7 +90,7 @@ impl Lanes {
             kube_api: rate,
             adapter: None,
         };
-        Self::with_rates(seats, rates, clock)
+        Self::with_rates(seats, rates, Config::default().sync_period, clock)
     }
 }
 

@@ -245,7 +245,12 @@ impl Parts {
             acts = self.config.mode == Mode::Act,
             "Starting HPA controller"
         );
-        let lanes = Lanes::with_rates(self.config.workers, self.rates(), self.clock.clone());
+        let lanes = Lanes::with_rates(
+            self.config.workers,
+            self.rates(),
+            self.config.sync_period,
+            self.clock.clone(),
+        );
         tokio::select! {
             biased;
             () = self.work(&lanes, announce, stop) => {}

@@ -39,7 +39,18 @@ impl Population {
         };
         json!({"metadata": self.metadata(app), "spec": {
             "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": format!("web-{app}")},
-            "minReplicas": 1, "maxReplicas": 100, "metrics": [metric], "syncPeriodSeconds": (app < self.fast).then_some(3)}})
+            "minReplicas": 1, "maxReplicas": 100, "metrics": [metric], "syncPeriodSeconds": self.own_period_seconds(app)}})
+    }
+
+    /// `None` if this autoscaler has the global period.
+    const fn own_period_seconds(&self, app: usize) -> Option<i64> {
+        if app < self.fast {
+            Some(3)
+        } else if app >= self.hpas - self.slow {
+            Some(60)
+        } else {
+            None
+        }
     }
 
     /// It has the fields of a Deployment and of its scale.

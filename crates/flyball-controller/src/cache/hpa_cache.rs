@@ -226,12 +226,12 @@ pub struct HpaHandler {
 
 impl HpaHandler {
     /// Like the resync of an informer: queues every HPA for one period later. Those whose sync is in progress are left
-    /// out: otherwise all that wait for a rate limit would be due at the same time, and wait again.
+    /// out: otherwise all that wait for a worker or a rate limit would be due at the same time, and wait again.
     pub fn resync(&self) {
         for hpa in self.cache.all(self.kind) {
             let key = key_of(&hpa);
             self.refresh_interval(&key, &hpa);
-            if !self.queue.is_running(&key) {
+            if !self.queue.is_in_progress(&key) {
                 self.queue.add_rate_limited(&key);
             }
         }

@@ -26,6 +26,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::schedule::limit::{Rates, Throttled};
 use crate::schedule::overdue::Due;
+use crate::schedule::queue::millis;
 use place::Place;
 use schedule::{Schedule, SyncId};
 
@@ -151,9 +152,14 @@ tokio::task_local! {
 impl Lanes {
     /// Makes `seats` seats. The `rates` apply to each backend separately, so that a failing one
     /// does not use up the limit of the others.
-    pub(crate) fn with_rates(seats: usize, rates: Rates, clock: Clock) -> Self {
+    pub(crate) fn with_rates(
+        seats: usize,
+        rates: Rates,
+        global_period: Duration,
+        clock: Clock,
+    ) -> Self {
         let shared = Shared {
-            schedule: Mutex::new(Schedule::new(seats, rates)),
+            schedule: Mutex::new(Schedule::new(seats, rates, millis(global_period))),
             clock,
             waiting: Notify::new(),
         };
@@ -370,7 +376,7 @@ mod tests {
             kube_api: Config::default().rate,
             adapter: None,
         };
-        let lanes = Lanes::with_rates(5, rates, clock.clone());
+        let lanes = Lanes::with_rates(5, rates, Config::default().sync_period, clock.clone());
         let lane = || Backend::Metrics(MetricsApi::External).lane("shop");
 
         let attempts = Cell::new(0);

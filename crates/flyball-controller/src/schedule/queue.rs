@@ -176,7 +176,7 @@ impl<K: Ord + Clone> Queue<K> {
         Self {
             period_ms: millis(period),
             items: BTreeMap::new(),
-            ready: Overdue::default(),
+            ready: Overdue::new(millis(period)),
             waiting: BTreeMap::new(),
             order: 0,
             members: BTreeSet::new(),
@@ -355,6 +355,12 @@ impl<K: Ord + Clone> Queue<K> {
         }
     }
 
+    /// Whether `key` is running, or waits for a worker.
+    pub(crate) fn is_in_progress(&self, key: &K) -> bool {
+        let item = self.items.get(key);
+        item.is_some_and(|item| item.running || item.wanted.is_some())
+    }
+
     /// When the earliest waiting entry becomes ready.
     pub fn next_due(&self) -> Option<UnixMs> {
         self.waiting.keys().next().map(|(due_ms, _)| *due_ms)
@@ -485,7 +491,7 @@ impl Item {
     }
 }
 
-fn millis(duration: Duration) -> i64 {
+pub(super) fn millis(duration: Duration) -> i64 {
     i64::try_from(duration.as_millis()).unwrap_or(i64::MAX)
 }
 

@@ -164,6 +164,11 @@ impl<K: Ord + Clone + fmt::Display> WorkQueue<K> {
         self.state().started.contains_key(key)
     }
 
+    /// See [`Queue::is_in_progress`].
+    pub(crate) fn is_in_progress(&self, key: &K) -> bool {
+        self.state().queue.is_in_progress(key)
+    }
+
     pub(crate) fn metrics(&self) -> &QueueMetrics {
         &self.shared.metrics
     }

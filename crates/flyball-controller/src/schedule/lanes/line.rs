@@ -3,11 +3,22 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use flyball_clock::UnixMs;
+
 use super::schedule::SyncId;
 use super::{Backend, Lane};
 
+/// The lowest goes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Position {
+    /// From when the sync's wait counts.
+    pub(super) since_ms: UnixMs,
+    /// Unique and rising.
+    pub(super) number: u64,
+}
+
 /// Syncs by their position.
-type Queue = BTreeMap<u64, SyncId>;
+type Queue = BTreeMap<Position, SyncId>;
 
 /// **Invariant:** no queue and no backend is empty.
 #[derive(Debug, Default)]
@@ -15,7 +26,7 @@ pub(super) struct Line {
     without_request: Queue,
     lanes: BTreeMap<Arc<Lane>, Queue>,
     /// The first sync of each lane, by its position.
-    heads: BTreeMap<Backend, BTreeMap<u64, (SyncId, Arc<Lane>)>>,
+    heads: BTreeMap<Backend, BTreeMap<Position, (SyncId, Arc<Lane>)>>,
 }
 
 impl Line {
@@ -23,11 +34,11 @@ impl Line {
         self.without_request.is_empty() && self.lanes.is_empty()
     }
 
-    pub(super) fn insert(&mut self, lane: Option<&Arc<Lane>>, order: u64, id: SyncId) {
+    pub(super) fn insert(&mut self, lane: Option<&Arc<Lane>>, order: Position, id: SyncId) {
         self.change(lane, |queue| queue.insert(order, id));
     }
 
-    pub(super) fn remove(&mut self, lane: Option<&Arc<Lane>>, order: u64) {
+    pub(super) fn remove(&mut self, lane: Option<&Arc<Lane>>, order: Position) {
         if lane.is_none_or(|lane| self.lanes.contains_key(lane)) {
             self.change(lane, |queue| queue.remove(&order));
         }
@@ -39,7 +50,7 @@ impl Line {
     }
 
     /// The position of the first sync that has no request, and that sync.
-    pub(super) fn first_without_request(&self) -> Option<(u64, SyncId)> {
+    pub(super) fn first_without_request(&self) -> Option<(Position, SyncId)> {
         let (order, id) = self.without_request.first_key_value()?;
         Some((*order, *id))
     }
@@ -52,7 +63,7 @@ impl Line {
     pub(super) fn heads(
         &self,
         backend: &Backend,
-    ) -> impl Iterator<Item = (u64, SyncId, &Arc<Lane>)> + use<'_> {
+    ) -> impl Iterator<Item = (Position, SyncId, &Arc<Lane>)> + use<'_> {
         let heads = self.heads.get(backend).into_iter().flatten();
         heads.map(|(order, (id, lane))| (*order, *id, lane))
     }

@@ -3,7 +3,7 @@
 //! Rules, in this order:
 //! 1. Syncs whose backend is fast go first, the oldest sync first.
 //! 2. Slow backends together get half of the seats, or all but one if nobody else is waiting. Among them, the backend with the
-//!    fewest pending requests goes first.
+//!    fewest pending requests goes first. A sync with a short period waits there as if it had the global one.
 //! 3. A request that has taken a second loses its seat if a request to a fast backend needs it, or one to a slow backend with
 //!    fewer pending requests. When it is sent again, it may keep its seat twice as long. The oldest requests, up to half of the
 //!    seats, never make room for a fast backend.
@@ -23,7 +23,7 @@ use std::sync::Arc;
 use flyball_clock::UnixMs;
 use tokio::sync::Notify;
 
-use super::line::Line;
+use super::line::{Line, Position};
 use super::place::Place;
 use super::record::{PROMPT_MS, Promptness, Record, Whole};
 use super::{Backend, Lane};
@@ -49,7 +49,7 @@ struct Sync {
     /// The lane of its request; `None` between requests.
     lane: Option<Arc<Lane>>,
     /// Its position in the queue.
-    order: u64,
+    order: Position,
     /// How long its requests have waited for rate limits.
     throttled: Throttled,
     /// When the request was sent.
@@ -74,6 +74,7 @@ struct BackendState {
 pub(super) struct Schedule {
     seats: usize,
     rates: Rates,
+    global_period_ms: i64,
     syncs: BTreeMap<SyncId, Sync>,
     seated: BTreeSet<SyncId>,
     line: Line,
@@ -85,10 +86,11 @@ pub(super) struct Schedule {
 }
 
 impl Schedule {
-    pub(super) fn new(seats: usize, rates: Rates) -> Self {
+    pub(super) fn new(seats: usize, rates: Rates, global_period_ms: i64) -> Self {
         Self {
             seats: seats.max(1),
             rates,
+            global_period_ms,
             syncs: BTreeMap::new(),
             seated: BTreeSet::new(),
             line: Line::default(),
@@ -101,7 +103,7 @@ impl Schedule {
 
     /// Adds a new sync, which needs a seat. `bell` is notified whenever its place changes.
     pub(super) fn begin(&mut self, bell: Arc<Notify>, now_ms: UnixMs) -> SyncId {
-        let order = self.next_order();
+        let order = self.next_order(now_ms);
         let sync = Sync {
             bell,
             place: Place::InLine,
@@ -112,14 +114,16 @@ impl Schedule {
             displaced: 0,
             is_repeated: false,
         };
-        self.syncs.insert(order, sync);
+        let id = order.number;
+        self.syncs.insert(id, sync);
+
         if self.line.is_empty() && self.seated.len() < self.seats {
-            self.take_seat(order, now_ms);
+            self.take_seat(id, now_ms);
         } else {
-            self.stand_in_line(order);
+            self.stand_in_line(id);
             self.settle(now_ms);
         }
-        order
+        id
     }
 
     /// A sync wants to send a request. If the backend is fast, it keeps its seat.
@@ -138,6 +142,11 @@ impl Schedule {
         sync.lane = Some(lane);
         sync.displaced = 0;
         sync.is_repeated = false;
+        if is_slow {
+            let stretched_ms = due.stretched_ms(self.global_period_ms);
+            sync.order.since_ms = sync.order.since_ms.max(stretched_ms);
+        }
+
         if self.throttle(id, due, now_ms) {
             self.settle(now_ms);
         } else if self.seated.contains(&id) && !is_slow {
@@ -270,7 +279,7 @@ impl Schedule {
 
     /// A sync has cancelled its request to make room, and now waits behind the others of its lane.
     pub(super) fn leave(&mut self, id: SyncId, due: Due, now_ms: UnixMs) {
-        let order = self.next_order();
+        let order = self.next_order(now_ms);
         let Some(sync) = self.syncs.get_mut(&id) else {
             return;
         };
@@ -415,8 +424,11 @@ impl Schedule {
         }
     }
 
-    fn next_order(&mut self) -> u64 {
+    fn next_order(&mut self, now_ms: UnixMs) -> Position {
         self.last_order += 1;
-        self.last_order
+        Position {
+            since_ms: now_ms,
+            number: self.last_order,
+        }
     }
 }

@@ -7,6 +7,9 @@ use flyball_clock::UnixMs;
 
 use super::{Origin, PendingRun, PeriodSource, Queue, millis};
 
+/// The time for the runs of a round, in percent of the period. The last one must have ended when the next round begins.
+const ROUND_PERCENT: i64 = 90;
+
 impl<K: Ord + Clone> Queue<K> {
     /// From now on, these keys run periodically only in rounds. Those that are no members any more run as in a round that begins
     /// now. Returns how many have become ready.
@@ -81,17 +84,20 @@ impl<K: Ord + Clone> Queue<K> {
         self.next_turn_ms(key, now_ms) - now_ms > self.period_ms / 2
     }
 
-    /// Lets these members run, and returns how many have become ready. A round has a whole period for its runs, so others go first
-    /// until then.
+    /// Lets these members run, and returns how many have become ready. Other keys go first while the round is fast enough to end in time.
     pub(crate) fn add_round(&mut self, keys: &BTreeSet<K>, now_ms: UnixMs) -> usize {
-        let run = PendingRun {
-            late_from_ms: now_ms.saturating_add(self.period_ms),
-            ..PendingRun::new(self.global_period(), now_ms)
-        };
+        let length_ms = self.period_ms / 100 * ROUND_PERCENT;
+        let mut added = 0;
 
-        keys.iter()
-            .filter(|key| self.add_in_turn(key, run, now_ms))
-            .count()
+        for (place, key) in (1..).zip(keys) {
+            let offset_ms = length_ms.saturating_mul(place) / keys.len() as i64;
+            let run = PendingRun {
+                late_from_ms: now_ms.saturating_add(offset_ms),
+                ..PendingRun::new(self.global_period(), now_ms)
+            };
+            added += usize::from(self.add_in_turn(key, run, now_ms));
+        }
+        added
     }
 
     /// Lets a key run now, or when it is its turn. Returns whether it has become ready.

@@ -295,9 +295,18 @@ impl Model {
                 .iter()
                 .all(|(_, other, its)| (now_ms - since) * its >= (now_ms - other) * delay)
         };
+        let deadline = |(_, since, delay): &(u8, i64, i64)| {
+            since - delay + PERIOD_MS.max(*delay) + PERIOD_MS / 20
+        };
+        let missed = self
+            .ready
+            .iter()
+            .map(deadline)
+            .min()
+            .filter(|at| *at <= now_ms);
         self.ready
             .iter()
-            .position(is_latest)
+            .position(|one| missed.map_or_else(|| is_latest(one), |at| deadline(one) == at))
             .map(|latest| self.ready.remove(latest).0)
             .inspect(|key| self.running.push(*key))
     }

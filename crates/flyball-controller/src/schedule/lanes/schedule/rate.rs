@@ -30,7 +30,7 @@ impl Schedule {
             .entry(lane.backend.clone())
             .or_insert_with(|| BackendState {
                 bucket: TokenBucket::new(rate.per_second, rate.burst.max(1), now_ms),
-                throttled: Overdue::default(),
+                throttled: Overdue::new(self.global_period_ms),
                 whole: Whole::default(),
                 asked_ms: now_ms,
             });

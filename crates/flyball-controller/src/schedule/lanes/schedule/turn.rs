@@ -2,6 +2,7 @@
 
 use flyball_clock::UnixMs;
 
+use super::super::line::Position;
 use super::super::place::Place;
 use super::super::record::PROMPT_MS;
 use super::{Backend, PROBE_MS, Schedule, SyncId};
@@ -15,7 +16,7 @@ const DOUBLINGS_MAX: (u32, u32) = (2, 4);
 struct Head {
     /// Pending requests to the backend, and those of this namespace; zero for a fast backend.
     in_flight: (usize, usize),
-    order: u64,
+    order: Position,
     id: SyncId,
 }
 
@@ -26,7 +27,7 @@ pub(super) struct Heads {
 }
 
 impl Head {
-    const fn prompt(order: u64, id: SyncId) -> Self {
+    const fn prompt(order: Position, id: SyncId) -> Self {
         Self {
             in_flight: (0, 0),
             order,

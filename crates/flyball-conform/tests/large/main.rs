@@ -1,5 +1,7 @@
 //! Requests and delays of a controller with many autoscalers and the default limits: 20 requests a second and 5 workers.
 
+mod short_periods;
+
 use std::ops::Range;
 use std::time::Duration;
 
@@ -119,9 +121,9 @@ async fn equal_external_queries_are_sent_once() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn with_too_much_work_all_are_late_by_the_same_share_and_report_it() {
+async fn with_too_much_work_for_the_global_period_all_have_the_same_interval_and_report_it() {
     // They ask for 40 requests a second. The rate limit allows half of them, and five workers that wait 400 ms even fewer.
-    for (delay_ms, expected) in [(10, 2.0), (400, 3.2)] {
+    for (delay_ms, seconds, late_hpas) in [(10, 18.0, 60), (400, 28.8, 360)] {
         let adapter_delay = Duration::from_millis(delay_ms);
         let many = Population {
             fast: 60,
@@ -130,20 +132,31 @@ async fn with_too_much_work_all_are_late_by_the_same_share_and_report_it() {
             ..population(360)
         };
         let cluster = Cluster::start(many, Config::default()).unwrap();
-        assert_eq!(cluster.pass(5).await.events["SyncsLate"], 360);
+        assert_eq!(cluster.pass(5).await.events["SyncsLate"], late_hpas);
         let window = cluster.pass(3).await;
         for (hpas, period) in [(0..60, 3.0), (60..360, 15.0)] {
             let ratio = percentile(&window, 50, hpas, period);
+            let expected = seconds / period;
             assert!(
                 (ratio / expected - 1.0).abs() < 0.15,
                 "{ratio} periods of {period} s, not {expected}"
             );
         }
         assert!(window.events.is_empty(), "{:?}", window.events);
+
+        // The delay ratio has one series for the global period, and one for all others.
         let metrics = cluster.registry.gather();
-        for name in ["sync_interval_ratio", "delay_ratio"] {
+        for (name, series, expected) in [
+            (
+                "sync_interval_ratio",
+                0,
+                (60.0 * seconds / 3.0 + 300.0 * seconds / 15.0) / 360.0,
+            ),
+            ("delay_ratio", 0, seconds / 15.0),
+            ("delay_ratio", 1, seconds / 3.0),
+        ] {
             let ratios = metrics.iter().find(|one| one.name().ends_with(name));
-            let ratios = ratios.unwrap().get_metric()[0].get_histogram();
+            let ratios = ratios.unwrap().get_metric()[series].get_histogram();
             let mean = ratios.get_sample_sum() / ratios.get_sample_count() as f64;
             assert!(
                 (mean / expected - 1.0).abs() < 0.15,
