@@ -3,6 +3,7 @@
 //! KEDA copies annotations to the autoscaler only when the spec changes, so those of the ScaledObject count. How KEDA builds the
 //! autoscaler is in `flyball-manifest`.
 
+pub(crate) mod period;
 mod problems;
 
 use std::collections::BTreeMap;

@@ -1,6 +1,6 @@
-//! The events in which the controller says whether it uses an annotated sync period. Nothing else in a cluster shows that to a viewer.
+//! The events in which the controller says whether it uses an HPA's own sync period. Nothing else in a cluster shows that to a viewer.
 
-/// The reason of the event that Flyball syncs an HPA with the period of its annotation.
+/// The reason of the event that Flyball syncs an HPA with the period of its field or annotation.
 pub const PERIOD_APPLIED: &str = "SyncPeriodApplied";
 /// The reason of the warning that it doesn't.
 pub const PERIOD_IGNORED: &str = "SyncPeriodIgnored";

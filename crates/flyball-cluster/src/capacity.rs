@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::internal::reports_scaling_disabled;
+use flyball_bridge::internal::period_source;
 use flyball_bridge::keda::{self, Owner};
 use flyball_controller::config::Kind;
 use flyball_controller::gates::{Gate, Gates};
@@ -122,9 +123,7 @@ fn requests_of(
 
     Autoscaler {
         is_twin: kind_of(hpa) == Kind::Twin,
-        own_period: [with_options, hpa]
-            .into_iter()
-            .find_map(|one| period::sync_period(one, gates)),
+        own_period: period::sync_period(period_source(hpa, with_options), gates),
         assisted_period: assist::period(with_options, default_period),
         is_at_zero: reports_scaling_disabled(&hpa.status),
         target: (target.api_version.clone(), target.kind.clone()),

@@ -30,7 +30,7 @@ const OWN_REASONS: &str = "\
 | `Assisted` | Normal | [`--assist`](../assist.md) has made a workload scale up earlier |
 | `AssistLimited` | Warning | it [gains nothing](../assist.md#where-it-gains-nothing) for this autoscaler, or [holds back](../assist.md#when-flyball-holds-back) |
 | `FailedAssist` | Warning | one of its requests has failed; the built-in controller goes on alone |
-| `SyncPeriodApplied` | Normal | Flyball syncs an HPA with the [period of its annotation](sync-period.md#which-period-is-in-force) |
+| `SyncPeriodApplied` | Normal | Flyball syncs an HPA with the [period of its field or annotation](sync-period.md#which-period-is-in-force) |
 | `SyncPeriodIgnored` | Warning | why it doesn't, and what to change |
 | `ScaleUndone` | Warning | another client has [undone a change of the replica count](modes.md#when-a-write-is-undone) |
 | `BusyPodsRemoved` | Warning | a scale-down removes [busy pods](../options.md#idle-pods-first), because of `busy-timeout` or `maxReplicas` |

@@ -4,9 +4,10 @@
 
 use flyball_api::meta::ObjectMeta;
 use flyball_api::options::names::{self, BUSY_ABOVE, FALLBACK_REPLICAS, PAUSED, SCHEDULE};
-use flyball_api::options::{Annotated, Problem};
+use flyball_api::options::{Annotated, Problem, SYNC_PERIOD};
 
 use super::Owner;
+use super::period::has_copied_period;
 use crate::assist::mark;
 
 impl Owner {
@@ -21,7 +22,8 @@ impl Owner {
             return Vec::new();
         }
         let differs = |(name, value): &(&String, &String)| {
-            names::is_option(name) && self.options.get(*name) != Some(value)
+            let is_copy = *name == SYNC_PERIOD && has_copied_period(hpa);
+            names::is_option(name) && !is_copy && self.options.get(*name) != Some(value)
         };
         let problem = |(name, _): (&String, _)| {
             let why = "it is set on the autoscaler that KEDA manages";

@@ -1,6 +1,7 @@
 //! Collects all autoscalers, without the objects that they scale.
 
 use flyball_api::keda;
+use flyball_bridge::internal::fields_of_copied_period;
 use serde_json::Value;
 
 use crate::list::{Resource, SCALED_OBJECTS, autoscalers_with};
@@ -67,7 +68,7 @@ async fn with_others(
     failure.map_or(Ok(all), Err)
 }
 
-/// Keeps the field managers, but not their lists of fields, which are larger than the rest of the object.
+/// Keeps the field managers, but hardly any of their lists of fields, which are larger than the rest of the object.
 pub(crate) fn drop_field_lists(object: &mut Value) {
     let entries = object
         .pointer_mut("/metadata/managedFields")
@@ -77,6 +78,9 @@ pub(crate) fn drop_field_lists(object: &mut Value) {
         .flatten()
         .filter_map(Value::as_object_mut)
     {
-        entry.remove("fieldsV1");
+        let fields = entry.remove("fieldsV1");
+        if let Some(needed) = fields.as_ref().and_then(fields_of_copied_period) {
+            entry.insert("fieldsV1".to_owned(), needed);
+        }
     }
 }

@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::defaults;
 use flyball_api::selector::Selector;
+use flyball_bridge::internal::fields_of_copied_period;
 
 use crate::cache::consistency::ConsistencyStore;
 use crate::cache::scaled_objects::ScaledObjects;
@@ -20,18 +21,17 @@ use crate::config::trial;
 use crate::gates::{Gate, Gates};
 use crate::key::ObjectKey;
 pub use crate::key::kind_of;
-use crate::schedule::period;
 use crate::schedule::workqueue::WorkQueue;
 use crate::telemetry::monitor::Monitor;
 
 impl Watched for HorizontalPodAutoscaler {
     /// Fills in the defaults of a twin once more: the schema has none for a list that is set but
-    /// empty. Of `managedFields` only the managers are kept, because their lists of fields take
+    /// empty. Of `managedFields` little more than the managers is kept, because their lists of fields take
     /// more memory than all the rest.
     fn decode(json: &str) -> Result<Self, serde_json::Error> {
         let mut hpa: Self = serde_json::from_str(json)?;
         for entry in &mut hpa.metadata.managed_fields {
-            entry.fields_v1 = None;
+            entry.fields_v1 = entry.fields_v1.as_ref().and_then(fields_of_copied_period);
         }
         // A parsed list has room for four elements. They are large, and most HPAs have fewer.
         hpa.spec.metrics.shrink_to_fit();
@@ -297,10 +297,7 @@ impl HpaHandler {
     }
 
     fn refresh_interval(&self, key: &ObjectKey, hpa: &HorizontalPodAutoscaler) {
-        // The period of a ScaledObject comes first, but one on its HPA alone counts, too.
-        let changed = self.cache.scaled_objects.changed(hpa);
-        let mut both = changed.iter().chain([hpa]);
-        let wanted = both.find_map(|hpa| period::sync_period(hpa, self.gates));
+        let wanted = self.cache.scaled_objects.sync_period(hpa, self.gates);
         self.queue.set_interval(key, wanted);
     }
 }

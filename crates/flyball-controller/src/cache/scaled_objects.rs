@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::internal::{KedaPauses, keda_pauses, limit_of_reads};
+use flyball_bridge::internal::{KedaPauses, keda_pauses, limit_of_reads, period_source};
 use flyball_bridge::keda::{self, Owner};
 use flyball_clock::Clock;
 use tokio::sync::watch;
@@ -17,6 +17,8 @@ use tokio_util::sync::CancellationToken;
 use crate::cache::watch::{Change, Sink, Source, Watched};
 use crate::client::api_client::ApiClient;
 use crate::client::path;
+use crate::gates::Gates;
+use crate::schedule::period::sync_period;
 
 /// How long a first list usually takes at most. All syncs wait this long, so that they begin with the right period.
 const USUAL_WAIT: Duration = Duration::from_secs(1);
@@ -58,8 +60,18 @@ impl ScaledObjects {
     }
 
     /// Like [`Self::with_options`], but `None` if `hpa` has these options already.
-    pub(crate) fn changed(&self, hpa: &HorizontalPodAutoscaler) -> Option<HorizontalPodAutoscaler> {
+    fn changed(&self, hpa: &HorizontalPodAutoscaler) -> Option<HorizontalPodAutoscaler> {
         keda::with_options(hpa, &self.owner(hpa)?.options)
+    }
+
+    /// The sync period of `hpa`, if it or its ScaledObject has one.
+    pub(crate) fn sync_period(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        gates: Gates,
+    ) -> Option<Duration> {
+        let changed = self.changed(hpa);
+        sync_period(period_source(hpa, changed.as_ref().unwrap_or(hpa)), gates)
     }
 
     /// The ScaledObject of `hpa`, if it has one and that is known.

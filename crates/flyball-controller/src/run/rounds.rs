@@ -17,7 +17,6 @@ use crate::cache::hpa_cache::key_of;
 use crate::gates::Gates;
 use crate::key::ObjectKey;
 use crate::metrics::apis::shared_list::{SharedLists, is_list_cheaper};
-use crate::schedule::period::sync_period;
 use crate::schedule::workqueue::WorkQueue;
 use crate::sync::reconcile::Reconciler;
 pub(super) use earliest_sync::earliest_sync;
@@ -132,7 +131,10 @@ impl Rounds {
             let requests = metrics
                 .filter(|one| one.r#type.ends_with("Resource"))
                 .count();
-            let period = sync_period(hpa, self.gates).unwrap_or(self.period);
+            let scaled_objects = &self.reconciler.cache.scaled_objects;
+            let period = scaled_objects
+                .sync_period(hpa, self.gates)
+                .unwrap_or(self.period);
 
             requests as f64 * self.gap_of_requests.div_duration_f64(period)
         });

@@ -18,7 +18,6 @@ use crate::client::api_error::{ApiError, Asked};
 use crate::client::path;
 use crate::config::{Kind, Mode};
 use crate::key::ObjectKey;
-use crate::schedule::period::sync_period;
 use crate::sync::twin_conflict::outdated::is_outdated;
 
 const CHECK_EVERY: Duration = Duration::from_mins(1);
@@ -43,7 +42,8 @@ impl Parts {
 
             for hpa in reconciler.served() {
                 let key = key_of(&hpa);
-                let period = sync_period(&hpa, gates).unwrap_or(default_period);
+                let own_period = reconciler.cache.scaled_objects.sync_period(&hpa, gates);
+                let period = own_period.unwrap_or(default_period);
                 let until_ms = match earlier.get(&key) {
                     Some(until_ms) if !finished.contains(&key) => *until_ms,
                     _ => Heartbeat::new(now_ms, period).until_ms,

@@ -11,7 +11,8 @@ use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, KIND};
 use flyball_api::options::{Options, SYNC_PERIOD};
 use flyball_bridge::assist::{ASSISTED, Limit};
 use flyball_bridge::internal::{
-    PERIOD_APPLIED, PERIOD_GATE_IS_OFF, PERIOD_IGNORED, SCALE_DOWN_MANAGED,
+    PERIOD_APPLIED, PERIOD_GATE_IS_OFF, PERIOD_IGNORED, SCALE_DOWN_MANAGED, Writer,
+    has_period_only_on_hpa, period_source,
 };
 use flyball_bridge::keda::{self, Owner};
 use flyball_core::time::{Instant, Span};
@@ -22,7 +23,7 @@ use crate::evidence::assist::{Assisted, is_about_assist, reports_no_wake};
 use crate::input::bundle::Bundle;
 use crate::input::edit::last_status_write;
 use crate::input::rescales::last_seen;
-use crate::input::situation::{Controller, Situation, own_period};
+use crate::input::situation::{Controller, Situation, own_period, status_manager};
 use crate::words::span;
 
 /// The periods of one autoscaler. It prints as a fact.
@@ -33,6 +34,28 @@ pub(crate) struct SyncPeriod {
     /// That of the field or the annotation; the global one if it has neither.
     pub(crate) requested: Span,
     pub(crate) effect: Effect,
+    setting: Setting,
+}
+
+/// Where a period is requested.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Setting {
+    Field,
+    Annotation,
+    /// The annotation of a KEDA HPA whose ScaledObject has none.
+    KedaHpa,
+}
+
+impl Setting {
+    fn of(stored: &HorizontalPodAutoscaler, with_options: &HorizontalPodAutoscaler) -> Self {
+        if stored.spec.sync_period_seconds.is_some() {
+            Self::Field
+        } else if has_period_only_on_hpa(stored, with_options) {
+            Self::KedaHpa
+        } else {
+            Self::Annotation
+        }
+    }
 }
 
 /// What becomes of the requested period.
@@ -63,24 +86,28 @@ impl SyncPeriod {
     ) -> Self {
         let global = controller.sync_period;
         let scaled_object = scaled_object(bundle, hpa);
-        let with_owner = scaled_object.and_then(|object| with_period_of(object, hpa));
-        let hpa = with_owner.as_ref().unwrap_or(hpa);
+        let changed = scaled_object.and_then(|object| with_options_of(object, hpa));
+        let with_options = changed.as_ref().unwrap_or(hpa);
+
+        let setting = Setting::of(hpa, with_options);
+        let hpa = period_source(hpa, with_options);
 
         let Some(seconds) = Options::of(hpa).sync_period_seconds else {
             return Self {
                 global,
                 requested: global,
                 effect: Effect::Unset,
+                setting,
             };
         };
 
         let events = events(bundle, hpa);
         let effect = if hpa.api_version == TWIN {
             Effect::Applied
-        } else if hpa.spec.sync_period_seconds.is_some() {
-            Effect::Assumed
         } else if let Some(effect) = reported(hpa, &events) {
             effect
+        } else if setting == Setting::Field {
+            Effect::Assumed
         } else if own_period(hpa).is_some() {
             let is_shorter = Span::seconds(seconds.into()) < global;
             alongside_built_in(hpa, &events, is_shorter).unwrap_or(Effect::Assumed)
@@ -94,6 +121,7 @@ impl SyncPeriod {
             global,
             requested: Span::seconds(seconds.into()),
             effect,
+            setting,
         }
     }
 
@@ -109,6 +137,11 @@ impl SyncPeriod {
     /// Whether that is the requested period.
     pub(crate) const fn is_own(self) -> bool {
         matches!(self.effect, Effect::Applied | Effect::Assumed)
+    }
+
+    /// Whether the period in force is set on a KEDA HPA, and not on its ScaledObject.
+    pub(crate) fn is_from_keda_hpa(self) -> bool {
+        self.setting == Setting::KedaHpa && self.is_own()
     }
 
     /// Whether only assist mode could use the requested period.
@@ -129,6 +162,7 @@ impl SyncPeriod {
         if self.effect == Effect::GateOff || !self.is_own() && own_period(&situation.hpa).is_some()
         {
             situation.hpa.metadata.annotations.remove(SYNC_PERIOD);
+            situation.hpa.spec.sync_period_seconds = None;
         }
     }
 }
@@ -147,6 +181,9 @@ impl fmt::Display for SyncPeriod {
             Effect::Assumed => write!(f, "{requested}, unless its controller ignores that"),
             Effect::Assisted => write!(f, "{requested} while Flyball assists"),
             Effect::MaybeAssisted => write!(f, "{global}, or {requested} if Flyball assists"),
+            Effect::GateOff if self.setting == Setting::Field => {
+                write!(f, "{global}, not the {requested} of its spec")
+            }
             Effect::GateOff | Effect::NotAssisted => {
                 write!(f, "{global}, not the {requested} of its annotation")
             }
@@ -160,14 +197,13 @@ fn scaled_object<'b>(bundle: &'b Bundle, hpa: &HorizontalPodAutoscaler) -> Optio
     found.first().copied()
 }
 
-/// The HPA with the annotations of its ScaledObject, if those have a period.
-fn with_period_of(
+/// The HPA with the annotations of its ScaledObject, if they differ from its own.
+fn with_options_of(
     scaled_object: &Value,
     hpa: &HorizontalPodAutoscaler,
 ) -> Option<HorizontalPodAutoscaler> {
     let owner = Owner::deserialize(scaled_object).ok()?;
     keda::with_options(hpa, &owner.options)
-        .filter(|changed| Options::of(changed).sync_period_seconds.is_some())
 }
 
 /// The newest first, and without those of a deleted HPA that had the same name.
@@ -192,7 +228,7 @@ fn reported(hpa: &HorizontalPodAutoscaler, events: &[&Value]) -> Option<Effect> 
         .find(|event| event["reason"] == PERIOD_APPLIED || is_about_assist(event))?;
 
     // A controller that takes over writes no status until that changes.
-    let is_of_built_in = own_period(hpa).is_none();
+    let is_of_built_in = Writer::of(status_manager(hpa)) == Writer::BuiltIn;
     if is_of_built_in && last_seen(event, last_status_write(hpa)?)? >= Span(0) {
         return None;
     }

@@ -1,4 +1,4 @@
-//! The events about an annotated sync period, and the deletion of an HPA that has a period.
+//! The events about an HPA's own sync period, its removal from a ScaledObject, and the deletion of an HPA that has one.
 
 use flyball_api::options::SYNC_PERIOD;
 
@@ -20,9 +20,11 @@ fn with_gate(is_on: bool) -> Config {
 }
 
 #[tokio::test(start_paused = true)]
-async fn one_event_says_whether_an_annotated_period_takes_effect() {
+async fn one_event_says_whether_a_period_takes_effect() {
     let mut with_field = annotated("3");
     with_field["spec"]["syncPeriodSeconds"] = 5.into();
+    let mut only_field = hpa(1, 10);
+    only_field["spec"]["syncPeriodSeconds"] = 5.into();
     let only_twins = Config {
         kinds: [Kind::Twin].into(),
         ..Config::default()
@@ -36,6 +38,16 @@ async fn one_event_says_whether_an_annotated_period_takes_effect() {
         ),
         (with_gate(false), annotated("3"), "replace.syncPeriods=true"),
         (with_gate(true), with_field, "takes precedence"),
+        (
+            with_gate(true),
+            only_field.clone(),
+            "syncs this autoscaler every 5 s",
+        ),
+        (
+            with_gate(false),
+            only_field,
+            "spec.syncPeriodSeconds is ignored",
+        ),
         (only_twins, annotated("60"), "make it a twin"),
     ] {
         let world = World::with_hpas(config, vec![object], Vec::new()).await;
@@ -64,5 +76,46 @@ async fn a_new_hpa_inherits_recommendations_only_within_the_global_period() {
 
         let outcome = reports[0].outcome.as_ref().unwrap();
         assert_eq!(outcome.status.desired, desired, "{period}, {pause_seconds}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_period_that_a_scaled_object_lacks_ends_only_if_keda_has_copied_it() {
+    let entry = |fields: Value| json!({"manager": "any", "fieldsV1": {"f:metadata": fields}});
+    let period = json!({format!("f:{SYNC_PERIOD}"): {}});
+    let copy = entry(json!({"f:ownerReferences": {}, "f:annotations": period}));
+    let keda = entry(json!({"f:ownerReferences": {}}));
+    let user = entry(json!({"f:annotations": period}));
+    let label = entry(json!({"f:labels": {}}));
+
+    for (managers, is_kept) in [
+        (json!([copy]), false),
+        (json!([copy, label]), false),
+        (json!([keda, user]), true),
+        // No manager has what a mutating webhook has added.
+        (json!([keda]), true),
+        (json!([]), true),
+    ] {
+        let owner =
+            json!({"apiVersion": "keda.sh/v1alpha1", "kind": "ScaledObject", "name": "web"});
+        let mut object = annotated("3");
+        object["metadata"]["ownerReferences"] = json!([owner]);
+        object["metadata"]["managedFields"] = managers.clone();
+
+        let server = World::cluster(vec![object], Vec::new());
+        let scaled_object = json!({"metadata": {"namespace": "shop", "name": "web"}});
+        let list = json!({"metadata": {"resourceVersion": "10"}, "items": [scaled_object]});
+        server.serve("GET /apis/keda.sh/v1alpha1/scaledobjects", list);
+
+        let world = World::on(server, with_gate(true)).await;
+        let syncs = world.pass(Duration::from_secs(29)).await.len();
+        assert_eq!(syncs, if is_kept { 10 } else { 2 }, "{managers}");
+
+        let sent = json!(world.server.bodies()).to_string();
+        assert_eq!(
+            sent.contains("not on its ScaledObject"),
+            is_kept,
+            "{managers}"
+        );
     }
 }

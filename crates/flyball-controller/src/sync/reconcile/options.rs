@@ -99,11 +99,9 @@ impl Reconciler {
                 ),
             });
 
-        // The period of a ScaledObject comes before that of its HPA.
-        let period = options.source().and_then(|source| {
-            period_events::of_synced(source, self.gates)
-                .or_else(|| period_events::of_synced(hpa, self.gates))
-        });
+        let period = options
+            .source()
+            .and_then(|source| period_events::of_synced(hpa, source, self.gates));
 
         let warnings = [invalid_options(&options.values.problems), unread, period];
         let warnings = warnings.into_iter().flatten().collect();

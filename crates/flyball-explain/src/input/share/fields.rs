@@ -4,6 +4,7 @@
 
 use flyball_api::list;
 use flyball_api::options::{SYNC_PERIOD, names};
+use flyball_bridge::internal::fields_of_copied_period;
 use serde_json::{Map, Value};
 
 use self::Keep::{Conditions, Fields, Pairs, Plain, Selector};
@@ -20,6 +21,8 @@ pub(super) enum Keep {
     Fields(&'static [(&'static str, Keep)]),
     /// The annotations that are options of Flyball or pauses of KEDA.
     Options,
+    /// Of a manager's fields, those that show KEDA's copy of a sync period.
+    CopiedPeriod,
     /// A KEDA trigger.
     Trigger,
     /// Any field, with this rule.
@@ -62,7 +65,10 @@ const OF_AUTOSCALER: Keep = Fields(&[
     ("annotations", Keep::Options),
     (
         "managedFields",
-        Fields(&[("manager operation subresource time", Plain)]),
+        Fields(&[
+            ("manager operation subresource time", Plain),
+            ("fieldsV1", Keep::CopiedPeriod),
+        ]),
     ),
 ]);
 
@@ -403,6 +409,7 @@ impl Keep {
             }
             (Pairs | Selector, Value::Object(fields)) => each(fields, &|_| Some(Plain)),
             (Fields(rules), Value::Object(fields)) => each(fields, &|name| rule_for(rules, name)),
+            (Self::CopiedPeriod, _) => fields_of_copied_period(value),
             (Self::Trigger, Value::Object(_)) => Some(trigger_without_secrets(value)),
             (Self::Each(keep), Value::Object(fields)) => each(fields, &|_| Some(*keep)),
             (Self::Options, Value::Object(fields)) => each(fields, &|name| {

@@ -1,0 +1,53 @@
+//! Which sync period a KEDA HPA has: that of its ScaledObject, or else one that was set on the HPA itself.
+//!
+//! KEDA copies the annotation to the HPA, and can leave that copy there after the original is gone. The name of its field manager
+//! depends on the build, so it is recognized by the owner reference, which it has also written.
+//!
+//! Source: KEDA 2.21.0, controllers/keda/hpa.go (newHPAForScaledObject, updateHPAIfNeeded).
+
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::meta::ObjectMeta;
+use flyball_api::options::SYNC_PERIOD;
+use serde_json::{Value, json};
+
+/// The annotation in `fieldsV1`.
+const PERIOD_KEY: &str = "f:autoscaling.flyball.dev/sync-period-seconds";
+
+/// The one of the two whose period applies. `with_options` is `stored` with the options of its ScaledObject, if that is known.
+pub fn period_source<'h>(
+    stored: &'h HorizontalPodAutoscaler,
+    with_options: &'h HorizontalPodAutoscaler,
+) -> &'h HorizontalPodAutoscaler {
+    if has_period_only_on_hpa(stored, with_options) {
+        stored
+    } else {
+        with_options
+    }
+}
+
+/// Whether the ScaledObject has no period, and the HPA has one that is not known to be KEDA's copy.
+pub fn has_period_only_on_hpa(
+    stored: &HorizontalPodAutoscaler,
+    with_options: &HorizontalPodAutoscaler,
+) -> bool {
+    let has_period =
+        |hpa: &HorizontalPodAutoscaler| hpa.metadata.annotations.contains_key(SYNC_PERIOD);
+    has_period(stored) && !has_period(with_options) && !has_copied_period(&stored.metadata)
+}
+
+pub(super) fn has_copied_period(hpa: &ObjectMeta) -> bool {
+    let mut lists = hpa.managed_fields.iter().flat_map(|entry| &entry.fields_v1);
+    lists.any(shows_copy)
+}
+
+/// The part of a manager's `fieldsV1` that shows KEDA's copy. Code that drops these lists must keep it.
+pub fn fields_of_copied_period(fields: &Value) -> Option<Value> {
+    shows_copy(fields).then(
+        || json!({"f:metadata": {"f:annotations": {PERIOD_KEY: {}}, "f:ownerReferences": {}}}),
+    )
+}
+
+fn shows_copy(fields: &Value) -> bool {
+    let metadata = &fields["f:metadata"];
+    metadata["f:ownerReferences"].is_object() && metadata["f:annotations"][PERIOD_KEY].is_object()
+}
