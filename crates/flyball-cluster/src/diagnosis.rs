@@ -1,8 +1,11 @@
 //! The one way from the objects of a cluster to a report, for `explain`, `doctor` and the web UI.
 
 use flyball_api::object;
+use flyball_explain::internal::{add_activity, is_overdue};
 use flyball_explain::{Bundle, BundleError, Options, Report};
 use serde_json::Value;
+
+use crate::collect::collected::Collected;
 
 /// Explains the autoscaler that is the first of the collected objects, with the findings of `lint`.
 ///
@@ -16,4 +19,19 @@ pub fn diagnose(objects: Vec<Value>, options: &Options) -> Result<Report, Bundle
     let mut report = Report::new(&bundle, &key, options)?;
     flyball_lint::add_findings(&bundle, std::slice::from_mut(&mut report));
     Ok(report)
+}
+
+/// Adds to `options` what all collected statuses show about the controller. An overview calls this before [`diagnose`].
+pub fn compare_statuses(collected: &Collected, options: &mut Options) {
+    let count_overdue = |options: &Options| {
+        let overdue =
+            collected.map(|objects| diagnose(objects, options).as_ref().is_ok_and(is_overdue));
+        overdue.into_iter().map(usize::from).sum()
+    };
+    add_activity(
+        options,
+        collected.autoscalers(),
+        collected.read_at(),
+        count_overdue,
+    );
 }

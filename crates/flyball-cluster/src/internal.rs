@@ -10,7 +10,7 @@ pub use crate::collect::collected::Collected;
 pub use crate::collect::reader::Reader;
 pub use crate::collect::scaled_objects::summary_scope;
 pub use crate::dependents::{KeptMetrics, on_scale_down, on_served_metrics, switched_adapter};
-pub use crate::diagnosis::diagnose;
+pub use crate::diagnosis::{compare_statuses, diagnose};
 pub use crate::doctor::examination::examination;
 pub use crate::doctor::requests::without_connection;
 pub use crate::handover::release::twins_of_release;

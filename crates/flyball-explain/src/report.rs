@@ -28,6 +28,7 @@ use flyball_trace::DecisionRecord;
 use serde::Serialize;
 
 use crate::change::Next;
+use crate::evidence::activity::ControllerActivity;
 use crate::evidence::keda;
 use crate::evidence::last_sync::{Cause, LastSync};
 use crate::evidence::next_sync::{NextSync, predict};
@@ -68,6 +69,7 @@ pub struct Options {
     pub release: Option<Release>,
     /// Whether the user has chosen the profile of `controller`. Then the release of the cluster is not used.
     pub has_profile: bool,
+    pub(crate) activity: ControllerActivity,
 }
 
 impl Options {
@@ -81,6 +83,7 @@ impl Options {
             memory: Memory::Unknown,
             release: None,
             has_profile: false,
+            activity: ControllerActivity::UNKNOWN,
         }
     }
 
@@ -194,6 +197,7 @@ pub(crate) struct Case<'a> {
     pub(crate) bundle: &'a Bundle,
     pub(crate) situation: &'a Situation,
     pub(crate) period: SyncPeriod,
+    pub(crate) activity: &'a ControllerActivity,
     /// The decision behind the changes and notes; `None` if none fits the evidence.
     pub(crate) view: Option<&'a View<'a>>,
 }
@@ -268,6 +272,7 @@ impl Report {
             bundle,
             situation: &situation,
             period,
+            activity: &options.activity,
             view: view.as_ref(),
         };
         let mut report = trouble::diagnose(&case, &report);
@@ -295,6 +300,7 @@ impl Report {
                 bundle,
                 situation,
                 period: SyncPeriod::of(bundle, &situation.hpa, &situation.controller),
+                activity: &ControllerActivity::UNKNOWN,
                 view,
             },
             self,

@@ -29,7 +29,7 @@ use crate::collect::all_autoscalers::drop_field_lists;
 use crate::collect::collected::Collected;
 use crate::collect::reader::Reader;
 use crate::collect::sources::uses_flyball;
-use crate::diagnosis::diagnose;
+use crate::diagnosis::{compare_statuses, diagnose};
 use crate::{Cluster, ClusterError};
 
 /// Requests that are sent at the same time.
@@ -275,7 +275,9 @@ impl Examiner<'_> {
     /// Makes the rows of `flyball explain`, and keeps what the other checks need of the same objects.
     fn explain(&self, collected: Collected, read_at: Instant) -> Inventory {
         let (release, profile) = self.releases;
-        let options = doctor_options(release, profile, read_at);
+        let mut options = doctor_options(release, profile, read_at);
+        compare_statuses(&collected, &mut options);
+
         let explained = collected.map(|objects| {
             let target = objects.iter().find(|one| is_target(one));
             let has_pods = target.is_some_and(|one| one["status"]["replicas"].as_i64() > Some(0));

@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_api::time;
 use flyball_api::words::harmless;
 use flyball_core::message::Reason;
 use flyball_core::time::{Instant, Span};
 use serde_json::Value;
 
 use super::Finding;
+use crate::input::rescales::last_seen;
+use crate::statement::Id;
 use crate::words::count;
 
 /// The controller repeats its event every 15 minutes while the syncs are late. An older one is about a solved problem.
@@ -23,21 +24,22 @@ pub fn field_selector() -> String {
 pub fn findings(events: &Value, now: Instant) -> Vec<Finding> {
     let mut late: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     for event in events["items"].as_array().into_iter().flatten() {
-        if let Some((cause, hpa)) = current(event, now) {
-            late.entry(cause).or_default().insert(hpa);
+        if let Some(one) = LateSyncs::of(event, now) {
+            late.entry((one.cause, one.step()))
+                .or_default()
+                .insert(one.autoscaler);
         }
     }
-    let finding = |(cause, hpas): (&str, BTreeSet<_>)| {
-        let (why, step) = cause.split_once("; ")?;
+
+    let finding = |((why, next), hpas): ((&str, String), BTreeSet<_>)| {
         let (namespace, name) = hpas.first()?;
         let text = format!(
             "In the last 20 minutes, Flyball reported late syncs for {}. For example, {name} in namespace {namespace} is late \
              because {why}.",
             count(hpas.len() as i64, "autoscaler"),
         );
-        let next = format!("If they are still late: {step}.");
         Some(Finding::problem(
-            "late-syncs",
+            Id::SyncsLate.as_str(),
             harmless(&text),
             harmless(&next),
         ))
@@ -45,14 +47,42 @@ pub fn findings(events: &Value, now: Instant) -> Vec<Finding> {
     late.into_iter().filter_map(finding).collect()
 }
 
-/// The cause that an event names, with the namespace and name of its autoscaler, if it is recent.
-fn current(event: &Value, now: Instant) -> Option<(&str, (&str, &str))> {
-    let seen = Instant(time::parse(event["lastTimestamp"].as_str()?)?);
-    let is_current = seen >= now.minus(CURRENT);
-    let (_, cause) = event["message"].as_str()?.split_once(", because ")?;
-    let object = &event["involvedObject"];
-    let hpa = (object["namespace"].as_str()?, object["name"].as_str()?);
-    (is_current && event["reason"] == Reason::SyncsLate.name()).then_some((cause, hpa))
+/// What a recent event says about one autoscaler.
+pub(crate) struct LateSyncs<'e> {
+    /// Its namespace and name.
+    autoscaler: (&'e str, &'e str),
+    pub(crate) age: Span,
+    /// For example `synced every 50s instead of every 15s`.
+    pub(crate) delay: &'e str,
+    pub(crate) cause: &'e str,
+    remedy: &'e str,
+}
+
+impl<'e> LateSyncs<'e> {
+    /// `None` for an old event, or one with another reason.
+    pub(crate) fn of(event: &'e Value, now: Instant) -> Option<Self> {
+        if event["reason"] != Reason::SyncsLate.name() {
+            return None;
+        }
+
+        let age = last_seen(event, now).filter(|age| *age <= CURRENT)?;
+        let (delay, rest) = event["message"].as_str()?.split_once(", because ")?;
+        let (cause, remedy) = rest.split_once("; ")?;
+
+        let object = &event["involvedObject"];
+        let namespace = object["namespace"].as_str().unwrap_or_default();
+        Some(Self {
+            autoscaler: (namespace, object["name"].as_str()?),
+            age,
+            delay,
+            cause,
+            remedy,
+        })
+    }
+
+    pub(crate) fn step(&self) -> String {
+        format!("If they are still late: {}.", self.remedy)
+    }
 }
 
 #[cfg(test)]

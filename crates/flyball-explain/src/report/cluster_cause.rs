@@ -7,7 +7,7 @@ use crate::change::Next;
 pub(crate) struct ClusterCause {
     pub(crate) text: String,
     pub(crate) next: Next,
-    /// The metrics API that fails. `doctor` has a check with this id.
+    /// The id of the check of `doctor` that finds the same cause. For a metrics API, that is its group.
     pub(crate) api_group: Option<String>,
 }
 

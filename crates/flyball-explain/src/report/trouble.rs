@@ -172,6 +172,7 @@ const CAUSES: &[(Place, Rule)] = &[
 /// These rank below the symptoms that no rule explains. The findings of `lint` follow them.
 const OTHER_RULES: &[(Place, Rule)] = &[
     (Risk, reported::warnings),
+    (Risk, |it| all(controller::late(it))),
     (Risk, |it| all(writers::possible(it))),
     (Risk, options::without_effect),
     (Risk, |it| all(period::ignored(it))),
@@ -183,6 +184,7 @@ const OTHER_RULES: &[(Place, Rule)] = &[
     (Note, |it| all(pasted::earlier_keda_error(it))),
     (Note, |it| all(metrics::needs_adapter(it))),
     (Note, options::notes),
+    (Note, |it| all(period::on_keda_hpa(it))),
     (Note, sources::notes),
     (Note, adapter_rules::notes),
     (Note, events::notes),

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use flyball_api::selector::Selector;
 use flyball_clock::Clock;
-use flyball_cluster::internal::{Reader, diagnose, server_info, while_connected};
+use flyball_cluster::internal::{Reader, compare_statuses, diagnose, server_info, while_connected};
 use flyball_cluster::{Cluster, ClusterError};
 use flyball_controller::internal::TransportExt as _;
 use flyball_core::release::Release;
@@ -95,6 +95,7 @@ impl Troubles {
             .minor_version
             .map(Release::nearest);
         self.options.at = Some(collected.read_at());
+        compare_statuses(&collected, &mut self.options);
 
         let found = collected.map(|objects| diagnose(objects, &self.options).ok());
         let mut reports: Vec<_> = found.into_iter().flatten().collect();

@@ -217,3 +217,108 @@ fn the_warning_about_the_gate_ends_when_the_period_is_applied() {
     let out = bundle.output("explain --details -f");
     assert!(!out.contains("SyncPeriodIgnored"), "{out}");
 }
+
+#[test]
+fn events_confirm_the_field_as_they_do_the_annotation() {
+    for (events, fact) in [
+        (&[][..], "3 s, unless its controller ignores that"),
+        (&[GATE_OFF, APPLIED], "3 s"),
+        (
+            &[APPLIED, GATE_OFF],
+            "15 s (assumed), not the 3 s of its spec",
+        ),
+    ] {
+        let mut bundle = Overloaded::annotated("3", "flyball", events).with_usage("400m");
+        bundle.hpa()["metadata"]["annotations"] = json!({});
+        bundle.hpa()["spec"]["syncPeriodSeconds"] = 3.into();
+
+        let facts = report(&bundle.text())["facts"].to_string();
+        assert!(
+            facts.contains(&format!("\"sync period {fact}\"")),
+            "{facts}"
+        );
+    }
+}
+
+#[test]
+fn a_period_on_a_keda_hpa_is_in_force_unless_it_is_a_copy() {
+    for is_copy in [true, false] {
+        let mut bundle = Overloaded::annotated("3", "flyball", &[APPLIED]).with_usage("400m");
+        bundle.0.push(json!({
+            "apiVersion": "keda.sh/v1alpha1", "kind": "ScaledObject", "metadata": {"name": "batch", "namespace": "default"},
+            "spec": {"scaleTargetRef": {"name": "batch"}}, "status": {"hpaName": "batch"},
+        }));
+
+        let metadata = &mut bundle.hpa()["metadata"];
+        metadata["ownerReferences"] =
+            json!([{"apiVersion": "keda.sh/v1alpha1", "kind": "ScaledObject", "name": "batch"}]);
+        let fields = &mut metadata["managedFields"][0]["fieldsV1"]["f:metadata"];
+        fields["f:annotations"]["f:autoscaling.flyball.dev/sync-period-seconds"] = json!({});
+        if is_copy {
+            fields["f:ownerReferences"] = json!({});
+        }
+
+        let out = bundle.output("explain -f");
+        for phrase in [
+            "sync period 3 s",
+            "not on its ScaledObject",
+            "sync-period-seconds-",
+        ] {
+            assert_eq!(out.contains(phrase), !is_copy, "{phrase}: {out}");
+        }
+        assert!(!out.contains("no effect"), "{out}");
+    }
+}
+
+#[test]
+fn late_syncs_are_a_finding_while_their_event_is_recent() {
+    let late =
+        "SyncsLate synced every 50s instead of every 15s, because it waits; raise --adapter-qps";
+
+    for (time, is_late) in [("18:37", true), ("17:48", false)] {
+        let mut bundle = Overloaded::annotated("15", "flyball", &[late]).with_usage("400m");
+        bundle.0.last_mut().unwrap()["lastTimestamp"] = format!("2027-01-01T{time}:00Z").into();
+
+        for command in ["explain -f", "explain -A -f"] {
+            let out = bundle.output(command);
+            assert_eq!(
+                out.contains("still late: raise --adapter-qps"),
+                is_late,
+                "{out}"
+            );
+        }
+        assert_eq!(report(&bundle.text())["state"] == "fine", !is_late);
+    }
+}
+
+#[test]
+fn the_statuses_of_other_hpas_show_whether_the_controller_runs() {
+    const HPA: &str = "autoscaling/v2";
+    const TWIN: &str = "autoscaling.flyball.dev/v2";
+    let overdue = || vec![Overloaded::without_period(), Overloaded::without_period()];
+    let steady = || Overloaded::without_period().with_usage("400m");
+    let and_just_synced = |version: &str, manager: &str| {
+        let mut fresh = steady();
+        fresh.hpa()["apiVersion"] = version.into();
+        let entry = &mut fresh.hpa()["metadata"]["managedFields"][1];
+        entry["manager"] = manager.into();
+        entry["time"] = "2027-01-01T18:38:25Z".into();
+        overdue().into_iter().chain([fresh]).collect()
+    };
+
+    for (others, state) in [
+        (overdue(), "failing"),
+        (vec![Overloaded::without_period(), steady()], "unknown"),
+        (and_just_synced(HPA, "flyball"), "fine"),
+        (and_just_synced(HPA, BUILT_IN), "unknown"),
+        (and_just_synced(TWIN, "flyball"), "failing"),
+    ] {
+        let mut text = Overloaded::without_period().text();
+        for (number, other) in others.iter().enumerate() {
+            text += "\n---\n";
+            text += &other.text().replace("default", &format!("team-{number}"));
+        }
+
+        assert_eq!(report(&text)["state"], state, "{}", first_paragraph(&text));
+    }
+}

@@ -1,4 +1,5 @@
-//! An autoscaler that no controller syncs. A twin shows that by its heartbeat, and an HPA only after its spec or its load has changed.
+//! An autoscaler that is synced late, or not at all. A twin shows the latter by its heartbeat, and an HPA only after its spec or its load
+//! has changed.
 
 use flyball_bridge::internal::Heartbeat;
 use flyball_core::behavior::bounds::Limit;
@@ -9,38 +10,57 @@ use super::Finding;
 use super::period::{is_scale_up_due, status_age};
 use super::subject::{Subject, items, text};
 use crate::change::Next;
+use crate::doctor::late::LateSyncs;
+use crate::evidence::activity::SILENCE_MIN;
 use crate::evidence::status::End;
 use crate::evidence::witness::has_newer_values;
+use crate::input::situation::status_manager;
 use crate::report::cluster_cause::ClusterCause;
 use crate::state::State;
 use crate::statement::Id;
-use crate::words::{rounded, span};
+use crate::words::{ago, rounded, span};
 
 /// A controller is missed after this many sync periods.
 const PERIODS: i64 = 4;
-/// A younger status raises no doubt.
-const SILENCE_MIN: Span = Span::seconds(300);
+/// A controller that has written another status within this time is running.
+const RECENT: Span = Span::seconds(60);
 
 pub(super) fn absent(subject: &Subject<'_>) -> Option<Finding> {
-    missed_heartbeat(subject).or_else(|| missed_change(subject))
+    missed_heartbeat(subject)
+        .or_else(|| missed_change(subject))
+        .or_else(|| stopped(subject))
 }
 
-/// A scale-up is due, and the status is old. Any sync would have scaled and written it, also one that paces its statuses.
-///
-/// One look at a cluster doesn't show when the load rose. So this is only a risk.
+/// It is only a risk, because the event doesn't show whether that goes on.
+pub(super) fn late(subject: &Subject<'_>) -> Option<Finding> {
+    let now = subject.case.situation.now;
+    let event = subject.event("HorizontalPodAutoscaler", subject.name, |event| {
+        LateSyncs::of(event, now).is_some()
+    })?;
+    let late = LateSyncs::of(event, now)?;
+
+    let text = format!(
+        "Flyball reported late syncs {}: {}, because {}.",
+        ago(Some(late.age)),
+        late.delay,
+        late.cause
+    );
+    let next = Next::new(Id::SyncsLate, late.step());
+    let cause = ClusterCause {
+        text: format!("Flyball's syncs are late, because {}.", late.cause),
+        next: next.clone(),
+        api_group: Some(Id::SyncsLate.as_str().to_owned()),
+    };
+
+    let finding = Finding::risk("its syncs are late", next.statement(text), Some(next));
+    Some(finding.of_cluster(Some(cause)))
+}
+
+/// The HPA is overdue. One look at a cluster doesn't show when its load rose, so this is only a risk.
 pub(super) fn silent(subject: &Subject<'_>) -> Option<Finding> {
-    let period = subject.case.period.in_force();
-    let patience = Span(period.0.saturating_mul(PERIODS));
-    let age = status_age(subject).filter(|age| *age >= patience.max(SILENCE_MIN))?;
+    let age = overdue_status_age(subject)?;
 
-    if subject.is_twin() || status_explains_wait(subject) || fails_to_write(subject, age) {
-        return None;
-    }
-    if !is_scale_up_due(subject) || has_changed_within(subject, patience) {
-        return None;
-    }
-
-    let period = span(period);
+    let period = span(subject.case.period.in_force());
     let text = format!(
         "But its status is {} old, so no controller seems to sync it, unless the load rose only in the last {period}.",
         rounded(age)
@@ -54,6 +74,37 @@ pub(super) fn silent(subject: &Subject<'_>) -> Option<Finding> {
         next.statement(text),
         Some(next),
     ))
+}
+
+/// The HPA is overdue, and so are others.
+fn stopped(subject: &Subject<'_>) -> Option<Finding> {
+    let age = overdue_status_age(subject).filter(|_| subject.case.activity.has_stopped)?;
+
+    let text = format!(
+        "{} needs more replicas, but no controller syncs it: its status is {} old, other HPAs \
+         wait too, and none has a recent status.",
+        subject.name,
+        rounded(age)
+    );
+    Some(not_synced(subject, text))
+}
+
+/// The age of an old status, if a scale-up is due. Any sync would have scaled and written it, also one that paces its statuses.
+fn overdue_status_age(subject: &Subject<'_>) -> Option<Span> {
+    let period = subject.case.period.in_force();
+    let patience = Span(period.0.saturating_mul(PERIODS));
+    let age = status_age(subject).filter(|age| *age >= patience.max(SILENCE_MIN))?;
+
+    if subject.is_twin() || status_explains_wait(subject) || fails_to_write(subject, age) {
+        return None;
+    }
+    if !is_scale_up_due(subject) || has_changed_within(subject, patience) {
+        return None;
+    }
+
+    let controller = status_manager(subject.hpa)?;
+    let syncs_others = subject.case.activity.has_written_within(controller, RECENT);
+    (!syncs_others).then_some(age)
 }
 
 /// Whether a running controller could leave the status as it is: it has seen this load, fails, or holds the scale-up back.
@@ -135,6 +186,10 @@ fn missed_change(subject: &Subject<'_>) -> Option<Finding> {
         subject.name,
         rounded(age)
     );
+    Some(not_synced(subject, text))
+}
+
+fn not_synced(subject: &Subject<'_>, text: String) -> Finding {
     let cause = cluster_cause(subject);
     let finding = Finding::new(
         State::Failing,
@@ -142,7 +197,7 @@ fn missed_change(subject: &Subject<'_>) -> Option<Finding> {
         text,
         cause.next.clone(),
     );
-    Some(finding.of_cluster(Some(cause)))
+    finding.of_cluster(Some(cause))
 }
 
 fn cluster_cause(subject: &Subject<'_>) -> ClusterCause {
@@ -154,7 +209,8 @@ fn cluster_cause(subject: &Subject<'_>) -> ClusterCause {
     } else {
         (
             "There are HPAs that no controller syncs.",
-            "Start kube-controller-manager with its autoscaler, or `flyball controller`. A controller that runs has a Lease:",
+            "Start kube-controller-manager with its autoscaler, or Flyball in the mode replace. A controller that runs has a Lease, \
+             but so has Flyball in other modes:",
         )
     };
     let next = Next::new(Id::NoController, advice).run(&["kubectl", "get", "leases", "-A"]);

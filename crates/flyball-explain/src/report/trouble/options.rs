@@ -46,7 +46,12 @@ fn elsewhere(subject: &Subject<'_>, chosen: &Chosen) -> Vec<options::Problem> {
 
     let owner = keda::owner(subject.hpa).and_then(|name| subject.object("ScaledObject", name));
     if let Some(owner) = owner.and_then(|object| Owner::deserialize(object).ok()) {
-        problems.extend(owner.misplaced_options(&metadata(&subject.raw["metadata"])));
+        let mut misplaced = owner.misplaced_options(&metadata(&subject.raw["metadata"]));
+        if subject.case.period.is_from_keda_hpa() {
+            misplaced.retain(|one| one.annotation != options::SYNC_PERIOD);
+        }
+        problems.extend(misplaced);
+
         if chosen.scaled_by != ScaledBy::BuiltIn {
             problems.extend(owner.bypassed_options(&chosen.options));
         }

@@ -1,4 +1,4 @@
-//! A sync period that delays a scale-up, or that Flyball's controller ignores.
+//! A sync period that delays a scale-up, that Flyball's controller ignores, or that is set in an unusual place.
 
 use flyball_api::options::SYNC_PERIOD;
 use flyball_bridge::internal::{PERIOD_GATE_ADVICE, PERIOD_GATE_IS_OFF};
@@ -38,6 +38,25 @@ pub(super) fn ignored(subject: &Subject<'_>) -> Option<Finding> {
         next.statement(text),
         Some(next),
     ))
+}
+
+pub(super) fn on_keda_hpa(subject: &Subject<'_>) -> Option<Finding> {
+    let period = subject.case.period;
+    if !period.is_from_keda_hpa() {
+        return None;
+    }
+
+    let text = format!(
+        "The sync period of {} is set on the HPA, and not on its ScaledObject.",
+        span(period.requested)
+    );
+    let next = Next::new(
+        Id::SyncPeriodOnKedaHpa,
+        "To end that period, remove it from the HPA:",
+    );
+    let removal = format!("{SYNC_PERIOD}-");
+    let next = subject.kubectl(next, &["annotate", &subject.itself(), &removal]);
+    Some(Finding::advice(text, next))
 }
 
 /// A scale-up is due, and the next sync may be far off.

@@ -3,7 +3,7 @@
 use flyball_api::selector::Selector;
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
-use flyball_cluster::internal::Reader;
+use flyball_cluster::internal::{Reader, compare_statuses};
 use flyball_core::release::Release;
 use flyball_explain::Report;
 use flyball_explain::internal::{Table, report_without_hpa, row_of_report};
@@ -82,7 +82,9 @@ impl Overview {
         };
 
         let collected = reader.overview(namespace, &selector).await?;
-        let options = args.options(release, Some(collected.read_at()), args.pods);
+        let mut options = args.options(release, Some(collected.read_at()), args.pods);
+        compare_statuses(&collected, &mut options);
+
         let found = collected.map(|objects| {
             let name = flags::metadata(&objects[0], "name").to_owned();
             report(objects, &history, options.clone(), args)

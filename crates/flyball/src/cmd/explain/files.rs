@@ -1,6 +1,8 @@
 //! Explains autoscalers in files: manifests, bundles, and what kubectl printed. It connects to no cluster.
 
-use flyball_explain::internal::{Table, report_of_scaled_object, row_of_report};
+use flyball_explain::internal::{
+    Table, add_activity_of_bundle, report_of_scaled_object, row_of_report,
+};
 use flyball_explain::{Bundle, BundleError, Report, files};
 use serde_json::Value;
 
@@ -45,6 +47,8 @@ pub(super) async fn run(args: &Args) -> crate::Result<()> {
     let only = wanted.first().filter(|_| wanted.len() == 1);
     let history = History::read(args, only.map(String::as_str)).await?;
     let mut options = args.options(release, args.at, args.lists_pods());
+    add_activity_of_bundle(&mut options, &bundle);
+
     let mut reports = Vec::new();
     for key in &wanted {
         options.record = history.newest(key);
