@@ -24,7 +24,8 @@ SCALED_OBJECTS = "/apis/keda.sh/v1alpha1/namespaces/default/scaledobjects"
 PREFIX = "autoscaling.flyball.dev/"
 DELETION_COST = "controller.kubernetes.io/pod-deletion-cost"
 PERIOD = 3
-FAST = {"autoscaling.flyball.dev/sync-period-seconds": str(PERIOD)}
+SYNC_PERIOD = "autoscaling.flyball.dev/sync-period-seconds"
+FAST = {SYNC_PERIOD: str(PERIOD)}
 MANAGED = {"autoscaling.flyball.dev/manage-scale-down": "true"}
 ALWAYS_SIX = "6 from 0 0 * * * to 0 12 * * * in UTC; 6 from 0 12 * * * to 0 0 * * * in UTC"
 """A schedule that is always open."""

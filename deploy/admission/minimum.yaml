@@ -1,5 +1,6 @@
-# Sets a minimum for sync periods, in seconds, in a ConfigMap that you can change at any time. Without the ConfigMap there is no
-# minimum; denying changes in that case would also block every status update of autoscalers.
+# Sets a minimum for sync periods, in seconds, in a ConfigMap. Without the ConfigMap there is no minimum. Prefer fixed-minimum.yaml:
+# - Applying this file sets the ConfigMap back to 10.
+# - If you delete this policy and apply it again, the API server can ignore the ConfigMap until it restarts (kubernetes#130887).
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -24,12 +25,22 @@ spec:
       apiVersions: [v2]
       operations: [CREATE, UPDATE]
       resources: [horizontalpodautoscalers, horizontalpodautoscalers/status]
-  # Only check changes of spec and annotations. Otherwise the status of existing objects could no longer be written.
+    - apiGroups: [keda.sh]
+      apiVersions: [v1alpha1]
+      operations: [CREATE, UPDATE]
+      resources: [scaledobjects]
   matchConditions:
-  - name: changes-something
+  # An object that already has a short period can still be changed in other ways.
+  - name: changes-the-period
     expression: >-
-      oldObject == null || object.spec != oldObject.spec ||
-      object.metadata.?annotations != oldObject.metadata.?annotations
+      oldObject == null || object.spec.?syncPeriodSeconds != oldObject.spec.?syncPeriodSeconds ||
+      object.metadata.?annotations[?'autoscaling.flyball.dev/sync-period-seconds'] !=
+      oldObject.metadata.?annotations[?'autoscaling.flyball.dev/sync-period-seconds']
+  # KEDA only copies the period of a ScaledObject. Change the name if its ServiceAccount has another one.
+  - name: not-from-keda
+    expression: >-
+      !request.userInfo.username.matches('^system:serviceaccount:[^:]+:keda-operator$') ||
+      request.userInfo.username == 'system:serviceaccount:' + request.namespace + ':keda-operator'
   variables:
   # The sync periods in the field and in the annotation, in seconds. An annotation that is not a whole number counts as 0.
   - name: periods

@@ -14,12 +14,26 @@ spec:
       apiVersions: [v2]
       operations: [CREATE, UPDATE]
       resources: [horizontalpodautoscalers, horizontalpodautoscalers/status]
-  # Only check changes of spec and annotations. Otherwise the status of existing objects could no longer be written.
+    - apiGroups: [keda.sh]
+      apiVersions: [v1alpha1]
+      operations: [CREATE, UPDATE]
+      resources: [scaledobjects]
   matchConditions:
-  - name: changes-something
+  # An object that already has a short period can still be changed in other ways.
+  - name: changes-the-period-or-had-no-resource-metric
     expression: >-
-      oldObject == null || object.spec != oldObject.spec ||
-      object.metadata.?annotations != oldObject.metadata.?annotations
+      oldObject == null || object.spec.?syncPeriodSeconds != oldObject.spec.?syncPeriodSeconds ||
+      object.metadata.?annotations[?'autoscaling.flyball.dev/sync-period-seconds'] !=
+      oldObject.metadata.?annotations[?'autoscaling.flyball.dev/sync-period-seconds'] ||
+      (has(oldObject.spec.triggers)
+      ? oldObject.spec.triggers.all(trigger, trigger.type != 'cpu' && trigger.type != 'memory')
+      : has(oldObject.spec.metrics) && size(oldObject.spec.metrics) > 0 &&
+      oldObject.spec.metrics.all(metric, metric.type != 'Resource' && metric.type != 'ContainerResource'))
+  # KEDA only copies the period of a ScaledObject. Change the name if its ServiceAccount has another one.
+  - name: not-from-keda
+    expression: >-
+      !request.userInfo.username.matches('^system:serviceaccount:[^:]+:keda-operator$') ||
+      request.userInfo.username == 'system:serviceaccount:' + request.namespace + ':keda-operator'
   variables:
   # The sync periods in the field and in the annotation, in seconds. An annotation that is not a whole number counts as 0.
   - name: periods
@@ -32,7 +46,9 @@ spec:
   validations:
   - expression: >-
       variables.periods.all(period, period >= 15) ||
-      (has(object.spec.metrics) && size(object.spec.metrics) > 0 &&
+      (has(object.spec.triggers)
+      ? object.spec.triggers.all(trigger, trigger.type != 'cpu' && trigger.type != 'memory')
+      : has(object.spec.metrics) && size(object.spec.metrics) > 0 &&
       object.spec.metrics.all(metric, metric.type != 'Resource' && metric.type != 'ContainerResource'))
     message: syncPeriodSeconds below 15 requires non-resource metrics
 ---

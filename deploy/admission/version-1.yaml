@@ -13,12 +13,16 @@ spec:
       apiVersions: [v1]
       operations: [CREATE, UPDATE]
       resources: [horizontalpodautoscalers, horizontalpodautoscalers/status]
-  # Only check changes of spec and annotations. Otherwise the status of existing objects could no longer be written.
   matchConditions:
-  - name: changes-something
+  # An object that already has a short period can still be changed in other ways.
+  - name: changes-the-period-or-the-metrics
     expression: >-
-      oldObject == null || object.spec != oldObject.spec ||
-      object.metadata.?annotations != oldObject.metadata.?annotations
+      oldObject == null || object.spec.?syncPeriodSeconds != oldObject.spec.?syncPeriodSeconds ||
+      object.metadata.?annotations[?'autoscaling.flyball.dev/sync-period-seconds'] !=
+      oldObject.metadata.?annotations[?'autoscaling.flyball.dev/sync-period-seconds'] ||
+      has(object.spec.targetCPUUtilizationPercentage) != has(oldObject.spec.targetCPUUtilizationPercentage) ||
+      object.metadata.?annotations[?'autoscaling.alpha.kubernetes.io/metrics'] !=
+      oldObject.metadata.?annotations[?'autoscaling.alpha.kubernetes.io/metrics']
   variables:
   # The sync periods in the field and in the annotation, in seconds. An annotation that is not a whole number counts as 0.
   - name: periods

@@ -1,6 +1,8 @@
 """KEDA's operator and metrics server."""
 
+import json
 import subprocess
+from pathlib import Path
 
 from suite.cluster import Cluster
 from suite.metrics import register_metrics
@@ -11,6 +13,21 @@ GRPC = 9666
 ADAPTER = 6443
 ADAPTER_METRICS = 8080
 OPERATOR_METRICS = 9667
+
+
+def operator_kubeconfig(cluster: Cluster) -> str:
+    """The operator has its usual ServiceAccount, because admission policies know it by that."""
+    cluster.shell(
+        "kubectl create namespace keda; kubectl create serviceaccount keda-operator --namespace=keda; "
+        "kubectl create clusterrolebinding keda --clusterrole=cluster-admin --serviceaccount=keda:keda-operator"
+    )
+
+    config = json.loads(Path(cluster.state["kubeconfig"]).read_text())
+    config["users"][0]["user"] = {"token": cluster.token("keda", "keda-operator")}
+
+    file = cluster.folder / "keda.kubeconfig"
+    file.write_text(json.dumps(config))
+    return str(file)
 
 
 def start_keda(cluster: Cluster) -> None:
@@ -33,7 +50,7 @@ def start_keda(cluster: Cluster) -> None:
         "operator",
         *(keda / "operator", f"--cert-dir={keys}", f"--metrics-service-bind-address=127.0.0.1:{GRPC}"),
         *(f"--metrics-bind-address=127.0.0.1:{OPERATOR_METRICS}", "--health-probe-bind-address=0"),
-        **environment,
+        **environment | {"KUBECONFIG": operator_kubeconfig(cluster)},
     )
     cluster.start(
         "adapter",
