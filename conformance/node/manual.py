@@ -13,4 +13,4 @@ def documented(heading: str, start: str, page: str = "install.md") -> str:
     lines = map(str.strip, re.sub(r"\\\n *", "", section).splitlines())
     commands = [line for line in lines if line.startswith(start)]
     assert commands, f'{page} has no `{start}` below "{heading}"'
-    return commands[0].partition(" #")[0].strip()
+    return commands[0].partition(" #")[0].strip().replace("my-values.yaml", "conformance/node/my-values.yaml")

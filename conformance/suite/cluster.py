@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
+from suite.manual import block
 from suite.objects import Object
 from suite.timing import PATIENCE, until
 
@@ -34,6 +35,12 @@ class Cluster(contextlib.ExitStack):
         (self.folder / "deploy").symlink_to(ROOT / "deploy")
         for name in ("flyball", "helm", "kubectl"):
             (self.folder / name).symlink_to(programs[name])
+        self.write_own_values()
+
+    def write_own_values(self, **values: object) -> None:
+        """Writes the manual's `my-values.yaml`, with these values in addition."""
+        more = "".join(f"{name}: {json.dumps(value)}\n" for name, value in values.items())
+        (self.folder / "my-values.yaml").write_text(block("install.md", "Your values", "yaml") + more)
 
     def api(self, method: str, path: str, body: object = None, token: str = "") -> Object:
         kind = "application/merge-patch+json" if method == "PATCH" else "application/json"

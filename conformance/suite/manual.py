@@ -1,8 +1,9 @@
 """Reads the manual, so that cases run what it says."""
 
 import re
+from pathlib import Path
 
-from suite.cluster import ROOT
+DOCS = Path(__file__).resolve().parents[2] / "docs"
 
 # The headings of the goals in install.md.
 COMPARE = "Compare only"
@@ -10,11 +11,13 @@ WAKE = "Kubernetes 1.37 and later"
 MANAGE = "Kubernetes 1.31 to 1.36"
 WORKERS = "Keep busy workers"
 SERVE = "Replace the adapter"
+AS_TWINS = "Scale some HPAs as twins"
+REPLACE = "Replace the built-in controller"
 
 
 def block(page: str, heading: str, language: str = "sh") -> str:
     """The first code block in this language below a heading of a page in `docs`."""
-    below = (ROOT / "docs" / page).read_text().split(f"# {heading}\n")[1]
+    below = (DOCS / page).read_text().split(f"# {heading}\n")[1]
     return str(re.findall(rf"```{language}\n(.*?)```", below, re.DOTALL)[0])
 
 

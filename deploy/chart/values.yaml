@@ -24,6 +24,9 @@ replace:
   # Let each HPA have its own sync period (docs/sync-period.md). This turns the feature gate HPAConfigurableSyncPeriod on, unless
   # featureGates or extraArgs turns it off. The modes assist and twin need no gate.
   syncPeriods: false
+  # Whether an upgrade may change a release from this mode to shadow, which is the only way out of it. Nothing scales then,
+  # until the built-in controller is on again.
+  allowShadow: true
 
 image:
   registry: ""

@@ -4,3 +4,4 @@ mode: replace
 
 replace:
   syncPeriods: true
+  allowShadow: true

@@ -10,13 +10,13 @@ RELEASED_CHART = RUN.parent / "released-chart"
 
 def run() -> None:
     with mail.workers_with_adapter() as queue:
-        install = documented("Compare only", "helm upgrade").replace("deploy/chart", f"{RELEASED_CHART}/")
-        release.helm(f"{install} {release.ONE_REPLICA} --set mode=twin")
+        install = f"{documented('Scale some HPAs as twins', 'helm upgrade')} {release.ONE_REPLICA}"
+        release.helm(install.replace("deploy/chart", f"{RELEASED_CHART}/"))
         old = leading_version()
         shell("flyball adopt hpa/mail")
         queue.scale_to(2, FLYBALL)
 
-        release.helm(documented("Upgrade", "helm upgrade", "upgrade.md"))
+        release.helm(install)
         new = leading_version()
         assert new == shell("flyball --version") != old, f"from {old} to {new}"
         queue.scale_to(1, FLYBALL)

@@ -107,7 +107,7 @@ An uninstall and a rollback render no template, so crates/flyball-cluster/src/de
 {{- if $serves }}
 {{- $values = print $values ",podMetrics.enabled=true,podMetrics.serve.enabled=true" }}
 {{- end }}
-{{- fail (printf "after this upgrade, these autoscalers would never scale down again: %s. To stay in assist mode, keep your namespaces, and add `--reuse-values --set %s`. Otherwise first set `selectPolicy: Max` in their scaleDown. To go on anyway, set checkDependents=false, and set it back afterwards" (join ", " .) $values) }}
+{{- fail (printf "after this upgrade, these autoscalers would never scale down again: %s. To stay in assist mode, keep your values files and namespaces, and add `--set %s`. Otherwise first set `selectPolicy: Max` in their scaleDown. To go on anyway, set checkDependents=false, and set it back afterwards" (join ", " .) $values) }}
 {{- end }}
 {{- end }}
 {{- end }}

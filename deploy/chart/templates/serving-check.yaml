@@ -108,6 +108,6 @@ and those in which HPAs read this release although another server has them, too.
 {{- if $losesExternal }}
 {{- $values = print $values ",podMetrics.serve.external=true" }}
 {{- end }}
-{{- fail (printf "after this upgrade, these HPAs would lose the metrics that Flyball serves: %s. Keep your rules and namespaces, and add `--reuse-values --set %s`. To go on anyway, set checkDependents=false, and set it back afterwards" (join ", " .) $values) }}
+{{- fail (printf "after this upgrade, these HPAs would lose the metrics that Flyball serves: %s. Keep your values files, rules and namespaces, and add `--set %s`. To go on anyway, set checkDependents=false, and set it back afterwards" (join ", " .) $values) }}
 {{- end }}
 {{- end }}

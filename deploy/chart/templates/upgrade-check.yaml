@@ -23,7 +23,7 @@ It lists twins only where the running controller scales them, so it needs no per
 {{- end }}
 
 {{- if $commands }}
-{{- $why := "after this upgrade, no controller would scale some twins. Use --reuse-values without another mode or other namespaces, or return the twins first:" }}
+{{- $why := "after this upgrade, no controller would scale some twins. Keep your namespaces, and add `--values deploy/values/twins.yaml` after the other goals. Or return the twins first:" }}
 {{- fail (prepend (uniq $commands) $why | join "\n    ") }}
 {{- end }}
 {{- end }}

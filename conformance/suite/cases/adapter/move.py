@@ -164,8 +164,8 @@ def the_guide_leads_there_and_back(cluster: Cluster, adapter_has_memory: bool) -
     assert len(re.findall(r"adapter has ([\d.]+)[^,]*, and Flyball has \1\b", report)) == len(WORKLOADS), report
     assert ("also serves metrics.k8s.io" in report) == adapter_has_memory
 
-    for change in ("podMetrics.rules=", "watchNamespace=flyball"):
-        assert "Flyball has no metrics for them" in cluster.shell(f"{prefer.strip()} --set {change}", succeeds=False)
+    for command in (re.sub(r"--set-file \S+", "", prefer), f"{prefer.strip()} --set watchNamespace=flyball"):
+        assert "Flyball has no metrics for them" in cluster.shell(command, succeeds=False)
 
     cluster.shell(prefer)
     move.raise_load("the chart value", of_adapter={"external"})

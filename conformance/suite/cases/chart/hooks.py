@@ -89,6 +89,9 @@ def served_queries(release: Release) -> None:
     assert "that Flyball serves: default/web." in release.hook_log("flyball-check-back"), release.hook_log(
         "flyball-check-back"
     )
+    # Without its only metric, an HPA gets the default one, which removes pods that wait for I/O.
+    advice = " ".join(release.hook_log("flyball-check-back").split())
+    assert "80% CPU" in advice and "remove" not in advice, advice
     release.cluster.shell("helm rollback flyball 2 -n flyball")
 
     unconfine = f"{UPGRADE} 'podMetrics.unconfined={{default}}'"

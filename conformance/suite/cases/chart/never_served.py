@@ -14,9 +14,9 @@ from suite.workloads.adapter_cluster import autoscale, deploy
 from suite.workloads.adapter_rules import Reader
 from suite.workloads.rules_cluster import SESSIONS, RulesCluster
 
-INSTALL = """helm upgrade --install flyball deploy/chart --namespace flyball \\
-  --set image.repository=flyball,mode=metrics,replicaCount=1 \\
-  --set-file podMetrics.rules=adapter.yaml --set podMetrics.prometheus.main=http://127.0.0.1:9090"""
+RULES = "--set-file podMetrics.rules=adapter.yaml --set podMetrics.prometheus.main=http://127.0.0.1:9090"
+INSTALL = f"""helm upgrade --install flyball deploy/chart --namespace flyball \\
+  --set image.repository=flyball,mode=metrics,replicaCount=1 {RULES}"""
 SERVING = "--set podMetrics.enabled=true,podMetrics.serve.enabled=true"
 CRASH = "--set 'extraArgs={--prometheus-verb=POST}'"
 """Only the adapter has this flag."""
@@ -46,7 +46,7 @@ def await_api(cluster: Cluster, is_available: bool) -> None:
 
 def follow_advice(cluster: Cluster, refused: str) -> None:
     [flags] = re.findall(r"add `(.*?)`", cluster.shell(refused, succeeds=False))
-    cluster.shell(f"{refused} {flags} --dry-run=server > /dev/null")
+    cluster.shell(f"{refused} {RULES} {flags} --dry-run=server > /dev/null")
 
 
 def assert_web_is_guarded(release: Release) -> None:
@@ -140,7 +140,7 @@ def the_advice_keeps_external_metrics_after_a_move(release: Release) -> None:
     cluster.shell(f"{INSTALL} --set podMetrics.serve.preferred=true,podMetrics.serve.external=true --wait")
     cluster.shell("kubectl wait apiservice/v1beta1.external.metrics.k8s.io --for=condition=Available --timeout=120s")
 
-    follow_advice(cluster, f"{install_command(SERVE)} --reuse-values")
+    follow_advice(cluster, f"{install_command(SERVE)} {RULES} --set podMetrics.serve.preferred=true")
 
     cluster.shell("kubectl delete hpa web")
     release.helm("uninstall")

@@ -16,7 +16,6 @@ GLOBAL_SECONDS = 15
 REACT_SOONER = "Kubernetes 1.31 to 1.36"
 REPLACE = install_command("Replace the built-in controller")
 OWN_GATE = "HPAScaleToZero=false"
-OWN_VALUES = f"--set featureGates={OWN_GATE} --set 'extraArgs={{{','.join(LONG_LEASE)}}}'"
 
 
 @dataclass
@@ -49,7 +48,7 @@ APPLIED = [
 ]
 RECIPES = {
     "assist": Recipe(
-        block("install.md", REACT_SOONER).replace("--wait", f"--wait {OWN_VALUES}"),
+        block("install.md", REACT_SOONER),
         [
             Row("mail", 3, "3 s while Flyball assists"),
             ignored("batch", 60, "AssistLimited", "a longer one needs a twin"),
@@ -107,7 +106,8 @@ def a_period_is_kept_or_reported(cluster: Cluster, mode: str) -> None:
     queues = Queues(cluster)
 
     built_in = cluster.start_built_in(f"{GLOBAL_SECONDS}s")
-    cluster.shell(f"{install_command('Compare only')} {OWN_VALUES}")
+    cluster.write_own_values(featureGates=OWN_GATE, extraArgs=LONG_LEASE)
+    cluster.shell(install_command("Compare only"))
     workloads = {row.name: annotated(cluster, queues, row) for row in recipe.rows}
 
     if not recipe.has_built_in:

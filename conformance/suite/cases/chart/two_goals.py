@@ -1,14 +1,20 @@
-"""A second goal of the manual keeps the first, or Helm says how to have both."""
+"""The files of two goals add up. If a second goal would do harm, Helm says how to go on."""
 
 import re
 
 from suite.case import Setup, case
-from suite.chart import Release, prepare_release, served_apis
-from suite.manual import MANAGE, SERVE, WAKE, WORKERS, install_command
+from suite.chart import LONG_LEASE, Release, prepare_release, served_apis
+from suite.manual import AS_TWINS, COMPARE, MANAGE, REPLACE, SERVE, WAKE, WORKERS, install_command
+from suite.metrics import Queues
 from suite.objects import MANAGED
 from suite.workloads.plain import Workload
 
 INSTALLS = Setup(prepare_release, sharing="in turn")
+
+
+def command_for_both(first: str, second: str) -> str:
+    [file] = re.findall(r"--values deploy/\S+", install_command(first))
+    return install_command(second).replace("--values", f"{file} --values", 1)
 
 
 def keeps_busy_workers(release: Release) -> bool:
@@ -19,9 +25,8 @@ def keeps_busy_workers(release: Release) -> bool:
 @case(INSTALLS, "long", goal=[MANAGE])
 @case(INSTALLS, "long", goal=[WAKE], releases=["1.37"])
 def reacting_sooner_keeps_busy_workers_in_either_order(release: Release, goal: str) -> None:
-    release.cluster.shell(install_command(goal))
-    for second in (WORKERS, goal):
-        release.cluster.shell(install_command(second))
+    for goals in ((goal, WORKERS), (WORKERS, goal)):
+        release.cluster.shell(command_for_both(*goals))
         assert keeps_busy_workers(release)
 
     release.helm("uninstall")
@@ -36,8 +41,37 @@ def the_advice_of_a_refusal_gives_both_goals(release: Release) -> None:
     mail.create(hpa | {"metadata": {"name": "mail", "annotations": MANAGED}})
 
     [flags] = re.findall(r"add `(.*?)`", cluster.shell(install_command(SERVE), succeeds=False))
-    cluster.shell(f"{install_command(SERVE)} {flags}")
-    assert keeps_busy_workers(release) and served_apis(cluster)
+    with_files = command_for_both(SERVE, WORKERS) + " --values deploy/values/serve-metrics.yaml"
+    for command in (f"{install_command(SERVE)} {flags}", with_files):
+        cluster.shell(command)
+        assert keeps_busy_workers(release) and served_apis(cluster)
 
     cluster.shell("kubectl delete hpa mail")
     release.helm("uninstall")
+
+
+@case(Setup(prepare_release), "long")
+def no_goal_leaves_replace_except_through_shadow(release: Release) -> None:
+    cluster = release.cluster
+    queues = Queues(cluster)
+    cluster.write_own_values(extraArgs=LONG_LEASE)
+    cluster.shell(install_command(REPLACE))
+
+    for goal in (WAKE, MANAGE, WORKERS, SERVE, AS_TWINS, COMPARE):
+        refusal = cluster.shell(install_command(goal), succeeds=False)
+        assert "no HPA would scale" in refusal, refusal
+    keep, leave = re.findall(r"`(.*?)`", refusal)
+
+    cluster.shell(f"{install_command(WORKERS)} {keep}")
+    queues["web"] = 30
+    web = Workload(cluster, "web")
+    web.create(web.manifest())
+    web.await_size(3)
+
+    for way_back in (
+        f"{install_command(REPLACE)} --set mode=shadow --dry-run=server",
+        "helm upgrade flyball deploy/chart -n flyball --reuse-values --set mode=shadow --dry-run=server",
+        f"{install_command(COMPARE)} {leave}",
+    ):
+        assert "No HPA scales until" in cluster.shell(way_back)
+    assert "No HPA scales until" not in cluster.shell(install_command(WORKERS))

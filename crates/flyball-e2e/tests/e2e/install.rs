@@ -7,11 +7,13 @@ mod ignored_values;
 mod pod_metrics;
 
 use std::fs;
+use std::os::unix::fs::symlink;
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
 
 use flyball_e2e::deadline::until;
+use flyball_e2e::markdown::blocks;
 use flyball_e2e::process::{run, workspace};
 use serde_json::json;
 
@@ -261,13 +263,30 @@ fn node() -> Node {
     Node::start(server, "flyball")
 }
 
+/// Gives the reader's folder `deploy`, and the page's `my-values.yaml` with `more_values`.
+fn prepare_folder(cluster: &Cluster, more_values: &str) {
+    let page = fs::read_to_string(workspace().join("docs/install.md")).unwrap();
+    let values = blocks(&page, "yaml").next().unwrap();
+    fs::write(
+        cluster.path("my-values.yaml"),
+        format!("{values}\n{more_values}"),
+    )
+    .unwrap();
+
+    if !cluster.path("deploy").exists() {
+        symlink(workspace().join("deploy"), cluster.path("deploy")).unwrap();
+    }
+}
+
 /// Runs commands as the page's reader does, beside a node.
 fn typed(cluster: &Cluster, commands: &str) {
     let state = genuine::read(&genuine::state_file().unwrap());
     let _node = node();
+    prepare_folder(cluster, "");
+
     let mut shell = cluster.shell(&format!("set -x\n{commands}"));
     shell
-        .current_dir(workspace())
+        .current_dir(cluster.path(""))
         .env("KUBECONFIG", state["kubeconfig"].as_str().unwrap());
     let (code, output, error) = run(&mut shell);
     assert_eq!(code, Some(0), "{output}\n{error}");

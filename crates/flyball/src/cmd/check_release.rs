@@ -59,8 +59,9 @@ const AFTER_ROLLBACK: &str =
 #[derive(Debug, Error)]
 enum Needed {
     #[error(
-        "these autoscalers would lose the metrics that Flyball serves: {}. First give them another adapter, or remove those \
-         metrics from them. To go on anyway, return any twins and give Helm --no-hooks. {AFTER_ROLLBACK}", .0.join(", ")
+        "these autoscalers would lose the metrics that Flyball serves: {}. First give them another adapter, replace those \
+         metrics, or delete the autoscalers. Without any metric, one would scale on 80% CPU. \
+         To go on anyway, return any twins and give Helm --no-hooks. {AFTER_ROLLBACK}", .0.join(", ")
     )]
     Metrics(Vec<String>),
     #[error(

@@ -14,6 +14,8 @@ fn a_shadow_is_upgraded_scales_twins_replaces_the_controller_and_is_removed() {
     follow_and_remove(&[
         commands(INSTALL, "Compare only"),
         controller_has("--mode=shadow"),
+        // An upgrade repeats the command.
+        commands(INSTALL, "Compare only"),
         commands("docs/upgrade.md", "Upgrade"),
         commands(INSTALL, "Scale some HPAs as twins"),
         commands(INSTALL, "Replace the built-in controller"),

@@ -4,7 +4,6 @@
 use std::fs;
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpListener;
-use std::os::unix::fs::symlink;
 use std::time::{Duration, Instant};
 
 use flyball_e2e::deadline::until;
@@ -12,7 +11,7 @@ use flyball_e2e::markdown::{blocks, commands};
 use flyball_e2e::process::{run, workspace};
 use serde_json::{Value, json};
 
-use super::{IMAGE, cluster, node, rendered};
+use super::{IMAGE, cluster, node, prepare_folder, rendered};
 use crate::genuine;
 use crate::kubectl::Cluster;
 
@@ -37,10 +36,9 @@ fn the_page_leads_to_both_controllers_scaling_and_uninstalling_leaves_no_api() {
             fs::write(cluster.path(file), text.replace("8080", &port)).unwrap();
         }
     }
-    symlink(workspace().join("deploy"), cluster.path("deploy")).unwrap();
     // The pods are on loopback.
-    let install = format!("{} --set podMetrics.hostNetwork=true", install.trim_end());
-    typed(&cluster, &install);
+    prepare_folder(&cluster, "podMetrics: {hostNetwork: true}");
+    typed(&cluster, install);
     typed(&cluster, adopt);
     grows(&cluster);
     let explained = typed(&cluster, "flyball explain web | tr -s ' \n' ' '");

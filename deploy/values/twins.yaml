@@ -1,0 +1,2 @@
+# Flyball scales the HPAs that you hand over as twins: docs/twin.md.
+mode: twin
