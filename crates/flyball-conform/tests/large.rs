@@ -1,7 +1,5 @@
 //! Requests and delays of a controller with many autoscalers and the default limits: 20 requests a second and 5 workers.
 
-mod short_periods;
-
 use std::ops::Range;
 use std::time::Duration;
 
@@ -164,4 +162,30 @@ async fn with_too_much_work_for_the_global_period_all_have_the_same_interval_and
             );
         }
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn rounds_stay_on_time_while_short_periods_keep_all_workers_busy() {
+    let mixed = Population {
+        fast: 200,
+        external: 200,
+        adapter_delay: Duration::from_millis(300),
+        ..population(500)
+    };
+    let window = measure(mixed, Config::default()).await;
+
+    assert_at_most(percentile(&window, 99, 200..500, 15.0), 1.1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn with_enough_capacity_the_burst_of_the_first_syncs_does_not_keep_delaying_short_periods() {
+    let mixed = Population {
+        fast: 10,
+        external: 200,
+        ..population(200)
+    };
+    let window = measure(mixed, Config::default()).await;
+
+    assert_at_most(percentile(&window, 99, 0..10, 3.0), 1.1);
+    assert_at_most(percentile(&window, 99, 10..200, 15.0), 1.1);
 }

@@ -1,4 +1,6 @@
-//! A controller whose status writes take more time than it has, in virtual time.
+//! A controller with more work than time, in virtual time. In this file, the work is writing statuses.
+
+mod short_periods;
 
 use std::time::Duration;
 

@@ -7,8 +7,6 @@ use flyball_conform::large::{Cluster, Population, Window};
 use flyball_controller::config::Config;
 use flyball_testkit::{Dice, cases_of};
 
-use super::{assert_at_most, measure, percentile, population};
-
 const GLOBAL_SECONDS: f64 = 15.0;
 const LONG_SECONDS: f64 = 60.0;
 /// In periods.
@@ -37,11 +35,12 @@ impl Overloaded {
         let mut dice = Dice::new(seed, 0);
         let hpas = 60 + dice.below(60);
         let mut population = Population {
+            hpas,
+            pods: 2,
             fast: hpas / 3 + dice.below(hpas / 3),
             slow: 1 + dice.below(5),
             external: hpas,
-            delay: Duration::ZERO,
-            ..population(hpas)
+            ..Population::default()
         };
         let percent = load.start + dice.below(load.len());
         let syncs_per_second = hpas as f64 / GLOBAL_SECONDS * 100.0 / percent as f64;
@@ -109,6 +108,11 @@ impl Overloaded {
     }
 }
 
+#[track_caller]
+fn assert_at_most(seconds: f64, limit: f64) {
+    assert!(seconds <= limit, "{seconds} s is above {limit} s");
+}
+
 /// Five minutes, after the burst of the first syncs. The controller ends with its runtime.
 #[tokio::main(flavor = "current_thread", start_paused = true)]
 async fn settled(population: Population, config: Config) -> Window {
@@ -144,30 +148,4 @@ fn beyond_that_capacity_no_autoscaler_starves() {
             run.assert_short_periods_sync_as_often();
         }
     }
-}
-
-#[tokio::test(start_paused = true)]
-async fn rounds_stay_on_time_while_short_periods_keep_all_workers_busy() {
-    let mixed = Population {
-        fast: 200,
-        external: 200,
-        adapter_delay: Duration::from_millis(300),
-        ..population(500)
-    };
-    let window = measure(mixed, Config::default()).await;
-
-    assert_at_most(percentile(&window, 99, 200..500, GLOBAL_SECONDS), ON_TIME);
-}
-
-#[test]
-fn with_enough_capacity_the_burst_of_the_first_syncs_does_not_keep_delaying_short_periods() {
-    let mixed = Population {
-        fast: 10,
-        external: 200,
-        ..population(200)
-    };
-    let window = settled(mixed, Config::default());
-
-    assert_at_most(percentile(&window, 99, 0..10, 3.0), ON_TIME);
-    assert_at_most(percentile(&window, 99, 10..200, GLOBAL_SECONDS), ON_TIME);
 }
