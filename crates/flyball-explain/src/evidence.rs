@@ -4,13 +4,13 @@
 //! with every history that can't be ruled out, and call certain only what all of them agree on.
 //! The other modules read one thing each, such as the events or the owners of pods.
 
-pub(crate) mod activity;
 pub(crate) mod assist;
 pub(crate) mod doubts;
 pub(crate) mod events;
 pub(crate) mod harm;
 pub(crate) mod keda;
 pub(crate) mod last_sync;
+pub(crate) mod late;
 pub(crate) mod memory_metric;
 pub(crate) mod next_sync;
 pub(crate) mod owner;

@@ -3,6 +3,7 @@
 //! It decides which evidence an answer is made of. A decision is only shown if it gives the observed status, or if it is
 //! about the next sync.
 
+pub(crate) mod activity;
 pub(crate) mod cluster_cause;
 pub mod explanation;
 pub(crate) mod facts;
@@ -28,7 +29,6 @@ use flyball_trace::DecisionRecord;
 use serde::Serialize;
 
 use crate::change::Next;
-use crate::evidence::activity::ControllerActivity;
 use crate::evidence::keda;
 use crate::evidence::last_sync::{Cause, LastSync};
 use crate::evidence::next_sync::{NextSync, predict};
@@ -42,6 +42,7 @@ use crate::input::served::{Absent, Answer};
 use crate::input::situation::{Controller, Memory, Situation, is_of_flyball};
 use crate::input::unread::NotRead;
 use crate::input::{edit, sources, unanswered};
+use crate::report::activity::ControllerActivity;
 use crate::report::cluster_cause::ClusterCause;
 use crate::report::explanation::Explanation;
 use crate::sentences::{answer, observed, window};

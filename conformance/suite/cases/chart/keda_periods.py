@@ -19,7 +19,9 @@ ON_HPA = "not on its ScaledObject"
 
 
 def install(release: Release, goal: str) -> None:
-    release.cluster.write_own_values(replicaCount=1, featureGates="HPAConfigurableSyncPeriod=true", extraArgs=LONG_LEASE)
+    release.cluster.write_own_values(
+        replicaCount=1, featureGates="HPAConfigurableSyncPeriod=true", extraArgs=LONG_LEASE
+    )
     release.cluster.shell(install_command(goal))
 
 

@@ -16,7 +16,8 @@ from suite.workloads.scaled import ScaledWorkload
 
 POLICIES = ["fixed-minimum", "minimum", "labelled-namespaces", "resource-metrics"]
 CPU_TRIGGER = {"type": "cpu", "metricType": "Utilization", "metadata": {"value": "50"}}
-V1 = "hpa.v1.autoscaling"
+V1 = "horizontalpodautoscalers.v1.autoscaling"
+"""With the short name, kubectl ignores the version."""
 
 
 def prepare(cluster: Cluster) -> Subjects[Cluster]:

@@ -1,0 +1,48 @@
+//! Reads the event in which Flyball's controller reports late syncs, for `explain` and `doctor`.
+
+use flyball_core::message::Reason;
+use flyball_core::time::{Instant, Span};
+use serde_json::Value;
+
+use crate::input::rescales::last_seen;
+
+/// The controller repeats its event every 15 minutes while the syncs are late. An older one is about a solved problem.
+const CURRENT: Span = Span(20 * 60_000);
+
+/// What a recent event says about one autoscaler.
+pub(crate) struct LateSyncs<'e> {
+    /// Its namespace and name.
+    pub(crate) autoscaler: (&'e str, &'e str),
+    pub(crate) age: Span,
+    /// For example `synced every 50s instead of every 15s`.
+    pub(crate) delay: &'e str,
+    pub(crate) cause: &'e str,
+    remedy: &'e str,
+}
+
+impl<'e> LateSyncs<'e> {
+    /// `None` for an old event, or one with another reason.
+    pub(crate) fn of(event: &'e Value, now: Instant) -> Option<Self> {
+        if event["reason"] != Reason::SyncsLate.name() {
+            return None;
+        }
+
+        let age = last_seen(event, now).filter(|age| *age <= CURRENT)?;
+        let (delay, rest) = event["message"].as_str()?.split_once(", because ")?;
+        let (cause, remedy) = rest.split_once("; ")?;
+
+        let object = &event["involvedObject"];
+        let namespace = object["namespace"].as_str().unwrap_or_default();
+        Some(Self {
+            autoscaler: (namespace, object["name"].as_str()?),
+            age,
+            delay,
+            cause,
+            remedy,
+        })
+    }
+
+    pub(crate) fn step(&self) -> String {
+        format!("If they are still late: {}.", self.remedy)
+    }
+}
