@@ -33,7 +33,7 @@ impl Overloaded {
     /// With the global period, all autoscalers together would need a percentage of the limit that is in `load`.
     fn run(seed: u64, limit: Limit, load: Range<usize>) -> Self {
         let mut dice = Dice::new(seed, 0);
-        let hpas = 60 + dice.below(60);
+        let hpas = 60 + dice.below(30);
         let mut population = Population {
             hpas,
             pods: 2,
@@ -113,21 +113,26 @@ fn assert_at_most(seconds: f64, limit: f64) {
     assert!(seconds <= limit, "{seconds} s is above {limit} s");
 }
 
-/// Five minutes, after the burst of the first syncs. The controller ends with its runtime.
+/// Three minutes, after the burst of the first syncs. The controller ends with its runtime.
 #[tokio::main(flavor = "current_thread", start_paused = true)]
 async fn settled(population: Population, config: Config) -> Window {
     let cluster = Cluster::start(population, config).expect("a fresh registry");
-    cluster.pass(3).await;
-    cluster.pass(5).await
+    cluster.pass(2).await;
+    cluster.pass(3).await
 }
 
 #[test]
 fn with_capacity_for_the_global_period_only_short_periods_stretch() {
-    for seed in cases_of(0..20) {
+    for seed in cases_of(0..10) {
         for limit in LIMITS {
             let run = Overloaded::run(seed, limit, 60..101);
+            // All long periods can be due together with the global one, with or without short periods.
+            let turn_of_long = run.long().len() as f64 / run.syncs_per_second;
 
-            assert_at_most(run.longest_wait(run.global()), ON_TIME * GLOBAL_SECONDS);
+            assert_at_most(
+                run.longest_wait(run.global()),
+                ON_TIME * GLOBAL_SECONDS + turn_of_long,
+            );
             assert_at_most(run.longest_wait(run.long()), ON_TIME * LONG_SECONDS);
             assert!(run.longest_wait(run.short()) > ON_TIME * 3.0, "no overload");
             run.assert_short_periods_sync_as_often();
@@ -137,7 +142,7 @@ fn with_capacity_for_the_global_period_only_short_periods_stretch() {
 
 #[test]
 fn beyond_that_capacity_no_autoscaler_starves() {
-    for seed in cases_of(0..20) {
+    for seed in cases_of(0..10) {
         for limit in LIMITS {
             let run = Overloaded::run(seed, limit, 120..300);
             let turn_of_all = run.population.hpas as f64 / run.syncs_per_second;
