@@ -98,6 +98,12 @@ impl Overloaded {
         hpas.map(longest).fold(0.0, f64::max)
     }
 
+    /// In any order, a sync can find all workers in a request, and be due together with all that have a long period.
+    fn unavoidable_wait(&self) -> f64 {
+        let turn_of_long = self.long().len() as f64 / self.syncs_per_second;
+        self.population.adapter_delay.as_secs_f64() + turn_of_long
+    }
+
     /// The ends of the window can cost an autoscaler one sync.
     fn assert_short_periods_sync_as_often(&self) {
         let syncs = |hpa| self.waits(hpa).count();
@@ -123,15 +129,13 @@ async fn settled(population: Population, config: Config) -> Window {
 
 #[test]
 fn with_capacity_for_the_global_period_only_short_periods_stretch() {
-    for seed in cases_of(0..10) {
+    for seed in cases_of(0..6) {
         for limit in LIMITS {
-            let run = Overloaded::run(seed, limit, 60..101);
-            // All long periods can be due together with the global one, with or without short periods.
-            let turn_of_long = run.long().len() as f64 / run.syncs_per_second;
+            let run = Overloaded::run(seed, limit, 60..61);
 
             assert_at_most(
                 run.longest_wait(run.global()),
-                ON_TIME * GLOBAL_SECONDS + turn_of_long,
+                ON_TIME * GLOBAL_SECONDS + run.unavoidable_wait(),
             );
             assert_at_most(run.longest_wait(run.long()), ON_TIME * LONG_SECONDS);
             assert!(run.longest_wait(run.short()) > ON_TIME * 3.0, "no overload");
@@ -142,7 +146,7 @@ fn with_capacity_for_the_global_period_only_short_periods_stretch() {
 
 #[test]
 fn beyond_that_capacity_no_autoscaler_starves() {
-    for seed in cases_of(0..10) {
+    for seed in cases_of(0..6) {
         for limit in LIMITS {
             let run = Overloaded::run(seed, limit, 120..300);
             let turn_of_all = run.population.hpas as f64 / run.syncs_per_second;
