@@ -31,6 +31,7 @@ struct Overloaded {
 
 impl Overloaded {
     /// With the global period, all autoscalers together would need a percentage of the limit that is in `load`.
+    #[expect(clippy::print_stdout, reason = "a failed test shows its seed")]
     fn run(seed: u64, limit: Limit, load: Range<usize>) -> Self {
         let mut dice = Dice::new(seed, 0);
         let hpas = 60 + dice.below(30);
@@ -107,8 +108,8 @@ impl Overloaded {
     /// The ends of the window can cost an autoscaler one sync.
     fn assert_short_periods_sync_as_often(&self) {
         let syncs = |hpa| self.waits(hpa).count();
-        let short = self.short().map(syncs).min().unwrap();
-        let global = self.global().map(syncs).max().unwrap();
+        let short = self.short().map(syncs).min().expect("not empty");
+        let global = self.global().map(syncs).max().expect("not empty");
 
         assert!(short + 1 >= global, "{short} and {global} syncs");
     }

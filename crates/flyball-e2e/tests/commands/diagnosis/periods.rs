@@ -246,7 +246,8 @@ fn a_period_on_a_keda_hpa_is_in_force_unless_it_is_a_copy() {
         let mut bundle = Overloaded::annotated("3", "flyball", &[APPLIED]).with_usage("400m");
         bundle.0.push(json!({
             "apiVersion": "keda.sh/v1alpha1", "kind": "ScaledObject", "metadata": {"name": "batch", "namespace": "default"},
-            "spec": {"scaleTargetRef": {"name": "batch"}}, "status": {"hpaName": "batch"},
+            "spec": {"scaleTargetRef": {"name": "batch"}, "advanced": {"horizontalPodAutoscalerConfig": {"name": "batch"}}},
+            "status": {"hpaName": "batch"},
         }));
 
         let metadata = &mut bundle.hpa()["metadata"];
