@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::selectors_overlap::selector;
+use super::selectors_overlap::{other_workloads, selector};
 use crate::repository::{Key, template};
 
 use super::{Check, Item, Rule, Severity, Subject, Violation};
@@ -54,9 +54,19 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         let found = Violation::new(field, text)
             .help(format!("write maxUnavailable: 1, or raise {min_name}"))
             .of(budget);
-        (min > 0 && kept >= min).then_some(found)
+        (min > 0 && kept >= min && !may_count_other_pods(subject, budget)).then_some(found)
     });
     found.collect()
+}
+
+/// Whether the pods of another workload can leave room for an eviction. A budget counts all pods that it selects.
+fn may_count_other_pods<'r>(subject: &Subject<'r>, budget: &'r Item) -> bool {
+    let spec = &budget.value["spec"];
+    let keeps_all = spec["minAvailable"] == "100%" || count(&spec["maxUnavailable"], 1) == Some(0);
+    let has_lasting_pods =
+        |other: &Item| !other.kind.ends_with("Job") && other.value["spec"]["replicas"] != 0;
+
+    !keeps_all && other_workloads(subject, budget).any(has_lasting_pods)
 }
 
 /// The disruption budgets of the pods.

@@ -44,23 +44,10 @@ const NAMED_MAX: usize = 3;
 const COUNTED_MAX: usize = 100;
 
 fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
-    let Some((target, own)) = subject.target.as_ref().map(|one| (one.item, one.template)) else {
+    let Some(target) = subject.target.as_ref().map(|one| one.item) else {
         return Vec::new();
     };
-    let Some(selector) = selector(target) else {
-        return Vec::new();
-    };
-
-    let others = workloads(subject, target).filter(|other| {
-        other.title() != target.title()
-            // The Deployment of a Rollout has the same pods.
-            && own.is_none_or(|own| own.title() != other.title())
-            && template(other).is_some_and(|template| {
-                let labels = &template["metadata"]["labels"];
-                selector.matches_with(|label| labels[label].as_str())
-            })
-    });
-    let others: Vec<_> = others.take(COUNTED_MAX).collect();
+    let others: Vec<_> = other_workloads(subject, target).take(COUNTED_MAX).collect();
 
     let is_alternative = |other: &&Item| {
         other.name() == target.name() && !subject.repository.are_together(target, other)
@@ -81,6 +68,29 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
         .help(help)
         .of(target);
     vec![if is_mild { found.mild() } else { found }]
+}
+
+/// The workloads besides the target whose pods the selector of `item` matches.
+pub(super) fn other_workloads<'r>(
+    subject: &Subject<'r>,
+    item: &'r Item,
+) -> impl Iterator<Item = &'r Item> {
+    // The Deployment of a Rollout has the same pods.
+    let own = subject
+        .target
+        .iter()
+        .flat_map(|one| [Some(one.item), one.template]);
+    let own: Vec<_> = own.flatten().map(Item::title).collect();
+
+    let selected = selector(item).into_iter().flat_map(move |selector| {
+        workloads(subject, item).filter(move |other| {
+            template(other).is_some_and(|template| {
+                let labels = &template["metadata"]["labels"];
+                selector.matches_with(|label| labels[label].as_str())
+            })
+        })
+    });
+    selected.filter(move |other| !own.contains(&other.title()))
 }
 
 /// The first few workloads, and how many more there are.

@@ -71,3 +71,30 @@ fn the_files_of_other_tools_get_no_note() {
         "{ended:?}"
     );
 }
+
+#[test]
+fn a_disruption_budget_counts_the_pods_of_all_workloads_that_it_selects() {
+    for (apps, rule, is_blocking) in [
+        ("web", "minAvailable: 2", true),
+        ("web, mail", "minAvailable: 2", false),
+        ("web, mail", "minAvailable: 100%", true),
+        ("web, mail", "maxUnavailable: 0", true),
+    ] {
+        let budget = format!(
+            "{{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {{name: shop}}, spec: {{{rule}, \
+             selector: {{matchExpressions: [{{key: app, operator: In, values: [{apps}]}}]}}}}}}"
+        );
+        let mail = WEB.replace("web", "mail");
+        let repository = Repository::new(&[
+            ("web.yaml", WEB),
+            ("mail.yaml", &mail),
+            ("budget.yaml", &budget),
+        ]);
+
+        assert_eq!(
+            has_rule(&repository, "disruption-budget-blocks"),
+            is_blocking,
+            "{budget}"
+        );
+    }
+}
