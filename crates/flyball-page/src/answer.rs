@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use flyball_manifest::yaml;
 use flyball_sim::figures::{Capacity, Usage, Yardstick};
+use flyball_sim::internal::overload_words;
 use flyball_sim::report::SyncReport;
 use flyball_sim::roll::{self, Alike};
 use flyball_sim::run::Replay;
@@ -116,9 +117,10 @@ impl Question {
         prepared.runnable.ok().map(|(_, world)| world)
     }
 
-    pub(crate) fn yardstick(&self) -> Yardstick {
+    pub(crate) fn yardstick(&self, prepared: &Prepared) -> Yardstick {
         let mut yardstick = Yardstick::default();
         yardstick.is_recorded = self.recorded;
+        prepared.old_targets.apply_to(&mut yardstick);
         yardstick
     }
 }
@@ -127,21 +129,26 @@ impl Figures {
     pub(crate) fn of(usage: Usage) -> Self {
         let line = usage.line.as_ref();
         Self {
-            basis: line.map(|line| (line.basis.words(), line.describe())),
+            basis: line.map(|line| (overload_words(line), line.describe())),
             usage,
         }
     }
 }
 
 /// What the pods of an autoscaler can serve; `None` if there is no such autoscaler.
-pub(crate) fn capacity(world: &World, autoscaler: usize, question: &Question) -> Option<Capacity> {
+pub(crate) fn capacity(
+    world: &World,
+    autoscaler: usize,
+    yardstick: &Yardstick,
+) -> Option<Capacity> {
     world.autoscalers.get(autoscaler)?;
-    Capacity::of(world, autoscaler, &question.yardstick()).ok()
+    Capacity::of(world, autoscaler, yardstick).ok()
 }
 
 /// Responds to a request of the web UI.
 pub(crate) fn answer(question: &Question) -> RunResponse {
     let prepared = Prepared::of(&question.text, &question.changes);
+    let yardstick = question.yardstick(&prepared);
     let mut answer = RunResponse {
         controls: control::settings(&prepared.value),
         average_target: prepared.average_target,
@@ -168,7 +175,7 @@ pub(crate) fn answer(question: &Question) -> RunResponse {
 
             let outcome = |index| {
                 let measure = other.as_ref().map_or(&own, |(_, world)| world);
-                let capacity = capacity(measure, index, question);
+                let capacity = capacity(measure, index, &yardstick);
                 let figures = |recording: &Recording, world: &World| {
                     let capacity = capacity.as_ref()?;
                     let time = 0..world.end + 1;

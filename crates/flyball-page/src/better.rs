@@ -76,7 +76,9 @@ fn found(question: &Question) -> Result<Found, InputError> {
         Ok(document.value()["workloads"][0]["hpa"].clone())
     };
 
-    let (document, world) = Prepared::of(&question.text, &question.changes).checked()?;
+    let prepared = Prepared::of(&question.text, &question.changes);
+    let yardstick = question.yardstick(&prepared);
+    let (document, world) = prepared.checked()?;
     let written = manifest(&Changes::new())?;
     let today = &document.value()["workloads"][0]["hpa"];
     if today.is_null() {
@@ -85,7 +87,7 @@ fn found(question: &Question) -> Result<Found, InputError> {
 
     let mut goal = Goal::default();
     goal.autoscaler = Some(full_name(&world.autoscalers[0]));
-    goal.yardstick = question.yardstick();
+    goal.yardstick = yardstick;
     let study = Study::new(world, &goal).map_err(InputError::new)?;
     let verdict = study.search(study.usual_candidates(), &mut |_| true);
 

@@ -38,7 +38,9 @@ pub(crate) struct Point {
 pub(crate) fn of(question: &Question) -> Option<BTreeMap<&str, Vec<Option<Point>>>> {
     let run = &question.run;
     let autoscaler = question.autoscaler;
-    let (document, world) = Prepared::of(&run.text, &run.changes).runnable.ok()?;
+    let changed = Prepared::of(&run.text, &run.changes);
+    let yardstick = run.yardstick(&changed);
+    let (document, world) = changed.runnable.ok()?;
     let runs: usize = question.sliders.values().map(Vec::len).sum();
     if runs > RUNS_MAX || runs.saturating_mul(world.end as usize) > SECONDS_MAX {
         return None;
@@ -46,7 +48,7 @@ pub(crate) fn of(question: &Question) -> Option<BTreeMap<&str, Vec<Option<Point>
 
     // As in the results beside the curves, a pinned run sets the capacity.
     let pinned = run.pinned();
-    let capacity = answer::capacity(pinned.as_ref().unwrap_or(&world), autoscaler, run)?;
+    let capacity = answer::capacity(pinned.as_ref().unwrap_or(&world), autoscaler, &yardstick)?;
 
     let point = |name: &String, value: &Value| {
         let mut document = document.clone();

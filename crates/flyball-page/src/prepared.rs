@@ -3,6 +3,7 @@
 
 use flyball_manifest::objects::Contents;
 use flyball_manifest::{Problem, yaml};
+use flyball_sim::internal::OldTargets;
 use flyball_sim::scenario::of_manifests::{self, Missing};
 use flyball_sim::scenario::{Document, Scenario, Wish};
 use flyball_sim::{InputError, World};
@@ -42,6 +43,8 @@ pub(crate) struct Prepared {
     pub(crate) value: Value,
     /// See [`control::average_target`].
     pub average_target: Option<(&'static str, f64)>,
+    /// The targets before the changes.
+    pub(crate) old_targets: OldTargets,
     pub(crate) runnable: Result<(Document, World), Vec<Trouble>>,
 }
 
@@ -51,6 +54,7 @@ impl Prepared {
             text: text.to_owned(),
             value: Value::Null,
             average_target: None,
+            old_targets: OldTargets::default(),
             runnable: Err(problems),
         };
         let mut document = match scenario_or_manifests(text) {
@@ -58,6 +62,7 @@ impl Prepared {
             Err(problems) => return refused(text, problems),
         };
         let average_target = control::average_target(document.value());
+        let old_targets = OldTargets::of(&document);
         if let Err(why) = control::apply(&mut document, changes) {
             return refused(text, vec![Trouble::whole(why.0)]);
         }
@@ -67,6 +72,7 @@ impl Prepared {
         Self {
             value: document.value().clone(),
             average_target,
+            old_targets,
             runnable: world.map(|world| (document, world)),
             text,
         }

@@ -5,6 +5,7 @@ pub(crate) mod capacity;
 pub(crate) mod cost;
 mod empty_queue;
 pub(crate) mod measured_cpu;
+pub(crate) mod old_targets;
 mod usage;
 mod words;
 

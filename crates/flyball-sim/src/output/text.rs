@@ -16,6 +16,7 @@ use jiff::Timestamp;
 use crate::Second;
 pub use crate::compat::{part, report};
 use crate::engine::figures::Basis;
+use crate::engine::figures::capacity::overload_words;
 use crate::engine::figures::cost::Requested;
 use crate::engine::figures::measured_cpu::TRUE_LOAD_UNKNOWN;
 use crate::number::{index, integer};
@@ -178,9 +179,21 @@ pub fn compared(one: &Report, other: &Report) -> String {
 pub fn compared_rated(one: &Rated, other: &Rated) -> String {
     let mut text = compared(&one.report, &other.report);
     let both = one.results.first().zip(other.results.first());
-    let Some((one, other)) = both.map(|(one, other)| (results(one), results(other))) else {
+    let Some((one, other)) = both else {
         return text;
     };
+
+    let mut sides = [one.clone(), other.clone()];
+    let lines = sides.iter_mut().filter_map(|it| it.usage.line.as_mut());
+    let mut targets: Vec<_> = lines.filter(|line| line.basis == Basis::Target).collect();
+    // Both are measured against the same target, so they share a row.
+    if targets.iter().any(|line| line.is_old_target) {
+        for line in &mut targets {
+            line.is_old_target = true;
+        }
+    }
+
+    let [one, other] = sides.each_ref().map(results);
     for (mine, name, _) in &one {
         let theirs = other.iter().find(|(_, other, _)| other == name);
         text.push_str(&side_by_side(
@@ -330,11 +343,11 @@ fn results(results: &Results) -> Vec<(String, &'static str, String)> {
     let usage = &results.usage;
     let mut rows = Vec::new();
     // The time above the target has its own line.
-    if let Some(line) = usage.line.as_ref().filter(|it| it.basis != Basis::Target) {
+    if let Some(line) = usage.line.as_ref().filter(|it| !it.is_own_target()) {
         let what = format!("time with {}", line.describe());
         rows.push((
             format!("{} s", usage.overload_seconds),
-            line.basis.words(),
+            overload_words(line),
             what,
         ));
     }

@@ -22,9 +22,11 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use thiserror::Error;
 
+use super::keda::Managed;
 use super::unit::Seconds;
 use super::{Controller, Document, MissingPods, Profile, Scenario, release};
 use crate::Second;
+use crate::engine::figures::old_targets::OldTargets;
 use crate::engine::scale_down;
 use crate::engine::setup::Setup;
 use crate::engine::table::{Loads, Series, Table};
@@ -138,6 +140,21 @@ impl Document {
             workloads: base.workloads.clone(),
             autoscalers: autoscalers(&controller, named, hpas, &base.workloads)?,
         })
+    }
+}
+
+impl OldTargets {
+    /// The targets that a scenario has now. An autoscaler that can't be read has none.
+    pub fn of(document: &Document) -> Self {
+        let workloads = document.value["workloads"].as_array().into_iter().flatten();
+        let hpas = workloads.filter_map(|workload| {
+            let manifest = workload.get("hpa")?;
+            match Managed::of(manifest) {
+                Some(managed) => autoscaling::stored(&managed.ok()?.hpa()).ok(),
+                None => autoscaling::stored(manifest).ok(),
+            }
+        });
+        Self(hpas.collect())
     }
 }
 

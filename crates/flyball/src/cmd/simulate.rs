@@ -53,7 +53,7 @@ pub(crate) struct Args {
     assist: Option<Way>,
 
     /// Run every value of a field: PATH=FROM..TO/COUNT or PATH=A,B,C; several fields make a grid
-    #[arg(long, value_name = "PATH=VALUES", conflicts_with_all = ["compare", "svg", "capacity", "price"])]
+    #[arg(long, value_name = "PATH=VALUES", conflicts_with_all = ["compare", "svg", "price"])]
     sweep: Vec<String>,
 
     /// Show one result for two fields as a table, such as seconds_above_target
@@ -259,6 +259,13 @@ fn run_sweep(args: &Args) -> crate::Result<()> {
     let source =
         scenario_file::with_assumptions(|assumed| args.scenario.source(assumed, &mut axes, None))?;
 
+    let yardstick = args.scenario.yardstick(&source);
+    let has_overload = args.output == Form::Text && !args.details && args.map.is_none();
+    if !has_overload && !yardstick.capacity.is_empty() {
+        let why = "--capacity: only the short table of a sweep has the overload; leave out --details, --map and -o";
+        return Err(UsageError(why.to_owned()).into());
+    }
+
     let map = args
         .map
         .as_deref()
@@ -273,14 +280,11 @@ fn run_sweep(args: &Args) -> crate::Result<()> {
         return Ok(output::lines(&grid::map(axes, &results, figure))?);
     }
 
-    if args.output == Form::Text && !args.details {
+    if has_overload {
         let autoscaler = source.first_wanted(&source.scenario()?)?;
-        let yardstick = args.scenario.yardstick(&source);
-        let table = SweepTable {
-            sweep: &sweep,
-            autoscaler,
-            yardstick,
-        };
+        let table =
+            SweepTable::new(&sweep, autoscaler, yardstick).map_err(|why| UsageError(why.0))?;
+        table.legend().into_iter().for_each(output::to_stderr);
 
         output::lines(&table.head())?;
         return in_batches(points, |batch| {

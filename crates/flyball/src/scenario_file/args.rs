@@ -168,6 +168,7 @@ impl ScenarioArgs {
     pub(crate) fn yardstick(&self, source: &Source) -> Yardstick {
         let mut yardstick = self.measure.yardstick(source.export.measured_cpu);
         set_was_at_limit(&mut yardstick, source.export.was_at_limit);
+        source.old_targets.apply_to(&mut yardstick);
         yardstick
     }
 

@@ -4,7 +4,7 @@
 
 use flyball_api::autoscaling;
 use flyball_api::options::{PREFIX, SYNC_PERIOD, names::is_option};
-use flyball_manifest::keda::SCALED_OBJECT;
+use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
 use flyball_sim::internal::{
     SCENARIO_FIELDS, main_container, place_in_scaled_object, policies_of_brief,
 };
@@ -44,7 +44,7 @@ pub(super) fn resolve(source: &mut Source, changes: &mut [Axis]) -> Result<(), U
         return Ok(());
     };
 
-    let lacks_target = target(&manifest_of(source, index)["spec"]).is_none();
+    let lacks_target = target(manifest_of(source, index)).is_none();
     if changes
         .iter()
         .any(|change| needs_v2(&change.path) || change.path == "target" && lacks_target)
@@ -54,8 +54,8 @@ pub(super) fn resolve(source: &mut Source, changes: &mut [Axis]) -> Result<(), U
 
     // Only the HPA shows which metric is the first, so this comes before its ScaledObject replaces it.
     for change in changes.iter_mut().filter(|change| change.path == "target") {
-        change.path = target(&manifest_of(source, index)["spec"])
-            .ok_or_else(|| UsageError(NO_TARGET.to_owned()))?;
+        change.path =
+            target(manifest_of(source, index)).ok_or_else(|| UsageError(NO_TARGET.to_owned()))?;
     }
     for change in changes.iter_mut().filter(|change| change.path == "request") {
         change.path = request(source.document.value(), index)?;
@@ -231,8 +231,13 @@ fn first_name(path: &str) -> &str {
     path.split(['.', '[']).next().unwrap_or_default()
 }
 
-/// The path of the first metric's target.
-fn target(spec: &Value) -> Option<String> {
+/// The path of the first metric's target in the HPA.
+fn target(manifest: &Value) -> Option<String> {
+    if manifest["kind"] == SCALED_OBJECT {
+        return target(&ScaledObject::read(manifest).unpaused);
+    }
+
+    let spec = &manifest["spec"];
     if !spec["targetCPUUtilizationPercentage"].is_null() {
         return Some("spec.targetCPUUtilizationPercentage".to_owned());
     }

@@ -7,6 +7,7 @@ use flyball_explain::share;
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::resolve::read::{self as reader, FileOrigin, Manifests, is_scenario};
 use flyball_manifest::resolve::{Entry, Resolved};
+use flyball_sim::internal::OldTargets;
 use flyball_sim::scenario::of_manifests::Missing;
 use flyball_sim::scenario::{Document, Refused, Scenario, Wish};
 
@@ -145,6 +146,7 @@ fn read_files(
             let source = Source {
                 export: loads.finish(&mut document, &[], &wishes)?,
                 sizes_before_set: Vec::new(),
+                old_targets: OldTargets::of(&document),
                 hpa: hpa
                     .map(|word| names::in_scenario(word, &document))
                     .transpose()?,

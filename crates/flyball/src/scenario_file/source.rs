@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use flyball_explain::internal::UnusedPeriods;
 use flyball_manifest::Problem;
 use flyball_manifest::objects::Object;
-use flyball_sim::internal::{Assumption, PodSize, Start};
+use flyball_sim::internal::{Assumption, OldTargets, PodSize, Start};
 use flyball_sim::scenario::{Document, Refused, Scenario, Wish};
 use flyball_sim::tune::TuneError;
 
@@ -28,6 +28,8 @@ pub(crate) struct Source {
     pub(crate) hpa: Option<String>,
     /// The pods of each wanted autoscaler before `--set`; empty without that flag.
     pub(crate) sizes_before_set: Vec<PodSize>,
+    /// The targets before `--set` and `--sweep`.
+    pub(super) old_targets: OldTargets,
 }
 
 #[derive(Debug)]
@@ -64,6 +66,7 @@ impl Source {
         };
 
         let source = Self {
+            old_targets: OldTargets::of(&document),
             document,
             origin: Origin::Manifests(objects),
             export,

@@ -45,6 +45,7 @@ fn assert_same_as_edit(command: &str, autoscaler: &str, change: &str, edited: &s
     );
     let cost: f64 = table
         .split_whitespace()
+        .filter(|cell| !cell.ends_with('%'))
         .nth_back(1)
         .unwrap()
         .parse()
@@ -114,7 +115,7 @@ fn a_scaled_object_takes_its_own_fields_and_those_of_its_hpa() {
         ),
     ] {
         assert_same_as_edit(
-            "simulate k8s --load 0..200",
+            "simulate k8s --load 0..200 --capacity 10",
             SCALED_OBJECT,
             change,
             &SCALED_OBJECT.replace(old, new),
@@ -195,7 +196,7 @@ fn the_target_is_found_for_the_default_metric_and_alongside_a_field_of_keda() {
         .replace("spec: {", "spec: {targetCPUUtilizationPercentage: 60, ");
     assert_same_as_edit(SIMULATE, HPA, "target=60", &v1);
 
-    let command = "simulate k8s --load 0..200 --set spec.pollingInterval=5";
+    let command = "simulate k8s --load 0..200 --capacity 10 --set spec.pollingInterval=5";
     assert_same_as_edit(
         command,
         SCALED_OBJECT,

@@ -8,10 +8,12 @@ use flyball_api::InputError;
 use flyball_api::internal::AdmittedPod;
 use flyball_api::words::harmless;
 use flyball_core::metric::Aim;
+use flyball_core::ratio::Band;
 use flyball_core::request::PodLevel;
 use flyball_world::load::curve::{MILLI, amount};
 use serde::Serialize;
 
+use super::old_targets::OldTargets;
 use crate::engine::demand::Demand;
 use crate::engine::world::{Autoscaler, Container, Workload, World};
 use crate::number::{float, integer};
@@ -42,6 +44,7 @@ pub struct Yardstick {
     pub(crate) is_from_status: bool,
     /// Whether the recorded pods were at their CPU limit; `None` if a replay has to show that.
     pub(crate) was_at_limit: Option<bool>,
+    pub(super) old_targets: OldTargets,
 }
 
 /// How far a pod can go above its CPU request. No node reserves that, so only the user can say it.
@@ -156,9 +159,26 @@ pub struct Line {
     /// What a pod requests of the metric, in thousandths.
     #[serde(skip)]
     pub(super) request_milli: Option<i64>,
+    /// Whether it is a target that the run has replaced with another one.
+    #[serde(skip)]
+    pub(crate) is_old_target: bool,
+}
+
+/// What a pod is when its load is above this line, such as `above the request`.
+pub const fn overload_words(line: &Line) -> &'static str {
+    if line.is_old_target {
+        "above old target"
+    } else {
+        line.basis.words()
+    }
 }
 
 impl Line {
+    /// Whether it is the target of the autoscaler that runs.
+    pub(crate) fn is_own_target(&self) -> bool {
+        self.basis == Basis::Target && !self.is_old_target
+    }
+
     /// What a peak of 100% is, in thousandths: the request, or else the capacity.
     pub(crate) fn whole_milli(&self) -> f64 {
         float(self.request_milli.unwrap_or(self.per_pod_milli).max(1))
@@ -179,6 +199,9 @@ impl Line {
                 self.allowed / NEAR_PERCENT,
             ),
             Basis::Request => ("its request".to_owned(), self.per_pod_milli),
+            Basis::Target if self.is_old_target => {
+                ("the old target".to_owned(), self.per_pod_milli)
+            }
             Basis::Target => ("the target".to_owned(), self.per_pod_milli),
         };
         let metric = harmless(&self.metric);
@@ -193,6 +216,7 @@ impl Line {
             index,
             allowed,
             request_milli: None,
+            is_old_target: false,
         }
     }
 
@@ -297,7 +321,13 @@ impl Capacity {
 
     /// The capacity if the user gives none.
     pub(crate) fn assumed(world: &World, autoscaler: usize, yardstick: &Yardstick) -> Self {
-        let autoscaler = world.autoscalers[autoscaler].clone();
+        let running = &world.autoscalers[autoscaler];
+        let autoscaler = if yardstick.is_target {
+            running.clone()
+        } else {
+            yardstick.old_targets.restore(running)
+        };
+
         let workload = &world.workloads[autoscaler.target];
         let of_resource = |resource: &str| {
             Demand::of_resource(resource, workload).filter(|_| !yardstick.is_target)?;
@@ -311,8 +341,9 @@ impl Capacity {
         for (index, demand) in Demand::all(&autoscaler, workload) {
             let metric = &autoscaler.policy.metrics[index];
             let line = metric.resource().and_then(|it| of_resource(it));
-            let line = line.unwrap_or_else(|| {
-                Line::new(
+            let line = line.unwrap_or_else(|| Line {
+                is_old_target: metric.aim() != running.policy.metrics[index].aim(),
+                ..Line::new(
                     &super::name(metric),
                     Some(index),
                     Basis::Target,
@@ -333,6 +364,15 @@ impl Capacity {
     /// The line of cpu, or else of the first metric with a load.
     pub fn main(&self) -> Option<&Line> {
         self.lines.first()
+    }
+
+    /// By which part a load can exceed this line without a scale-up.
+    pub(super) fn tolerance(&self, line: &Line) -> f64 {
+        if line.is_own_target() {
+            Band::of(&self.autoscaler.policy).up
+        } else {
+            0.0
+        }
     }
 
     /// Each line with the demand that it limits.

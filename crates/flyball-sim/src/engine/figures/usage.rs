@@ -8,6 +8,7 @@ use std::ops::Range;
 use flyball_api::internal::duration_in_words;
 use serde::Serialize;
 
+use super::capacity::overload_words;
 use super::{Basis, Capacity, FLAP_SECONDS, Line, larger};
 use crate::Second;
 use crate::engine::demand::Demand;
@@ -15,6 +16,9 @@ use crate::engine::recording::Recording;
 use crate::engine::run::{Pods, Replay};
 use crate::engine::world::World;
 use crate::number::{float, signed};
+
+/// A load has settled if it stays within the tolerance for so many seconds.
+const SETTLED_MIN: i64 = 60;
 
 /// The results of one autoscaler in some time.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -40,6 +44,9 @@ pub struct Usage {
     /// The capacity that was exceeded for the longest time, or else the main one. A target only
     /// comes before another line if that was never exceeded. `None` if no metric has a load.
     pub line: Option<Line>,
+    /// The last seconds of the overload, if the load has settled above the target, but within the tolerance.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) settled_seconds: Option<i64>,
     /// The sums for each line.
     #[serde(skip)]
     sums: Vec<(Line, Sums)>,
@@ -53,6 +60,8 @@ struct Sums {
     seconds: i64,
     /// Those of the seconds that follow each other up to the end.
     last_seconds: i64,
+    /// The seconds since the load was last beyond the tolerance.
+    tolerated_seconds: i64,
     /// The highest load per ready pod.
     peak: f64,
 }
@@ -65,10 +74,23 @@ impl Usage {
 
     /// The overload in words, such as `near the limit for 7 min` or `never overloaded`.
     pub fn overload(&self) -> String {
-        match &self.line {
-            None => "no metric has a load, so overload is unknown".to_owned(),
-            Some(line) => self.overload_in_words(line.basis.words()),
+        let Some(words) = self.line.as_ref().map(overload_words) else {
+            return "no metric has a load, so overload is unknown".to_owned();
+        };
+
+        match self.seconds_before_settling() {
+            None => self.overload_in_words(words),
+            Some(0) => format!("{words}, but within the tolerance"),
+            Some(time) => format!(
+                "{words} for {}, then within the tolerance",
+                duration_in_words(time)
+            ),
         }
+    }
+
+    /// The overload until the load has settled within the tolerance; `None` if it doesn't end that way.
+    pub(crate) fn seconds_before_settling(&self) -> Option<i64> {
+        Some(self.overload_seconds - self.settled_seconds?)
     }
 
     pub(crate) fn overload_in_words(&self, words: &str) -> String {
@@ -82,7 +104,10 @@ impl Usage {
     /// Whether most of the overload lasts to the end, so that its duration only shows how long the run was.
     pub(crate) fn stays_overloaded(&self) -> bool {
         let mut sums = self.sums.iter();
-        sums.any(|(line, it)| self.line.as_ref() == Some(line) && 2 * it.last_seconds > it.seconds)
+        self.settled_seconds.is_none()
+            && sums.any(|(line, it)| {
+                self.line.as_ref() == Some(line) && 2 * it.last_seconds > it.seconds
+            })
     }
 
     /// Each line with the highest load of a ready pod, in percent of its request, or else of its capacity. The main one is first.
@@ -128,7 +153,12 @@ impl Usage {
                 mine.load += theirs.load;
                 mine.excess += theirs.excess;
                 mine.seconds += theirs.seconds;
-                mine.extend_end(theirs.last_seconds, other.seconds);
+                extend_end(&mut mine.last_seconds, theirs.last_seconds, other.seconds);
+                extend_end(
+                    &mut mine.tolerated_seconds,
+                    theirs.tolerated_seconds,
+                    other.seconds,
+                );
                 mine.peak = mine.peak.max(theirs.peak);
             }
         }
@@ -154,6 +184,10 @@ impl Usage {
             self.overload_seconds = sums.seconds;
             self.overload_percent = sums.excess * 100.0 / sums.load.max(1.0);
             self.line = Some(line.clone());
+
+            let tolerated = self.sums.iter().map(|(_, it)| it.tolerated_seconds);
+            let settled = tolerated.fold(sums.last_seconds, i64::min);
+            self.settled_seconds = (settled >= SETTLED_MIN).then_some(settled);
         }
     }
 }
@@ -173,10 +207,11 @@ impl Replay {
         }
 
         for (line, demand) in capacity.demands(world) {
+            let tolerance = capacity.tolerance(line);
             let mut sums = Sums::default();
             for (from, to, pods) in spans.clone() {
                 let loads = demand.between(self.carried(), pods.ready, from, to);
-                sums.pass(&demand, pods.ready.into(), &loads);
+                sums.pass(&demand, tolerance, pods.ready.into(), &loads);
             }
             usage.sums.push((line.clone(), sums));
         }
@@ -200,7 +235,7 @@ impl Replay {
 
 impl Sums {
     /// Adds seconds with the same number of ready pods.
-    fn pass(&mut self, demand: &Demand<'_>, ready: i64, loads: &[f64]) {
+    fn pass(&mut self, demand: &Demand<'_>, tolerance: f64, ready: i64, loads: &[f64]) {
         let mut sum = 0.0;
         let mut most = 0.0;
         for load in loads {
@@ -219,16 +254,32 @@ impl Sums {
         }
 
         let last = loads.iter().rev().take_while(|load| **load > limit);
-        self.extend_end(signed(last.count()), signed(loads.len()));
-    }
+        extend_end(
+            &mut self.last_seconds,
+            signed(last.count()),
+            signed(loads.len()),
+        );
 
-    /// Notes that the `last` of so many further `seconds` have overload.
-    const fn extend_end(&mut self, last: i64, seconds: i64) {
-        if last < seconds {
-            self.last_seconds = 0;
-        }
-        self.last_seconds += last;
+        let edge = limit * (1.0 + tolerance);
+        let tolerated = if most > edge {
+            loads.iter().rev().take_while(|load| **load <= edge).count()
+        } else {
+            loads.len()
+        };
+        extend_end(
+            &mut self.tolerated_seconds,
+            signed(tolerated),
+            signed(loads.len()),
+        );
     }
+}
+
+/// Updates the length of a stretch that lasts to the end. It has the `last` of so many further `seconds`.
+const fn extend_end(stretch: &mut i64, last: i64, seconds: i64) {
+    if last < seconds {
+        *stretch = 0;
+    }
+    *stretch += last;
 }
 
 /// The times in which the load was above a target of the autoscaler with this index, if `pods` of

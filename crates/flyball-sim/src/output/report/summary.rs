@@ -8,7 +8,7 @@ use flyball_trace::internal::final_reason;
 use flyball_trace::step::{Failure, Step};
 
 use super::{SyncReport, Syncs};
-use crate::engine::figures::{Basis, Figures, MetricFigures, Usage, name};
+use crate::engine::figures::{Figures, MetricFigures, Usage, name};
 use crate::engine::recording::Decided;
 use crate::engine::world::{Autoscaler, Workload, World};
 use crate::number::count;
@@ -176,13 +176,13 @@ fn overload(autoscaler: &Autoscaler, figures: &Figures, usage: &Usage, is_stuck:
         .worst()
         .is_some_and(|it| it.peak_percent <= tolerated(it));
     let time = duration_in_words(figures.seconds_above_target);
-    match (usage.overload_seconds, line.basis) {
-        _ if figures.seconds_above_target == 0 => text,
-        (1.., Basis::Target) if is_tolerated => format!("{text}, but within the tolerance"),
-        (0, _) if is_tolerated => {
+    match usage.overload_seconds {
+        _ if figures.seconds_above_target == 0 || usage.settled_seconds.is_some() => text,
+        1.. if is_tolerated && line.is_own_target() => format!("{text}, but within the tolerance"),
+        0 if is_tolerated => {
             format!("{text}; above its target for {time}, but within the tolerance")
         }
-        (0, _) if is_stuck => format!("{text}, but above target for {time}"),
+        0 if is_stuck => format!("{text}, but above target for {time}"),
         _ => text,
     }
 }

@@ -3,7 +3,6 @@
 use std::fmt::{self, Write as _};
 
 use super::{Log, More, figures, results, write_charts, write_head, write_log, write_part};
-use crate::engine::figures::Basis;
 use crate::output::report::{AutoscalerReport, Rated, Report};
 
 /// The short form of [`rated`](super::rated). Without a log, it fits on one screen for each autoscaler.
@@ -41,7 +40,7 @@ fn write(
     };
     // Without a capacity, the time above the target stands for overload. If no metric reads a load, it is unknown.
     let line = more.results.and_then(|results| results.usage.line.as_ref());
-    let has_capacity = line.is_some_and(|line| line.basis != Basis::Target);
+    let has_capacity = line.is_some_and(|line| !line.is_own_target());
     let above = named("above target").filter(|_| !has_capacity && !autoscaler.metrics.is_empty());
 
     let rows = above

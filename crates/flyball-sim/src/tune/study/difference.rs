@@ -6,6 +6,7 @@ use flyball_api::internal::duration_in_words;
 
 use super::score::is_slight;
 use crate::engine::figures::Usage;
+use crate::engine::figures::capacity::overload_words;
 use crate::number::{float, integer};
 use crate::tune::cells::grouped;
 
@@ -58,6 +59,10 @@ impl Difference {
     }
 
     fn add_overload(&mut self, new: &Usage, old: &Usage) {
+        if new.settled_seconds.is_some() && old.stays_overloaded() {
+            return self.add(true, "settles within the tolerance".to_owned());
+        }
+
         let words = overloaded(old);
         let seconds = new.overload_seconds;
         let before = old.overload_seconds;
@@ -148,7 +153,7 @@ pub(super) fn percent_more(new: f64, old: f64) -> i64 {
 /// What a pod with too much load is called, such as `above the request`.
 pub(super) fn overloaded(usage: &Usage) -> &'static str {
     let line = usage.line.as_ref();
-    line.map_or("overloaded", |line| line.basis.words())
+    line.map_or("overloaded", overload_words)
 }
 
 /// Where the excess load is, such as `above the request`.

@@ -81,7 +81,7 @@ impl Verdict {
             )
         } else if today.overload_seconds == 0 {
             "keep your settings".to_owned()
-        } else if is_slight(today) {
+        } else if is_slight(today) || today.settled_seconds > today.seconds_before_settling() {
             format!("keep your settings; {overload}")
         } else {
             format!("{overload}, but no change is advised")

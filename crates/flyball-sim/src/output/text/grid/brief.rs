@@ -2,9 +2,12 @@
 
 use std::ops::Range;
 
+use flyball_api::InputError;
+
 use super::{columns, plain, short};
+use crate::engine::figures::capacity::overload_words;
 use crate::engine::figures::cost::PodSize;
-use crate::engine::figures::{Capacity, Yardstick};
+use crate::engine::figures::{Basis, Capacity, Line, Yardstick};
 use crate::engine::run::Replay;
 use crate::engine::world::World;
 use crate::output::text::amount;
@@ -16,18 +19,59 @@ const RESULTS: [&str; 3] = ["                overload", "pod-hours", "scaling ac
 /// The further headings of a sweep that changes requests.
 const REQUESTED: [&str; 2] = ["core-hours", "GiB-hours"];
 
+/// Parts of the paths that change at which load an autoscaler settles.
+const OF_TARGET: [&str; 3] = [".target", ".triggers[", ".tolerance"];
+
 /// The short table of a sweep, for one autoscaler.
 #[derive(Debug)]
 pub struct SweepTable<'s> {
-    /// What runs.
-    pub sweep: &'s Sweep<'s>,
-    /// The index of the autoscaler.
-    pub autoscaler: usize,
-    /// What counts as overload.
-    pub yardstick: Yardstick,
+    sweep: &'s Sweep<'s>,
+    autoscaler: usize,
+    yardstick: Yardstick,
+    /// The capacity of all rows, if they have other targets or tolerances, and no request or limit gives it. A load can then stay
+    /// just above it, so the time alone says little.
+    shared_line: Option<Line>,
 }
 
-impl SweepTable<'_> {
+impl<'s> SweepTable<'s> {
+    /// The table for the autoscaler with this index.
+    ///
+    /// # Errors
+    /// Those of [`Capacity::of`].
+    pub fn new(
+        sweep: &'s Sweep<'s>,
+        autoscaler: usize,
+        yardstick: Yardstick,
+    ) -> Result<Self, InputError> {
+        let has_autoscaler = autoscaler < sweep.base.autoscalers.len();
+        let capacity = has_autoscaler.then(|| Capacity::of(&sweep.base, autoscaler, &yardstick));
+        let line = capacity.transpose()?.and_then(|it| it.main().cloned());
+
+        let moves_target = sweep
+            .axes
+            .iter()
+            .any(|axis| OF_TARGET.iter().any(|part| axis.path.contains(part)));
+        Ok(Self {
+            sweep,
+            autoscaler,
+            yardstick,
+            shared_line: line
+                .filter(|it| moves_target && matches!(it.basis, Basis::Target | Basis::Given)),
+        })
+    }
+
+    /// What overload is, if the rows don't show that.
+    pub fn legend(&self) -> Option<String> {
+        let line = self
+            .shared_line
+            .as_ref()
+            .filter(|it| it.basis == Basis::Target)?;
+        Some(format!(
+            "in all rows, overload is {}; --capacity says what a pod can serve",
+            line.describe()
+        ))
+    }
+
     /// The line with the headings.
     pub fn head(&self) -> String {
         let swept = self.sweep.axes.iter().map(|axis| short(&axis.path));
@@ -57,7 +101,8 @@ impl SweepTable<'_> {
 
     fn headings<'h>(&self) -> impl Iterator<Item = &'h str> {
         let requested = REQUESTED.into_iter().filter(|_| self.changes_requests());
-        RESULTS.into_iter().chain(requested)
+        let excess = self.shared_line.as_ref().map(|_| "excess load");
+        RESULTS.into_iter().chain(excess).chain(requested)
     }
 
     fn results(&self, world: &World) -> Option<Vec<String>> {
@@ -66,9 +111,10 @@ impl SweepTable<'_> {
         let usage =
             Replay::of(world, self.autoscaler, &[]).usage(world, &capacity, 0..world.end + 1);
 
-        let overload = match &usage.line {
-            Some(line) => format!("{} s {}", usage.overload_seconds, line.basis.words()),
-            None => "unknown".to_owned(),
+        let overload = match (&usage.line, usage.seconds_before_settling()) {
+            (None, _) => "unknown".to_owned(),
+            (Some(_), Some(seconds)) => format!("{seconds} s, then tolerated"),
+            (Some(line), None) => format!("{} s {}", usage.overload_seconds, overload_words(line)),
         };
         let mut cells = vec![
             overload,
@@ -76,6 +122,9 @@ impl SweepTable<'_> {
             usage.changes.to_string(),
         ];
 
+        if self.shared_line.is_some() {
+            cells.push(format!("{}%", amount(usage.overload_percent)));
+        }
         if self.changes_requests() {
             let [size, today] =
                 [world, &self.sweep.base].map(|it| PodSize::of_target(it, self.autoscaler));
