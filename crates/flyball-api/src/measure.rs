@@ -1,5 +1,7 @@
 //! What a metric measures, as far as its name or its query says. `explain`, `lint` and the simulator all ask here.
 
+pub(crate) mod kind;
+
 use serde_json::Value;
 
 /// Words in the name of a time.
@@ -16,17 +18,6 @@ const LEVELS: &str = "seconds ms milliseconds minutes time percent percentage ra
 const TOTALS: &str = "queue queued depth backlog length messages message msgs pending waiting \
     undelivered unacked visible jobs tasks items requests rps qps connections sessions users \
     clients events total lag";
-
-/// Words in the name of a queue. The name of a KEDA metric contains its scaler.
-const QUEUES: &str = "activemq backlog eventhub jetstream kafka lag messages pending pubsub pulsar \
-    queue rabbitmq redis servicebus sqs subscription waiting";
-
-/// Whether a metric of this name is the length of a queue.
-pub fn names_queue(name: &str) -> bool {
-    let words = words(name);
-
-    has_any(&words, QUEUES) && !has_any(&words, "per rate")
-}
 
 /// Whether a metric of this name is a time, such as a latency.
 pub fn names_time(name: &str) -> bool {

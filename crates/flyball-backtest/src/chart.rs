@@ -4,7 +4,7 @@ use flyball_sim::run::Replay;
 use serde::{Deserialize, Serialize};
 
 use crate::fit::tenths;
-use crate::metric::{Aim, Metric, MetricKind};
+use crate::metric::{Aim, Metric, MetricType};
 use crate::model::{Model, request};
 use crate::past::Past;
 
@@ -115,7 +115,7 @@ impl Utilization {
 
 /// What the autoscaler compares with the target of a metric.
 fn value(metric: &Metric, load: f64, ready: f64, request: Option<f64>) -> f64 {
-    let is_shared = metric.aim != Aim::Value && metric.source != MetricKind::Memory;
+    let is_shared = metric.aim != Aim::Value && metric.source != MetricType::Memory;
     let each = if is_shared {
         load / ready.max(1.0)
     } else {

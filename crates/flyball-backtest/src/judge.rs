@@ -5,7 +5,7 @@ use flyball_api::internal::{AdmittedPod, ResourceBound, duration_in_words};
 use flyball_api::options::names::SCHEDULE;
 use flyball_sim::World;
 use flyball_sim::figures::{Basis, Capacity, Usage};
-use flyball_sim::internal::{PodSize, start_at_target};
+use flyball_sim::internal::{FixedBacklog, PodSize, assumed_kind, start_at_target};
 use flyball_sim::run::Replay;
 use flyball_sim::tune::{self, Goal, Rule, Study, Verdict};
 use serde_json::json;
@@ -13,7 +13,7 @@ use serde_json::json;
 use crate::cause::{Causes, Reach};
 use crate::chart::Chart;
 use crate::fit::{Comparison, tenths};
-use crate::metric::{Aim, Metric, MetricKind};
+use crate::metric::{Aim, Metric, MetricType};
 use crate::model::{self, Model};
 use crate::past::{IDLE_PERCENT, Past, Throttling};
 use crate::read::missing;
@@ -94,7 +94,7 @@ impl Judge<'_> {
         row.fit = Some(fit);
         row.smoothed = self.cpu_rate == CpuRate::Smoothed;
         row.startup_seconds = Some(today.startup());
-        row.notes = self.notes(&today.metrics);
+        row.notes = self.notes();
         row.chart = self.options.has_charts.then(|| Chart::of(&today, sizes));
 
         if !fit.is_good() {
@@ -120,6 +120,7 @@ impl Judge<'_> {
         let study = Study::new(world.clone(), &self.goal(&today.metrics));
         let study = study.map_err(|why| why.to_string())?;
         self.set_today(row, study.today());
+        refuse_backlog(row, &world)?;
         self.check_advisable(&today.metrics)?;
 
         let mut verdict = match effort {
@@ -216,7 +217,7 @@ impl Judge<'_> {
 
         // The recorded replicas don't suit pods of another size.
         let changes_utilization = |it: &Metric| {
-            it.source == MetricKind::Cpu
+            it.source == MetricType::Cpu
                 && model::request(&today.pod, it) != model::request(&proposed.pod, it)
         };
         if proposed.metrics.iter().any(changes_utilization) {
@@ -240,6 +241,11 @@ impl Judge<'_> {
         let before = run(&world, &present).0;
         let (after, replay) = run(&changed, &future);
         self.set_today(row, &before);
+        // An unchanged autoscaler leaves the same backlog.
+        if proposal.hpa != self.subject.hpa || new_size != old_size {
+            refuse_backlog(row, &changed)?;
+        }
+        row.notes.extend(assumed_kind(&changed, 0));
         row.changed = Some(self.figures(&after));
 
         let old_cost = old_size.requested(before.pod_hours(), old_size);
@@ -288,7 +294,7 @@ impl Judge<'_> {
     }
 
     /// What is assumed or left out.
-    fn notes(&self, metrics: &[Metric]) -> Vec<String> {
+    fn notes(&self) -> Vec<String> {
         let past = self.past;
         let mut notes = match past.throttling {
             Throttling::Rare => Vec::new(),
@@ -349,23 +355,13 @@ impl Judge<'_> {
         if past.startups.is_empty() {
             notes.push("Start-up times are unknown, so they follow from the probes.".to_owned());
         }
-        if metrics
-            .iter()
-            .any(|it| !it.is_resource() && it.why_fixed().is_none())
-        {
-            notes.push(
-                "Its metric is assumed not to depend on the number of pods. The length of a \
-                 queue does."
-                    .to_owned(),
-            );
-        }
 
         notes
     }
 
     /// What the record does not show, and that can add overload or cost.
     fn doubts(&self, today: &Model<'_>) -> Vec<String> {
-        let cpu = today.metrics.iter().find(|it| it.source == MetricKind::Cpu);
+        let cpu = today.metrics.iter().find(|it| it.source == MetricType::Cpu);
         let is_assumed = self.options.metric_resolution.is_none()
             && today.metrics.iter().any(Metric::is_resource);
         let reasons = [
@@ -417,6 +413,16 @@ impl Judge<'_> {
     fn figures(&self, usage: &Usage) -> Figures {
         Figures::of(usage, None, self.options.yardstick.price)
     }
+}
+
+/// Fails if a recorded backlog keeps settings from being compared. The row then says what to do instead.
+fn refuse_backlog(row: &mut Row, world: &World) -> Result<(), String> {
+    let Some(backlog) = FixedBacklog::of(world, 0) else {
+        return Ok(());
+    };
+
+    row.notes.splice(..0, backlog.remedies());
+    Err(backlog.reason())
 }
 
 /// Adds the reasons for a verdict to a row.

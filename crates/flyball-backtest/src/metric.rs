@@ -8,7 +8,7 @@ use serde_json::Value;
 pub(crate) struct Metric {
     /// The name of the metric or resource.
     pub name: String,
-    pub source: MetricKind,
+    pub source: MetricType,
     /// The container; empty for the whole pod.
     pub container: String,
     pub aim: Aim,
@@ -18,7 +18,7 @@ pub(crate) struct Metric {
 
 /// What is measured.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum MetricKind {
+pub(crate) enum MetricType {
     Cpu,
     Memory,
     Pods,
@@ -96,11 +96,11 @@ impl Metric {
         let name = settings["name"].as_str();
         let name = name.unwrap_or_else(|| text(settings, "/metric/name"));
         let source = match (part, name) {
-            ("pods", _) => MetricKind::Pods,
-            ("object", _) => MetricKind::Object(object(&settings["describedObject"], namespace)),
-            ("external", _) => MetricKind::External,
-            (_, "cpu") => MetricKind::Cpu,
-            (_, "memory") => MetricKind::Memory,
+            ("pods", _) => MetricType::Pods,
+            ("object", _) => MetricType::Object(object(&settings["describedObject"], namespace)),
+            ("external", _) => MetricType::External,
+            (_, "cpu") => MetricType::Cpu,
+            (_, "memory") => MetricType::Memory,
             _ => return Err(format!("the usage of {name} is not recorded")),
         };
 
@@ -122,7 +122,7 @@ impl Metric {
     }
 
     pub(crate) const fn is_resource(&self) -> bool {
-        matches!(self.source, MetricKind::Cpu | MetricKind::Memory)
+        matches!(self.source, MetricType::Cpu | MetricType::Memory)
     }
 
     /// Whether both have the same load, whatever their targets are.
@@ -133,13 +133,13 @@ impl Metric {
 
     /// Why its target must stay: a replay can't show what another one would do.
     pub(crate) fn why_fixed(&self) -> Option<&'static str> {
-        if self.source == MetricKind::Memory {
+        if self.source == MetricType::Memory {
             Some("the record does not show how memory depends on the number of pods")
         } else if self.aim == Aim::Value {
             Some(
                 "the record does not show whether a metric with a Value target falls when pods are added",
             )
-        } else if self.source == MetricKind::External && self.name.contains("-cron-") {
+        } else if self.source == MetricType::External && self.name.contains("-cron-") {
             Some("a cron trigger is a timetable, not a load")
         } else {
             None

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use flyball_api::internal::AdmittedPod;
+use flyball_api::internal::{AdmittedPod, METRIC_KIND, MetricKind};
 use flyball_api::{autoscaling, time};
 use flyball_sim::World;
 use flyball_sim::internal::{RESOLUTION_FIELDS, START_TIME};
@@ -15,7 +15,7 @@ use flyball_world::load::curve::{Nano, UNIT, amount};
 use flyball_world::pod_life::probes;
 use serde_json::{Value, json};
 
-use crate::metric::{Aim, Metric, MetricKind};
+use crate::metric::{Aim, Metric, MetricType};
 use crate::past::Past;
 use crate::pod::Amount;
 use crate::{Options, Subject};
@@ -118,14 +118,14 @@ impl Model<'_> {
             let at = |second: i32| values[(second.max(0) / step) as usize];
 
             let series = match &metric.source {
-                MetricKind::Cpu | MetricKind::Memory => None,
-                MetricKind::Pods => Some(&mut loads.pods),
-                MetricKind::External => Some(&mut loads.external),
-                MetricKind::Object(key) => loads.objects.get_mut(key),
+                MetricType::Cpu | MetricType::Memory => None,
+                MetricType::Pods => Some(&mut loads.pods),
+                MetricType::External => Some(&mut loads.external),
+                MetricType::Object(key) => loads.objects.get_mut(key),
             };
             let table = match (series, &metric.source) {
                 (Some(all), _) => all.get_mut(&metric.name).map(|it| &mut it[0].table),
-                (None, MetricKind::Memory) => loads.each.get_mut(&metric.name),
+                (None, MetricType::Memory) => loads.each.get_mut(&metric.name),
                 (None, _) => loads.resources.get_mut(&metric.name),
             };
             if let Some(table) = table {
@@ -165,11 +165,11 @@ impl Model<'_> {
         let mut load = json!({"idle": {"cpu": 0, "memory": 0}});
         for (metric, values) in self.loads() {
             let part = match &metric.source {
-                MetricKind::Cpu => &mut load,
-                MetricKind::Memory => &mut load["each"],
-                MetricKind::Pods => &mut load["pods"],
-                MetricKind::External => &mut load["external"],
-                MetricKind::Object(key) => &mut load["objects"][key],
+                MetricType::Cpu => &mut load,
+                MetricType::Memory => &mut load["each"],
+                MetricType::Pods => &mut load["pods"],
+                MetricType::External => &mut load["external"],
+                MetricType::Object(key) => &mut load["objects"][key],
             };
             part[&metric.name] = curve(&self.shared(metric, values.to_vec()));
             if let Some(idle) = self.past.idle(metric) {
@@ -215,11 +215,11 @@ impl Model<'_> {
         let mut resources = json!({});
         for metric in &self.metrics {
             let amounts = match metric.source {
-                MetricKind::Cpu => &[
+                MetricType::Cpu => &[
                     ("requests", Amount::CpuRequest),
                     ("limits", Amount::CpuLimit),
                 ][..],
-                MetricKind::Memory => &[("requests", Amount::MemoryRequest)],
+                MetricType::Memory => &[("requests", Amount::MemoryRequest)],
                 _ => &[],
             };
             for (part, which) in amounts {
@@ -255,6 +255,9 @@ impl Model<'_> {
             metadata.remove("ownerReferences");
         }
         hpa["metadata"]["annotations"][START_TIME] = time::print(self.past.time(0) * 1000).into();
+        if let Some(kinds) = MetricKind::annotation(&hpa, &self.subject.manifest) {
+            hpa["metadata"]["annotations"][METRIC_KIND] = kinds.into();
+        }
 
         for (index, metric) in self.metrics.iter().enumerate() {
             let settings = &mut hpa["spec"]["metrics"][index][metric.part];
@@ -287,8 +290,8 @@ impl Model<'_> {
 /// The request that the target of a metric is a part of; `None` if it is no utilization, or there is no request.
 pub(crate) fn request(pod: &AdmittedPod, metric: &Metric) -> Option<f64> {
     let which = match (&metric.source, metric.aim) {
-        (MetricKind::Cpu, Aim::Utilization) => Amount::CpuRequest,
-        (MetricKind::Memory, Aim::Utilization) => Amount::MemoryRequest,
+        (MetricType::Cpu, Aim::Utilization) => Amount::CpuRequest,
+        (MetricType::Memory, Aim::Utilization) => Amount::MemoryRequest,
         _ => return None,
     };
     which.of(pod, &metric.container)

@@ -4,7 +4,7 @@
 use flyball_api::internal::AdmittedPod;
 use flyball_sim::run::Replay;
 
-use crate::metric::{Metric, MetricKind};
+use crate::metric::{Metric, MetricType};
 use crate::pod::Amount;
 use crate::read::range::{Column, Grid};
 use crate::read::{NEW_POD, Record, is_empty};
@@ -64,7 +64,7 @@ impl Past {
         let grid = record.grid;
         let hole = record.grid.steps(HOLE_MAX);
         for load in &mut record.loads {
-            if matches!(load.metric.source, MetricKind::Cpu | MetricKind::Pods) {
+            if matches!(load.metric.source, MetricType::Cpu | MetricType::Pods) {
                 bridge(&mut load.values, &record.ready, grid.steps(NEW_POD));
             }
             // A query returns the average between the last two scrapes, which is one step old.
@@ -135,7 +135,7 @@ impl Past {
     pub(crate) fn idle(&self, metric: &Metric) -> Option<f64> {
         let mut loads = self.loads.iter();
         let (_, load) =
-            loads.find(|(it, _)| it.source == MetricKind::Cpu && it.shares_load(metric))?;
+            loads.find(|(it, _)| it.source == MetricType::Cpu && it.shares_load(metric))?;
         let pairs = self.desired.iter().zip(&self.settings[1]);
         let stuck = pairs
             .filter(|(desired, maximum)| desired >= maximum)

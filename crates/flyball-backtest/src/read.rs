@@ -21,7 +21,7 @@ use flyball_api::internal::{AdmittedPod, ResourceBound};
 use flyball_controller::promql::QueryError;
 use flyball_sim::internal::ALMOST_A_DAY;
 
-use crate::metric::{Aim, Metric, MetricKind};
+use crate::metric::{Aim, Metric, MetricType};
 use crate::pod::Amount;
 use inventory::Inventory;
 use missing::remedy;
@@ -165,7 +165,7 @@ impl Reader<'_> {
         let has_a_day = grid.count >= grid.steps(ALMOST_A_DAY);
         let cpu = metrics
             .iter()
-            .find(|it| it.source == MetricKind::Cpu && it.aim == Aim::Utilization);
+            .find(|it| it.source == MetricType::Cpu && it.aim == Aim::Utilization);
         let Some(cpu) = cpu.filter(|_| has_a_day) else {
             return Ok(None);
         };
@@ -183,19 +183,19 @@ impl Reader<'_> {
     ) -> Result<(), QueryError> {
         let mut has_limit = template.total(ResourceBound::Limit, "cpu").is_some();
         let uses =
-            |source: &MetricKind| record.loads.iter().any(|one| one.metric.source == *source);
+            |source: &MetricType| record.loads.iter().any(|one| one.metric.source == *source);
         for (which, source, part, resource) in [
-            (Amount::CpuRequest, MetricKind::Cpu, "requests", "cpu"),
-            (Amount::CpuLimit, MetricKind::Cpu, "limits", "cpu"),
+            (Amount::CpuRequest, MetricType::Cpu, "requests", "cpu"),
+            (Amount::CpuLimit, MetricType::Cpu, "limits", "cpu"),
             (
                 Amount::MemoryRequest,
-                MetricKind::Memory,
+                MetricType::Memory,
                 "requests",
                 "memory",
             ),
         ] {
             // If the pods may get another size, their cost depends on all requests.
-            let may_resize = has_proposal || uses(&MetricKind::Cpu);
+            let may_resize = has_proposal || uses(&MetricType::Cpu);
             if uses(&source) || may_resize && part == "requests" {
                 let query = self.queries.amounts(part, resource);
                 let columns = self.ranges.columns(&query, PODS_EVERY).await?;
@@ -204,7 +204,7 @@ impl Reader<'_> {
             }
         }
 
-        if has_limit && uses(&MetricKind::Cpu) {
+        if has_limit && uses(&MetricType::Cpu) {
             let query = self.queries.throttled(PODS_EVERY.max(3 * record.grid.step));
             record.throttled = Some(self.ranges.column(&query, PODS_EVERY).await?);
         }
@@ -221,8 +221,8 @@ impl Reader<'_> {
         let container = &metric.container;
         let step = self.ranges.grid.step;
         let direct = match metric.source {
-            MetricKind::Cpu => Some((CPU, self.queries.cpu(container, step, self.cpu_rate))),
-            MetricKind::Memory => Some((MEMORY, self.queries.memory(container))),
+            MetricType::Cpu => Some((CPU, self.queries.cpu(container, step, self.cpu_rate))),
+            MetricType::Memory => Some((MEMORY, self.queries.memory(container))),
             _ => None,
         };
 
@@ -256,7 +256,7 @@ impl Reader<'_> {
             _ => Aim::Average,
         };
         let query = self.queries.value(STATUS, metric, aim.label());
-        if aim == Aim::Value || metric.source == MetricKind::Memory {
+        if aim == Aim::Value || metric.source == MetricType::Memory {
             return self.fine(&query).await;
         }
 
@@ -269,8 +269,8 @@ impl Reader<'_> {
         let mut values = columns.pop().unwrap_or_default();
 
         let pods = match metric.source {
-            MetricKind::Cpu => record.sampled(0),
-            MetricKind::Pods => record.sampled(record.grid.steps(NEW_POD)),
+            MetricType::Cpu => record.sampled(0),
+            MetricType::Pods => record.sampled(record.grid.steps(NEW_POD)),
             _ => record.existing(&columns[0]),
         };
         let both = values.iter_mut().zip(pods);

@@ -18,7 +18,7 @@ use futures::{StreamExt as _, stream};
 use serde_json::Value;
 
 use crate::judge::{Effort, Judge};
-use crate::metric::{Metric, MetricKind};
+use crate::metric::{Metric, MetricType};
 use crate::past::Past;
 use crate::read::inventory::Inventory;
 use crate::read::missing::{Missing, missing};
@@ -269,7 +269,7 @@ impl HistoryReader {
 
         let metrics = Metric::all(&subject.hpa).unwrap_or_default();
         let reads_cpu =
-            self.inventory.has(CPU) && metrics.iter().any(|it| it.source == MetricKind::Cpu);
+            self.inventory.has(CPU) && metrics.iter().any(|it| it.source == MetricType::Cpu);
         let is_misfit = first
             .as_ref()
             .is_ok_and(|row| row.outcome == Outcome::NoFit);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::{self, TWIN, annotations};
 use flyball_api::internal::AdmittedPod;
-use flyball_api::internal::MANAGE_SCALE_DOWN;
+use flyball_api::internal::{MANAGE_SCALE_DOWN, METRIC_KIND};
 use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::AUTOSCALER;
 use flyball_manifest::resolve::{Entry, Resolved};
@@ -139,7 +139,7 @@ impl Subject {
         let stored = autoscaling::stored(manifest);
         if let Ok(stored) = &stored {
             let mut kept = stored.metadata.annotations.clone();
-            kept.retain(|name, _| annotations::decides(name));
+            kept.retain(|name, _| annotations::decides(name) || name == METRIC_KIND);
             hpa["metadata"]["annotations"] = json!(kept);
             hpa["spec"] = json!(stored.spec);
         }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use flyball_manifest::yaml;
 use flyball_sim::figures::{Capacity, Usage, Yardstick};
-use flyball_sim::internal::overload_words;
+use flyball_sim::internal::{FixedBacklog, overload_words};
 use flyball_sim::report::SyncReport;
 use flyball_sim::roll::{self, Alike};
 use flyball_sim::run::Replay;
@@ -89,6 +89,9 @@ struct Outcome {
     figures: Option<Figures>,
     /// The results of the second run, with the same capacity.
     other: Option<Figures>,
+    /// Why the results of other settings mislead, if a backlog is given as a curve.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    backlog: Option<String>,
 }
 
 /// Overload, cost and scaling actions.
@@ -183,6 +186,7 @@ pub(crate) fn answer(question: &Question) -> RunResponse {
                     Some(Figures::of(replay.usage(world, capacity, time)))
                 };
                 Outcome {
+                    backlog: FixedBacklog::of(&own, index).map(|it| it.reason()),
                     causes: Causes::of(&own, &recording, &report, index),
                     otherwise: otherwise(&report, &recording, index),
                     figures: figures(&recording, &own),

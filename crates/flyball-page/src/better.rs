@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use flyball_manifest::yaml;
 use flyball_sim::InputError;
 use flyball_sim::figures::Usage;
-use flyball_sim::internal::full_name;
+use flyball_sim::internal::{FixedBacklog, full_name};
 use flyball_sim::tune::{self, Goal, Rule, Study, Surge};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -36,6 +36,9 @@ pub(crate) struct Found {
     /// What today's settings and the advice do if the peak load doubles within a minute.
     surge: Option<Surge>,
     notes: Vec<String>,
+    /// The backlog because of which there is no advice.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    backlog: Option<FixedBacklog>,
     /// The load that the search has not seen, with the results of today's settings and of the
     /// advice on it.
     judged: (String, Figures, Figures),
@@ -132,6 +135,7 @@ fn found(question: &Question) -> Result<Found, InputError> {
             .map(|why| why + &remedy.unwrap_or_default()),
         surge: verdict.surge.clone(),
         notes: verdict.notes.clone(),
+        backlog: FixedBacklog::of_verdict(&verdict).cloned(),
         judged: (
             verdict.judged.on.clone(),
             Figures::of(verdict.judged.today.clone()),

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use flyball_api::autoscaling::annotations;
+use flyball_api::internal::{METRIC_KIND, MetricKind};
 use flyball_manifest::{keda, yaml};
 use flyball_sim::scenario::Document;
 use serde_json::{Value, json};
@@ -130,6 +131,13 @@ fn autoscaler(document: &Document, workload: usize) -> Value {
     retain(&mut hpa, "/spec/scaleTargetRef", |name| {
         name != "envSourceContainerName"
     });
+
+    // Otherwise a query would stay, because it shows the kind of its metric.
+    if let Some(kinds) = MetricKind::annotation(&keda::ScaledObject::read(&hpa).unpaused, &hpa) {
+        let metadata = flyball_api::object::child(&mut hpa, "metadata");
+        let annotations = metadata.entry("annotations").or_insert(Value::Null);
+        flyball_api::object::fields(annotations).insert(METRIC_KIND.to_owned(), kinds.into());
+    }
 
     let mut trial = document.clone();
     let mut simulated = |hpa: &Value| {

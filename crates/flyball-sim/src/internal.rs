@@ -22,6 +22,7 @@ pub use crate::tune::cells::policies_of_brief;
 pub use crate::tune::patch::place_in_scaled_object;
 pub use crate::tune::request::{CpuRequest, REQUEST_POLICIES, main_container};
 pub use crate::tune::selection::{full_name, is_manifest_of, is_selected};
+pub use crate::tune::study::backlog::{FixedBacklog, assumed_kind};
 pub use crate::tune::study::score::OVERLOAD_WEIGHT;
 pub use crate::tune::study::sizing::{RequestAdvice, size_request};
 pub use crate::tune::study::start::Start;

@@ -7,7 +7,7 @@ use super::query::{
     CPU, CREATED, MAX, MEMORY, MIN, POD_READY, READY, READY_TIME, REQUESTS, STATUS, TARGET,
 };
 use crate::Subject;
-use crate::metric::{Metric, MetricKind};
+use crate::metric::{Metric, MetricType};
 
 const NO_STARTUP: &str = "start-up times are those of the present pods, or follow from the probes";
 
@@ -48,8 +48,8 @@ pub(crate) fn missing(inventory: &Inventory, subjects: &[Subject]) -> Vec<Missin
         .collect();
 
     let uses = |source| metrics.iter().any(|metric| metric.source == source);
-    let cpu = uses(MetricKind::Cpu);
-    let memory = uses(MetricKind::Memory);
+    let cpu = uses(MetricType::Cpu);
+    let memory = uses(MetricType::Memory);
     let lacks_cpu = cpu && !inventory.has(CPU);
     let needs_status = lacks_cpu
         || memory && !inventory.has(MEMORY)
@@ -61,7 +61,7 @@ pub(crate) fn missing(inventory: &Inventory, subjects: &[Subject]) -> Vec<Missin
         MEMORY => memory,
         REQUESTS => cpu || memory,
         STATUS => needs_status,
-        READY => lacks_cpu || uses(MetricKind::Pods),
+        READY => lacks_cpu || uses(MetricType::Pods),
         _ => true,
     };
 

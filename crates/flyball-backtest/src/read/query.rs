@@ -6,7 +6,7 @@
 use super::names;
 use super::place::Place;
 use crate::Subject;
-use crate::metric::{Aim, Metric, MetricKind};
+use crate::metric::{Aim, Metric, MetricType};
 
 pub(crate) const DESIRED: &str = "kube_horizontalpodautoscaler_status_desired_replicas";
 pub(crate) const CURRENT: &str = "kube_horizontalpodautoscaler_status_current_replicas";
@@ -118,8 +118,8 @@ impl<'s> Queries<'s> {
     pub(crate) fn computed_value(&self, metric: &Metric, step: i64) -> Option<String> {
         let container = &metric.container;
         let (resource, usage) = match metric.source {
-            MetricKind::Cpu => ("cpu", self.cpu_of_started(container, step, CpuRate::Latest)),
-            MetricKind::Memory => ("memory", self.working_sets(container)),
+            MetricType::Cpu => ("cpu", self.cpu_of_started(container, step, CpuRate::Latest)),
+            MetricType::Memory => ("memory", self.working_sets(container)),
             _ => return None,
         };
 

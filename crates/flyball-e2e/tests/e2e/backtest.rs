@@ -1,6 +1,7 @@
 //! `flyball backtest` with a real Prometheus, whose history the upstream controller has made (`conformance/backtest`).
 
 mod access;
+mod backlog;
 mod live;
 mod pods;
 mod requests;

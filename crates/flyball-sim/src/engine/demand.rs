@@ -58,6 +58,11 @@ impl<'w> Demand<'w> {
         float(self.allowed * self.sharers(ready) / 100)
     }
 
+    /// Whether it is the length of a queue that the simulated pods work on.
+    pub(crate) const fn is_queue(&self) -> bool {
+        matches!(self.left, Left::Queue(_))
+    }
+
     /// The divisor of the demand before it is compared with the target.
     pub(crate) const fn sharers(&self, ready: i64) -> i64 {
         if self.is_total { 1 } else { ready }

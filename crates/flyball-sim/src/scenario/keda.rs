@@ -2,6 +2,7 @@
 //! load, and with notes on what the simulation does with it.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::internal::{METRIC_KIND, MetricKind};
 use flyball_api::options::PREFIX;
 use flyball_bridge::internal::limit_of_reads;
 use flyball_manifest::keda::{
@@ -138,6 +139,11 @@ impl Managed {
         options.retain(|name, text| {
             text.is_string() && (name.starts_with(PREFIX) || name == START_TIME)
         });
+
+        // The HPA lacks the triggers, which show the kinds of its metrics.
+        if let Some(kinds) = MetricKind::annotation(&scaled.unpaused, manifest) {
+            options.insert(METRIC_KIND.to_owned(), kinds.into());
+        }
 
         Ok(Self {
             scaled,

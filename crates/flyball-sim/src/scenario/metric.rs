@@ -1,16 +1,17 @@
 //! A metric of a manifest, by the names that loads use.
 
-use flyball_api::internal::AdmittedPod;
+use flyball_api::internal::{AdmittedPod, MetricKind};
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_world::load::curve::amount;
 use serde::Deserialize as _;
 use serde_json::Value;
 
-use super::scaled::thousandths;
+use super::scaled::{thousandths, written};
 use crate::number::float;
 
 /// A metric of an autoscaler.
 pub(super) struct Metric<'m> {
+    spec: &'m Value,
     /// The part of the manifest that describes what is measured.
     pub source: &'m Value,
     /// The name of this part, such as `resource`.
@@ -30,6 +31,7 @@ impl<'m> Metric<'m> {
             .as_str()
             .or_else(|| source["name"].as_str());
         Self {
+            spec,
             source,
             field,
             name: name.unwrap_or_default(),
@@ -49,6 +51,20 @@ impl<'m> Metric<'m> {
     /// Whether the metric grows with the traffic. Memory usually does not.
     pub(super) fn follows_traffic(&self) -> bool {
         self.name != "memory"
+    }
+
+    /// Whether it is the length of a queue, or the like, in this autoscaler.
+    pub(super) fn is_backlog(&self, hpa: &Value) -> bool {
+        MetricKind::of(self.spec, hpa) == MetricKind::Backlog
+    }
+
+    /// An amount with the metric's name, such as `800m cpu` or `36.648 jobs`.
+    pub(super) fn amount_in_words(&self, milli: f64) -> String {
+        if self.is_of_resource() {
+            format!("{} {}", written(milli), self.name)
+        } else {
+            format!("{} {}", milli.round() / 1000.0, self.name)
+        }
     }
 
     /// Whether its target is a percentage of the pods' requests.

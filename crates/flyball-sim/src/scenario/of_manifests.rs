@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_api::autoscaling::{TWIN, annotations};
-use flyball_api::internal::{CommandLine, RunningPods, divided_times};
+use flyball_api::internal::{CommandLine, METRIC_KIND, RunningPods, divided_times};
 use flyball_api::options::names::SCHEDULE;
 use flyball_api::target::Reference;
 use flyball_manifest::keda;
@@ -344,7 +344,9 @@ fn plain(value: &Value) -> Value {
         if let Some(Value::Object(mut annotations)) = annotations {
             let is_fault = |name: &str| faults::ANNOTATIONS.iter().any(|(own, _)| *own == name);
             annotations.retain(|name, _| {
-                annotations::decides(name) || name == START_TIME || is_fault(name)
+                annotations::decides(name)
+                    || [START_TIME, METRIC_KIND].contains(&name.as_str())
+                    || is_fault(name)
             });
             if !annotations.is_empty() {
                 metadata.insert("annotations".to_owned(), annotations.into());
@@ -440,6 +442,7 @@ fn workload(
             .to_owned(),
         replicas: known.unwrap_or(least).clamp(least, most),
         running: status["replicas"].as_i64().filter(|pods| *pods > 0),
+        hpa: &hpa,
         deployment: &deployment,
         measured: &of_hpa["currentMetrics"],
         notes,

@@ -11,6 +11,7 @@
 //! has the results by which they are compared. After a change here, run `tools/measure-advice.py`.
 
 mod alternative;
+pub(crate) mod backlog;
 mod choices;
 mod descent;
 mod difference;
@@ -33,6 +34,7 @@ pub(crate) mod verdict;
 use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::internal::MetricKind;
 use flyball_api::words::harmless;
 use flyball_api::{InputError, defaults};
 use flyball_core::metric::Aim;
@@ -40,6 +42,7 @@ use flyball_core::request::{PodLevel, RequestProblem};
 use serde_json::Value;
 use thiserror::Error;
 
+use self::backlog::FixedBacklog;
 use self::start::Start;
 use self::trials::{Results, Trials};
 use super::days::{depends_on_seed, seeded};
@@ -165,6 +168,10 @@ pub struct Study {
     is_paused: bool,
     /// Whether the pods were measured at their CPU limit.
     is_at_limit: bool,
+    /// The kind of each metric.
+    kinds: Vec<MetricKind>,
+    /// With this, no other settings are tried.
+    backlog: Option<FixedBacklog>,
 }
 
 /// Settings with their results on all loads.
@@ -238,6 +245,15 @@ impl Study {
             goal.yardstick.burst = Burst::ToPercent(percent);
         }
 
+        let backlog = worlds
+            .iter()
+            .find_map(|(world, at)| FixedBacklog::of(world, *at));
+        goal.unknown
+            .extend(backlog.as_ref().map(|_| "spec".to_owned()));
+        for (index, _) in backlog::curves_of_kind(world, *at, MetricKind::Backlog) {
+            goal.unknown.push(format!("spec.metrics[{index}]"));
+        }
+
         let trials = Trials::new(loads, others, &goal)?;
         let capacity = Capacity::of(world, *at, &goal.yardstick)?;
         if capacity.main().is_none() {
@@ -266,6 +282,8 @@ impl Study {
                 .iter()
                 .any(|(world, at)| pause::prevents_scaling(world, *at)),
             is_at_limit,
+            kinds: backlog::kinds(&autoscaler),
+            backlog,
             goal,
             autoscaler,
             trials,

@@ -17,7 +17,7 @@ use flyball_api::gates::{Gate, Gates};
 use flyball_lint::internal::unified_diff;
 use flyball_sim::Scenario;
 use flyball_sim::internal::{
-    Burst, DetailedVerdict, FirstScreen, search_for_first_screen, use_names_of,
+    Burst, DetailedVerdict, FirstScreen, FixedBacklog, search_for_first_screen, use_names_of,
 };
 use flyball_sim::part::{Part, WHOLE};
 use flyball_sim::tune::{Fields, Found, Goal, Options, Pain, Problem, Study, Verdict, search};
@@ -181,7 +181,10 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
     }
 
     let screen = output::screen();
-    if args.has_details() {
+    if let Some(backlog) = FixedBacklog::of_verdict(&verdict) {
+        output::text(&FirstScreen(&verdict, screen).to_string())?;
+        changes.refusal = Some(backlog.reason());
+    } else if args.has_details() {
         output::text(&(DetailedVerdict(&verdict, screen).to_string() + &changes.text))?;
     } else {
         output::text(&(FirstScreen(&verdict, screen).to_string() + &changes.text))?;
@@ -373,7 +376,9 @@ fn verdict(args: &Args, study: &Study, found: Option<&Found>) -> crate::Result<V
         }
     });
 
-    if let Some(point) = args.point {
+    if let Some(point) = args.point
+        && FixedBacklog::of_verdict(&verdict).is_none()
+    {
         verdict = study.select(verdict, point as usize - 1)?;
     }
     if prints_all {

@@ -3,6 +3,7 @@
 //! It accepts short names, the paths that `tune` and `explain` print, and paths in the scenario.
 
 use flyball_api::autoscaling;
+use flyball_api::internal::{METRIC_KIND, MetricKind};
 use flyball_api::options::{PREFIX, SYNC_PERIOD, names::is_option};
 use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
 use flyball_sim::internal::{
@@ -68,6 +69,9 @@ pub(super) fn resolve(source: &mut Source, changes: &mut [Axis]) -> Result<(), U
     for change in changes {
         for value in &mut change.values {
             *value = typed(manifest, &change.path, value.take());
+            if change.path.ends_with(METRIC_KIND) {
+                *value = with_other_kinds(manifest, value)?;
+            }
         }
 
         let is_of_autoscaler = ["spec", "metadata"].contains(&first_name(&change.path));
@@ -96,6 +100,7 @@ fn long_name(path: &str) -> String {
     match path {
         "min" => "spec.minReplicas".to_owned(),
         "max" => "spec.maxReplicas".to_owned(),
+        "metric-kind" => format!("metadata.annotations.{METRIC_KIND}"),
         "period" => PERIOD.to_owned(),
         "tolerance" => "controller.tolerance".to_owned(),
         "up-window" => "spec.behavior.scaleUp.stabilizationWindowSeconds".to_owned(),
@@ -145,6 +150,26 @@ fn show_as_v2(document: &mut Document, index: usize) -> Result<(), UsageError> {
             .map_err(UsageError)?;
     }
     Ok(())
+}
+
+/// The given kinds of metrics, followed by those that the manifest has.
+fn with_other_kinds(manifest: &Value, given: &Value) -> Result<Value, UsageError> {
+    let is_valid = |text: &&str| {
+        text.split(',')
+            .all(|it| MetricKind::parse_entry(it).is_some())
+    };
+    let advice = "metric-kind: write load or backlog, or METRIC=load for one metric";
+    let given = given
+        .as_str()
+        .filter(is_valid)
+        .ok_or_else(|| UsageError(advice.to_owned()))?;
+
+    Ok(
+        match manifest["metadata"]["annotations"][METRIC_KIND].as_str() {
+            Some(others) => format!("{given},{others}").into(),
+            None => given.into(),
+        },
+    )
 }
 
 /// The value in the type that its field has.

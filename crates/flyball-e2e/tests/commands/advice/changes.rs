@@ -86,7 +86,7 @@ spec:
 
     let out = printed(
         &repository,
-        "tune mail.yaml --load 200..300 --capacity 40 --peak 80",
+        "tune mail.yaml --load 200..300 --capacity 40 --peak 80 --set metric-kind=load",
     );
 
     let command = out.lines().find(|it| it.starts_with("kubectl")).unwrap();

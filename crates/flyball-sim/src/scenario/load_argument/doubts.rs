@@ -127,6 +127,11 @@ fn doubt(
         });
     }
 
+    // A queue can have any length, and its length doesn't show how many pods it needs.
+    if metric.is_backlog(&workload["hpa"]) {
+        return None;
+    }
+
     let is_measured = curve["points"].is_array();
     let is_absurd = peak > ABSURD_TIMES * float(most);
     let is_large = is_absurd || is_measured && peak > DOUBTED_TIMES * float(most);

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::internal::{AdmittedPod, CommandLine, names_queue};
+use flyball_api::internal::{AdmittedPod, CommandLine};
 use serde_json::{Map, Value, json};
 
 use super::{Missing, shares};
@@ -19,6 +19,7 @@ pub(super) struct Today<'m, 'n> {
     pub replicas: i64,
     /// The pods that exist, if that is known. With a quota they are fewer than the replicas.
     pub running: Option<i64>,
+    pub hpa: &'m Value,
     pub deployment: &'m Value,
     /// `status.currentMetrics` of the autoscaler.
     pub measured: &'m Value,
@@ -122,7 +123,7 @@ impl Today<'_, '_> {
                     "{}: assuming that {} does not fall when there are more pods",
                     self.name, metric.name
                 ));
-            } else if wish.is_some() && names_queue(metric.name) {
+            } else if wish.is_some() && metric.is_backlog(self.hpa) {
                 self.notes.push(format!(
                     "{}: assuming that {} does not depend on the pods, but a real queue \
                      empties when they keep up; a scenario with load.queues shows that",
@@ -166,10 +167,9 @@ impl Today<'_, '_> {
     fn amount(&mut self, metric: &Metric<'_>) -> f64 {
         if let Some(measured) = self.measured(metric) {
             self.notes.push(format!(
-                "{}: the load right now is {} {} in total, according to its status",
+                "{}: the load right now is {} in total, according to its status",
                 self.name,
-                written(measured),
-                metric.name
+                metric.amount_in_words(measured)
             ));
             return measured;
         }
@@ -184,12 +184,11 @@ impl Today<'_, '_> {
             "pods are"
         };
         self.notes.push(format!(
-            "{}: assuming that today {} {pods} at the target, which is {} {} in total; {} \
+            "{}: assuming that today {} {pods} at the target, which is {} in total; {} \
              sets another value",
             self.name,
             self.replicas,
-            written(total),
-            metric.name,
+            metric.amount_in_words(total),
             load_flag(metric.name, "TODAY..x3"),
         ));
         total

@@ -36,6 +36,10 @@ pub struct Lever {
 impl Study {
     /// The changes that apply to this workload, with their results.
     pub fn levers(&self) -> Vec<Lever> {
+        if self.backlog.is_some() {
+            return Vec::new();
+        }
+
         let (world, at) = self.trials.first();
         let budget = Budget::of(world, at);
         let mut levers: Vec<(String, Change)> = Vec::new();

@@ -6,8 +6,8 @@
 mod sufficient;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::{names_queue, names_time};
-use flyball_core::metric::{Aim, Metric};
+use flyball_api::internal::{MetricKind, names_time};
+use flyball_core::metric::Aim;
 use flyball_core::ratio::Band;
 
 use super::trials::Trials;
@@ -131,7 +131,7 @@ impl Study {
                 let metric = &autoscaler.policy.metrics[index];
                 let is_unknown = self.goal.is_unknown(&format!("spec.metrics[{index}]"));
                 let is_within_target = demand.most(maximum.into()) <= demand.limit(maximum.into());
-                if is_unknown || is_within_target || !falls_with_more_pods(metric) {
+                if is_unknown || is_within_target || !self.falls_with_more_pods(index) {
                     continue;
                 }
 
@@ -146,14 +146,18 @@ impl Study {
         }
         all
     }
-}
 
-/// Whether twice as many pods have half the value.
-fn falls_with_more_pods(metric: &Metric) -> bool {
-    if let Some(resource) = metric.resource() {
-        return &**resource == "cpu";
+    /// Whether twice as many pods have half the value of the metric with this index.
+    pub(super) fn falls_with_more_pods(&self, index: usize) -> bool {
+        let metric = &self.autoscaler.policy.metrics[index];
+        let is_load = match self.kinds[index] {
+            MetricKind::Load => true,
+            MetricKind::Backlog => false,
+            MetricKind::Unknown => {
+                metric.resource().is_none() && !names_time(&figures::name(metric))
+            }
+        };
+
+        is_load && !matches!(metric.aim(), Aim::Value(_))
     }
-
-    let name = figures::name(metric);
-    matches!(metric.aim(), Aim::AverageValue(_)) && !names_queue(&name) && !names_time(&name)
 }

@@ -4,6 +4,7 @@ use flyball_api::internal::duration_in_words;
 use flyball_api::options::names::PAUSED;
 use flyball_api::words::harmless;
 
+use super::backlog::assumed_kind;
 use super::choices::{RAISED_TARGET_MAX, amount};
 use super::difference::percent_more;
 use super::limits::adds_many_flaps;
@@ -40,6 +41,11 @@ pub(super) enum Place {
 impl Study {
     /// The notes for these settings.
     pub(super) fn notes(&self, new: &Tested) -> Vec<Note> {
+        if let Some(backlog) = &self.backlog {
+            let place = Place::BeforeChanges;
+            return backlog.remedies().map(|text| Note { place, text }).into();
+        }
+
         let pause = self.is_paused.then(|| {
             format!(
                 "A pause prevented scaling, and no setting overrides it. To tune without it, \
@@ -47,6 +53,7 @@ impl Study {
             )
         });
         let empty_queue = self.empty_queue(&self.today.set);
+        let (world, at) = self.trials.first();
 
         let notes = [
             (Place::BeforeChanges, pause),
@@ -56,6 +63,7 @@ impl Study {
             ),
             (Place::BeforeChanges, empty_queue.map(|it| it.to_string())),
             (Place::BeforeChanges, self.stuck_note(new)),
+            (Place::AfterResults, assumed_kind(world, at)),
             (Place::AfterResults, self.daily_cost_note(new)),
             (Place::AfterResults, self.cost_note(new)),
             (Place::AfterResults, self.lower_maximum_note(new)),

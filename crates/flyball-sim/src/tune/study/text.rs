@@ -72,6 +72,8 @@ impl Verdict {
                 .or_gain(gain)
                 .at_limit(self.is_at_limit)
                 .to_string()
+        } else if let Some(backlog) = &self.backlog {
+            format!("no advice, because {}", backlog.reason())
         } else if self.is_paused {
             "no advice while scaling is paused".to_owned()
         } else if let Some(request) = &self.request {
@@ -96,7 +98,10 @@ impl Verdict {
             tried => format!("Tried {tried} other settings. None is better."),
         };
 
-        let is_kept = self.set.is_empty() && self.selected.is_none() && self.request.is_none();
+        let is_kept = self.set.is_empty()
+            && self.selected.is_none()
+            && self.request.is_none()
+            && self.backlog.is_none();
         let summary = self.alternative.as_ref().map(|it| harmless(&it.summary));
         summary.or_else(|| is_kept.then(nothing))
     }
@@ -312,6 +317,12 @@ impl fmt::Display for FirstScreen<'_> {
         let answer = format!("{}: {}", verdict.autoscaler, verdict.sentence());
 
         let mut changes = verdict.notes_at(Place::BeforeChanges, screen);
+        if let Some(backlog) = &verdict.backlog {
+            let mut paragraphs = vec![screen.bold(&screen.line("", &answer)), changes];
+            paragraphs.extend(backlog.scenario.clone());
+            return f.write_str(&paragraphs.join("\n"));
+        }
+
         for it in &verdict.changes {
             let field = it.field_in_manifest.as_ref().unwrap_or(&it.field);
             let change = format!("{field}: {} instead of {}", brief(&it.to), brief(&it.from));
@@ -345,6 +356,9 @@ pub struct DetailedVerdict<'v>(pub &'v Verdict, pub Screen);
 impl fmt::Display for DetailedVerdict<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self(verdict, screen) = *self;
+        if verdict.backlog.is_some() {
+            return FirstScreen(verdict, screen).fmt(f);
+        }
         writeln!(f, "{}", FirstScreen(verdict, screen))?;
 
         for change in &verdict.changes {

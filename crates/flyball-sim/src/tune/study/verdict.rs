@@ -4,6 +4,7 @@
 use serde::Serialize;
 use serde_json::Value;
 
+use super::backlog::FixedBacklog;
 use super::descent::Descent;
 use super::difference::Difference;
 use super::limits::has_many_flaps;
@@ -60,6 +61,9 @@ pub struct Verdict {
     /// The separate suggestion for the CPU request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) request: Option<RequestAdvice>,
+    /// The backlog because of which there is no advice.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) backlog: Option<FixedBacklog>,
     /// The notes with their places in the text.
     #[serde(skip)]
     pub(super) placed_notes: Vec<Note>,
@@ -158,6 +162,10 @@ impl Study {
         let neighbours = descent.neighbours(advice, steps);
 
         let mut verdict = self.verdict(advice, |set| descent.tested(set));
+        if self.backlog.is_some() {
+            return verdict;
+        }
+
         verdict.tried = descent.tried.len() - 1;
         verdict.points = match found {
             Some(found) => {
@@ -243,7 +251,7 @@ impl Study {
             },
             gain: self.gain(&results.given, self.today()).max(0.0),
             alternative: None,
-            surge: self.surge(set),
+            surge: self.surge(set).filter(|_| self.backlog.is_none()),
             points: Vec::new(),
             notes: notes.iter().map(|note| note.text.clone()).collect(),
             tried: 0,
@@ -252,6 +260,7 @@ impl Study {
             pods_at_lowest_load: self.pods_at_lowest_load(set),
             placed_notes: notes,
             request: None,
+            backlog: self.backlog.clone(),
             calmer: None,
             selected: None,
             is_paused: self.is_paused,
