@@ -14,7 +14,7 @@ pub(super) struct Ceiling {
     /// Its index in the autoscaler.
     pub(super) metric: usize,
     /// Its name.
-    name: String,
+    pub(super) name: String,
     /// `maxReplicas`.
     most: i32,
     /// The number of pods that the metric calls for.

@@ -106,3 +106,44 @@ fn of_two_autoscalers_only_the_chosen_one_runs_and_it_has_its_own_field_names() 
         );
     }
 }
+
+#[test]
+fn a_target_that_the_run_misses_is_not_promised() {
+    let policy = "--set spec.behavior.scaleUp.policies=1/1800s --keep spec.behavior";
+
+    for flags in ["--set quota=11", policy] {
+        let text = printed(
+            &with_maximum(10),
+            &format!("tune web.yaml --load 5..7 {flags}"),
+        );
+        assert!(
+            text.contains("cpu still above its target") && !text.contains("reaches"),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn the_maximum_is_named_with_the_metric_that_sets_it() {
+    let memory =
+        json!({"name": "memory", "target": {"type": "Utilization", "averageUtilization": 50}});
+    let metrics = json!([cpu_target(50)[0], {"type": "Resource", "resource": memory}]);
+    let requests = json!({"requests": {"cpu": "1", "memory": "1Gi"}});
+    let web = manifests(
+        &requests,
+        0,
+        &json!({"maxReplicas": 10, "metrics": metrics}),
+    );
+
+    let text = printed(
+        &Repository::new(&[("web.yaml", &web)]),
+        "tune web.yaml --load 6..6 --load memory=8Gi",
+    );
+    for phrase in [
+        "12 instead of 10",
+        "cpu recommends 12",
+        "memory still above",
+    ] {
+        assert!(text.contains(phrase), "{phrase}: {text}");
+    }
+}

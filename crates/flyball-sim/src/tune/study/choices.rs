@@ -84,7 +84,9 @@ impl Study {
         match knob.part {
             Part::Most => {
                 // Without `--keep`, the settings have the first of these already.
-                let needed = self.needed_maximum(&self.trials, self.with(&current.set));
+                let needed = self
+                    .needed_maximum(&self.trials, self.with(&current.set))
+                    .map(|it| it.replicas);
                 let maximum = needed.or_else(|| self.lowest_sufficient_maximum(current));
                 Vec::from_iter(maximum.map(Value::from))
             }

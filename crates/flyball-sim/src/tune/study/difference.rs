@@ -4,6 +4,7 @@ use std::fmt;
 
 use flyball_api::internal::duration_in_words;
 
+use super::maximum::MaximumOutcome;
 use super::score::is_slight;
 use crate::engine::figures::Usage;
 use crate::engine::figures::capacity::overload_words;
@@ -39,10 +40,11 @@ impl Difference {
         all
     }
 
-    /// Names a gain that no result shows, unless there is another one.
-    pub(super) fn or_gain(mut self, words: Option<&str>) -> Self {
-        if self.gains.is_empty() {
-            self.gains.extend(words.map(str::to_owned));
+    /// Names what a higher maximum does, unless there is another gain.
+    pub(super) fn or_outcome(mut self, outcome: Option<&MaximumOutcome>) -> Self {
+        if let Some(outcome) = outcome.filter(|_| self.gains.is_empty()) {
+            self.gains.push(outcome.gain.clone());
+            self.losses.extend(outcome.missed_target.clone());
         }
         self
     }

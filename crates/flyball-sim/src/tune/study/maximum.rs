@@ -3,6 +3,7 @@
 //!
 //! For short spikes, and for loads that more pods don't share, a higher maximum must pay for itself: see `sufficient`.
 
+mod outcome;
 mod sufficient;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
@@ -16,6 +17,7 @@ use crate::engine::demand::Demand;
 use crate::engine::figures;
 use crate::tune::ceiling::{Ceiling, recommendation};
 
+pub(super) use outcome::MaximumOutcome;
 pub(super) use sufficient::RESERVE_PERCENT;
 
 /// The maximum is too low if it limits the autoscaler in one of so many seconds.
@@ -29,6 +31,13 @@ const SPIKE_FACTOR: f64 = 1.2;
 
 /// New pods add their idle usage, which can call for yet more. If so many rounds don't end that, more pods don't help.
 const ROUNDS_MAX: usize = 3;
+
+/// A replica count, and the index of the metric that recommends it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Recommended {
+    pub replicas: i32,
+    metric: usize,
+}
 
 impl Study {
     /// Today's settings with the maximum that they need. The search for the other fields begins there.
@@ -52,7 +61,7 @@ impl Study {
         if !self.goal.keeps(MAXIMUM)
             && let Some(needed) = self.needed_maximum(&self.trials, self.with(&set))
         {
-            set.insert(MAXIMUM.to_owned(), needed.into());
+            set.insert(MAXIMUM.to_owned(), needed.replicas.into());
         }
         set
     }
@@ -67,16 +76,17 @@ impl Study {
         &self,
         trials: &Trials,
         mut hpa: HorizontalPodAutoscaler,
-    ) -> Option<i32> {
+    ) -> Option<Recommended> {
         if self.is_single_pod() || trials.has_feedback() {
             return None;
         }
 
-        hpa.spec.max_replicas = self.lasting_recommendation(trials, &hpa)?;
+        let mut needed = self.lasting_recommendation(trials, &hpa)?;
         for _ in 0..ROUNDS_MAX {
+            hpa.spec.max_replicas = needed.replicas;
             match self.lasting_recommendation(trials, &hpa) {
-                Some(higher) => hpa.spec.max_replicas = higher,
-                None => return Some(hpa.spec.max_replicas),
+                Some(higher) => needed = higher,
+                None => return Some(needed),
             }
         }
         None
@@ -93,22 +103,34 @@ impl Study {
         Ceiling::all(&worlds).into_iter().max_by_key(|it| it.wanted)
     }
 
+    /// The metric for which the rule raises today's maximum.
+    pub(super) fn deciding_ceiling(&self) -> Option<Ceiling> {
+        let hpa = self.with(&Fields::new());
+        let worlds: Vec<_> = self.trials.given_worlds(&hpa).collect();
+        let needed = self.needed_maximum(&self.trials, hpa)?;
+
+        Ceiling::all(&worlds)
+            .into_iter()
+            .find(|it| it.metric == needed.metric)
+    }
+
     /// The highest recommendation apart from spikes, if the maximum often limits the autoscaler.
     fn lasting_recommendation(
         &self,
         trials: &Trials,
         hpa: &HorizontalPodAutoscaler,
-    ) -> Option<i32> {
+    ) -> Option<Recommended> {
         let mut limited = self.recommendations_at_maximum(trials, hpa);
         let seconds = limited.len();
-        limited.retain(|replicas| *replicas > hpa.spec.max_replicas);
+        limited.retain(|it| it.replicas > hpa.spec.max_replicas);
         if limited.len() * OFTEN < seconds {
             return None;
         }
 
         limited.sort_unstable_by(|one, other| other.cmp(one));
-        let usual = *limited.get(limited.len() / SPIKE_RARITY)?;
-        let is_no_spike = |replicas: &i32| f64::from(*replicas) <= SPIKE_FACTOR * f64::from(usual);
+        let usual = limited.get(limited.len() / SPIKE_RARITY)?.replicas;
+        let is_no_spike =
+            |it: &Recommended| f64::from(it.replicas) <= SPIKE_FACTOR * f64::from(usual);
         limited.into_iter().find(is_no_spike)
     }
 
@@ -117,7 +139,7 @@ impl Study {
         &self,
         trials: &Trials,
         hpa: &HorizontalPodAutoscaler,
-    ) -> Vec<i32> {
+    ) -> Vec<Recommended> {
         let maximum = hpa.spec.max_replicas;
         let mut all = Vec::new();
 
@@ -125,7 +147,10 @@ impl Study {
             let autoscaler = &world.autoscalers[at];
             let band = Band::of(&autoscaler.policy);
             let first = all.len();
-            all.extend((0..=world.end).map(|_| maximum));
+            all.extend((0..=world.end).map(|_| Recommended {
+                replicas: maximum,
+                metric: 0,
+            }));
 
             for (index, demand) in Demand::all(autoscaler, &world.workloads[autoscaler.target]) {
                 let metric = &autoscaler.policy.metrics[index];
@@ -139,7 +164,11 @@ impl Study {
                 for (highest, load) in all[first..].iter_mut().zip(&*loads) {
                     let (ratio, replicas) = recommendation(metric, &demand, *load, maximum);
                     if !band.contains(ratio) {
-                        *highest = replicas.max(*highest);
+                        *highest = Recommended {
+                            replicas,
+                            metric: index,
+                        }
+                        .max(*highest);
                     }
                 }
             }
@@ -148,7 +177,7 @@ impl Study {
     }
 
     /// Whether twice as many pods have half the value of the metric with this index.
-    pub(super) fn falls_with_more_pods(&self, index: usize) -> bool {
+    fn falls_with_more_pods(&self, index: usize) -> bool {
         let metric = &self.autoscaler.policy.metrics[index];
         let is_load = match self.kinds[index] {
             MetricKind::Load => true,

@@ -3,6 +3,7 @@
 use flyball_api::internal::duration_in_words;
 use flyball_api::options::names::PAUSED;
 use flyball_api::words::harmless;
+use serde_json::Value;
 
 use super::backlog::assumed_kind;
 use super::choices::{RAISED_TARGET_MAX, amount};
@@ -82,6 +83,20 @@ impl Study {
     /// That the autoscaler is stuck at its maximum, and why the settings leave it so. It never asks for a change.
     fn stuck_note(&self, new: &Tested) -> Option<String> {
         let ceiling = self.ceiling(&self.today)?;
+
+        let is_lower = |maximum: &Value| maximum.as_i64() < Some(ceiling.wanted.into());
+        if new.set.get(MAXIMUM).is_some_and(is_lower)
+            && let Some(deciding) = self
+                .deciding_ceiling()
+                .filter(|it| it.metric != ceiling.metric)
+        {
+            return Some(harmless(&format!(
+                "{} at its peak. The new maximum is not enough for {}, which recommends {}.",
+                deciding.problem(self.name()),
+                ceiling.name,
+                ceiling.wanted
+            )));
+        }
 
         let why = if new.set.contains_key(MAXIMUM) {
             ""

@@ -66,10 +66,8 @@ impl Verdict {
         let overload = today.overload();
 
         if !self.set.is_empty() {
-            let gain = (self.set.contains_key(MAXIMUM) && self.selected.is_none())
-                .then_some("reaches its target");
             Difference::of(&self.advised, today)
-                .or_gain(gain)
+                .or_outcome(self.maximum_outcome.as_ref())
                 .at_limit(self.is_at_limit)
                 .to_string()
         } else if let Some(backlog) = &self.backlog {

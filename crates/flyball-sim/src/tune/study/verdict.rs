@@ -9,6 +9,7 @@ use super::descent::Descent;
 use super::difference::Difference;
 use super::limits::has_many_flaps;
 use super::lowest_load::PodsAtLowestLoad;
+use super::maximum::MaximumOutcome;
 use super::notes::Note;
 use super::sizing::RequestAdvice;
 use super::tradeoffs::add;
@@ -64,6 +65,9 @@ pub struct Verdict {
     /// The backlog because of which there is no advice.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) backlog: Option<FixedBacklog>,
+    /// What the advised maximum does.
+    #[serde(skip)]
+    pub(super) maximum_outcome: Option<MaximumOutcome>,
     /// The notes with their places in the text.
     #[serde(skip)]
     pub(super) placed_notes: Vec<Note>,
@@ -207,6 +211,7 @@ impl Study {
             points: verdict.points,
             tried: verdict.tried,
             selected: Some(number),
+            maximum_outcome: None,
             ..self.verdict(&self.test(set), |set| self.test(set.clone()))
         })
     }
@@ -260,6 +265,7 @@ impl Study {
             pods_at_lowest_load: self.pods_at_lowest_load(set),
             placed_notes: notes,
             request: None,
+            maximum_outcome: self.maximum_outcome(new),
             backlog: self.backlog.clone(),
             calmer: None,
             selected: None,
