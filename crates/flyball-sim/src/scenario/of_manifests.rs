@@ -444,6 +444,7 @@ fn workload(
         running: status["replicas"].as_i64().filter(|pods| *pods > 0),
         hpa: &hpa,
         deployment: &deployment,
+        measured_shares: shares::measured(objects, &deployment, &metrics),
         measured: &of_hpa["currentMetrics"],
         notes,
     };

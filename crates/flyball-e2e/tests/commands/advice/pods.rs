@@ -5,7 +5,7 @@ use flyball_e2e::repository::Repository;
 use flyball_testkit::{Dice, cases};
 use serde_json::{Value, json};
 
-use super::{MAXIMUM, advice, export, first_json, number, printed, wave};
+use super::{MAXIMUM, advice, export, first_json, manifests, number, printed, wave};
 
 const SEED: u64 = 1;
 const SETTLED: Scaling = Scaling {
@@ -215,5 +215,34 @@ fn no_request_is_suggested_that_admission_would_overwrite() {
         } else {
             assert_eq!(advice["request"]["from"], "1200m", "{advice}");
         }
+    }
+}
+
+#[test]
+fn containers_share_the_load_as_their_usage_shows_or_else_as_a_note_says() {
+    let resources = json!({"requests": {"cpu": "200m"}, "limits": {"cpu": "200m"}});
+    let web = manifests(&resources, 0, &json!({}));
+    let mut objects: Vec<Value> = web
+        .split("---")
+        .map(|it| serde_json::from_str(it).unwrap())
+        .collect();
+    let proxy =
+        json!({"name": "proxy", "image": "proxy", "resources": {"requests": {"cpu": "100m"}}});
+    objects[0]["spec"]["template"]["spec"]["containers"]
+        .as_array_mut()
+        .unwrap()
+        .push(proxy);
+
+    for (app, most, note) in [
+        ("web", 2, "right now: app 96%"),
+        ("other", 5, "requests: app 67%"),
+    ] {
+        let usage = json!({"apiVersion": "metrics.k8s.io/v1beta1", "kind": "PodMetrics", "metadata": {"name": "web-0", "labels": {"app": app}},
+            "containers": [{"name": "app", "usage": {"cpu": "150m"}}, {"name": "proxy", "usage": {"cpu": "6m"}}]});
+        let repository = saved(&[&objects[..], &[usage]].concat());
+
+        assert_eq!(replicas(&repository, "--load 1")[0], most, "{app}");
+        let notes = repository.flyball("simulate web.json --load 1").error;
+        assert!(notes.contains(note), "{notes}");
     }
 }

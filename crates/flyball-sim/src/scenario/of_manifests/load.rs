@@ -23,6 +23,8 @@ pub(super) struct Today<'m, 'n> {
     pub deployment: &'m Value,
     /// `status.currentMetrics` of the autoscaler.
     pub measured: &'m Value,
+    /// The part of each container, if PodMetrics show it.
+    pub measured_shares: Option<BTreeMap<String, u32>>,
     pub notes: &'n mut Vec<String>,
 }
 
@@ -137,10 +139,30 @@ impl Today<'_, '_> {
         if !shares.is_empty() {
             load["shares"] = json!(shares);
         }
+        if !load["cpu"].is_null() {
+            self.notes.extend(self.note_on_shares(&shares));
+        }
         Ok(load)
     }
 
+    fn note_on_shares(&self, shares: &BTreeMap<String, u32>) -> Option<String> {
+        let parts = shares::in_words(&AdmittedPod::of_template(self.deployment, []), shares)?;
+        let basis = match self.measured_shares {
+            Some(_) => "as they do right now",
+            None if shares.is_empty() => "like their requests",
+            None => "as the metrics suggest",
+        };
+
+        Some(format!(
+            "{}: assuming that the containers share the CPU load {basis}: {parts}",
+            self.name
+        ))
+    }
+
     fn shares(&self, metrics: &[Metric<'_>]) -> BTreeMap<String, u32> {
+        if let Some(measured) = &self.measured_shares {
+            return measured.clone();
+        }
         let pod = AdmittedPod::of_template(self.deployment, []);
 
         shares::of_containers(&pod, metrics, |metric| match self.measured(metric) {
