@@ -76,7 +76,7 @@ async fn live_objects(arguments: &Arguments, args: &ClusterArgs) -> crate::Resul
 
     values.retain(|object| {
         let has_pods = object["spec"]["template"].is_object();
-        let mut kinds = [target.kind, "MetricSource"]
+        let mut kinds = [target.kind, "MetricSource", "PodMetricsList"]
             .into_iter()
             .chain(REQUEST_POLICIES);
         has_pods || kinds.any(|kind| object["kind"] == kind)

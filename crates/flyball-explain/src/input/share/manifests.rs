@@ -18,7 +18,13 @@ pub fn as_manifests(mut objects: Vec<Object>) -> Vec<Object> {
     let target = &autoscaler.value["spec"]["scaleTargetRef"]["name"];
     objects.retain(|object| {
         let is_target = target == object.name() && object.value["spec"]["template"].is_object();
-        is_target || ["Pod", "VerticalPodAutoscaler"].contains(&&*object.kind)
+        let kinds = [
+            "Pod",
+            "PodMetrics",
+            "PodMetricsList",
+            "VerticalPodAutoscaler",
+        ];
+        is_target || kinds.contains(&&*object.kind)
     });
     for object in &mut objects {
         for list in ["containers", "initContainers"] {
