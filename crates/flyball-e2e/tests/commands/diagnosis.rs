@@ -2,6 +2,7 @@
 //! bundles on a real control plane, where it also applies the steps.
 
 mod dump;
+mod metric_kinds;
 mod periods;
 mod questions;
 mod symptoms;

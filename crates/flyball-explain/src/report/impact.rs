@@ -2,7 +2,9 @@
 
 mod age;
 
+use flyball_api::internal::MetricKind;
 use flyball_core::time::Span;
+use serde_json::{Value, json};
 
 use super::Report;
 use super::group::Group;
@@ -214,6 +216,19 @@ fn usage(subject: &Subject<'_>) -> Vec<Impact> {
     all
 }
 
+fn may_be_backlog(subject: &Subject<'_>, metric: &MetricView<'_>) -> bool {
+    let manifest = match subject.scaled_object() {
+        Value::Null => subject.raw,
+        scaled_object => scaled_object,
+    };
+
+    match MetricKind::of(&json!(metric.spec), manifest) {
+        MetricKind::Load => false,
+        MetricKind::Backlog => true,
+        MetricKind::Unknown => metric.metric.is_external(),
+    }
+}
+
 /// One for each metric.
 fn above_target(subject: &Subject<'_>, group: Group) -> Vec<Impact> {
     let is_problem = matches!(group, Group::Problem(_));
@@ -225,7 +240,7 @@ fn above_target(subject: &Subject<'_>, group: Group) -> Vec<Impact> {
     let impact = |metric: &MetricView<'_>| {
         let ratio = metric.ratio_above_target()?;
         // One reading doesn't show whether a queue grows or shrinks.
-        let effect = if metric.metric.is_external() {
+        let effect = if may_be_backlog(subject, metric) {
             Effect::Backlog { ratio }
         } else {
             Effect::AboveTarget { ratio }
