@@ -7,7 +7,7 @@ use flyball_explain::share;
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::read::{self as reader, FileOrigin};
 use flyball_manifest::yaml;
-use flyball_sim::internal::{Assumption, LoadDoubts, MeasuredCpu};
+use flyball_sim::internal::{Assumption, LoadDoubts, MeasuredCpu, RecordingFit, recorded_pods};
 use flyball_sim::measured::Reading;
 use flyball_sim::scenario::load_argument::Wishes;
 use flyball_sim::scenario::of_manifests::{self, Missing};
@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::file::{self, File};
+use crate::prepared;
 
 /// The longest part of an export that is simulated: a week, in seconds.
 const SECONDS_MAX: i32 = 604_800;
@@ -44,6 +45,9 @@ pub(crate) struct ServiceResponse {
     is_recorded: bool,
     /// The time of second 0 in milliseconds since 1970, if an export has dates.
     start_ms: Option<i64>,
+    /// Why the replicas of an export speak against the simulation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contradiction: Option<String>,
     understood: Vec<String>,
     assumed: Vec<String>,
     problems: Vec<String>,
@@ -143,7 +147,10 @@ impl ServiceResponse {
         self.assumed.extend(rise.map(|it| it.text));
         self.assumed
             .extend(LoadDoubts::of(document.value(), &wishes).warnings);
-        self.finish("the scenario", document)
+
+        let document = self.finish("the scenario", document)?;
+        self.contradiction = contradiction(&document, &wishes);
+        Ok(document)
     }
 
     fn objects(&mut self, question: &Question) -> Result<Vec<Object>, Problems> {
@@ -212,6 +219,11 @@ impl ServiceResponse {
             .extend(startup.map(|it| format!("{}; {advice}", it.text)));
         Ok(document)
     }
+}
+
+fn contradiction(document: &Document, wishes: &[Wish]) -> Option<String> {
+    let pods = wishes.iter().find_map(recorded_pods)?;
+    RecordingFit::of(&pods, &prepared::world(document).ok()?)?.contradiction()
 }
 
 fn sentences(file: &str, Refused(problems): &Refused) -> Problems {

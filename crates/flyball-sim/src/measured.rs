@@ -320,8 +320,8 @@ struct ParsedFile {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Remarks {
     unit: UnitCertainty,
-    /// Whether the values were multiplied by the pods.
-    is_of_average_pod: bool,
+    /// The values of an average pod, if they were multiplied by the pods.
+    averages: Option<Vec<Sample>>,
     notes: Vec<String>,
     /// Reasons to doubt that it was read as it is meant.
     warnings: Vec<String>,

@@ -11,6 +11,7 @@ pub(crate) mod assist;
 pub(crate) mod assumptions;
 mod build;
 pub mod csv;
+pub(crate) mod fit;
 pub(crate) mod keda;
 pub mod load_argument;
 pub(crate) mod measured_cpu;

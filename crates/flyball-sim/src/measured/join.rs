@@ -55,11 +55,16 @@ pub(super) fn join(mut found: ParsedFile, reading: &Reading) -> Result<Export, M
         multiply(&mut measured, reading.factor.unwrap_or(1.0));
         context.check(&measured, utilization.as_ref(), remarks);
 
+        let usage = remarks.averages.take().map(|mut averages| {
+            multiply(&mut averages, reading.factor.unwrap_or(1.0));
+            averages
+        });
+
         // Other traffic would have had other replicas.
         let replicas = &pods.replicas.samples;
         let is_comparable = replicas.len() > 1 && reading.growth.is_none();
         RecordedPods {
-            usage: pods.divide(&measured),
+            usage: usage.unwrap_or_else(|| pods.divide(&measured)),
             replicas: is_comparable.then(|| replicas.clone()),
         }
     });

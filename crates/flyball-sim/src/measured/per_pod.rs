@@ -24,6 +24,8 @@ pub(crate) struct PodAmounts {
     pub request: Option<Nano>,
     /// `None` unless this is the autoscaler's only metric that follows the traffic.
     pub target: Option<Nano>,
+    /// For how long a new pod can be missing from the average.
+    pub starting_ms: i64,
 }
 
 /// What the file has besides the load.
@@ -58,23 +60,23 @@ impl Context<'_> {
             reading.replicas = self.pods.map(PodCounts::column);
         }
 
-        let samples = unit::convert(series, &reading, remarks)?;
+        let mut samples = unit::convert(series, &reading, remarks)?;
         let Some(pods) = self.pods.filter(|_| reading.replicas.is_some()) else {
             return Ok(samples);
         };
 
-        let mut totals = pods.multiply(&samples);
         let mut note = format!("multiplied by {}", pods.describe());
         if unit::is_share(&reading) && reading.factor.is_none() {
             let request = self.request()?;
-            for total in &mut totals {
-                total.value = total.value.saturating_mul(request / MILLI) / 1000;
+            for sample in &mut samples {
+                sample.value = sample.value.saturating_mul(request / MILLI) / 1000;
             }
             note.extend([", and by the request of ", &self.amount(request)]);
         }
 
+        let totals = pods.multiply(&samples, reading.pod.starting_ms);
         remarks.note(note);
-        remarks.is_of_average_pod = true;
+        remarks.averages = Some(samples);
         Ok(totals)
     }
 
@@ -85,14 +87,14 @@ impl Context<'_> {
         utilization: Option<&Series>,
         remarks: &mut Remarks,
     ) {
-        let is_detected = self.reading.factor.is_none() && !remarks.is_of_average_pod;
+        let is_detected = self.reading.factor.is_none() && remarks.averages.is_none();
         let is_unchosen =
             is_detected && self.reading.columns.is_empty() && self.reading.unit.is_none();
 
         let doubt = utilization
             .filter(|_| is_unchosen)
             .and_then(|utilization| self.doubt_by_utilization(totals, utilization))
-            .or_else(|| self.doubt_by_replicas(totals, remarks.is_of_average_pod));
+            .or_else(|| self.doubt_by_replicas(totals, remarks.averages.is_some()));
         if doubt.is_some() && is_detected {
             remarks.unit = UnitCertainty::Doubted;
         }
@@ -101,7 +103,11 @@ impl Context<'_> {
 
     /// A warning if the utilization gives a very different load.
     fn doubt_by_utilization(&self, totals: &[Sample], utilization: &Series) -> Option<String> {
-        let percent = mean(&self.pods?.multiply(&utilization.samples));
+        let percent = mean(
+            &self
+                .pods?
+                .multiply(&utilization.samples, self.reading.pod.starting_ms),
+        );
         let expected = percent.saturating_mul(self.reading.pod.request? / MILLI) / 100_000;
         let found = mean(totals);
 

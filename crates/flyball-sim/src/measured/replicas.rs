@@ -1,5 +1,7 @@
 //! Finds the columns of a file that count the workload's pods. If they may be those of several workloads, it takes none.
 
+use std::collections::VecDeque;
+
 use flyball_world::load::curve::{Nano, UNIT};
 
 use super::name::{Name, Topic, Words, is_in};
@@ -161,11 +163,25 @@ impl PodCounts {
         rises.map(|pair| pair[1].value / UNIT).max()
     }
 
-    /// Returns the totals for the values of an average pod.
-    pub(super) fn multiply(&self, averages: &[Sample]) -> Vec<Sample> {
-        self.combine(averages, |average, pods| {
-            average.saturating_mul(pods) / UNIT
-        })
+    /// Returns the totals for the values of an average pod. A new pod can be missing from the average for `starting_ms`.
+    ///
+    /// Without a count of ready pods, a total is then only known within a range. It gets the value that is nearest to the one before.
+    pub(super) fn multiply(&self, averages: &[Sample], starting_ms: i64) -> Vec<Sample> {
+        let times = |average: Nano, pods| average.saturating_mul(pods) / UNIT;
+        let mut totals = self.combine(averages, times);
+        if self.serving.iter().any(|one| one.name.words().has(READY)) {
+            return totals;
+        }
+
+        let mut before = Nano::MAX;
+        let started = lowest_within(&self.serving[0].samples, starting_ms);
+        for (total, average) in totals.iter_mut().zip(averages) {
+            let lowest = times(average.value, value_at(&started, average.at_ms).max(UNIT));
+
+            total.value = before.max(lowest).min(total.value);
+            before = total.value;
+        }
+        totals
     }
 
     /// Returns the values of an average pod for the totals.
@@ -198,6 +214,28 @@ impl PodCounts {
         }
         combined
     }
+}
+
+/// Gives each sample the lowest value among those of the `span_ms` up to it. The last value is repeated after that time.
+fn lowest_within(samples: &[Sample], span_ms: i64) -> Vec<Sample> {
+    // The samples that can still become the lowest, in rising order.
+    let mut rising = VecDeque::<Sample>::new();
+    let end = samples.last().map(|last| Sample {
+        at_ms: last.at_ms.saturating_add(span_ms),
+        ..*last
+    });
+
+    let lowest = samples.iter().copied().chain(end).map(|sample| {
+        rising.truncate(rising.partition_point(|it| it.value < sample.value));
+        rising.push_back(sample);
+        rising.drain(..rising.partition_point(|it| sample.at_ms - it.at_ms > span_ms));
+
+        Sample {
+            value: rising[0].value,
+            ..sample
+        }
+    });
+    lowest.collect()
 }
 
 /// Returns the last value until this time, or else the first.

@@ -17,7 +17,8 @@ use flyball_api::gates::{Gate, Gates};
 use flyball_lint::internal::unified_diff;
 use flyball_sim::Scenario;
 use flyball_sim::internal::{
-    Burst, DetailedVerdict, FirstScreen, FixedBacklog, search_for_first_screen, use_names_of,
+    Burst, DetailedVerdict, FirstScreen, FixedBacklog, UnitDoubt, search_for_first_screen,
+    set_contradiction, use_names_of,
 };
 use flyball_sim::part::{Part, WHOLE};
 use flyball_sim::tune::{Fields, Found, Goal, Options, Pain, Problem, Study, Verdict, search};
@@ -34,6 +35,8 @@ const RUNS: usize = 50_000;
 
 const DOUBTED_UNIT: &str = "the unit of the load is in doubt; give it with --load-unit or after the number, or add --load-factor 1 if the \
     values of the file are right as they are";
+
+const CONTRADICTED: &str = "the recording contradicts the advice";
 
 const ONLY_READS: &str = "this command does not change a cluster: run the kubectl command above";
 
@@ -152,6 +155,14 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
     let scenarios = scenarios.collect::<crate::Result<Vec<_>>>()?;
     let hpa = sources.first().and_then(|source| source.hpa.as_deref());
 
+    // So many pods would also take minutes to simulate.
+    if sources
+        .iter()
+        .any(|it| it.export.unit_doubt == Some(UnitDoubt::Absurd))
+    {
+        return Err(Unexpected(format!("nothing was tuned: {DOUBTED_UNIT}")).into());
+    }
+
     let found = match full_search(args, &scenarios, hpa)? {
         Some(found) if args.part.is_some() || !args.output.is_text() => {
             return print_lines(args, &found);
@@ -162,6 +173,10 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
     let study = Study::of_scenarios(&scenarios, &goal(args, sources.first()))?;
     let mut verdict = verdict(args, &study, found.as_ref())?;
     let suggestion = Suggestion::find(sources, &study, &mut verdict);
+    let contradiction = sources
+        .iter()
+        .find_map(|it| it.export.contradiction.clone());
+    set_contradiction(&mut verdict, contradiction);
 
     if !args.output.is_text() {
         let problem = problem(args, &scenarios, hpa)?;
@@ -242,7 +257,10 @@ impl Changes {
         match change {
             Change::File(file, old, new) => {
                 self.add_file(file, old, new);
-                source.export.doubts_unit.then(|| DOUBTED_UNIT.to_owned())
+
+                let doubt = source.export.unit_doubt.map(|_| DOUBTED_UNIT);
+                let contradiction = source.export.contradiction.as_ref().map(|_| CONTRADICTED);
+                doubt.or(contradiction).map(str::to_owned)
             }
             Change::Unwritten { why, patch } => {
                 self.text.extend(patch.map(|patch| format!("\n{patch}\n")));

@@ -126,8 +126,12 @@ impl ScenarioArgs {
         if !assumed.is_empty() && !self.set.is_empty() {
             assumed.push("these notes describe the manifests before --set".to_owned());
         }
+
+        let has_changes = !self.set.is_empty();
+        let mut fits_before_set = Vec::new();
         for (source, _) in &mut read {
-            recording::check_limit(source, !self.set.is_empty());
+            recording::check_limit(source, has_changes);
+            fits_before_set.push(has_changes.then(|| recording::fit(source)).flatten());
             changes::apply(&self.set, source, swept)?;
         }
         let mut sources = reviewed(read, &loads, assumed);
@@ -150,7 +154,12 @@ impl ScenarioArgs {
             }
         }
 
-        assumed.extend(sources.iter().filter_map(recording::comparison));
+        for (source, before_set) in sources.iter_mut().zip(fits_before_set) {
+            if let Some(fit) = recording::fit(source) {
+                assumed.push(fit.to_string());
+                source.export.contradiction = recording::contradiction(fit, before_set);
+            }
+        }
         Ok(sources)
     }
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use flyball_manifest::objects::Object;
 use flyball_sim::internal::{
-    LoadDoubts, MeasuredCpu, RecordedPods, Start, recorded_pods, set_metric_resolution,
+    LoadDoubts, MeasuredCpu, RecordedPods, Start, UnitDoubt, recorded_pods, set_metric_resolution,
     set_replicas,
 };
 use flyball_sim::measured::{FORMATS, Reading};
@@ -93,7 +93,9 @@ pub(crate) struct Export {
     /// `None` unless the CPU load is the measured usage of pods.
     pub(crate) measured_cpu: Option<MeasuredCpu>,
     /// Whether a warning has said that a load may be in another unit.
-    pub(crate) doubts_unit: bool,
+    pub(crate) unit_doubt: Option<UnitDoubt>,
+    /// Why their replicas speak against the simulation.
+    pub(crate) contradiction: Option<String>,
     /// What decides the replicas at second 0.
     pub(crate) start: Start,
     /// What they show about the pods. If CPU was measured, it is from that file.
@@ -168,7 +170,8 @@ impl<'a> Loads<'a> {
         Ok(Export {
             pods: main_file.and_then(recorded_pods),
             was_at_limit: None,
-            doubts_unit: false,
+            unit_doubt: None,
+            contradiction: None,
             start: Start::Fixed,
             start_ms: wishes.iter().find_map(Wish::start_ms),
             measured_cpu: MeasuredCpu::of(objects, wishes, self.args.load_factor.is_some()),
@@ -176,14 +179,14 @@ impl<'a> Loads<'a> {
     }
 
     /// Warns if a load from a flag or a file does not fit its workload. Returns whether its unit is in doubt.
-    pub(super) fn doubt(&self, document: &Document, wishes: &[Wish]) -> bool {
+    pub(super) fn doubt(&self, document: &Document, wishes: &[Wish]) -> Option<UnitDoubt> {
         if wishes.iter().all(Wish::is_factor) && document.notes().is_empty() {
-            return false;
+            return None;
         }
 
         let doubts = LoadDoubts::of(document.value(), wishes);
         self.print(&doubts.warnings);
-        doubts.doubts_unit
+        doubts.unit
     }
 
     fn read(

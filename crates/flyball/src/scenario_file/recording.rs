@@ -1,7 +1,7 @@
 //! What a load file shows about the pods that it was recorded on.
 
 use flyball_sim::World;
-use flyball_sim::internal::{MeasuredCpu, was_at_limit};
+use flyball_sim::internal::{MeasuredCpu, RecordingFit, was_at_limit};
 
 use super::Source;
 
@@ -15,9 +15,15 @@ pub(super) fn check_limit(source: &mut Source, has_changes: bool) {
     }
 }
 
-/// Returns one line on how well the simulation matches the recorded replicas.
-pub(super) fn comparison(source: &Source) -> Option<String> {
-    source.export.pods.as_ref()?.comparison(&world(source)?)
+/// How well the simulation matches the recorded replicas.
+pub(super) fn fit(source: &Source) -> Option<RecordingFit> {
+    RecordingFit::of(source.export.pods.as_ref()?, &world(source)?)
+}
+
+/// `--set` can correct an assumption, or try what was never recorded. So a contradiction only counts if it is there with and without it.
+pub(super) fn contradiction(fit: RecordingFit, before_set: Option<RecordingFit>) -> Option<String> {
+    before_set.unwrap_or(fit).contradiction()?;
+    fit.contradiction()
 }
 
 /// `None` unless it has exactly one autoscaler. The command reports an invalid scenario later.

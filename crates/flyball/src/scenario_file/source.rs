@@ -149,7 +149,7 @@ pub(super) fn reviewed(
     assumed: &mut Vec<String>,
 ) -> Vec<Source> {
     let review = |(mut source, wishes): (Source, Vec<Wish>)| {
-        source.export.doubts_unit = loads.doubt(&source.document, &wishes);
+        source.export.unit_doubt = loads.doubt(&source.document, &wishes);
 
         if let Origin::Manifests(_) = source.origin {
             let scenario = source.document.value();

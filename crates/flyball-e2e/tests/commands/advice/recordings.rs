@@ -270,3 +270,62 @@ fn the_metric_resolution_sets_how_often_and_over_what_time_cpu_is_sampled() {
         slow["overload_seconds"]
     );
 }
+
+/// Two pods get 1.9 cores, and six more take 45 s to start.
+fn slow_start() -> Repository {
+    let fields = json!({"maxReplicas": 12, "metrics": cpu_target(50)});
+    let web = manifests(&json!({"requests": {"cpu": "500m"}}), 45, &fields);
+
+    let rise = [
+        "39,2", "61,2", "190,3", "189,6", "190,8", "191,8", "127,8", "63,8",
+    ];
+    let mut log = "seconds,cpu_percent,replicas\n".to_owned();
+    for (index, row) in rise.into_iter().chain(["47,8"; 30]).enumerate() {
+        writeln!(log, "{},{row}", 15 * index).unwrap();
+    }
+    Repository::new(&[("web.yaml", &web), ("log.csv", &log)])
+}
+
+#[test]
+fn a_utilization_is_not_multiplied_by_pods_that_are_still_starting() {
+    let ended = slow_start().flyball("tune web.yaml --load log.csv");
+
+    assert!(ended.error.contains("to 1.91 cores"), "{ended:?}");
+    assert!(!ended.out.contains("maximum"), "{ended:?}");
+}
+
+#[test]
+fn a_recording_that_contradicts_the_advice_is_said_first_and_stops_the_write() {
+    for (replicas, flags, is_contradicted) in [
+        (9, "", true),
+        (20, "", true),
+        (10, "", false),
+        (10, "--set max=4", false),
+    ] {
+        let repository = with_log(&format!(
+            "seconds,cpu (cores),replicas\n0,6,{replicas}\n600,6,{replicas}\n"
+        ));
+        let web = repository.read("web.yaml").replace(": 100", ": 10");
+        repository.write("web.yaml", &web);
+
+        let ended = repository.flyball(&format!("tune web.yaml --load log.csv --write {flags}"));
+        assert_eq!(
+            ended.out.starts_with("The recording contradicts"),
+            is_contradicted,
+            "{ended:?}"
+        );
+        assert_eq!(
+            repository.read("web.yaml") == web,
+            is_contradicted,
+            "{ended:?}"
+        );
+    }
+}
+
+#[test]
+fn an_absurd_unit_stops_before_the_search() {
+    let ended = with_log("seconds,cpu\n0,600\n60,2800\n").flyball("tune web.yaml --load log.csv");
+
+    assert_eq!((ended.code, &*ended.out), (1, ""));
+    assert!(ended.error.contains("--load-unit millicores"), "{ended:?}");
+}

@@ -39,7 +39,16 @@ pub struct LoadDoubts {
     /// One line each.
     pub warnings: Vec<String>,
     /// Whether one of the wishes may have been read in the wrong unit.
-    pub doubts_unit: bool,
+    pub unit: Option<UnitDoubt>,
+}
+
+/// How much speaks against the unit of a load.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum UnitDoubt {
+    /// It may be another one.
+    Possible,
+    /// The load is absurdly high with it.
+    Absurd,
 }
 
 impl LoadDoubts {
@@ -49,9 +58,12 @@ impl LoadDoubts {
         let given: Vec<&str> = amounts.filter_map(|wish| wish.metric.as_deref()).collect();
 
         let mut found = find(scenario, &given, wishes);
-        found.doubts_unit |= wishes
+        if wishes
             .iter()
-            .any(|wish| wish.unit == UnitCertainty::Doubted);
+            .any(|wish| wish.unit == UnitCertainty::Doubted)
+        {
+            found.unit.get_or_insert(UnitDoubt::Possible);
+        }
         found
     }
 }
@@ -60,7 +72,7 @@ impl LoadDoubts {
 struct Doubt {
     text: String,
     /// Whether it may be in another unit.
-    is_about_unit: bool,
+    unit: Option<UnitDoubt>,
 }
 
 /// Warnings about the measured loads of a scenario, and about the amounts of the metrics in
@@ -94,7 +106,7 @@ fn find(scenario: &Value, given: &[&str], wishes: &[Wish]) -> LoadDoubts {
                 found
                     .warnings
                     .push(harmless(&format!("warning: {name}: {}", doubt.text)));
-                found.doubts_unit |= doubt.is_about_unit && wish.is_some();
+                found.unit = found.unit.max(wish.and(doubt.unit));
             }
         }
     }
@@ -121,10 +133,7 @@ fn doubt(
         let text = format!(
             "the target of {name} has the type Value, and this load does not fall when pods are added, so the workload scales up at each sync; if the target is meant for one pod, use AverageValue"
         );
-        return (peak > 1.0).then_some(Doubt {
-            text,
-            is_about_unit: false,
-        });
+        return (peak > 1.0).then_some(Doubt { text, unit: None });
     }
 
     // A queue can have any length, and its length doesn't show how many pods it needs.
@@ -155,7 +164,7 @@ fn doubt(
     if has_unit {
         return Some(Doubt {
             text: size,
-            is_about_unit: false,
+            unit: None,
         });
     }
 
@@ -197,9 +206,15 @@ fn doubt(
         None if is_measured => "check the column and its unit".to_owned(),
         None => "check the unit".to_owned(),
     };
+
+    let degree = if is_absurd {
+        UnitDoubt::Absurd
+    } else {
+        UnitDoubt::Possible
+    };
     Some(Doubt {
         text: format!("{size}; {advice}"),
-        is_about_unit: is_measured || !likely.is_empty(),
+        unit: (is_measured || !likely.is_empty()).then_some(degree),
     })
 }
 

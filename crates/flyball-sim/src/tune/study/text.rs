@@ -335,7 +335,11 @@ impl fmt::Display for FirstScreen<'_> {
             rows.push(verdict.row(&verdict.title(), &verdict.advised, Columns::Main));
         }
 
+        let contradiction = verdict.contradiction.iter();
         let mut paragraphs = vec![
+            contradiction
+                .map(|it| screen.bold(&screen.paragraph("", it)))
+                .collect(),
             screen.bold(&screen.line("", &answer)),
             changes,
             screen.lines(&table(rows.into_iter(), 1)),

@@ -68,6 +68,9 @@ pub struct Verdict {
     /// What the advised maximum does.
     #[serde(skip)]
     pub(super) maximum_outcome: Option<MaximumOutcome>,
+    /// Why a recording speaks against all of this.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) contradiction: Option<String>,
     /// The notes with their places in the text.
     #[serde(skip)]
     pub(super) placed_notes: Vec<Note>,
@@ -112,6 +115,11 @@ pub struct Judged {
     pub today: Usage,
     /// The results of the advice.
     pub advised: Usage,
+}
+
+/// Lets a verdict begin with why a recording speaks against it.
+pub fn set_contradiction(verdict: &mut Verdict, sentences: Option<String>) {
+    verdict.contradiction = sentences;
 }
 
 /// Like [`Study::search`], for a caller that only prints the first screen. Trade-offs can take most of the time, so the verdict has
@@ -265,6 +273,7 @@ impl Study {
             pods_at_lowest_load: self.pods_at_lowest_load(set),
             placed_notes: notes,
             request: None,
+            contradiction: None,
             maximum_outcome: self.maximum_outcome(new),
             backlog: self.backlog.clone(),
             calmer: None,
