@@ -65,6 +65,7 @@ impl Study {
             (Place::BeforeChanges, empty_queue.map(|it| it.to_string())),
             (Place::BeforeChanges, self.stuck_note(new)),
             (Place::AfterResults, assumed_kind(world, at)),
+            (Place::AfterResults, settled_note(new)),
             (Place::AfterResults, self.daily_cost_note(new)),
             (Place::AfterResults, self.cost_note(new)),
             (Place::AfterResults, self.lower_maximum_note(new)),
@@ -247,4 +248,12 @@ impl Study {
             )
         })
     }
+}
+
+/// The table has the whole time above the target.
+fn settled_note(new: &Tested) -> Option<String> {
+    let time = duration_in_words(new.results.given.settled_seconds?);
+    Some(format!(
+        "The last {time} above target are within the tolerance."
+    ))
 }
