@@ -187,3 +187,44 @@ fn a_link_keeps_the_two_lines_that_leave_scale_down_to_flyball() {
 
     assert!(final_replicas("true") < final_replicas("false"));
 }
+
+#[test]
+fn the_slider_of_a_target_does_not_move_the_capacity() {
+    let run = json!({"text": WORKER, "changes": {"externalTarget": 80}});
+    let figures = &ask("simulate", run.clone())["outcomes"][0]["figures"];
+    assert_eq!(figures["line"]["per_pod_milli"], 20_000);
+
+    let curves = ask(
+        "curves",
+        json!({"run": run, "autoscaler": 0, "sliders": {"externalTarget": [80]}}),
+    );
+    assert_eq!(
+        curves["externalTarget"][0]["overload_seconds"],
+        figures["overload_seconds"]
+    );
+}
+
+#[test]
+fn a_backlog_gets_no_advice_also_from_a_link_without_its_query() {
+    let indented = WORKER
+        .replace("sum(secret)", "sum(secret_backlog)")
+        .replace('\n', "\n    ");
+    let manifests = indented.replace("  ---", "hpa:");
+    let link = linked(&format!(
+        "duration: 5m\nworkloads:\n- load: {{external: {{s0-prometheus: 9000}}}}\n  deployment:{manifests}"
+    ));
+    assert!(!link.contains("secret"), "{link}");
+
+    let found = &ask("better", json!({"text": link}))["found"];
+    assert_eq!(found["backlog"]["metric"], "s0-prometheus", "{found}");
+    assert!(found["advised"].is_null());
+}
+
+#[test]
+fn an_export_whose_replicas_contradict_the_run_is_named() {
+    for (replicas, is_contradicted) in [(10, false), (4, true)] {
+        let export = format!("seconds,value,replicas\n0,200,{replicas}\n600,200,{replicas}\n");
+        let made = service(&[("worker.yaml", WORKER), ("load.csv", &export)]);
+        assert_eq!(made["contradiction"].is_string(), is_contradicted, "{made}");
+    }
+}

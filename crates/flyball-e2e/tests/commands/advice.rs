@@ -3,9 +3,11 @@
 mod capacity;
 mod changes;
 mod clock;
+mod comparisons;
 mod maximum;
 mod pods;
 mod properties;
+mod queues;
 mod recordings;
 mod requests;
 mod savings;
@@ -53,6 +55,21 @@ fn manifests(resources: &Value, startup_seconds: i64, fields: &Value) -> String 
 fn cpu_target(percent: i64) -> Value {
     let target = json!({"type": "Utilization", "averageUtilization": percent});
     json!([{"type": "Resource", "resource": {"name": "cpu", "target": target}}])
+}
+
+/// The same Deployment with a ScaledObject that has this trigger, and from 2 to `max` replicas.
+fn keda_manifests(trigger: &Value, max: i64) -> String {
+    let both = manifests(&json!({}), 10, &json!({}));
+    let (deployment, _) = both.split_once("---").unwrap();
+    let scaled = json!({"apiVersion": "keda.sh/v1alpha1", "kind": "ScaledObject", "metadata": {"name": "web"},
+        "spec": {"scaleTargetRef": {"name": "web"}, "minReplicaCount": 2, "maxReplicaCount": max, "triggers": [trigger]}});
+
+    format!("{deployment}---\n{scaled:#}\n")
+}
+
+/// Its target is 100 for each pod.
+fn prometheus_trigger(query: &str) -> Value {
+    json!({"type": "prometheus", "metadata": {"serverAddress": "http://prometheus", "query": query, "threshold": "100"}})
 }
 
 fn slow_scale_up() -> Value {
