@@ -33,6 +33,8 @@ export interface Outcome {
   figures: Usage | null
   /** Those of the pinned run. */
   other: Usage | null
+  /** Why the results of other settings mislead, if the length of a queue is given. */
+  backlog?: string
   /** One for each sync of the autoscaler; null if it is not known. */
   otherwise: (Otherwise | null)[]
 }
@@ -65,6 +67,8 @@ export interface Usage extends Point {
   changes: number
   /** The part of the load that was above the capacity. */
   overload_percent: number
+  /** The last seconds of the overload, if the load has settled within the tolerance. */
+  settled_seconds?: number
   /** What counts as overload, in a few words and in full. */
   basis: [string, string] | null
   line: { metric: string; basis: string; per_pod_milli: number } | null
@@ -195,6 +199,8 @@ export interface Found {
   /** What both do if the peak load doubles within a minute; null if that can't be simulated. */
   surge: Record<'today' | 'advised', { summary: string }> | null
   notes: string[]
+  /** If there is no advice because of a backlog, the outline of a scenario with its queue. */
+  backlog?: { scenario: string | null }
   /** The load that the search has not seen, with the figures of today's settings and of the advice on it. */
   judged: [string, Usage, Usage]
   tried: number
@@ -242,6 +248,8 @@ export interface Reading {
   is_recorded: boolean
   /** The time of second 0 in milliseconds since 1970, if the export has dates. */
   start_ms?: number | null
+  /** Why the replicas of the export speak against the simulation. */
+  contradiction?: string
   understood: string[]
   assumed: string[]
   problems: string[]

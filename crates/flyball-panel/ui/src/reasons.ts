@@ -19,16 +19,17 @@ export function sentence({ seconds, parts }: Outcome['causes'], scaler: Autoscal
   return [{ text: `Above target for ${write(seconds)}: ` }, ...pieces]
 }
 
-/** Overload and cost, as one sentence. `premise` says which load was assumed, if any. */
-export function summary({ overload_seconds: overload, pod_seconds: cost, basis }: Usage, premise?: string): Piece[] {
-  const start = premise ? `${premise}, your service` : 'Your service'
+/** Overload and cost, as one sentence. `start` is its subject, with any assumed load before it. */
+export function summary(usage: Usage, start: string): Piece[] {
+  const { overload_seconds: overload, settled_seconds: settled = 0, pod_seconds: cost, basis } = usage
   const costs = `costs ${podHours(cost)}\u00a0pod-hours.`
   if (basis === null) return [{ text: `${start} ${costs}` }]
   if (overload === 0) return [{ text: `${start} is never ${basis[0]}, and ${costs}` }]
+  if (overload === settled) return [{ text: `${start} is ${basis[0]}, but within the tolerance, and ${costs}` }]
   return [
     { text: `${start} is ${basis[0]} for ` },
-    { text: roughly(overload), cause: 'overload' },
-    { text: `, and ${costs}` },
+    { text: roughly(overload - settled), cause: 'overload' },
+    { text: `${settled > 0 ? ', then within the tolerance' : ''}, and ${costs}` },
   ]
 }
 

@@ -2,12 +2,15 @@
 
 import { signal } from '@preact/signals'
 
-import type { Answer, Point, Question } from './api'
+import type { Answer, Autoscaler, Point, Question } from './api'
 import { type Range, SLIDERS, range } from './controls'
 import { ask } from './engine'
 
 /** A slider must remove this part of the overload. */
 const WORTH = 0.1
+
+/** **Bound:** a recommendation that sets the range of a slider. A load in the wrong unit can call for millions of pods. */
+const RECOMMENDED_MAX = 1000
 
 interface Trial {
   slider: Range
@@ -24,7 +27,7 @@ export async function chooseRemedy(run: Question, answer: Answer): Promise<void>
 
 async function best(run: Question, answer: Answer): Promise<Range | null> {
   const today = answer.outcomes[0]?.figures
-  if (!today?.overload_seconds) return null
+  if (!today?.overload_seconds || answer.outcomes[0]?.backlog) return null
 
   const all = trials(answer)
   const sliders = Object.fromEntries(all.map(({ slider, value }) => [slider.name, [value]]))
@@ -42,10 +45,15 @@ async function best(run: Question, answer: Answer): Promise<Range | null> {
   return helpful.toSorted((one, two) => overload(one) - overload(two))[0]?.slider ?? null
 }
 
+/** The maximum, or the highest recommendation if that is more. */
+function highestReplicas({ syncs, replicas_max: maximum = 1 }: Autoscaler): number {
+  return syncs.reduce((most, sync) => Math.max(most, Math.min(sync.recommendation ?? 0, RECOMMENDED_MAX)), maximum)
+}
+
 /** The controls change the first autoscaler. The target is left out, because a lower one adds cost at all times. */
 function trials({ run, controls }: Answer): Trial[] {
   const scaler = run?.autoscalers[0]
-  const most = 2 * Math.max(scaler?.replicas_max ?? 1, scaler?.stuck?.replicas ?? 0)
+  const most = 2 * (scaler ? highestReplicas(scaler) : 1)
   const maximum = range('max', 'maxReplicas', 'The highest replica count', '', [scaler?.replicas_min || 1, most, 1])
   const upWindow = range('upWindow', 'Scale-up window', 'How long it waits before it adds pods', 's', [0, 900, 15])
   const interval = range('scrapeInterval', 'Metrics interval', 'How often the pods are measured', 's', [0, 120, 1])

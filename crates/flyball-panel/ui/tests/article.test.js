@@ -46,7 +46,7 @@ for (const [place, profile] of /** @type {const} */ ([
         for (const [theirs, ours] of Object.entries(FIGURES)) {
           assert.equal(await figure(page, ours), String(wanted[theirs]), `${name}: ${theirs}`)
         }
-        const [whole, ...parts] = (await words(page, '.sentence')).split(/[:,]/).map(seconds)
+        const [whole, ...parts] = (await words(page, '.causes')).split(/[:,]/).map(seconds)
         assert.deepEqual(
           [whole, parts.reduce((sum, part) => sum + part, 0)],
           [wanted.seconds_above_target, whole],
@@ -68,16 +68,16 @@ test('an experiment of the menu differs from the same slider only by a control t
     const menu = page.locator('#scenario')
     const exact = page.getByRole('checkbox', { name: 'Exact fractions' })
     await set(page, 'tolerance', 0.3)
-    await shows(page, '.sentence', 'Above target for 4 min 9 s')
+    await shows(page, '.causes', 'Above target for 4 min 9 s')
     assert(!(await exact.isChecked()))
 
     await menu.selectOption({ label: 'Ramp: a tolerance of 30%?' })
-    await shows(page, '.sentence', 'Above target for 8 min 10 s')
+    await shows(page, '.causes', 'Above target for 8 min 10 s')
     assert.equal(await menu.inputValue(), 'Ramp: a tolerance of 30%?')
     assert(await exact.isChecked())
 
     await exact.uncheck()
-    await shows(page, '.sentence', 'Above target for 4 min 9 s')
+    await shows(page, '.causes', 'Above target for 4 min 9 s')
     assert.equal(await menu.inputValue(), 'article-ramp')
   })
 })

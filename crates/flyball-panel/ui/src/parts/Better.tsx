@@ -7,7 +7,8 @@ import { capital } from '../words'
 import { Copy } from './Copy'
 import { HEADLINES, figure } from './Figures'
 
-export function Better() {
+/** A `warning` comes before the advice. */
+export function Better({ warning }: { warning?: string | undefined }) {
   if (!autoscaler.value) return null
   const result = isSearching.value ? undefined : found.value
   const hasProblems = !!answer.value?.problems.length
@@ -36,8 +37,25 @@ export function Better() {
           {isSearching.value ? 'Stop' : result ? 'Search again' : 'Find better settings'}
         </button>
       </div>
-      {result && <Result result={result} />}
+      {result && warning && <p class="notice">{warning}</p>}
+      {result && (result.backlog ? <Backlog result={result} /> : <Result result={result} />)}
     </section>
+  )
+}
+
+function Backlog({ result: { sentence, notes, backlog } }: { result: Found }) {
+  return (
+    <>
+      <p class="advice">{capital(sentence)}.</p>
+      {notes.map((note) => (
+        <p key={note}>{note}</p>
+      ))}
+      {backlog?.scenario && (
+        <div class="patch">
+          <pre>{backlog.scenario}</pre>
+        </div>
+      )}
+    </>
   )
 }
 

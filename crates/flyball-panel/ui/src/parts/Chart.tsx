@@ -122,7 +122,7 @@ function TimeAxis({ x, floor }: { x: Scale; floor: number }) {
   const most = (right - left) / (origin.value === null && !isLong ? 52 : 76)
   const step = TICKS.find((seconds) => (to - from) / seconds <= most) ?? 2 * 86400
   // If second 0 is a time of day, the labels are round times of day.
-  const shift = Math.round((origin.value?.ms ?? 0) / 1000) % step
+  const shift = Math.floor((origin.value?.ms ?? 0) / 1000) % step
   const first = Math.ceil((from + shift) / step)
   const count = Math.floor((to + shift) / step) - first + 1
   const label = (second: number) => {

@@ -25,7 +25,7 @@ import {
   trouble,
   workload,
 } from '../state'
-import { clock, roughly } from '../words'
+import { capital, clock, roughly, span } from '../words'
 import { Chart, pointed } from './Chart'
 import { Figures } from './Figures'
 import { Icon } from './Icon'
@@ -38,7 +38,7 @@ interface Stage {
   lead?: ComponentChildren
   /** The controls. */
   side: ComponentChildren
-  /** In place of the sentence about the causes. */
+  /** The sentence for a run without results, such as a live one. */
   headline?: string | undefined
   /** The load that was assumed, as the start of the headline. */
   premise?: string | undefined
@@ -134,11 +134,14 @@ function Stale() {
 
 function Sentence({ scaler, headline, premise, action }: { scaler: Autoscaler } & Omit<Stage, 'side'>) {
   const causes = scaler.target_percent === null ? undefined : outcome.value?.causes
-  const figures = isOwn.value ? outcome.value?.figures : undefined
+  const figures = !step.value?.headline && (isOwn.value || causes) ? outcome.value?.figures : undefined
+  const backlog = isOwn.value && outcome.value?.backlog
+  const subject = isOwn.value ? 'your service' : 'the service'
   const pieces = (): Piece[] => {
     if (step.value?.headline) return result.value ? step.value.headline(result.value) : []
-    if (figures) return summary(figures, premise)
-    return causes ? sentence(causes, scaler) : [{ text: headline ?? scaler.summary ?? '' }]
+    return figures
+      ? summary(figures, premise ? `${premise}, ${subject}` : capital(subject))
+      : [{ text: headline ?? scaler.summary ?? '' }]
   }
   const box = useRef<HTMLDivElement>(null)
   // It never gets lower while sliders move, so that what is below does not jump back and forth.
@@ -157,7 +160,8 @@ function Sentence({ scaler, headline, premise, action }: { scaler: Autoscaler } 
         {action}
       </div>
       <h2 class="sentence">{marked(pieces())}</h2>
-      {figures && causes && <p class="causes">{marked(sentence(causes, scaler, roughly))}</p>}
+      {figures && causes && <p class="causes">{marked(sentence(causes, scaler, isOwn.value ? roughly : span))}</p>}
+      {backlog && <p class="notice">Don’t compare settings with this load: {backlog}.</p>}
     </div>
   )
 }

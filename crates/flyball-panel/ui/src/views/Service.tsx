@@ -51,7 +51,7 @@ export function Service() {
           premise={isAssumed ? 'If the traffic triples' : undefined}
         >
           <Read />
-          <Better />
+          <Better warning={reading.value?.contradiction} />
           <Findings />
         </Picture>
       ) : (
