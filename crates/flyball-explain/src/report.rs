@@ -20,10 +20,11 @@ pub(crate) mod symptoms;
 pub(crate) mod trouble;
 mod unchecked;
 pub mod upgrade;
+pub(crate) mod verdict;
 
 use flyball_core::release::Release;
 use flyball_core::step::Hold;
-use flyball_core::time::{Instant, Span};
+use flyball_core::time::Instant;
 use flyball_trace::DecisionRecord;
 use serde::Serialize;
 
@@ -43,6 +44,7 @@ use crate::input::unread::NotRead;
 use crate::input::{edit, sources, unanswered};
 use crate::report::cluster_cause::ClusterCause;
 use crate::report::explanation::Explanation;
+use crate::report::verdict::{Claim, Grounds};
 use crate::sentences::{answer, observed, window};
 use crate::startup::DeadTime;
 use crate::state::State;
@@ -158,23 +160,14 @@ pub struct Report {
     /// Whether the input has settings, and no status.
     #[serde(skip)]
     is_manifest: bool,
-    /// Whether the state is only unknown because something was not read.
-    #[serde(skip)]
-    has_healthy_sync: bool,
     /// What was observed, whether or not a rule has a finding.
     pub(crate) facts: Vec<facts::Fact>,
     /// The harms and risks that the rules have found, by rank.
     #[serde(skip)]
     pub(crate) findings: Vec<trouble::Listed>,
-    /// The worst finding in a few words, for the column of a table; empty if it is healthy.
+    /// What its verdict follows from.
     #[serde(skip)]
-    pub(crate) short_finding: String,
-    /// What its symptoms do to the workload. The findings of `lint` add none.
-    #[serde(skip)]
-    pub(crate) impacts: Vec<impact::Impact>,
-    /// For how long the workload has been set to zero, if that is its only symptom.
-    #[serde(skip)]
-    idle_at_zero: Option<Span>,
+    pub(crate) grounds: Grounds,
     /// A cause in the whole cluster, and its step. Neither names an autoscaler, so that a summary can print equal ones once.
     #[serde(skip)]
     pub(crate) cluster_cause: Option<ClusterCause>,
@@ -325,8 +318,15 @@ impl Report {
         }
     }
 
+    /// Changes the grounds of the verdict, from which the state in the explanation follows.
+    fn revise(&mut self, change: impl FnOnce(&mut Grounds)) {
+        change(&mut self.grounds);
+        self.explanation.state = self.grounds.assess().state;
+    }
+
     fn around(explanation: Explanation) -> Self {
         Self {
+            grounds: Grounds::of_sync(Claim::of_sync(&explanation)),
             explanation,
             last_sync: None,
             next_sync: None,
@@ -336,12 +336,8 @@ impl Report {
             cluster: None,
             knows_namespace: true,
             is_manifest: false,
-            has_healthy_sync: false,
             facts: Vec::new(),
             findings: Vec::new(),
-            short_finding: String::new(),
-            impacts: Vec::new(),
-            idle_at_zero: None,
             cluster_cause: None,
             cells: facts::Cells::default(),
             timeline: None,

@@ -10,10 +10,10 @@ use crate::report::cluster_cause::ClusterCause;
 use crate::report::explanation::Explanation;
 use crate::report::facts::Cells;
 use crate::report::group::Group;
-use crate::report::impact::Impact;
 use crate::report::routine::Routine;
-use crate::report::short;
+use crate::report::verdict::{Claim, Grounds};
 use crate::style::Style;
+use crate::words::short_age;
 
 /// One autoscaler of an overview. Rows are sorted by harm, by what is wrong, and then by name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,17 +43,21 @@ pub struct Row {
 impl Row {
     /// The row of an autoscaler.
     pub fn new(explanation: &Explanation) -> Self {
-        let group = Group::of_explanation(explanation);
+        Self::assessed(explanation, &Grounds::of_sync(Claim::of_sync(explanation)))
+    }
+
+    pub(super) fn assessed(explanation: &Explanation, grounds: &Grounds) -> Self {
+        let verdict = grounds.assess();
         Self {
-            harm: Reverse(Impact::harm(&Impact::of_group(group))),
-            group,
+            harm: Reverse(verdict.harm),
+            group: verdict.group,
             cause: "",
             autoscaler: explanation.autoscaler.clone(),
             finding: explanation.answer.text.clone(),
-            short_finding: short::of_explanation(explanation, group).to_owned(),
-            since: String::new(),
-            is_hurt: false,
-            routine: None,
+            short_finding: verdict.short,
+            since: verdict.age.map(short_age).unwrap_or_default(),
+            is_hurt: verdict.is_hurt,
+            routine: verdict.routine,
             cells: Cells::default(),
             cluster_cause: None,
             next: Vec::new(),
@@ -77,7 +81,7 @@ impl Row {
     }
 
     pub(crate) fn is_problem(&self) -> bool {
-        matches!(self.group, Group::Problem(_))
+        self.group.is_problem()
     }
 
     /// The finding, after the namespace and the name.

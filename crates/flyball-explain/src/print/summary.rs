@@ -8,25 +8,20 @@ use super::brief::shown_steps;
 use super::overview::Row;
 use crate::State;
 use crate::evidence::harm::Harm;
-use crate::evidence::symptom::STANDING;
 use crate::report::Report;
 use crate::report::facts::Cells;
 use crate::report::group::Group;
 use crate::report::impact::Impact;
-use crate::report::routine::Routine;
-use crate::words::{count, short_age};
+use crate::words::count;
 
 /// The row of an autoscaler with its worst finding, and the step for that.
 pub fn row_of_report(report: &Report) -> Row {
     let mut row = Row {
-        group: Group::of(report),
-        short_finding: report.short_finding.clone(),
         cluster_cause: report.cluster_cause.clone(),
-        routine: Routine::of(report),
         cells: report.cells.clone(),
         next: shown_steps(report).into_iter().cloned().collect(),
         unread: report.unread.clone(),
-        ..Row::new(&report.explanation)
+        ..Row::assessed(&report.explanation, &report.grounds)
     };
 
     let mut others: Vec<_> = report.findings.iter().collect();
@@ -50,43 +45,7 @@ pub fn row_of_report(report: &Report) -> Row {
         row.cause = row.next.first().map_or("", |next| next.id);
     }
 
-    add_impacts(&mut row, &report.impacts);
     row
-}
-
-/// Gives a row its rank, and the size and the age of its worst symptom.
-fn add_impacts(row: &mut Row, impacts: &[Impact]) {
-    let mut impacts = Vec::from_iter(impacts);
-    impacts.sort_by_key(|one| Reverse(Impact::harm([*one])));
-
-    if row.routine.is_some() {
-        row.harm = Reverse(Harm::default());
-    } else if impacts.is_empty() {
-        row.harm = Reverse(Impact::harm(&Impact::of_group(row.group)));
-    } else {
-        row.harm = Reverse(Impact::harm(impacts.iter().copied()));
-    }
-
-    // An old symptom must not make a worse one of unknown age look old.
-    let age = impacts.first().and_then(|worst| worst.age);
-    let recent = || {
-        impacts
-            .iter()
-            .find_map(|one| one.age.filter(|age| *age <= STANDING))
-    };
-    row.since = age.or_else(recent).map(short_age).unwrap_or_default();
-
-    let sized = impacts
-        .iter()
-        .find_map(|one| Some((one.size.as_ref()?, one.stated_by)));
-    if let Some((size, stated_by)) = sized {
-        row.is_hurt = true;
-        if row.short_finding.is_empty() {
-            row.short_finding.clone_from(size);
-        } else if stated_by.iter().all(|id| row.cause != *id) {
-            row.short_finding = format!("{}; {size}", row.short_finding);
-        }
-    }
 }
 
 /// A row for the web UI, with the same order.

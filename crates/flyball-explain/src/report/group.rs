@@ -5,7 +5,6 @@ use std::fmt;
 use flyball_core::internal::{FinalReason, HasFinalReason as _};
 use flyball_core::step::Hold;
 
-use crate::evidence::symptom::STANDING;
 use crate::statement::Id;
 use crate::view::View;
 use crate::{Explanation, Report, State};
@@ -30,14 +29,11 @@ pub enum Group {
 impl Group {
     /// The group of an autoscaler.
     pub fn of(report: &Report) -> Self {
-        let group = Self::of_explanation(&report.explanation);
-        if report.idle_at_zero > Some(STANDING) && group == Self::Problem(State::Off) {
-            Self::LongOff
-        } else if report.findings.is_empty() {
-            group
-        } else {
-            group.min(Self::Risk)
-        }
+        report.grounds.assess().group
+    }
+
+    pub(crate) const fn is_problem(self) -> bool {
+        matches!(self, Self::Problem(_))
     }
 
     pub(crate) fn of_explanation(explanation: &Explanation) -> Self {

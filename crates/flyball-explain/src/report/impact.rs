@@ -1,4 +1,4 @@
-//! Measures the present symptoms of one autoscaler: how large each is, and since when. `evidence/harm.rs` weighs them.
+//! Measures the present symptoms of one autoscaler: how large each is, and since when. `verdict.rs` judges them.
 
 mod age;
 
@@ -33,10 +33,34 @@ const MISREAD_LOAD: [Id; 7] = [
     Id::TooFewReadyPods,
 ];
 
+/// The symptoms of one autoscaler, whatever its verdict is.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Measurements {
+    /// Pods that don't serve.
+    pub(crate) shortage: Option<Impact>,
+    pub(crate) others: Vec<Impact>,
+    /// A failure that the status shows.
+    pub(crate) failure: Option<Impact>,
+    pub(crate) time_at_maximum: Option<Span>,
+    pub(crate) time_at_zero: Option<Span>,
+}
+
+/// When a symptom does harm. A high load, for example, is ordinary while a scale-up is on its way.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Counts {
+    Always,
+    WithFinding,
+    /// With a delay or a problem.
+    WithDelay,
+    WithProblem,
+    AtMaximum,
+}
+
 /// What one symptom does to the workload.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Impact {
-    effect: Effect,
+    pub(crate) effect: Effect,
+    pub(crate) counts: Counts,
     /// For how long it has been so.
     pub(crate) age: Option<Span>,
     /// Its size in a few words, if it has one.
@@ -46,13 +70,18 @@ pub(crate) struct Impact {
 }
 
 impl Impact {
-    const fn new(effect: Effect, age: Option<Span>) -> Self {
+    pub(crate) const fn new(effect: Effect, age: Option<Span>) -> Self {
         Self {
             effect,
             age,
+            counts: Counts::WithFinding,
             size: None,
             stated_by: &[],
         }
+    }
+
+    fn counting(self, counts: Counts) -> Self {
+        Self { counts, ..self }
     }
 
     fn sized(self, size: &impl ToString, stated_by: &'static [Id]) -> Self {
@@ -83,47 +112,35 @@ impl Impact {
     }
 }
 
-pub(super) fn add(subject: &Subject<'_>, report: &mut Report) {
-    let group = Group::of(report);
-    let Some(of_state) = of_state(subject, group) else {
-        // A jump may be the right answer to the load, so it changes no verdict.
-        report.impacts.extend(jump(subject));
-        return;
-    };
-
-    let mut impacts = vec![of_state];
-    impacts.extend(not_serving(subject));
-    impacts.extend(restarts(subject));
-    impacts.extend(usage(subject));
-    impacts.extend(above_target(subject, group));
-    impacts.extend(jump(subject));
-    impacts.extend(unknown_load(subject, report));
+pub(super) fn measure(subject: &Subject<'_>, report: &Report) -> Measurements {
+    let mut others = Vec::from_iter(restarts(subject));
+    others.extend(usage(subject));
+    others.extend(above_target(subject));
+    others.extend(jump(subject));
+    others.extend(unknown_load(subject, report));
     if subject.is_at_zero() {
-        impacts.extend(at_zero(subject, group));
+        others.extend(at_zero(subject));
     }
 
-    let is_only_harm = impacts.len() == 1 && report.findings.iter().all(|one| !one.is_harm);
-    report.idle_at_zero = age::at_zero(subject).filter(|_| is_only_harm);
-    report.impacts = impacts;
+    Measurements {
+        shortage: not_serving(subject),
+        others,
+        failure: failure(subject),
+        time_at_maximum: age::at_maximum(subject),
+        time_at_zero: age::at_zero(subject),
+    }
 }
 
-fn of_state(subject: &Subject<'_>, group: Group) -> Option<Impact> {
-    let effect = Impact::of_group(group)?.effect;
+fn failure(subject: &Subject<'_>) -> Option<Impact> {
+    let age = age::of_failure(subject)?;
 
-    Some(match group {
-        Group::Problem(State::Failing) => match (age::of_failure(subject), not_serving(subject)) {
-            // Metrics often fail for a moment.
-            (Some(age), _) if age < MISSING_MAX && !subject.lacks_scale() => {
-                Impact::new(Effect::Hindered, Some(age))
-            }
-            // The autoscaler itself works.
-            (None, Some(pods)) => Impact::new(Effect::Hindered, pods.age),
-            (age, _) => Impact::new(effect, age),
-        },
-        Group::Problem(State::AtMaximum) => Impact::new(effect, age::at_maximum(subject)),
-        Group::Problem(State::Off) => Impact::new(effect, age::at_zero(subject)),
-        _ => Impact::new(effect, None),
-    })
+    // Metrics often fail for a moment.
+    let effect = if age < MISSING_MAX && !subject.lacks_scale() {
+        Effect::Hindered
+    } else {
+        Effect::UnknownLoad
+    };
+    Some(Impact::new(effect, Some(age)))
 }
 
 fn not_serving(subject: &Subject<'_>) -> Option<Impact> {
@@ -215,13 +232,7 @@ fn usage(subject: &Subject<'_>) -> Vec<Impact> {
 }
 
 /// One for each metric.
-fn above_target(subject: &Subject<'_>, group: Group) -> Vec<Impact> {
-    let is_problem = matches!(group, Group::Problem(_));
-    let is_held = is_problem || subject.symptoms.above_target.is_some();
-    let is_stuck =
-        is_held && (group == Group::Problem(State::AtMaximum) || !are_pods_coming(subject));
-    let is_late = is_held || group == Group::Delayed;
-
+fn above_target(subject: &Subject<'_>) -> Vec<Impact> {
     let impact = |metric: &MetricView<'_>| {
         let ratio = metric.ratio_above_target()?;
         // One reading doesn't show whether a queue grows or shrinks.
@@ -231,10 +242,18 @@ fn above_target(subject: &Subject<'_>, group: Group) -> Vec<Impact> {
             Effect::AboveTarget { ratio }
         };
 
-        // Otherwise an ordinary scale-up is on its way.
-        (is_stuck || is_late && ratio >= FAR_ABOVE).then(|| {
-            Impact::new(effect, age::at_maximum(subject)).sized(&format!("{ratio:.1}x target"), &[])
-        })
+        let counts = if ratio < FAR_ABOVE && are_pods_coming(subject) {
+            Counts::AtMaximum
+        } else if subject.symptoms.above_target.is_some() {
+            Counts::WithFinding
+        } else if ratio < FAR_ABOVE {
+            Counts::WithProblem
+        } else {
+            Counts::WithDelay
+        };
+
+        let impact = Impact::new(effect, age::at_maximum(subject)).counting(counts);
+        Some(impact.sized(&format!("{ratio:.1}x target"), &[]))
     };
     subject.present.metrics.iter().filter_map(impact).collect()
 }
@@ -263,7 +282,12 @@ fn jump(subject: &Subject<'_>) -> Option<Impact> {
         .max_by_key(|(_, from, to)| from.abs_diff(*to))?;
 
     let size = format!("jumped from {from} to {to} replicas");
-    Some(Impact::new(Effect::Jump { from, to }, Some(age)).sized(&size, &[Id::Flapping]))
+    let impact = Impact::new(Effect::Jump { from, to }, Some(age));
+    Some(
+        impact
+            .counting(Counts::Always)
+            .sized(&size, &[Id::Flapping]),
+    )
 }
 
 /// The replica counts of the last hour with their ages, the oldest first. Only a Deployment's events have the count before a change.
@@ -290,7 +314,7 @@ fn unknown_load(subject: &Subject<'_>, report: &Report) -> Option<Impact> {
 }
 
 /// Only external and object metrics can show that work waits for a workload without pods.
-fn at_zero(subject: &Subject<'_>, group: Group) -> Option<Impact> {
+fn at_zero(subject: &Subject<'_>) -> Vec<Impact> {
     let metrics = subject.present.metrics.iter();
     let has_work: Vec<_> = metrics
         .filter(|metric| matches!(&*metric.spec.r#type, "External" | "Object"))
@@ -302,16 +326,19 @@ fn at_zero(subject: &Subject<'_>, group: Group) -> Option<Impact> {
         .collect();
 
     let age = age::at_zero(subject);
-    if has_work.contains(&Some(true)) {
-        let effect = match group {
-            Group::Problem(_) => Effect::NotServing { share: 1.0 },
-            // KEDA is about to wake it, or the work is below the activation threshold.
-            _ => Effect::Hindered,
-        };
-        return Some(Impact::new(effect, age).sized(&"work waits", &[Id::KedaBelowActivation]));
-    }
+    let unknown = Impact::new(Effect::UnknownLoad, age);
 
-    let has_just_stopped = age.is_some_and(|age| age <= LATELY);
-    let may_have_work = has_work.contains(&None) && matches!(group, Group::Problem(_));
-    (has_just_stopped || may_have_work).then(|| Impact::new(Effect::UnknownLoad, age))
+    if has_work.contains(&Some(true)) {
+        let waiting =
+            |effect| Impact::new(effect, age).sized(&"work waits", &[Id::KedaBelowActivation]);
+        // Without a problem, KEDA is about to wake it, or the work is below the activation threshold.
+        let outage = waiting(Effect::NotServing { share: 1.0 }).counting(Counts::WithProblem);
+        vec![outage, waiting(Effect::Hindered)]
+    } else if age.is_some_and(|age| age <= LATELY) {
+        vec![unknown]
+    } else if has_work.contains(&None) {
+        vec![unknown.counting(Counts::WithProblem)]
+    } else {
+        Vec::new()
+    }
 }

@@ -17,7 +17,6 @@ use crate::input::situation::{Around, Controller, Memory, Situation};
 use crate::replay::{self, ReplayError};
 use crate::report::explanation::Explanation;
 use crate::report::group::is_delayed;
-use crate::report::short;
 use crate::sentences::{answer, observed, steps::steps};
 use crate::state::State;
 use crate::statement::Id;
@@ -100,7 +99,7 @@ impl Report {
 
         let status = Status::new(&situation.hpa, &situation.controller.settings);
         if let Some(past) = Past::overridden(&status) {
-            return Ok(short::added_to(past.report(&situation)));
+            return Ok(past.report(&situation));
         }
 
         let mut last = LastSync::new(&status);
@@ -128,6 +127,6 @@ impl Report {
         });
 
         report.last_sync = Some(last);
-        Ok(short::added_to(report))
+        Ok(report)
     }
 }

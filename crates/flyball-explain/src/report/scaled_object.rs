@@ -5,7 +5,8 @@ use serde_json::Value;
 
 use super::Report;
 use super::explanation::Explanation;
-use super::trouble::{Finding, keda};
+use super::trouble::{Finding, Place, keda};
+use super::verdict::Grounds;
 
 /// For a ScaledObject that has no HPA in its cluster.
 pub fn report_without_hpa(scaled: &Value) -> Report {
@@ -27,14 +28,18 @@ fn report(scaled: &Value, finding: Finding) -> Report {
         namespace.unwrap_or("default"),
         object::name(scaled)
     );
+    let grounds = Grounds {
+        findings: vec![finding.claim(Place::Alone)],
+        ..Grounds::default()
+    };
     let explanation = Explanation {
-        state: finding.state,
+        state: grounds.assess().state,
         ..Explanation::of_answer(key, finding.said.unwrap_or_default())
     };
 
     Report {
         next: Vec::from_iter(finding.next),
-        short_finding: finding.short,
+        grounds,
         facts: super::facts::of_scaled_object(scaled),
         knows_namespace: namespace.is_some(),
         ..Report::around(explanation)

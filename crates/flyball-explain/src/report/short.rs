@@ -36,13 +36,13 @@ const DOUBTS: [(Id, &str); 8] = [
     ),
 ];
 
-/// The short finding of a report in whose group no rule has a finding.
-pub(super) fn of_sync(subject: &Subject<'_>, report: &Report) -> String {
+/// The short finding of a sync in this group.
+pub(super) fn of_sync(subject: &Subject<'_>, report: &Report, group: Group) -> String {
     let target = &subject.hpa.spec.scale_target_ref;
     let has_step = |id: Id| report.next.iter().any(|next| next.id == id);
     let needed = subject.case.view.and_then(enough);
 
-    match (Group::of(report), needed) {
+    match (group, needed) {
         (Group::Problem(State::Failing), _)
             if subject.is_target_missing() && !subject.lacks(Gap::Target) =>
         {
@@ -62,22 +62,8 @@ pub(super) fn of_sync(subject: &Subject<'_>, report: &Report) -> String {
         (Group::Problem(State::AtMaximum), _) if has_step(Id::PreferAverageValue) => {
             "a Value target multiplies pods".to_owned()
         }
-        _ => of_answer(report).to_owned(),
-    }
-}
-
-/// For a report that no rule has seen.
-pub(super) fn added_to(report: Report) -> Report {
-    Report {
-        short_finding: of_answer(&report).to_owned(),
-        ..report
-    }
-}
-
-fn of_answer(report: &Report) -> &'static str {
-    match Group::of(report) {
-        Group::Unknown if report.is_manifest => "no status",
-        group => of_explanation(&report.explanation, group),
+        (Group::Unknown, _) if report.is_manifest => "no status".to_owned(),
+        _ => of_explanation(&report.explanation, group).to_owned(),
     }
 }
 

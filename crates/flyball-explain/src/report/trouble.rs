@@ -41,6 +41,7 @@ use crate::change::Next;
 use crate::input::inputs::Inputs;
 use crate::report::cluster_cause::ClusterCause;
 use crate::report::group::Group;
+use crate::report::verdict::Claim;
 use crate::report::{Case, Report};
 use crate::state::State;
 use crate::statement::{Id, Statement};
@@ -75,7 +76,7 @@ pub(crate) struct Listed {
 
 /// Where the statement of a finding goes.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Place {
+pub(super) enum Place {
     /// It is the whole answer, because no sync decides the replica count.
     Alone,
     /// It comes before the sentence about the sync.
@@ -257,6 +258,15 @@ impl Finding {
         }
     }
 
+    pub(super) fn claim(&self, place: Place) -> Claim {
+        Claim {
+            id: self.id().unwrap_or_default(),
+            state: self.state,
+            group: self.group(place),
+            short: self.short.clone(),
+        }
+    }
+
     fn is_for_any(&self, ids: &[Id]) -> bool {
         self.next.as_ref().is_some_and(|next| next.is_for_any(ids))
     }
@@ -280,7 +290,7 @@ pub(crate) fn diagnose(case: &Case<'_>, sync: &Report) -> Report {
 
     let mut report = write::report(&subject, ranked(&subject));
     super::facts::add(&subject, &mut report);
-    super::impact::add(&subject, &mut report);
+    report.grounds.measured = super::impact::measure(&subject, &report);
     report
 }
 

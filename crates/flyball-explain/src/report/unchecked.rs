@@ -7,7 +7,7 @@ use flyball_bridge::lower;
 use flyball_core::time::Instant;
 
 use super::Report;
-use super::group::Group;
+use super::verdict::Claim;
 use crate::evidence::usage;
 use crate::input::bundle::Bundle;
 use crate::input::question::{api, group};
@@ -16,7 +16,6 @@ use crate::input::situation::Situation;
 use crate::input::sources::Sources;
 use crate::input::unanswered;
 use crate::input::unread::NotRead;
-use crate::state::State;
 
 /// A place where a symptom would not have been seen.
 enum BlindSpot {
@@ -44,21 +43,16 @@ pub(super) fn add(report: &mut Report, bundle: &Bundle, situation: &Situation) {
         .extend(unread.iter().map(NotRead::to_string));
     report.unread = Vec::from_iter(unread);
 
-    if Group::of(report) != Group::Healthy {
-        return;
-    }
     let Some(spot) = BlindSpot::find(&report.unread, bundle, situation) else {
         return;
     };
 
     let source = spot.source();
     let (short, missing) = spot.words();
-    if report.unread.iter().all(|one| one.name != source) {
+    if report.grounds.is_calm() && report.unread.iter().all(|one| one.name != source) {
         report.explanation.missing.push(missing.to_owned());
     }
-    short.clone_into(&mut report.short_finding);
-    report.explanation.state = State::Unknown;
-    report.has_healthy_sync = true;
+    report.revise(|grounds| grounds.blind_spot = Some(Claim::unknown(short)));
 }
 
 impl BlindSpot {

@@ -46,7 +46,7 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
 
     // A status that shows a working autoscaler outweighs a rule, which can't see everything in the cluster.
     let is_failing = cause.is_some() || explanation.state == State::Failing;
-    let is_open = explanation.state == State::Unknown && !report.has_healthy_sync;
+    let is_open = explanation.state == State::Unknown && !report.grounds.is_calm();
     let may_fail = is_failing || report.is_manifest || is_open;
     all.retain(|one| (may_fail || !one.is_error) && !said.contains(&&one.rule));
     all.sort_by_key(|one| !one.is_error);

@@ -20,7 +20,7 @@ use crate::words::{Unit, ago, count, in_prose, list, number, resource_amount};
 pub(super) fn risks(subject: &Subject<'_>, findings: &[(Place, Finding)]) -> Vec<Finding> {
     let symptoms = &subject.symptoms;
     let is_found = |ids: &[Id]| findings.iter().any(|(_, one)| one.is_for_any(ids));
-    let of_sync = Group::of(subject.sync);
+    let of_sync = Group::of_explanation(&subject.sync.explanation);
     let causes = findings.iter().filter(|(place, _)| *place != Place::Risk);
     let worst = causes
         .map(|(place, one)| one.group(*place))

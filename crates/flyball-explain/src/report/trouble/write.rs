@@ -6,6 +6,7 @@ use crate::change::Next;
 use crate::evidence::keda;
 use crate::report::facts::Fact;
 use crate::report::group::Group;
+use crate::report::verdict::{Claim, Grounds};
 use crate::report::{Report, short};
 use crate::sentences::steps::Step;
 use crate::state::State;
@@ -17,16 +18,21 @@ pub(super) fn report(subject: &Subject<'_>, findings: Vec<(Place, Finding)>) -> 
         report.explanation.answer = answer;
     }
 
-    if metrics::await_first_values(subject) {
-        report.explanation.state = State::Unknown;
-    }
+    let sync = if metrics::await_first_values(subject) {
+        Claim::unknown("")
+    } else {
+        Claim::of_sync(&report.explanation)
+    };
+    let group = sync.group;
+    report.revise(|grounds| grounds.sync = Some(sync));
 
-    let steps = add_statements(&mut report, findings);
+    let steps = add_statements(&mut report, findings, |grounds| &mut grounds.findings);
     add_steps(subject, &mut report, steps);
     name_fields(subject, &mut report);
 
-    if report.short_finding.is_empty() {
-        report.short_finding = short::of_sync(subject, &report);
+    let short = short::of_sync(subject, &report, group);
+    if let Some(sync) = &mut report.grounds.sync {
+        sync.short = short;
     }
     report
 }
@@ -37,7 +43,7 @@ impl Report {
         let findings = lint::findings(self, findings);
 
         // The step for the cause replaces those for the failure.
-        for step in add_statements(self, findings) {
+        for step in add_statements(self, findings, |grounds| &mut grounds.lint) {
             self.next
                 .retain(|next| next.id != step.id && next.id != Id::ScaleFailed);
             self.next.insert(0, step);
@@ -45,14 +51,13 @@ impl Report {
     }
 
     /// Makes a problem outside the formula the first line. The answer of the formula becomes the first step.
-    fn lead_with(&mut self, state: State, said: Statement) {
+    fn lead_with(&mut self, said: Statement) {
         let explanation = &mut self.explanation;
         let step = Step {
             about: "sync".to_owned(),
             said: std::mem::replace(&mut explanation.answer, said),
         };
         explanation.steps.insert(0, step);
-        explanation.state = explanation.state.min(state);
     }
 
     /// Adds a note, unless the report says all of it already.
@@ -68,10 +73,10 @@ impl Report {
     }
 
     /// Replaces the answer where no sync takes place, so that nothing is predicted.
-    fn stop(&mut self, state: State, said: Statement) {
+    fn stop(&mut self, said: Statement) {
         let explanation = &mut self.explanation;
         explanation.answer = said;
-        explanation.state = state;
+        self.grounds.sync = None;
         explanation.to = None;
         explanation.hold = None;
         self.next_sync = None;
@@ -84,25 +89,25 @@ impl Report {
     }
 }
 
-/// Puts each statement in its place, and returns the steps.
-fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<Next> {
-    let group_before = Group::of(report);
-    let mut shorts = Vec::new();
+/// Puts each statement in its place and each claim into the list `claims`. Returns the steps.
+fn add_statements(
+    report: &mut Report,
+    findings: Vec<(Place, Finding)>,
+    claims: fn(&mut Grounds) -> &mut Vec<Claim>,
+) -> Vec<Next> {
     let mut leading = Vec::new();
     let mut listed_leader = None;
     let mut steps: Vec<Next> = Vec::new();
     for (place, finding) in findings {
-        let id = finding.id().unwrap_or_default();
-        let group = finding.group(place);
+        let claim = finding.claim(place);
+        let id = claim.id;
         let Finding {
             state,
             said,
             next,
-            short,
             cluster_cause,
             ..
         } = finding;
-        shorts.push((group, short));
         report.cluster_cause = report.cluster_cause.take().or(cluster_cause);
         steps.extend(next);
         if let Some(said) = said {
@@ -137,12 +142,12 @@ fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<N
             }
 
             match place {
-                _ if may_lead => leading.push((state, said)),
+                _ if may_lead => leading.push(said),
                 Place::Alone => {
                     explanation.notes.clear();
-                    report.stop(state, said);
+                    report.stop(said);
                 }
-                Place::First if said.ids.is_empty() => continue,
+                Place::First if said.ids.is_empty() && state < explanation.state => continue,
                 Place::First => {}
                 Place::FirstUnless(_) => {
                     // Only the details show such a note, so its step would stand alone.
@@ -159,7 +164,7 @@ fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<N
                 Place::Remark => report.remark(said),
             }
         }
-        report.explanation.state = report.explanation.state.min(state);
+        report.revise(|grounds| claims(grounds).push(claim));
     }
 
     if !leading.is_empty() {
@@ -169,17 +174,8 @@ fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<N
     }
 
     // In reverse order, so that the highest rank ends up in the first line.
-    for (state, said) in leading.into_iter().rev() {
-        report.lead_with(state, said);
-    }
-
-    let group = Group::of(report);
-    let is_open = report.short_finding.is_empty() || group != group_before;
-    if is_open
-        && group != Group::Healthy
-        && let Some((_, short)) = shorts.into_iter().find(|(of, _)| *of == group)
-    {
-        report.short_finding = short;
+    for said in leading.into_iter().rev() {
+        report.lead_with(said);
     }
 
     steps
