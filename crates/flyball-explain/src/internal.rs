@@ -20,6 +20,7 @@ pub use crate::report::facts::Fact;
 pub use crate::report::group::Group;
 pub use crate::report::scaled_object::{report_of_scaled_object, report_without_hpa};
 pub use crate::report::trouble::target::meant_kind;
+pub use crate::report::verdict::harm_of;
 
 pub use crate::evidence::symptom::AT_LIMIT;
 pub use crate::report::past::PastQuestion;

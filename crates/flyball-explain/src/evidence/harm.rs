@@ -71,6 +71,7 @@ pub(crate) enum Course {
 impl Harm {
     /// A short symptom of the past needs this much to get a row.
     pub(crate) const NOTABLE: Self = Self(20);
+    pub(crate) const OUTAGE: Self = Self(100);
 
     /// Only the worst symptom with each kind of effect counts.
     pub(crate) fn of(symptoms: impl IntoIterator<Item = (Effect, Course)>) -> Self {
@@ -93,6 +94,15 @@ impl Harm {
 }
 
 impl Effect {
+    pub(crate) fn of_restarts(times: u64, pods: i64) -> Self {
+        let share = share(times as i64, OFTEN as i64 * pods);
+        Self::Restarts { share, times }
+    }
+
+    pub(crate) const fn is_rare_restart(self) -> bool {
+        matches!(self, Self::Restarts { times, .. } if times < OFTEN)
+    }
+
     fn weight(self) -> f64 {
         match self {
             Self::NotServing { share } => share,
@@ -114,7 +124,7 @@ impl Effect {
 }
 
 impl Course {
-    /// The course of a symptom that is still there.
+    /// The course of a symptom that is still there. This is the rule for what is old, now and in a timeline.
     pub(crate) fn of_age(age: Option<Span>) -> Self {
         if age > Some(STANDING) {
             Self::Standing

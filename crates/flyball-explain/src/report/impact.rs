@@ -10,10 +10,10 @@ use super::symptoms::busy::Unseen;
 use super::trouble::keda::may_reach_zero;
 use super::trouble::subject::Subject;
 use super::trouble::{events, resets};
-use crate::evidence::harm::{Course, Effect, Harm};
-use crate::evidence::keda;
+use crate::evidence::harm::{Course, Effect, Harm, share};
 use crate::evidence::swing::is_jump;
 use crate::evidence::symptom::{JUMP_WITHIN, MISSING_MAX, START_MAX, Symptom, WAKING_MAX};
+use crate::evidence::{keda, onset};
 use crate::input::rescales::{LATELY, in_order};
 use crate::input::served::Answer;
 use crate::state::State;
@@ -65,8 +65,6 @@ pub(crate) struct Impact {
     pub(crate) age: Option<Span>,
     /// Its size in a few words, if it has one.
     pub(crate) size: Option<String>,
-    /// The findings whose short form has that size already.
-    pub(crate) stated_by: &'static [Id],
 }
 
 impl Impact {
@@ -76,7 +74,6 @@ impl Impact {
             age,
             counts: Counts::WithFinding,
             size: None,
-            stated_by: &[],
         }
     }
 
@@ -84,10 +81,9 @@ impl Impact {
         Self { counts, ..self }
     }
 
-    fn sized(self, size: &impl ToString, stated_by: &'static [Id]) -> Self {
+    fn sized(self, size: &impl ToString) -> Self {
         Self {
             size: Some(size.to_string()),
-            stated_by,
             ..self
         }
     }
@@ -126,13 +122,13 @@ pub(super) fn measure(subject: &Subject<'_>, report: &Report) -> Measurements {
         shortage: not_serving(subject),
         others,
         failure: failure(subject),
-        time_at_maximum: age::at_maximum(subject),
+        time_at_maximum: subject.time_since(onset::at_maximum(subject.hpa)),
         time_at_zero: age::at_zero(subject),
     }
 }
 
 fn failure(subject: &Subject<'_>) -> Option<Impact> {
-    let age = age::of_failure(subject)?;
+    let age = subject.time_since(onset::of_failure(subject.hpa))?;
 
     // Metrics often fail for a moment.
     let effect = if age < MISSING_MAX && !subject.lacks_scale() {
@@ -145,30 +141,18 @@ fn failure(subject: &Subject<'_>) -> Option<Impact> {
 
 fn not_serving(subject: &Subject<'_>) -> Option<Impact> {
     let symptoms = &subject.symptoms;
+    let size = symptoms.shortage()?;
+    let pods = symptoms.not_serving();
 
-    if let Some(missing) = symptoms.missing {
-        let pods = missing.pods();
-        let impact = Impact::new(
-            Effect::NotServing {
-                share: pods.share(),
-            },
-            None,
-        );
-        let stated_by = &[Id::SymptomMissingPods, Id::PodsNotCreated];
-        return Some(impact.sized(&Symptom::MissingPods { pods }, stated_by));
-    }
-
-    let pods = symptoms.among_pods(symptoms.unready.iter().map(|pod| pod.name));
-    let effect = if are_pods_coming(subject) {
+    let effect = if pods.some == 0 || are_pods_coming(subject) {
         Effect::Hindered
     } else {
         Effect::NotServing {
             share: pods.share(),
         }
     };
-    let impact = Impact::new(effect, age::of_unready_pods(subject));
-    let stated_by = &[Id::SymptomUnreadyPods, Id::PodsUnready, Id::PodsPending];
-    (pods.some > 0).then(|| impact.sized(&Symptom::UnreadyPods { pods }, stated_by))
+    let age = age::of_unready_pods(subject).filter(|_| symptoms.missing.is_none());
+    Some(Impact::new(effect, age).sized(&size))
 }
 
 /// Whether some pods are late, but no more than in an ordinary drain, scale-up or waking.
@@ -183,28 +167,21 @@ fn are_pods_coming(subject: &Subject<'_>) -> bool {
     } else {
         return false;
     };
-    !late.is_empty() && late.iter().all(|pod| pod.is_starting && pod.age < patience)
+    symptoms.missing.is_none()
+        && !late.is_empty()
+        && late.iter().all(|pod| pod.is_starting && pod.age < patience)
 }
 
 fn restarts(subject: &Subject<'_>) -> Option<Impact> {
-    let symptom @ Symptom::Restarts { pods, times, .. } = subject.symptoms.of_restarts(|_| true)
-    else {
-        return None;
-    };
-
-    let effect = Effect::Restarts {
-        share: pods.share(),
-        times,
-    };
-    let impact = Impact::new(effect, age::of_restarts(subject));
-    let stated_by = &[Id::SymptomRestarts, Id::ContainerOutOfMemory];
-    (pods.some > 0).then(|| impact.sized(&symptom, stated_by))
+    let symptoms = &subject.symptoms;
+    let impact = Impact::new(symptoms.effect_of_restarts(), age::of_restarts(subject));
+    (!symptoms.restarts.is_empty()).then(|| impact.sized(&symptoms.of_restarts()))
 }
 
 /// One sample doesn't show since when the usage is high.
 fn usage(subject: &Subject<'_>) -> Vec<Impact> {
     let symptoms = &subject.symptoms;
-    let impact = |effect, symptom| Impact::new(effect, None).sized(&symptom, &[Id::SymptomAtLimit]);
+    let impact = |effect, symptom| Impact::new(effect, None).sized(&symptom);
     let mut all = Vec::new();
 
     for (resource, at_limit) in [
@@ -212,7 +189,8 @@ fn usage(subject: &Subject<'_>) -> Vec<Impact> {
         ("memory", &symptoms.at_memory_limit),
     ] {
         let pods = symptoms.among_pods(at_limit.iter().map(|one| one.pod));
-        let share = pods.share();
+        // Only a ready pod can show this symptom.
+        let share = share(pods.some as i64, symptoms.ready() as i64);
         let effect = match resource {
             "cpu" => Effect::AtCpuLimit { share },
             _ => Effect::AtMemoryLimit { share },
@@ -252,8 +230,9 @@ fn above_target(subject: &Subject<'_>) -> Vec<Impact> {
             Counts::WithDelay
         };
 
-        let impact = Impact::new(effect, age::at_maximum(subject)).counting(counts);
-        Some(impact.sized(&format!("{ratio:.1}x target"), &[]))
+        let impact = Impact::new(effect, subject.time_since(onset::at_maximum(subject.hpa)))
+            .counting(counts);
+        Some(impact.sized(&format!("{ratio:.1}x target")))
     };
     subject.present.metrics.iter().filter_map(impact).collect()
 }
@@ -283,11 +262,7 @@ fn jump(subject: &Subject<'_>) -> Option<Impact> {
 
     let size = format!("jumped from {from} to {to} replicas");
     let impact = Impact::new(Effect::Jump { from, to }, Some(age));
-    Some(
-        impact
-            .counting(Counts::Always)
-            .sized(&size, &[Id::Flapping]),
-    )
+    Some(impact.counting(Counts::Always).sized(&size))
 }
 
 /// The replica counts of the last hour with their ages, the oldest first. Only a Deployment's events have the count before a change.
@@ -307,8 +282,13 @@ fn counts(subject: &Subject<'_>) -> Vec<(Span, i32)> {
 
 fn unknown_load(subject: &Subject<'_>, report: &Report) -> Option<Impact> {
     // A failure that the status shows is in the state, with its age.
-    let fails = !subject.symptoms.failing.is_empty() && age::of_failure(subject).is_none();
-    let is_misread = report.explanation.answer.has_any(&MISREAD_LOAD);
+    let fails = !subject.symptoms.failing.is_empty()
+        && subject.time_since(onset::of_failure(subject.hpa)).is_none();
+    let is_misread = subject.sync.explanation.answer.has_any(&MISREAD_LOAD)
+        || report
+            .findings
+            .iter()
+            .any(|one| MISREAD_LOAD.iter().any(|id| one.id == *id));
 
     (fails || is_misread).then(|| Impact::new(Effect::UnknownLoad, None))
 }
@@ -329,8 +309,7 @@ fn at_zero(subject: &Subject<'_>) -> Vec<Impact> {
     let unknown = Impact::new(Effect::UnknownLoad, age);
 
     if has_work.contains(&Some(true)) {
-        let waiting =
-            |effect| Impact::new(effect, age).sized(&"work waits", &[Id::KedaBelowActivation]);
+        let waiting = |effect| Impact::new(effect, age).sized(&"work waits");
         // Without a problem, KEDA is about to wake it, or the work is below the activation threshold.
         let outage = waiting(Effect::NotServing { share: 1.0 }).counting(Counts::WithProblem);
         vec![outage, waiting(Effect::Hindered)]

@@ -1,9 +1,11 @@
-//! Standing settings without a symptom. An overview counts them, and gives them no row.
+//! Findings that many healthy workloads have. An overview counts them, and gives them no row.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Routine {
     LongOff,
+    RareRestarts,
     FixedSize,
+    ReplicasInManifest,
     Lint,
 }
 
@@ -13,6 +15,8 @@ impl Routine {
         match self {
             Self::LongOff => "at 0 replicas for more than a day",
             Self::FixedSize => "with a fixed size, and no symptom",
+            Self::RareRestarts => "with one or two restarts in the last hour",
+            Self::ReplicasInManifest => "with spec.replicas in the manifest, and no symptom",
             Self::Lint => "with a lint finding, and no symptom",
         }
     }

@@ -2,6 +2,7 @@
 
 pub(crate) mod busy;
 pub(crate) mod restart;
+pub(crate) mod shortage;
 pub(crate) mod unready;
 
 use std::collections::BTreeSet;
@@ -11,11 +12,11 @@ use flyball_bridge::pod::{PodDetail, requests};
 use flyball_core::time::{Instant, Span};
 
 use super::trouble::subject::Subject;
+use crate::evidence::harm::Effect;
 use crate::evidence::status::{End, Reading};
-use crate::evidence::symptom::{
-    ABOVE_TARGET_MAX, MISSING_MAX, RESTART_RECENT, START_MAX, SomePods, Symptom,
-};
+use crate::evidence::symptom::{ABOVE_TARGET_MAX, MISSING_MAX, RESTART_RECENT, SomePods, Symptom};
 use crate::evidence::usage::{self, AtLimit};
+use crate::input::rescales::OFTEN;
 use crate::input::served::Answer;
 use crate::input::unanswered;
 use crate::view::MetricView;
@@ -28,6 +29,8 @@ use unready::UnreadyPod;
 pub(crate) struct Symptoms<'a> {
     /// All pods that were examined.
     pub(crate) pods: Vec<&'a Pod>,
+    /// The replica count, if those are all of its pods.
+    wanted: Option<usize>,
     pub(crate) unready: Vec<UnreadyPod<'a>>,
     /// The pods that were unready until a moment ago.
     pub(crate) just_recovered: Vec<&'a str>,
@@ -48,15 +51,6 @@ pub(crate) struct MissingPods {
     pub(crate) has: i32,
 }
 
-impl MissingPods {
-    pub(crate) const fn pods(self) -> SomePods {
-        SomePods {
-            some: self.wanted.abs_diff(self.has) as usize,
-            all: self.wanted as usize,
-        }
-    }
-}
-
 impl<'a> Symptoms<'a> {
     pub(crate) fn of(subject: &Subject<'a>) -> Self {
         let view = subject.present;
@@ -65,20 +59,16 @@ impl<'a> Symptoms<'a> {
         let mut restarts = Restart::all(subject, &pods);
         restarts.retain(|restart| restart.age <= RESTART_RECENT);
 
-        // Without a ready pod, nothing serves the load during a start.
-        let patience = if pods.iter().any(|pod| usage::is_ready(pod)) {
-            START_MAX
-        } else {
-            MISSING_MAX
-        };
+        let has_ready_pod = pods.iter().any(|pod| usage::is_ready(pod));
 
         Self {
             unready: pods
                 .iter()
-                .filter_map(|pod| UnreadyPod::of(subject, pod, patience))
+                .filter_map(|pod| UnreadyPod::of(subject, pod, has_ready_pod))
                 .collect(),
             just_recovered: unready::just_recovered(subject, &pods),
             missing: missing_pods(subject, &pods),
+            wanted: wanted_pods(subject, &pods).and_then(|wanted| wanted.try_into().ok()),
             restarts,
             at_cpu_limit: usage::at_limit(view, &pods, "cpu"),
             at_memory_limit: usage::at_limit(view, &pods, "memory"),
@@ -104,14 +94,22 @@ impl<'a> Symptoms<'a> {
         }
     }
 
-    /// The symptom of some of its restarts.
-    pub(crate) fn of_restarts(&self, is_meant: impl Fn(&Restart<'a>) -> bool) -> Symptom {
-        let meant = || self.restarts.iter().filter(|one| is_meant(one));
+    pub(crate) fn of_restarts(&self) -> Symptom {
+        let all = || self.restarts.iter();
         Symptom::Restarts {
-            pods: self.among_pods(meant().map(|one| one.pod)),
-            times: meant().map(|one| u64::from(one.times)).sum(),
-            is_out_of_memory: meant().all(Restart::is_out_of_memory),
+            pods: self.among_pods(all().map(|one| one.pod)),
+            times: all().map(|one| u64::from(one.times)).sum(),
+            is_out_of_memory: all().all(Restart::is_out_of_memory),
         }
+    }
+
+    /// The restarts of the last hour. Those of one container can't stand for more than one pod.
+    pub(crate) fn effect_of_restarts(&self) -> Effect {
+        let times = self
+            .restarts
+            .iter()
+            .map(|one| one.in_last_hour().min(OFTEN));
+        Effect::of_restarts(times.sum(), self.pods.len() as i64)
     }
 
     /// Whether all that a metric of CPU measures in this pod is at its limit.
@@ -141,27 +139,35 @@ fn live_pods<'a>(subject: &Subject<'a>) -> Vec<&'a Pod> {
     }
 }
 
-fn missing_pods(subject: &Subject<'_>, pods: &[&Pod]) -> Option<MissingPods> {
+/// The replica count; `None` if some of its pods may not have been read.
+fn wanted_pods(subject: &Subject<'_>, pods: &[&Pod]) -> Option<i32> {
     let scale = subject.case.situation.scale.as_ref().ok()?;
-    let wanted = scale.spec.replicas;
     let has = pods.len() as i32;
 
     // The status of a StatefulSet also counts its terminating pods.
-    let all = subject.case.situation.pods.iter();
-    let deadlines: Vec<_> = all
-        .filter_map(|pod| pod.metadata.deletion_timestamp)
-        .collect();
-    let are_all_read = (has..=has + deadlines.len() as i32).contains(&scale.status.replicas)
+    let terminating = deadlines(subject).count() as i32;
+    let are_all_read = (has..=has + terminating).contains(&scale.status.replicas)
         && (has > 0 || subject.case.bundle.is_collected());
+    are_all_read.then_some(scale.spec.replicas)
+}
+
+/// When the grace period of each terminating pod ends.
+fn deadlines(subject: &Subject<'_>) -> impl Iterator<Item = Instant> {
+    let all = subject.case.situation.pods.iter();
+    all.filter_map(|pod| Some(Instant(pod.metadata.deletion_timestamp?.millis())))
+}
+
+fn missing_pods(subject: &Subject<'_>, pods: &[&Pod]) -> Option<MissingPods> {
+    let wanted = wanted_pods(subject, pods)?;
+    let has = pods.len() as i32;
     let is_due = subject.status.desired == Some(wanted) && !has_scaled_within(subject, MISSING_MAX);
 
     // A StatefulSet creates a pod only when the one before it is ready, and the one with its name is gone.
-    let is_waiting = pods.iter().any(|pod| !usage::is_ready(pod))
-        || deadlines
-            .iter()
-            .any(|at| subject.present.age(Instant(at.millis())) < MISSING_MAX);
+    let may_keep_order = subject.target_kind() != "deployment";
+    let is_waiting = may_keep_order && pods.iter().any(|pod| !usage::is_ready(pod))
+        || deadlines(subject).any(|at| subject.present.age(at) < MISSING_MAX);
 
-    (has < wanted && are_all_read && is_due && !is_waiting).then_some(MissingPods { wanted, has })
+    (has < wanted && is_due && !is_waiting).then_some(MissingPods { wanted, has })
 }
 
 /// The value is too high now, and was so in the last sync, which added no pod.

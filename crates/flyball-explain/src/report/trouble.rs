@@ -41,6 +41,7 @@ use crate::change::Next;
 use crate::input::inputs::Inputs;
 use crate::report::cluster_cause::ClusterCause;
 use crate::report::group::Group;
+use crate::report::routine::Routine;
 use crate::report::verdict::Claim;
 use crate::report::{Case, Report};
 use crate::state::State;
@@ -61,6 +62,7 @@ pub(crate) struct Finding {
     cluster_cause: Option<ClusterCause>,
     /// Whether the effect is too small for the place of its rule.
     is_remark: bool,
+    routine: Option<Routine>,
 }
 
 /// A harm or a risk in a report.
@@ -94,6 +96,10 @@ pub(super) enum Place {
     /// It is only shown with the details.
     Remark,
 }
+
+/// The findings that explain these symptoms.
+const OF_UNREADY_PODS: &[Id] = &[Id::PodsUnready, Id::PodsPending];
+const OF_MISSING_PODS: &[Id] = &[Id::PodsNotCreated, Id::PodsRefused, Id::Quota];
 
 type Rule = fn(&Subject<'_>) -> Vec<Finding>;
 
@@ -206,6 +212,7 @@ impl Finding {
             short: short.into(),
             cluster_cause: None,
             is_remark: false,
+            routine: None,
         }
     }
 
@@ -249,6 +256,14 @@ impl Finding {
         }
     }
 
+    /// An overview only counts it, unless the workload is hurt.
+    fn routine(self, routine: Routine) -> Self {
+        Self {
+            routine: Some(routine),
+            ..self
+        }
+    }
+
     /// The group of an autoscaler that has only this finding.
     fn group(&self, place: Place) -> Group {
         match &self.said {
@@ -260,10 +275,11 @@ impl Finding {
 
     pub(super) fn claim(&self, place: Place) -> Claim {
         Claim {
-            id: self.id().unwrap_or_default(),
             state: self.state,
             group: self.group(place),
             short: self.short.clone(),
+            explains_shortage: self.is_for_any(OF_UNREADY_PODS) || self.is_for_any(OF_MISSING_PODS),
+            routine: self.routine,
         }
     }
 

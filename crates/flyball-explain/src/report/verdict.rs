@@ -1,9 +1,11 @@
 //! Decides how bad it is. The sync, the rules and the symptoms only supply the grounds, and printing only reads the result.
 
 use std::cmp::Reverse;
+use std::fmt::Debug;
 
 use flyball_core::time::Span;
 
+use super::Report;
 use super::explanation::Explanation;
 use super::group::Group;
 use super::impact::{Counts, Impact, Measurements};
@@ -11,16 +13,16 @@ use super::routine::Routine;
 use super::short;
 use crate::evidence::harm::{Course, Effect, Harm};
 use crate::state::State;
-use crate::statement::Id;
 
 /// What the sync or one rule says about an autoscaler.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Claim {
-    /// That of the finding; empty for the sync.
-    pub(crate) id: &'static str,
     pub(crate) state: State,
     pub(crate) group: Group,
     pub(crate) short: String,
+    /// Whether it says why pods don't serve. The autoscaler itself then works.
+    pub(crate) explains_shortage: bool,
+    pub(crate) routine: Option<Routine>,
 }
 
 /// All that a verdict depends on.
@@ -54,19 +56,19 @@ impl Claim {
     pub(crate) fn of_sync(explanation: &Explanation) -> Self {
         let group = Group::of_explanation(explanation);
         Self {
-            id: "",
             state: explanation.state,
             group,
-            short: short::of_explanation(explanation, group).to_owned(),
+            ..Self::unknown(short::of_explanation(explanation, group))
         }
     }
 
     pub(crate) fn unknown(short: &str) -> Self {
         Self {
-            id: "",
             state: State::Unknown,
             group: Group::Unknown,
             short: short.to_owned(),
+            explains_shortage: false,
+            routine: None,
         }
     }
 }
@@ -84,16 +86,14 @@ impl Grounds {
             .claims()
             .map(|one| one.state)
             .fold(State::Fine, State::min);
-        let worst = self.claims().min_by_key(|one| one.group);
+        let worst = self
+            .claims()
+            .min_by_key(|one| (one.group, one.routine.is_some()));
         let group = worst.map_or(Group::Healthy, |one| one.group);
 
         let mut impacts = self.symptoms();
-        let routine = self.routine(state, group, &impacts);
-        if !self.is_calm() {
-            impacts.splice(..0, self.impact_of(self.observed_group()));
-        } else if impacts.is_empty() {
-            impacts.extend(Impact::of_group(group));
-        }
+        let routine = self.routine(group, &impacts);
+        impacts.splice(..0, self.claims().filter_map(|claim| self.impact_of(claim)));
         impacts.sort_by_key(|one| Reverse(Impact::harm([one])));
 
         Assessment {
@@ -102,9 +102,10 @@ impl Grounds {
                 Some(Routine::LongOff) => Group::LongOff,
                 _ => group,
             },
-            harm: Impact::harm(impacts.iter().filter(|_| routine.is_none())),
+            // An outage hides other symptoms, so their sum must not outweigh it.
+            harm: Impact::harm(impacts.iter().filter(|_| routine.is_none())).min(Harm::OUTAGE),
             age: age(&impacts),
-            short: short_finding(worst.filter(|_| group != Group::Healthy), &impacts),
+            short: self.short_finding(worst, &impacts),
             is_hurt: impacts.iter().any(|one| one.size.is_some()),
             routine,
         }
@@ -116,7 +117,8 @@ impl Grounds {
     }
 
     fn observed(&self) -> impl Iterator<Item = &Claim> {
-        self.findings.iter().chain(&self.sync)
+        let all = self.findings.iter().chain(&self.sync);
+        all.filter(|one| one.group != Group::Healthy)
     }
 
     fn observed_group(&self) -> Group {
@@ -128,7 +130,8 @@ impl Grounds {
     /// Of two in one group, the earlier one gives the words.
     fn claims(&self) -> impl Iterator<Item = &Claim> {
         let blind_spot = self.blind_spot.as_ref().filter(|_| self.is_calm());
-        self.observed().chain(blind_spot).chain(&self.lint)
+        let lint = self.lint.iter().filter(|one| one.group != Group::Healthy);
+        self.observed().chain(blind_spot).chain(lint)
     }
 
     fn symptoms(&self) -> Vec<Impact> {
@@ -138,46 +141,66 @@ impl Grounds {
             Counts::WithFinding => group != Group::Healthy,
             Counts::WithDelay => group <= Group::Delayed,
             Counts::WithProblem => group.is_problem(),
-            Counts::AtMaximum => group == Group::Problem(State::AtMaximum),
+            Counts::AtMaximum => self.observed().any(|one| one.state == State::AtMaximum),
         };
 
         let all = self.measured.shortage.iter().chain(&self.measured.others);
         all.filter(counts).cloned().collect()
     }
 
-    fn impact_of(&self, group: Group) -> Option<Impact> {
+    fn impact_of(&self, claim: &Claim) -> Option<Impact> {
         let measured = &self.measured;
-        let effect = Impact::of_group(group)?.effect;
+        let effect = Impact::of_group(claim.group)?.effect;
 
-        Some(match group {
-            Group::Problem(State::Failing) => match (&measured.failure, &measured.shortage) {
-                (Some(failure), _) => failure.clone(),
-                // The autoscaler itself works.
-                (None, Some(pods)) => Impact::new(Effect::Hindered, pods.age),
-                (None, None) => Impact::new(effect, None),
-            },
-            Group::Problem(State::AtMaximum) => Impact::new(effect, measured.time_at_maximum),
-            Group::Problem(State::Off) => Impact::new(effect, measured.time_at_zero),
+        Some(match (claim.state, &measured.shortage, &measured.failure) {
+            (State::Failing, Some(pods), _) if claim.explains_shortage => {
+                Impact::new(Effect::Hindered, pods.age)
+            }
+            (State::Failing, _, Some(failure)) => failure.clone(),
+            (State::AtMaximum, ..) => Impact::new(effect, measured.time_at_maximum),
+            (State::Off, ..) => Impact::new(effect, measured.time_at_zero),
             _ => Impact::new(effect, None),
         })
     }
 
-    fn routine(&self, state: State, group: Group, symptoms: &[Impact]) -> Option<Routine> {
+    fn routine(&self, group: Group, symptoms: &[Impact]) -> Option<Routine> {
         let is_long_off = Course::of_age(self.measured.time_at_zero) == Course::Standing
             && !self.findings.iter().any(|one| one.group.is_problem());
-        let is_fixed = self
-            .lint
-            .iter()
-            .any(|one| one.id == Id::Lint("no-room-to-scale"));
 
         match group {
-            _ if !symptoms.is_empty() => None,
+            _ if !symptoms.iter().all(|one| one.effect.is_rare_restart()) => None,
             Group::Problem(State::Off) if is_long_off => Some(Routine::LongOff),
-            Group::Risk if state == State::Fine && is_fixed => Some(Routine::FixedSize),
-            Group::Risk if state == State::Fine => Some(Routine::Lint),
+            // One claim that is not routine makes this `None`.
+            Group::Risk if self.blind_spot.is_none() => {
+                self.claims().map(|one| one.routine).min()?
+            }
             _ => None,
         }
     }
+
+    /// The pods that don't serve, the finding, and the size of the worst symptom, each once.
+    fn short_finding(&self, claim: Option<&Claim>, worst_first: &[Impact]) -> String {
+        let shortage = self
+            .measured
+            .shortage
+            .as_ref()
+            .and_then(|one| one.size.as_deref());
+        let finding = claim.map(|claim| &*claim.short);
+        let size = worst_first.iter().find_map(|one| one.size.as_deref());
+
+        let mut parts: Vec<&str> = Vec::new();
+        for part in [shortage, finding, size].into_iter().flatten() {
+            if !parts.iter().any(|earlier| earlier.starts_with(part)) {
+                parts.push(part);
+            }
+        }
+        parts.join("; ")
+    }
+}
+
+/// The value by which overviews rank a report.
+pub fn harm_of(report: &Report) -> impl Ord + Copy + Debug + use<> {
+    report.grounds.assess().harm
 }
 
 /// An old symptom must not make a worse one of unknown age look old.
@@ -187,17 +210,4 @@ fn age(worst_first: &[Impact]) -> Option<Span> {
         .filter(|age| Course::of_age(*age) == Course::New)
         .flatten();
     worst_first.first()?.age.or_else(|| recent.next())
-}
-
-fn short_finding(claim: Option<&Claim>, worst_first: &[Impact]) -> String {
-    let is_stated = |impact: &&Impact| {
-        claim.is_some_and(|claim| impact.stated_by.iter().any(|id| claim.id == *id))
-    };
-    let sized = worst_first.iter().find(|one| one.size.is_some());
-    let size = sized
-        .filter(|one| !is_stated(one))
-        .and_then(|one| one.size.as_deref());
-
-    let parts = claim.map(|claim| &*claim.short).into_iter().chain(size);
-    parts.collect::<Vec<_>>().join("; ")
 }

@@ -6,6 +6,7 @@
 mod night;
 mod past;
 mod present;
+mod size;
 mod workload;
 
 use flyball_api::internal::Screen;

@@ -1,7 +1,7 @@
 //! The table of `timeline -A`.
 
 use flyball_api::internal::Screen;
-use flyball_explain::internal::{PastOverview, Timeline};
+use flyball_explain::internal::{PastOverview, PastRow, Timeline};
 use flyball_testkit::Dice;
 
 use super::night::{MAX, MINUTES, Night, SINCE_MS};
@@ -141,4 +141,26 @@ fn a_failure_that_many_had_at_the_same_time_has_one_row() {
 
     assert_eq!(listed(&text), ["a"], "{text}");
     assert!(text.contains("\n5 autoscalers  "), "{text}");
+}
+
+#[test]
+fn what_began_before_is_old_if_the_status_says_so() {
+    let overload = Night::at(MAX).with(0..MINUTES + 1, |it| it.cpu = Some(300));
+    let incident = Night::at(9).with(30..60, |it| it.unready = 4);
+
+    for (reason, order) in [
+        ("TooManyReplicas", ["b", "a"]),
+        ("DesiredWithinRange", ["a", "b"]),
+    ] {
+        let mut question = overload.question("a");
+        question.hpa.status.conditions[2].reason = reason.into();
+
+        let rows = vec![
+            PastRow::new(&question, &overload.scrapes()),
+            incident.row("b"),
+        ];
+        let text =
+            PastOverview::new(None, SINCE_MS, NOW_MS, rows).text(Screen::PIPE, None, false, &[]);
+        assert_eq!(listed(&text), order, "{text}");
+    }
 }

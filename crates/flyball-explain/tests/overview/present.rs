@@ -73,6 +73,9 @@ fn healthy(index: usize, dice: &mut Dice) -> Workload {
         CALM,
         OFF,
         FIXED,
+        Workload { killed: Some((3, 30 * idle)), killed_pods: 1, last_run: 9 * DAY, ..CALM },
+        Workload { starting: 1, since: 5 * idle, ..CALM },
+        Workload { applies_replicas: true, ..CALM },
         Workload { min: 3, used: idle, ..CALM },
         Workload { lint: Some("target-above-limit"), ..CALM },
         Workload { killed: Some((4, 3 * DAY)), ..CALM },
@@ -81,13 +84,16 @@ fn healthy(index: usize, dice: &mut Dice) -> Workload {
     ])
 }
 
-fn table(workloads: impl IntoIterator<Item = Workload>, names: &[impl AsRef<str>]) -> Table {
+pub(crate) fn table(
+    workloads: impl IntoIterator<Item = Workload>,
+    names: &[impl AsRef<str>],
+) -> Table {
     let pairs = workloads.into_iter().zip(names);
     let rows = pairs.map(|(one, name)| row_of_report(&one.report(name.as_ref())));
     Table::new(rows.collect(), Some(Scope::default()), Listing::Findings)
 }
 
-fn text_of(workload: Workload) -> String {
+pub(crate) fn text_of(workload: Workload) -> String {
     table([workload], &["web"]).text(Screen::PIPE)
 }
 

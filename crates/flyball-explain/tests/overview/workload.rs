@@ -27,6 +27,15 @@ pub(crate) struct Workload {
     pub(crate) lacks_nodes: bool,
     /// How often each pod was killed for its memory, and when last.
     pub(crate) killed: Option<(i64, i64)>,
+    /// How many pods that is about, and for how long each had run.
+    pub(crate) killed_pods: i64,
+    pub(crate) last_run: i64,
+    /// Further pods in CrashLoopBackOff, and further ones that have been starting since `since`.
+    pub(crate) crashing: i64,
+    pub(crate) starting: i64,
+    /// Replicas without a pod.
+    pub(crate) missing: i64,
+    pub(crate) applies_replicas: bool,
     /// It went to this count and back three times in the last hour.
     pub(crate) peak: Option<i64>,
     pub(crate) lint: Option<&'static str>,
@@ -44,6 +53,12 @@ pub(crate) const CALM: Workload = Workload {
     unready: 0,
     lacks_nodes: false,
     killed: None,
+    killed_pods: i64::MAX,
+    last_run: 300,
+    crashing: 0,
+    starting: 0,
+    missing: 0,
+    applies_replicas: false,
     peak: None,
     lint: None,
 };
@@ -63,15 +78,22 @@ impl Workload {
     }
 
     fn objects(&self, name: &str) -> Vec<Value> {
-        let target = json!({
+        let pods = self.replicas - self.missing;
+        let mut target = json!({
             "apiVersion": "apps/v1",
             "kind": "Deployment",
             "metadata": {"name": name, "namespace": "shop"},
             "spec": {"replicas": self.replicas, "selector": {"matchLabels": {"app": name}}},
-            "status": {"replicas": self.replicas},
+            "status": {"replicas": pods},
         });
+        if self.applies_replicas {
+            let fields = json!({"f:spec": {"f:replicas": {}}});
+            target["metadata"]["managedFields"] =
+                json!([{"manager": "helm", "operation": "Apply", "fieldsV1": fields}]);
+        }
+
         let mut all = vec![self.hpa(name), target];
-        all.extend((0..self.replicas).flat_map(|index| self.pod_and_usage(name, index)));
+        all.extend((0..pods).flat_map(|index| self.pod_and_usage(name, index)));
 
         if let Some(length) = self.queue {
             let item =
@@ -157,13 +179,16 @@ impl Workload {
         let cpu = |amount| json!({"cpu": format!("{amount}m")});
         let resources = json!({"requests": cpu(self.request), "limits": cpu(self.limit)});
 
-        let (ready, since) = if index < self.unready {
+        let failed = self.unready + self.crashing;
+        let (ready, since) = if index < failed + self.starting {
             ("False", self.since)
         } else {
             ("True", 40 * DAY)
         };
-        let restart = self.killed.map(|(times, last)| {
-            let end = json!({"reason": "OOMKilled", "finishedAt": ago(last)});
+        let killed = self.killed.filter(|_| index < self.killed_pods);
+        let restart = killed.map(|(times, last)| {
+            let began = ago(last + self.last_run);
+            let end = json!({"reason": "OOMKilled", "startedAt": began, "finishedAt": ago(last)});
             json!({"name": "app", "restartCount": times, "lastState": {"terminated": end}})
         });
 
@@ -179,6 +204,18 @@ impl Workload {
                 "containerStatuses": Vec::from_iter(restart),
             },
         });
+        if (self.unready..failed).contains(&index) {
+            let mut status = pod["status"]["containerStatuses"]
+                .get(0)
+                .cloned()
+                .unwrap_or_default();
+            status["state"] = json!({"waiting": {"reason": "CrashLoopBackOff"}});
+            pod["status"]["containerStatuses"] = json!([status]);
+        }
+        if (failed..failed + self.starting).contains(&index) {
+            pod["status"]["startTime"] = ago(since).into();
+            pod["spec"]["containers"][0]["startupProbe"] = json!({"failureThreshold": 60});
+        }
         if self.lacks_nodes && index < self.unready {
             let condition =
                 json!({"type": "PodScheduled", "status": "False", "reason": "Unschedulable"});

@@ -223,7 +223,10 @@ const CONTAINER_STATUS: Keep = Fields(&[
     ("name restartCount", Plain),
     (
         "lastState",
-        Fields(&[("terminated", Fields(&[("finishedAt reason", Plain)]))]),
+        Fields(&[(
+            "terminated",
+            Fields(&[("startedAt finishedAt reason", Plain)]),
+        )]),
     ),
     ("resources", RESOURCES),
     (

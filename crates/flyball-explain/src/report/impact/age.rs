@@ -2,25 +2,11 @@
 
 use flyball_core::time::Span;
 
-use crate::evidence::keda;
+use crate::evidence::harm::Course;
+use crate::evidence::{keda, onset};
+use crate::report::symptoms::restart::Restart;
 use crate::report::symptoms::unready::{UnreadyPod, Why};
 use crate::report::trouble::subject::{Subject, condition, items};
-
-/// Since the autoscaler can't read its metrics, or can't read or write the scale.
-pub(super) fn of_failure(subject: &Subject<'_>) -> Option<Span> {
-    let conditions = ["AbleToScale", "ScalingActive"].map(|kind| condition(subject.raw, kind));
-    conditions
-        .into_iter()
-        .filter(|one| one["status"] == "False" && one["reason"] != "ScalingDisabled")
-        .filter_map(|one| subject.age(&one["lastTransitionTime"]))
-        .min()
-}
-
-pub(super) fn at_maximum(subject: &Subject<'_>) -> Option<Span> {
-    // With equal bounds, the condition can stay true while an idle workload becomes overloaded.
-    let has_room = subject.status.min < subject.status.max;
-    with_reason(subject, "ScalingLimited", "TooManyReplicas").filter(|_| has_room)
-}
 
 /// Since something else than KEDA has set the workload to zero.
 pub(super) fn at_zero(subject: &Subject<'_>) -> Option<Span> {
@@ -28,7 +14,7 @@ pub(super) fn at_zero(subject: &Subject<'_>) -> Option<Span> {
     if !subject.is_at_zero() || has_pods || keda::owner(subject.hpa).is_some() {
         return None;
     }
-    let disabled = with_reason(subject, "ScalingActive", "ScalingDisabled")?;
+    let disabled = subject.time_since(onset::at_zero(subject.hpa))?;
 
     // The condition keeps its time if a metric was failing before.
     let status_writes = items(&subject.raw["metadata"]["managedFields"])
@@ -51,15 +37,14 @@ pub(super) fn of_unready_pods(subject: &Subject<'_>) -> Option<Span> {
     ages.min()?
 }
 
-/// A status has only the time of the last restart, so the start is only known for pods that have stayed unready.
+/// A status has only the time of the last restart, so the start is often not known.
 pub(super) fn of_restarts(subject: &Subject<'_>) -> Option<Span> {
     let symptoms = &subject.symptoms;
     let ages = symptoms.restarts.iter().map(|restart| {
-        let pod = symptoms
-            .unready
-            .iter()
-            .find(|pod| pod.name == restart.pod)?;
-        unready_for(subject, pod)
+        let unready = symptoms.unready.iter().find(|pod| pod.name == restart.pod);
+        unready
+            .and_then(|pod| unready_for(subject, pod))
+            .max(of_old_crash_loop(subject, restart.pod))
     });
     ages.min()?
 }
@@ -68,17 +53,21 @@ fn unready_for(subject: &Subject<'_>, pod: &UnreadyPod<'_>) -> Option<Span> {
     match pod.why {
         Why::Container { .. } => {
             let ready = condition(subject.object("Pod", pod.name)?, "Ready");
-            subject.age(&ready["lastTransitionTime"])
+            subject
+                .age(&ready["lastTransitionTime"])
+                .max(of_old_crash_loop(subject, pod.name))
         }
         _ => Some(pod.age),
     }
 }
 
-/// The age of a condition, or of a later scaling action: a condition keeps its time when only its reason changes.
-fn with_reason(subject: &Subject<'_>, kind: &str, reason: &str) -> Option<Span> {
-    let found = Some(condition(subject.raw, kind)).filter(|one| one["reason"] == reason)?;
-    let changed = subject.age(&found["lastTransitionTime"])?;
-    let scaled = subject.age(&subject.raw["status"]["lastScaleTime"]);
-
-    Some(scaled.map_or(changed, |scaled| scaled.min(changed)))
+/// A pod without a readiness probe is ready at each start, so only the number of its restarts shows that they are old.
+fn of_old_crash_loop(subject: &Subject<'_>, pod: &str) -> Option<Span> {
+    let own = subject
+        .symptoms
+        .restarts
+        .iter()
+        .filter(|one| one.pod == pod);
+    let age = own.map(Restart::time_needed).min()?;
+    age.filter(|_| Course::of_age(age) == Course::Standing)
 }

@@ -10,7 +10,8 @@ use super::history::History;
 use super::moment::Moment;
 use super::period::{self, Period};
 use crate::evidence::harm::{Course, Effect, Harm, share};
-use crate::evidence::symptom::{STANDING, START_MAX, WAKING_MAX};
+use crate::evidence::onset;
+use crate::evidence::symptom::{START_MAX, WAKING_MAX};
 use crate::input::rescales::OFTEN;
 use crate::words::count;
 
@@ -18,7 +19,7 @@ use crate::words::count;
 const SHORT: Span = Span::seconds(900);
 /// So many restarts or changes are not few, however large the workload is.
 const MANY: i64 = 10;
-/// A symptom is not new if it is there in all scrapes, and those cover this time.
+/// A symptom of unknown age is not new if it is there in all scrapes, and those cover this time.
 const WHOLE_NIGHT: Span = Span::seconds(6 * 3600);
 /// A workload was in use if a metric was at this fraction of its target.
 const IN_USE: f64 = 0.5;
@@ -145,10 +146,7 @@ impl<'a> Spell<'a> {
             Concern::UncreatedPods | Concern::PendingPods | Concern::UnreadyPods => {
                 self.missing_pods()
             }
-            Concern::Restarts | Concern::FailedPods => {
-                let share = share(self.count(), OFTEN as i64 * self.replicas());
-                Effect::Restarts { share, times }
-            }
+            Concern::Restarts | Concern::FailedPods => Effect::of_restarts(times, self.replicas()),
             Concern::AtLimit("cpu") => Effect::AtCpuLimit { share: affected },
             Concern::AtLimit(_) => Effect::AtMemoryLimit { share: affected },
             Concern::AtMax | Concern::AboveTarget(_) => self.overload()?,
@@ -161,16 +159,21 @@ impl<'a> Spell<'a> {
             Concern::Jump { .. } => self.largest_jump()?,
             Concern::OtherWriter if times < OFTEN => Effect::Hindered,
             Concern::Flapping | Concern::OtherWriter => Effect::Unsteady,
-            Concern::Off if self.is_long_off() => return None,
+            Concern::Off if self.is_old() => return None,
             Concern::Off if self.was_in_use() => Effect::NotServing { share: 1.0 },
             Concern::Off | Concern::Pause => Effect::Hindered,
         })
     }
 
     fn course(&self) -> Course {
-        if self.count() > 0 {
+        if self.is_old() {
+            Course::Standing
+        } else if self.count() > 0 {
             Course::New
-        } else if self.is_throughout() && self.length >= WHOLE_NIGHT {
+        } else if self.age_in_status().is_none()
+            && self.is_throughout()
+            && self.length >= WHOLE_NIGHT
+        {
             Course::Standing
         } else {
             Course::Lasted(self.length)
@@ -275,14 +278,40 @@ impl<'a> Spell<'a> {
             && self.episodes.iter().all(|one| follows_rest(one.period))
     }
 
-    /// The scrapes rarely reach back for a day, but today's status may.
-    fn is_long_off(&self) -> bool {
-        let mut conditions = self.history.question.hpa.status.conditions.iter();
-        let disabled = conditions.find(|one| one.reason == "ScalingDisabled");
-        let since = disabled.and_then(|one| one.last_transition_time);
-        let age = since.map(|since| Span(self.period.until_ms - since.millis()));
+    fn is_old(&self) -> bool {
+        let seen = self.is_throughout().then_some(self.length);
+        Course::of_age(self.age_in_status().max(seen)) == Course::Standing
+    }
 
-        self.is_throughout() && age.max(Some(self.length)) > Some(STANDING)
+    /// The age of what began before the time in question. The scrapes rarely reach back for a day, but today's status may.
+    fn age_in_status(&self) -> Option<Span> {
+        let hpa = &self.history.question.hpa;
+        let began_before = self.period.since_ms <= self.history.question.since_ms;
+
+        let since = match self.concern {
+            Concern::NoReadyPod
+            | Concern::UnreadyPods
+            | Concern::PendingPods
+            | Concern::Restarts
+                if self.has_never_served() =>
+            {
+                onset::of_silent_pods(hpa)
+            }
+            _ if !began_before => None,
+            Concern::Off => onset::at_zero(hpa),
+            Concern::AtMax | Concern::AboveTarget(_) => onset::at_maximum(hpa),
+            Concern::FailingMetrics | Concern::FailingScale | Concern::KedaErrors => {
+                onset::of_failure(hpa)
+            }
+            _ => None,
+        };
+        Some(Span(self.period.until_ms - since?.0))
+    }
+
+    /// A crashing pod can be ready in a single scrape.
+    fn has_never_served(&self) -> bool {
+        let mut pairs = self.history.scrapes.all.windows(2);
+        pairs.all(|pair| pair.iter().any(|scrape| scrape.ready == Some(0)))
     }
 
     fn was_in_use(&self) -> bool {

@@ -3,7 +3,11 @@
 use flyball_api::pod::Pod;
 use flyball_core::time::Span;
 
+use crate::evidence::symptom::RESTART_RECENT;
 use crate::report::trouble::subject::{Subject, items, text};
+
+/// The kubelet waits this long before each restart of a container that keeps crashing.
+const BACK_OFF: Span = Span::seconds(300);
 
 /// The last restart of a container.
 pub(crate) struct Restart<'a> {
@@ -14,11 +18,29 @@ pub(crate) struct Restart<'a> {
     pub(crate) container: &'a str,
     /// All restarts of the container since its pod was created.
     pub(crate) times: u32,
+    /// How long ago the run began that has ended. Older bundles lack that.
+    run_age: Option<Span>,
+    pod_age: Option<Span>,
 }
 
 impl<'a> Restart<'a> {
     pub(crate) fn is_out_of_memory(&self) -> bool {
         self.reason == "OOMKilled"
+    }
+
+    /// An estimate from the last run or the pod's whole life, whichever has the higher rate. Without those times, all restarts count.
+    pub(crate) fn in_last_hour(&self) -> u64 {
+        let times = i64::from(self.times.max(1));
+        let last_run = self.run_age.map_or(0, |began| began.0 - self.age.0);
+        let average_run = self.pod_age.map_or(0, |age| age.0 / times);
+
+        let earlier = (RESTART_RECENT.0 - self.age.0) / last_run.min(average_run).max(1);
+        (1 + earlier).clamp(1, times) as u64
+    }
+
+    /// About the shortest time in which a container can restart so often.
+    pub(crate) fn time_needed(&self) -> Option<Span> {
+        Some(self.pod_age?.min(Span(BACK_OFF.0 * i64::from(self.times))))
     }
 
     /// Those of all containers of the pods, the newest first.
@@ -38,6 +60,8 @@ impl<'a> Restart<'a> {
                 let end = &container["lastState"]["terminated"];
                 Some(Self {
                     age: subject.age(&end["finishedAt"])?,
+                    run_age: subject.age(&end["startedAt"]),
+                    pod_age: subject.age(&status["startTime"]),
                     reason: end["reason"].as_str()?,
                     pod: text(&pod["metadata"]["name"]),
                     container: text(&container["name"]),

@@ -4,7 +4,7 @@ use flyball_api::pod::Pod;
 use flyball_core::time::Span;
 use serde_json::Value;
 
-use crate::evidence::symptom::{MISSING_MAX, START_MAX};
+use crate::evidence::symptom::{MISSING_MAX, START_MAX, WAKING_MAX};
 use crate::evidence::usage;
 use crate::report::trouble::subject::{Subject, condition, items, text};
 
@@ -28,6 +28,7 @@ const FAILURES: [&str; 7] = [
 pub(crate) enum Why<'a> {
     Unschedulable,
     Container { name: &'a str, reason: &'a str },
+    Volume,
     Pending,
     Unready,
 }
@@ -43,8 +44,8 @@ pub(crate) struct UnreadyPod<'a> {
 }
 
 impl<'a> UnreadyPod<'a> {
-    /// `None` if the pod is ready, or has been starting for less than `patience`.
-    pub(super) fn of(subject: &Subject<'a>, pod: &'a Pod, patience: Span) -> Option<Self> {
+    /// `None` if the pod is ready, or may still be starting.
+    pub(super) fn of(subject: &Subject<'a>, pod: &'a Pod, has_ready_pod: bool) -> Option<Self> {
         if usage::is_ready(pod) {
             return None;
         }
@@ -61,6 +62,13 @@ impl<'a> UnreadyPod<'a> {
             });
         }
 
+        // Without a ready pod, nothing serves the load during a start.
+        let patience = if has_ready_pod {
+            time_to_start(object)
+        } else {
+            MISSING_MAX
+        };
+
         if pod.status.phase != "Pending" {
             let age = subject.age(&condition(object, "Ready")["lastTransitionTime"])?;
             let was_ready = usage::age(subject.present, pod)
@@ -76,8 +84,10 @@ impl<'a> UnreadyPod<'a> {
 
         let (why, patience) = if condition(object, "PodScheduled")["reason"] == "Unschedulable" {
             (Why::Unschedulable, MISSING_MAX)
+        } else if waits_for_volume(subject, name) {
+            (Why::Volume, patience.min(START_MAX))
         } else {
-            (Why::Pending, patience)
+            (Why::Pending, patience.min(START_MAX))
         };
         let age = subject.age(&object["metadata"]["creationTimestamp"])?;
         (age >= patience).then_some(Self {
@@ -90,8 +100,31 @@ impl<'a> UnreadyPod<'a> {
 
     /// Whether waiting is unlikely to help. A pod that has just failed its probe may pass the next one.
     pub(crate) fn is_stuck(&self) -> bool {
-        !matches!(self.why, Why::Pending | Why::Unready) || self.age >= START_MAX
+        matches!(self.why, Why::Unschedulable | Why::Container { .. }) || self.age >= START_MAX
     }
+}
+
+/// How long a start may take. Probes show that a slow one is expected.
+fn time_to_start(pod: &Value) -> Span {
+    let seconds = items(&pod["spec"]["containers"]).map(|container| {
+        let field = |probe: &str, name: &str| container[probe][name].as_i64();
+        let period = field("startupProbe", "periodSeconds").unwrap_or(10);
+        let attempts = field("startupProbe", "failureThreshold").unwrap_or(3);
+        let delay = field("startupProbe", "initialDelaySeconds")
+            .max(field("readinessProbe", "initialDelaySeconds"));
+
+        period
+            .saturating_mul(attempts)
+            .saturating_add(delay.unwrap_or(0))
+    });
+    Span(seconds.fold(0, i64::max).saturating_mul(1000)).clamp(START_MAX, WAKING_MAX)
+}
+
+fn waits_for_volume(subject: &Subject<'_>, pod: &str) -> bool {
+    let events = subject.events_of("Pod", pod);
+    events
+        .first()
+        .is_some_and(|newest| ["FailedAttachVolume", "FailedMount"].contains(&newest.reason))
 }
 
 /// The pods that have just become ready, too late for a start. Overloaded pods fail their probes in turn, so there are moments at

@@ -3,6 +3,7 @@
 use super::{Finding, Place};
 use crate::change::Next;
 use crate::report::Report;
+use crate::report::routine::Routine;
 use crate::state::State;
 use crate::statement::{Id, Statement};
 
@@ -61,9 +62,13 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
     for one in all.iter().take(FINDINGS_MAX) {
         let separator = if one.help.is_empty() { "" } else { "; " };
         let what = format!("({}): {}{separator}{}", one.rule, one.message, one.help);
+        let routine = match one.rule {
+            "no-room-to-scale" => Routine::FixedSize,
+            _ => Routine::Lint,
+        };
         let finding = |text| {
             let said = Statement::new(Id::Lint(one.rule), text).field(&one.field);
-            Finding::of(State::Fine, format!("lint: {}", one.rule), said, None)
+            Finding::of(State::Fine, format!("lint: {}", one.rule), said, None).routine(routine)
         };
 
         findings.push(

@@ -15,6 +15,7 @@ use crate::evidence::owner;
 use crate::evidence::symptom::START_MAX;
 use crate::evidence::usage;
 use crate::report::symptoms::MissingPods;
+use crate::report::symptoms::shortage::with_commonest_reason;
 use crate::report::symptoms::unready::Why;
 use crate::state::State;
 use crate::statement::{Id, Statement};
@@ -22,16 +23,16 @@ use crate::words::rounded;
 use crate::words::{count, list};
 
 pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
-    let pods = &subject.symptoms.pods;
-    let mut all: Vec<_> = subject
-        .symptoms
-        .unready
-        .iter()
-        .filter(|pod| pod.is_stuck())
-        .collect();
+    let symptoms = &subject.symptoms;
+    let is_outage = symptoms.has_lost_most_pods();
 
-    let why = all.iter().map(|one| one.why).min()?;
-    all.retain(|one| one.why == why);
+    let all = with_commonest_reason(
+        symptoms
+            .unready
+            .iter()
+            .filter(|pod| is_outage || pod.is_stuck()),
+    );
+    let why = all.first()?.why;
     let names: Vec<_> = all.iter().map(|one| one.name).collect();
     let pod = *names.first()?;
     let age = all.iter().map(|one| one.age).min()?;
@@ -57,7 +58,7 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
             let what = format!("{is} not ready, because container {name} is in {reason}");
             (Id::PodsUnready, what, "The pod shows the error:".to_owned())
         }
-        Why::Pending => (
+        Why::Pending | Why::Volume => (
             Id::PodsPending,
             pending,
             "The events of a pod show what it waits for:".to_owned(),
@@ -73,36 +74,19 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
     };
 
     let next = subject.kubectl(Next::new(id, advice), &["describe", &format!("pod/{pod}")]);
-    let total = count(pods.len() as i64, "pod");
-    let text = format!("{} has {total}, and {} {what}.", subject.name, all.len());
+    let total = count(symptoms.pods.len() as i64, "pod");
+    let mut text = format!("{} has {total}, and {} {what}.", subject.name, all.len());
+    if symptoms.not_serving().some > all.len() {
+        text = format!("{text} In all, {} don't serve.", symptoms.not_serving());
+    }
+
     let said = Statement::new(id, text).pods(&names);
     Some(Finding::of(
         State::Failing,
-        short_finding(subject, why, &names),
+        symptoms.shortage()?,
         said,
         Some(next),
     ))
-}
-
-fn short_finding(subject: &Subject<'_>, why: Why<'_>, names: &[&str]) -> String {
-    let pods = subject.symptoms.among_pods(names);
-    let waits_for_volume = |pod: &&str| {
-        let events = subject.events_of("Pod", pod);
-        events
-            .first()
-            .is_some_and(|newest| ["FailedAttachVolume", "FailedMount"].contains(&newest.reason))
-    };
-
-    match why {
-        Why::Unschedulable => format!("no node fits {pods}"),
-        Why::Container { reason, .. } => format!("{pods} in {reason}"),
-        Why::Pending if names.iter().all(waits_for_volume) => {
-            let wait = if names.len() == 1 { "waits" } else { "wait" };
-            format!("{pods} {wait} for a volume")
-        }
-        Why::Pending => format!("{pods} stuck in Pending"),
-        Why::Unready => format!("{pods} not ready"),
-    }
 }
 
 /// A `Value` target multiplies only the ready pods, so a metric far above it can recommend fewer replicas than there are.
@@ -208,7 +192,11 @@ pub(super) fn not_created(subject: &Subject<'_>) -> Option<Finding> {
         .filter(|age| *age >= START_MAX)?;
 
     let pods = &subject.case.situation.pods;
-    if pods.is_empty() || !pods.iter().all(|pod| is_settled(subject, pod)) {
+    let is_old = |pod: &Pod| {
+        pod.metadata.deletion_timestamp.is_none()
+            && usage::age(subject.present, pod) >= Some(START_MAX)
+    };
+    if pods.is_empty() || !pods.iter().all(is_old) {
         return None;
     }
 
@@ -225,7 +213,7 @@ pub(super) fn not_created(subject: &Subject<'_>) -> Option<Finding> {
     );
     Some(Finding::new(
         State::Failing,
-        format!("only {has} of {wanted} pods exist"),
+        subject.symptoms.shortage()?,
         text,
         next,
     ))

@@ -3,7 +3,7 @@
 use super::Finding;
 use super::subject::Subject;
 use crate::change::Next;
-use crate::report::symptoms::restart::Restart;
+use crate::report::routine::Routine;
 use crate::statement::{Id, Statement};
 use crate::words::ago;
 
@@ -31,12 +31,6 @@ pub(super) fn out_of_memory(subject: &Subject<'_>) -> Option<Finding> {
                   only averages, so it can't prevent that. This shows the pod:";
     let pod = format!("pod/{}", restart.pod);
     let next = subject.kubectl(Next::new(ID, advice), &["describe", &pod]);
-    Some(Finding::risk(
-        subject
-            .symptoms
-            .of_restarts(Restart::is_out_of_memory)
-            .to_string(),
-        said,
-        Some(next),
-    ))
+    let short = subject.symptoms.of_restarts().to_string();
+    Some(Finding::risk(short, said, Some(next)).routine(Routine::RareRestarts))
 }

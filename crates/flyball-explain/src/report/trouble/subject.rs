@@ -160,6 +160,10 @@ impl<'a> Subject<'a> {
         Some(self.now?.since(Instant(time::parse(timestamp.as_str()?)?)))
     }
 
+    pub(crate) fn time_since(&self, at: Option<Instant>) -> Option<Span> {
+        Some(self.now?.since(at?))
+    }
+
     /// How long ago the autoscaler was created or last edited.
     pub(crate) fn age_of_edit(&self) -> Option<Span> {
         Some(self.now?.since(Instant(last_edit(self.hpa)?.millis())))

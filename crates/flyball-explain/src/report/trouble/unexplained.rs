@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 
 use super::subject::Subject;
-use super::{Finding, Place, metrics, more_pods, server};
+use super::{Finding, OF_MISSING_PODS, OF_UNREADY_PODS, Place, metrics, more_pods, server};
 use crate::change::Next;
 use crate::evidence::keda;
 use crate::evidence::symptom::Symptom;
 use crate::evidence::usage::AtLimit;
 use crate::input::question::api;
 use crate::report::group::Group;
+use crate::report::routine::Routine;
 use crate::report::symptoms::MissingPods;
 use crate::report::symptoms::busy::Unseen;
 use crate::state::State;
@@ -38,14 +39,14 @@ pub(super) fn risks(subject: &Subject<'_>, findings: &[(Place, Finding)]) -> Vec
         let busy = || busy_pods(subject).filter(|_| !is_found(&[Id::StartupCpuCounted]));
         risks.extend(at_limit(subject, &symptoms.at_cpu_limit, Unit::Cpu).or_else(busy));
     }
-    if !is_found(&[Id::PodsUnready, Id::PodsPending]) {
+    if !is_found(OF_UNREADY_PODS) {
         risks.extend(unready_pods(subject).or_else(|| recovered_pods(subject)));
     }
-    if !is_found(&[Id::PodsNotCreated, Id::PodsRefused, Id::Quota]) {
+    if !is_found(OF_MISSING_PODS) {
         risks.extend(missing_pods(subject));
     }
     if !is_found(&[Id::ContainerOutOfMemory, Id::PodsUnready]) {
-        risks.extend(restarts(subject));
+        risks.extend(restarts(subject).map(|risk| risk.routine(Routine::RareRestarts)));
     }
     if !is_found(&[Id::ContainerOutOfMemory]) {
         risks.extend(at_limit(subject, &symptoms.at_memory_limit, Unit::Memory));
@@ -57,7 +58,7 @@ pub(super) fn risks(subject: &Subject<'_>, findings: &[(Place, Finding)]) -> Vec
     risks
 }
 
-fn risk(symptom: &Symptom, text: String, pods: &[&str], next: Next) -> Finding {
+fn risk(symptom: &dyn ToString, text: String, pods: &[&str], next: Next) -> Finding {
     Finding::risk(
         symptom.to_string(),
         next.statement(text).pods(pods),
@@ -176,18 +177,18 @@ fn busy_pods(subject: &Subject<'_>) -> Option<Finding> {
 fn unready_pods(subject: &Subject<'_>) -> Option<Finding> {
     let pods = distinct(subject.symptoms.unready.iter().map(|pod| pod.name));
     let first = format!("pod/{}", pods.first()?);
-    let symptom = Symptom::UnreadyPods {
-        pods: subject.symptoms.among_pods(&pods),
-    };
 
     let text = format!(
         "{} not ready: {}.",
         share_of_pods(subject, &pods),
         list(&pods)
     );
-    let next = Next::new(symptom.id(), "The conditions and events of a pod show why:");
+    let next = Next::new(
+        Id::SymptomUnreadyPods,
+        "The conditions and events of a pod show why:",
+    );
     let next = subject.kubectl(next, &["describe", &first]);
-    Some(risk(&symptom, text, &pods, next))
+    Some(risk(&subject.symptoms.shortage()?, text, &pods, next))
 }
 
 fn recovered_pods(subject: &Subject<'_>) -> Option<Finding> {
@@ -215,28 +216,25 @@ fn recovered_pods(subject: &Subject<'_>) -> Option<Finding> {
 }
 
 fn missing_pods(subject: &Subject<'_>) -> Option<Finding> {
-    let missing @ MissingPods { wanted, has } = subject.symptoms.missing?;
-    let symptom = Symptom::MissingPods {
-        pods: missing.pods(),
-    };
+    let MissingPods { wanted, has } = subject.symptoms.missing?;
 
     let text = format!(
         "The target should have {} but has {has}, apart from any that have ended or are terminating.",
         count(wanted, "pod")
     );
     let next = Next::new(
-        symptom.id(),
+        Id::SymptomMissingPods,
         "If that lasts, look at the target's conditions and events:",
     );
     let next = subject.kubectl(next, &["describe", &subject.target()]);
-    Some(risk(&symptom, text, &[], next))
+    Some(risk(&subject.symptoms.shortage()?, text, &[], next))
 }
 
 fn restarts(subject: &Subject<'_>) -> Option<Finding> {
     let all = &subject.symptoms.restarts;
     let last = all.first()?;
     let pods = distinct(all.iter().map(|one| one.pod));
-    let symptom = subject.symptoms.of_restarts(|_| true);
+    let symptom = subject.symptoms.of_restarts();
 
     let text = format!(
         "{} had a restart in the last hour: container {} of {} ended {} ({}).",

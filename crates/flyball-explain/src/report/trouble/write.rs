@@ -100,7 +100,7 @@ fn add_statements(
     let mut steps: Vec<Next> = Vec::new();
     for (place, finding) in findings {
         let claim = finding.claim(place);
-        let id = claim.id;
+        let id = finding.id().unwrap_or_default();
         let Finding {
             state,
             said,

@@ -12,6 +12,7 @@ use crate::evidence::writer::{Writers, is_of_argo_cd};
 use crate::input::gaps::Gap;
 use crate::input::paste::event::REPORTED_WITHIN;
 use crate::input::rescales::{Why, Write};
+use crate::report::routine::Routine;
 use crate::sentences::window;
 use crate::state::State;
 use crate::statement::{Id, Statement};
@@ -96,7 +97,8 @@ pub(super) fn possible(subject: &Subject<'_>) -> Option<Finding> {
             "The target's manifest has spec.replicas, so {who} can reset the replica \
              count{unless}."
         );
-        return Some(risk("its manifest has spec.replicas", text, STOP_APPLYING));
+        let risk = risk("its manifest has spec.replicas", text, STOP_APPLYING);
+        return Some(risk.routine(Routine::ReplicasInManifest));
     }
 
     let text = match reset(subject) {
