@@ -30,13 +30,14 @@ const WARNING: &str = "autoscaler-warning";
 const UNKNOWN: &str = "autoscaler-unknown";
 const SCOPE: &str = "scope";
 
+const PASSED: &str = "Checked";
 /// The headings of the text, in their order.
 const SECTIONS: [&str; 6] = [
     "Problems",
     "Scale-up is delayed",
     "Risks",
     "Not known",
-    "Checked",
+    PASSED,
     "Scope",
 ];
 

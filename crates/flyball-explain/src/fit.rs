@@ -2,8 +2,6 @@
 
 use flyball_api::internal::Screen;
 
-/// So many autoscalers with the same finding share one row.
-const SHARED_MIN: usize = 5;
 /// Even a screen that is too low gets so many rows.
 const ROWS_MIN: usize = 3;
 
@@ -20,32 +18,6 @@ pub(crate) fn within(
     let mut texts = (ROWS_MIN..=height).rev().map(&with_rows);
     let fitting = texts.find(|text| screen.height(text) <= height);
     fitting.unwrap_or_else(|| with_rows(ROWS_MIN))
-}
-
-/// Returns the autoscalers of each row. Many that are alike share the row of the first.
-pub(crate) fn shared_rows<'a, T>(
-    all: &[&'a T],
-    are_alike: impl Fn(&T, &T) -> bool,
-) -> Vec<Vec<&'a T>> {
-    let mut groups: Vec<Vec<usize>> = Vec::new();
-    for (index, one) in all.iter().enumerate() {
-        match groups
-            .iter_mut()
-            .find(|group| are_alike(all[group[0]], one))
-        {
-            Some(group) => group.push(index),
-            None => groups.push(vec![index]),
-        }
-    }
-
-    let (mut rows, small): (Vec<_>, Vec<_>) = groups
-        .into_iter()
-        .partition(|group| group.len() >= SHARED_MIN);
-    rows.extend(small.into_iter().flatten().map(|index| vec![index]));
-    rows.sort();
-
-    let autoscalers = |row: Vec<usize>| row.into_iter().map(|index| all[index]).collect();
-    rows.into_iter().map(autoscalers).collect()
 }
 
 /// The line below the rows that fit; empty if all do.

@@ -5,11 +5,12 @@ use flyball_core::release::Release;
 use flyball_core::time::Instant;
 use serde_json::Value;
 
-use super::{Finding, Report, SCOPE, autoscalers, server};
+use super::{Finding, PASSED, Report, SCOPE, autoscalers, server};
 use crate::overview::Row;
 use crate::print::scope::Scope;
 use crate::print::table::{Listing, Table};
 use crate::report::cluster_cause::ClusterCause;
+use crate::words::count;
 use crate::{Controller, Options};
 
 /// The id of a finding about a rule that has no value, but need not be wrong.
@@ -88,7 +89,7 @@ impl Examination {
         self.first_screen(listing, None, screen)
     }
 
-    /// The same for a terminal of this height. Checks without a problem may scroll away.
+    /// The same for a terminal of this height. Only checks without a problem may scroll away.
     pub fn first_screen(&self, listing: Listing, height: Option<usize>, screen: Screen) -> String {
         let checks = Report::new(self.of_cluster.clone()).on_screen(screen);
         let Some(mut rows) = self.rows.clone() else {
@@ -99,16 +100,32 @@ impl Examination {
             row.cluster_cause.take_if(|cause| self.has_found(cause));
         }
 
-        let has_problem = self.of_cluster.iter().any(Finding::is_problem);
-        let taken = if has_problem {
-            screen.height(&checks) + 1
-        } else {
-            0
-        };
-        let room = height.map(|height| height.saturating_sub(taken));
-
         let table = Table::new(rows, Some(self.scope.clone()), listing);
-        [checks, table.first_screen(room, screen)].join("\n")
+        let has_problem = self.of_cluster.iter().any(Finding::is_problem);
+        let Some(height) = height.filter(|_| has_problem && listing == Listing::Findings) else {
+            return [checks, table.first_screen(height, screen)].join("\n");
+        };
+
+        let checks = self.failed_checks(screen);
+        let room = height.saturating_sub(screen.height(&checks) + 1);
+        let table = table.text_within(room, screen);
+        if screen.height(&table) <= room {
+            [checks, table].join("\n")
+        } else {
+            [table, checks].join("\n")
+        }
+    }
+
+    /// The checks of the cluster, with one line for all that have passed.
+    fn failed_checks(&self, screen: Screen) -> String {
+        let all = self.of_cluster.iter().cloned();
+        let (passed, others): (Vec<_>, Vec<_>) = all.partition(|one| one.section() == PASSED);
+
+        let line = format!(
+            "{} passed; -o wide lists all.",
+            count(passed.len() as i64, "other check")
+        );
+        Report::new(others).on_screen(screen) + &screen.line("", &line)
     }
 
     /// Whether a check of the cluster reports the same cause.

@@ -73,6 +73,11 @@ impl Harm {
     pub(crate) const NOTABLE: Self = Self(20);
     pub(crate) const OUTAGE: Self = Self(100);
 
+    /// Whether the difference is more than a third of an outage.
+    pub(crate) const fn is_far_above(self, other: Self) -> bool {
+        self.0 > other.0 + Self::OUTAGE.0.div_ceil(3)
+    }
+
     /// Only the worst symptom with each kind of effect counts.
     pub(crate) fn of(symptoms: impl IntoIterator<Item = (Effect, Course)>) -> Self {
         let mut weights: Vec<_> = symptoms

@@ -2,9 +2,11 @@
 
 use std::cmp::Reverse;
 
+use flyball_core::time::Span;
+
 use super::table::{Listing, Table};
 use crate::change::Next;
-use crate::evidence::harm::Harm;
+use crate::evidence::harm::{Course, Harm};
 use crate::input::unread::NotRead;
 use crate::report::cluster_cause::ClusterCause;
 use crate::report::explanation::Explanation;
@@ -12,8 +14,8 @@ use crate::report::facts::Cells;
 use crate::report::group::Group;
 use crate::report::routine::Routine;
 use crate::report::verdict::{Claim, Grounds};
+use crate::shared_row::{OwnRow, Shareable};
 use crate::style::Style;
-use crate::words::short_age;
 
 /// One autoscaler of an overview. Rows are sorted by harm, by what is wrong, and then by name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,8 +29,10 @@ pub struct Row {
     pub(super) finding: String,
     /// The same in a few words.
     pub(super) short_finding: String,
-    /// For how long the worst symptom has been there; empty if that is not known.
-    pub(super) since: String,
+    /// For how long the worst symptom has been there.
+    pub(super) age: Option<Span>,
+    pub(super) nodes: Vec<String>,
+    pub(super) other_problem: Option<Group>,
     /// Whether its pods or its load show a symptom.
     pub(super) is_hurt: bool,
     pub(super) routine: Option<Routine>,
@@ -55,7 +59,9 @@ impl Row {
             autoscaler: explanation.autoscaler.clone(),
             finding: explanation.answer.text.clone(),
             short_finding: verdict.short,
-            since: verdict.age.map(short_age).unwrap_or_default(),
+            age: verdict.age,
+            nodes: grounds.measured.nodes.clone(),
+            other_problem: verdict.other_problem,
             is_hurt: verdict.is_hurt,
             routine: verdict.routine,
             cells: Cells::default(),
@@ -91,6 +97,37 @@ impl Row {
             format!("{namespace}/{}", self.finding)
         } else {
             format!("{}: {}", self.autoscaler, self.finding)
+        }
+    }
+}
+
+impl Shareable for Row {
+    fn kind(&self) -> Option<impl Ord> {
+        let is_recent = self.own_row().age.is_some();
+        if self.is_hurt && !is_recent {
+            return None;
+        }
+
+        // Without a time or a place, only equal words show a common cause.
+        let words = (!is_recent && self.nodes.is_empty()).then_some(&self.short_finding);
+        let size = (self.is_hurt, self.harm.0 == Harm::OUTAGE);
+        Some((
+            self.group,
+            self.other_problem,
+            self.cause,
+            &self.cluster_cause,
+            size,
+            words,
+        ))
+    }
+
+    fn own_row(&self) -> OwnRow<'_> {
+        OwnRow {
+            autoscaler: &self.autoscaler,
+            finding: &self.short_finding,
+            harm: self.harm.0,
+            age: self.age.filter(|_| Course::of_age(self.age) == Course::New),
+            nodes: &self.nodes,
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::report::Report;
 use crate::report::facts::Cells;
 use crate::report::group::Group;
 use crate::report::impact::Impact;
-use crate::words::count;
+use crate::words::{count, short_age};
 
 /// The row of an autoscaler with its worst finding, and the step for that.
 pub fn row_of_report(report: &Report) -> Row {
@@ -74,9 +74,9 @@ impl WebRow {
     /// The row of a report.
     pub fn of(report: &Report) -> Self {
         let row = row_of_report(report);
-        let finding = match &*row.since {
-            "" => row.short_finding,
-            age => format!("{} (for {age})", row.short_finding),
+        let finding = match row.age.map(short_age) {
+            None => row.short_finding,
+            Some(age) => format!("{} (for {age})", row.short_finding),
         };
 
         Self {

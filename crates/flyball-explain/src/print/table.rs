@@ -10,10 +10,11 @@ use super::scope::{self, Scope};
 use super::summary::headline;
 use crate::Bundle;
 use crate::evidence::harm::Harm;
-use crate::fit;
 use crate::report::facts::Cells;
 use crate::report::group::Group;
-use crate::words::{count, shortened};
+use crate::shared_row::Shareable as _;
+use crate::words::{count, short_age, shortened};
+use crate::{fit, shared_row};
 
 const HEADINGS: [&str; 5] = ["AUTOSCALER", "STATE", "SINCE", "REPLICAS", "METRICS"];
 const STATE: usize = 1;
@@ -103,7 +104,7 @@ impl Table {
 
         let is_listed = |row: &&Row| row.harm.0 > Harm::default();
         let listed: Vec<_> = self.rows.iter().filter(is_listed).collect();
-        let shared = fit::shared_rows(&listed, are_alike);
+        let shared = shared_row::grouped(&listed);
         shared.iter().map(|rows| merged(rows)).collect()
     }
 
@@ -188,7 +189,7 @@ impl Table {
         let cells = [
             &row.autoscaler,
             &row.group.to_string(),
-            &row.since,
+            &row.age.map(short_age).unwrap_or_default(),
             &row.cells.replicas,
             &metrics,
         ];
@@ -219,24 +220,17 @@ impl Table {
     }
 }
 
-/// A workload that is hurt always keeps its name.
-fn are_alike(one: &Row, other: &Row) -> bool {
-    !one.is_hurt
-        && one.harm == other.harm
-        && one.group == other.group
-        && one.short_finding == other.short_finding
-        && one.cluster_cause == other.cluster_cause
-}
-
 /// One row for one or more autoscalers that are alike.
 fn merged(rows: &[&Row]) -> Row {
     let mut row = rows[0].clone();
     if rows.len() > 1 {
         row.autoscaler = count(rows.len() as i64, "autoscaler");
         row.cells = Cells::default();
-    }
-    if rows.iter().any(|other| other.since != row.since) {
-        row.since.clear();
+        row.short_finding = shared_row::finding(rows);
+
+        // Old findings share a row whenever they began, so only the newest age is true for all.
+        let newest = rows.iter().map(|one| one.age).min().flatten();
+        row.age = shared_row::earliest(rows).own_row().age.or(newest);
     }
     row
 }
@@ -291,7 +285,9 @@ mod tests {
     fn row(group: Group, name: &str, short_finding: &str) -> Row {
         Row {
             harm: std::cmp::Reverse(Impact::harm(&Impact::of_group(group))),
-            since: String::new(),
+            age: None,
+            nodes: Vec::new(),
+            other_problem: None,
             is_hurt: false,
             routine: None,
             group,
@@ -409,6 +405,24 @@ shop/b      Risk     2 (1-9)   cpu 90%/70%  1 pod restarted
 
             let text = found.text(Listing::Findings, Screen::PIPE);
             assert_eq!(text.matches("Next:").count(), steps, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_failed_check_of_doctor_stays_on_the_screen() {
+        let mut of_cluster = vec![Finding::fine("clock", "It passed."); 20];
+        of_cluster.push(Finding::problem("api", "It does not work.", "Look."));
+        let rows = (0..30).map(|number| row(FAILING, "web", &number.to_string()));
+        let found = Examination {
+            of_cluster,
+            rows: Some(rows.collect()),
+            ..Examination::default()
+        };
+
+        for height in [23, 8] {
+            let text = found.first_screen(Listing::Findings, Some(height), Screen::terminal(80));
+            let mut visible = text.lines().rev().take(height);
+            assert!(visible.any(|line| line.contains("does not work")), "{text}");
         }
     }
 

@@ -38,6 +38,8 @@ const MISREAD_LOAD: [Id; 7] = [
 pub(crate) struct Measurements {
     /// Pods that don't serve.
     pub(crate) shortage: Option<Impact>,
+    /// The nodes of the unready pods, or else of those that the answer is about.
+    pub(crate) nodes: Vec<String>,
     pub(crate) others: Vec<Impact>,
     /// A failure that the status shows.
     pub(crate) failure: Option<Impact>,
@@ -120,11 +122,30 @@ pub(super) fn measure(subject: &Subject<'_>, report: &Report) -> Measurements {
 
     Measurements {
         shortage: not_serving(subject),
+        nodes: nodes(subject, report),
         others,
         failure: failure(subject),
         time_at_maximum: subject.time_since(onset::at_maximum(subject.hpa)),
         time_at_zero: age::at_zero(subject),
     }
+}
+
+fn nodes(subject: &Subject<'_>, report: &Report) -> Vec<String> {
+    let mut pods: Vec<_> = subject
+        .symptoms
+        .unready
+        .iter()
+        .map(|pod| pod.name)
+        .collect();
+    if pods.is_empty() {
+        pods.extend(report.explanation.answer.pods.iter().map(String::as_str));
+    }
+
+    let node = |pod| subject.object("Pod", pod)?["spec"]["nodeName"].as_str();
+    pods.into_iter()
+        .filter_map(node)
+        .map(str::to_owned)
+        .collect()
 }
 
 fn failure(subject: &Subject<'_>) -> Option<Impact> {

@@ -49,6 +49,8 @@ pub(crate) struct Assessment {
     pub(crate) short: String,
     /// Whether its pods or its load show a symptom.
     pub(crate) is_hurt: bool,
+    /// Its worst problem, apart from pods that don't serve.
+    pub(crate) other_problem: Option<Group>,
     pub(crate) routine: Option<Routine>,
 }
 
@@ -107,6 +109,7 @@ impl Grounds {
             age: age(&impacts),
             short: self.short_finding(worst, &impacts),
             is_hurt: impacts.iter().any(|one| one.size.is_some()),
+            other_problem: self.other_problem(),
             routine,
         }
     }
@@ -132,6 +135,14 @@ impl Grounds {
         let blind_spot = self.blind_spot.as_ref().filter(|_| self.is_calm());
         let lint = self.lint.iter().filter(|one| one.group != Group::Healthy);
         self.observed().chain(blind_spot).chain(lint)
+    }
+
+    fn other_problem(&self) -> Option<Group> {
+        let others = self.claims().filter(|one| !one.explains_shortage);
+        others
+            .map(|one| one.group)
+            .min()
+            .filter(|group| group.is_problem())
     }
 
     fn symptoms(&self) -> Vec<Impact> {

@@ -164,3 +164,14 @@ fn what_began_before_is_old_if_the_status_says_so() {
         assert_eq!(listed(&text), order, "{text}");
     }
 }
+
+#[test]
+fn pods_that_many_lost_at_the_same_time_have_one_row_unless_more_happened() {
+    let hit = |replicas| Night::at(replicas).with(30..60, |it| it.unready = 2);
+    let twice = hit(4).with(90..110, |it| it.cpu = None);
+    let text = piped([hit(2), twice].into_iter().chain((5..11).map(hit)));
+
+    assert_eq!(listed(&text), ["a", "b"], "{text}");
+    assert!(text.contains("\n6 autoscalers  "), "{text}");
+    assert!(text.contains("in namespace shop"), "{text}");
+}

@@ -250,3 +250,21 @@ fn rows_of_explanations_have_no_empty_column() {
     assert_eq!(headings, ["AUTOSCALER", "STATE", "FINDING"]);
     assert!(lines[1].ends_with("limited by maxReplicas"), "{text}");
 }
+
+#[test]
+#[rustfmt::skip]
+fn one_event_is_one_row_and_a_worse_later_or_different_case_keeps_its_own() {
+    let hit = |replicas| Workload { replicas, unready: 1, since: 600 + replicas, ..CALM };
+    let others = [
+        Workload { unready: 8, ..hit(9) },
+        Workload { since: 310, ..hit(3) },
+        Workload { max: 4, used: 425, ..hit(4) },
+    ];
+
+    let names: Vec<_> = ('a'..='z').map(String::from).collect();
+    let text = table(others.into_iter().chain((3..12).map(hit)), &names).text(Screen::PIPE);
+
+    assert_eq!(listed(&text), ["a", "b", "c"], "{text}");
+    assert!(text.contains("\n9 autoscalers  Failing  10m "), "{text}");
+    assert!(text.contains("(shop/d); on node node-0; in namespace shop"), "{text}");
+}

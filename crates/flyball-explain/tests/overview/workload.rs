@@ -204,6 +204,7 @@ impl Workload {
                 "containerStatuses": Vec::from_iter(restart),
             },
         });
+        pod["spec"]["nodeName"] = format!("node-{index}").into();
         if (self.unready..failed).contains(&index) {
             let mut status = pod["status"]["containerStatuses"]
                 .get(0)

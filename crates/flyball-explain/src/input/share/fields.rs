@@ -14,6 +14,8 @@ use crate::input::trigger::trigger_without_secrets;
 pub(super) enum Keep {
     /// A text, a number or a boolean.
     Plain,
+    /// The same for a diagnosis in a cluster. A bundle leaves it out.
+    NotShared,
     /// A map of those, such as labels.
     Pairs,
     /// These fields. Names with the same rule are separated by spaces.
@@ -210,6 +212,7 @@ const POD_SPEC: Keep = Fields(&[
     ("resources", RESOURCES),
     ("overhead", Pairs),
     ("terminationGracePeriodSeconds", Plain),
+    ("nodeName", Keep::NotShared),
     (
         "containers initContainers",
         Fields(&[

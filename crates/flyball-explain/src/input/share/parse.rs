@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 
 use super::fields::{Keep, POD, rule_for};
 
-/// The fields of a pod that [`share`](super::share) keeps, without `apiVersion` and `kind`.
+/// The fields of a pod that [`share`](super::share) keeps and its node, without `apiVersion` and `kind`.
 ///
 /// # Errors
 /// The text is not the JSON of a pod.
@@ -23,6 +23,7 @@ impl<'de> DeserializeSeed<'de> for Keep {
     fn deserialize<D: Deserializer<'de>>(self, json: D) -> Result<Self::Value, D::Error> {
         match self {
             Self::Fields(rules) => json.deserialize_any(FieldRules(rules)),
+            Self::NotShared => Self::Plain.deserialize(json),
             _ => Ok(self.of(&Value::deserialize(json)?)),
         }
     }
@@ -67,6 +68,14 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn the_node_is_read_but_not_shared() {
+        let parsed = shared_pod(r#"{"spec": {"nodeName": "a"}}"#).unwrap();
+
+        assert_eq!(parsed["spec"]["nodeName"], "a");
+        assert_eq!(POD.of(&parsed), Some(json!({"spec": {}})));
+    }
 
     #[test]
     fn a_pod_has_the_same_fields_as_in_a_bundle() {

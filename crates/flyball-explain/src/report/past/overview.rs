@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use flyball_api::internal::{CommandLine, Screen};
+use flyball_core::time::Span;
 use serde::Serialize;
 
 use super::PastQuestion;
@@ -13,16 +14,19 @@ use super::history::History;
 use super::impact::PastImpact;
 use super::notes::Lacks;
 use super::scrape::Scrapes;
-use super::times::{self, MINUTE_MS, TimeFormat, as_time};
+use super::times::{self, TimeFormat, as_time};
+use crate::evidence::harm::Harm;
+use crate::evidence::symptom::START_MAX;
 use crate::fit;
 use crate::report::routine::Routine;
+use crate::shared_row::{self, OwnRow, Shareable};
 use crate::words::{count, list};
 
+/// The start of a symptom that was there from the beginning.
+const BEFORE: &str = "before";
 const CHART_COLUMNS: usize = 16;
 /// A narrower terminal gets no column for the replicas.
 const WIDE_COLUMNS: usize = 100;
-/// Two autoscalers had a failure at the same time if its ends are at most this far apart.
-const SAME_TIME_MS: i64 = 2 * MINUTE_MS;
 /// Gaps of up to so many seconds and a tenth of the time don't make the rest unknown.
 const GAP_SECONDS_MAX: i64 = 300;
 
@@ -75,7 +79,7 @@ impl PastRow {
 
         let since = match impacts.first().map(|worst| worst.period.since_ms) {
             Some(at_ms) if at_ms > question.since_ms => TimeFormat::of(question).time(at_ms),
-            Some(_) => "before".to_owned(),
+            Some(_) => BEFORE.to_owned(),
             None => String::new(),
         };
 
@@ -115,25 +119,6 @@ impl PastRow {
         }
     }
 
-    /// Returns its only notable symptom, if a part of the cluster can cause that in many autoscalers.
-    fn only_failure(&self) -> Option<&PastImpact> {
-        let (worst, others) = self.impacts.split_first()?;
-        let is_failure = matches!(
-            worst.concern,
-            Concern::FailingMetrics | Concern::FailingScale | Concern::KedaErrors
-        );
-        (is_failure && !PastImpact::are_notable(others)).then_some(worst)
-    }
-
-    fn is_like(&self, other: &Self) -> bool {
-        let both = self.only_failure().zip(other.only_failure());
-        both.is_some_and(|(one, other)| {
-            one.concern == other.concern
-                && (one.period.since_ms - other.period.since_ms).abs() <= SAME_TIME_MS
-                && (one.period.until_ms - other.period.until_ms).abs() <= SAME_TIME_MS
-        })
-    }
-
     /// A terminal only has room for the worst symptom.
     fn seen(&self, screen: Screen, is_wide: bool) -> String {
         let clauses: Vec<_> = self.impacts.iter().map(|one| &*one.text).collect();
@@ -143,6 +128,41 @@ impl PastRow {
                 format!("{worst}; {} more", clauses.len() - 1)
             }
             _ => clauses.join("; "),
+        }
+    }
+}
+
+impl Shareable for PastRow {
+    /// A notable symptom at another time has another cause. Of what began before, only a failure is likely to have a common one.
+    fn kind(&self) -> Option<impl Ord> {
+        let worst = self.impacts.first()?;
+        let apart = self.impacts.iter().filter(|one| {
+            !one.period.is_near(worst.period, START_MAX)
+                || !worst.period.is_near(one.period, START_MAX)
+        });
+        let is_failure = matches!(
+            worst.concern,
+            Concern::FailingMetrics | Concern::FailingScale | Concern::KedaErrors | Concern::Off
+        );
+
+        // A long failure must not hide what happened to the pods meanwhile.
+        let of_others = if is_failure {
+            PastImpact::harm(&self.impacts[1..])
+        } else {
+            PastImpact::harm(apart)
+        };
+        let can_share = of_others < Harm::NOTABLE && (is_failure || self.since != BEFORE);
+        can_share.then_some(&worst.concern)
+    }
+
+    fn own_row(&self) -> OwnRow<'_> {
+        let worst = self.impacts.first();
+        OwnRow {
+            autoscaler: &self.autoscaler,
+            finding: worst.map_or("", |worst| &worst.text),
+            harm: PastImpact::harm(&self.impacts),
+            age: worst.map(|worst| Span(-worst.period.since_ms)),
+            nodes: &[],
         }
     }
 }
@@ -166,8 +186,8 @@ fn table(rows: &[Vec<&PastRow>], screen: Screen, is_wide: bool) -> String {
             count(alike.len() as i64, "autoscaler"),
             String::new(),
             String::new(),
-            alike[0].since.clone(),
-            alike[0].impacts[0].text.clone(),
+            shared_row::earliest(alike).since.clone(),
+            shared_row::finding(alike),
         ],
     };
 
@@ -223,7 +243,11 @@ impl PastOverview {
     ) -> String {
         let mut listed = Vec::from_iter(&self.autoscalers);
         listed.retain(|row| row.is_listed() || is_wide && row.facts.is_some());
-        let rows = fit::shared_rows(&listed, |one, other| !is_wide && one.is_like(other));
+        let rows = if is_wide {
+            listed.iter().map(|row| vec![*row]).collect()
+        } else {
+            shared_row::grouped(&listed)
+        };
 
         let [since, until] = [self.since_ms, self.until_ms].map(times::whole);
         let heading = screen.bold(&screen.line("", &self.summary()))
