@@ -113,6 +113,7 @@ fn parsed(id: &'static str, step: &str) -> Next {
         id,
         text: text.to_owned(),
         command,
+        changed_object: None,
     }
 }
 

@@ -13,6 +13,7 @@ pub(crate) mod last_sync;
 pub(crate) mod memory_metric;
 pub(crate) mod next_sync;
 pub(crate) mod onset;
+pub(crate) mod operator;
 pub(crate) mod owner;
 pub(crate) mod period;
 pub(crate) mod status;

@@ -4,6 +4,7 @@ pub use crate::doctor::diagnosis::RULE_WARNING;
 pub use crate::doctor::diagnosis::{Examination, doctor_options, doctor_release};
 pub use crate::doctor::diagnosis::{assisted_periods, shared_targets};
 pub use crate::doctor::scalers::argo_cd::argo_cd_advice;
+pub use crate::evidence::operator::ControllingOwner;
 pub use crate::evidence::period::unused::{UnusedPeriod, UnusedPeriods, has_period_annotation};
 pub use crate::input::api_service::{api_service_advice, is_of_flyball, serving_advice};
 pub use crate::input::share::parse::shared_pod;
@@ -19,6 +20,7 @@ pub use crate::replay::compare::{Difference, different_values};
 pub use crate::report::facts::Fact;
 pub use crate::report::group::Group;
 pub use crate::report::scaled_object::{report_of_scaled_object, report_without_hpa};
+pub use crate::report::trouble::flagger::flagger_primary_name;
 pub use crate::report::trouble::target::meant_kind;
 pub use crate::report::verdict::harm_of;
 

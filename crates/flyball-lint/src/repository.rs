@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
 use flyball_api::internal::{AdmittedPod, RunningPods};
+use flyball_explain::internal::ControllingOwner;
 use flyball_explain::internal::{UnusedPeriod, UnusedPeriods};
 use flyball_explain::share::COLLECTED;
 use flyball_manifest::internal::nested;
@@ -291,15 +292,9 @@ impl Item {
         !self.text("/metadata/uid").is_empty()
     }
 
-    /// The object that manages it, as `Kind/name`.
-    pub(crate) fn owner(&self) -> Option<String> {
-        let owners = nested(&self.value, "/metadata/ownerReferences")?.as_array()?;
-        let owner = owners.iter().find(|owner| owner["controller"] == true)?;
-        Some(format!(
-            "{}/{}",
-            owner["kind"].as_str()?,
-            owner["name"].as_str()?
-        ))
+    /// The object that manages it.
+    pub(crate) fn owner(&self) -> Option<ControllingOwner<'_>> {
+        ControllingOwner::of(&self.value)
     }
 
     /// Whether it is a custom resource that is no autoscaler.

@@ -2,6 +2,7 @@
 //! bundles on a real control plane, where it also applies the steps.
 
 mod dump;
+mod owners;
 mod periods;
 mod questions;
 mod symptoms;

@@ -19,6 +19,9 @@ pub struct Next {
     /// A line for a POSIX shell.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
+    /// The object whose spec the command changes, such as `hpa/web`.
+    #[serde(skip)]
+    pub(crate) changed_object: Option<String>,
 }
 
 impl Next {
@@ -27,6 +30,7 @@ impl Next {
             id: id.as_str(),
             text: text.into(),
             command: None,
+            changed_object: None,
         }
     }
 
@@ -36,6 +40,7 @@ impl Next {
             id: self.id,
             text: text.into(),
             command: None,
+            changed_object: None,
         }
     }
 

@@ -2,6 +2,7 @@
 //!
 //! A fact judges nothing, and is left out if the input doesn't show it.
 
+mod counts;
 mod history;
 mod metrics;
 mod pods;

@@ -7,6 +7,7 @@ mod adapter_rules;
 mod assist;
 mod controller;
 pub(super) mod events;
+pub(crate) mod flagger;
 mod flapping;
 pub(crate) mod keda;
 pub(super) mod lint;
@@ -107,6 +108,7 @@ type Rule = fn(&Subject<'_>) -> Vec<Finding>;
 const CAUSES: &[(Place, Rule)] = &[
     // No sync takes place.
     (Alone, |it| all(pasted::only_keda_error(it))),
+    (Alone, |it| all(flagger::at_zero(it))),
     (Alone, |it| all(keda::stopped(it))),
     (Alone, |it| {
         all(controller::absent(it).filter(|_| !it.is_target_missing()))
@@ -339,6 +341,11 @@ fn applied(
 
 /// The reason why no sync decides, with the findings that matter even then.
 fn without_sync(subject: &Subject<'_>, mut reason: Finding) -> Vec<(Place, Finding)> {
+    // Flagger is meant to write the replicas, and no metric wakes the workload.
+    if reason.id() == Some(Id::FlaggerAtZero.as_str()) {
+        return vec![(Alone, reason)];
+    }
+
     let error = pasted::keda_error(subject).filter(|error| error.id() != reason.id());
 
     let is_harm = reason.state < State::Unknown;

@@ -73,6 +73,7 @@ ids! {
     ExtraneousSample = "extraneous-sample",
     FewerPodsThanReplicas = "fewer-pods-than-replicas",
     FightsWithManifest = "fights-with-manifest",
+    FlaggerAtZero = "flagger-at-zero",
     FlaggerPrimaryNotManaged = "flagger-primary-not-managed",
     FlagsDiffer = "flags-differ",
     Flapping = "flapping",

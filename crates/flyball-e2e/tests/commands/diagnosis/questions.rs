@@ -12,7 +12,7 @@ fn question(file: &str) -> String {
 }
 
 #[track_caller]
-fn assert_says(command: &str, text: &str, phrase: &str) {
+pub(super) fn assert_says(command: &str, text: &str, phrase: &str) {
     let out = output(command, text);
     assert!(
         unwrapped(&out).contains(phrase),
@@ -21,7 +21,7 @@ fn assert_says(command: &str, text: &str, phrase: &str) {
 }
 
 /// Adds an event of this moment. The objects of a recorded bundle have the same name.
-fn add_event(all: &mut Vec<Value>, kind: &str, line: &str) {
+pub(super) fn add_event(all: &mut Vec<Value>, kind: &str, line: &str) {
     let (level, rest) = line.split_once(' ').unwrap();
     let (reason, message) = rest.split_once(' ').unwrap();
     let metadata = &all[1]["metadata"];

@@ -1,32 +1,22 @@
 //! The last hour, as far as events show it: replica counts, other writers and warnings.
 
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use flyball_bridge::internal::PERIOD_IGNORED;
-use flyball_core::time::Span;
 
-use super::Fact;
+use super::{Fact, counts};
 use crate::change::Next;
 use crate::evidence::events::Event;
 use crate::evidence::period::Effect;
 use crate::input::gaps::Gap;
 use crate::input::rescales::Why;
-use crate::report::trouble::subject::{Subject, condition, items, text};
+use crate::report::trouble::subject::{Subject, condition};
 use crate::report::trouble::{events, resets};
 use crate::statement::Id;
 use crate::words::{ago, shortened};
 
 /// With its reason and its age, a message of this length fills two lines.
 const MESSAGE_MAX: usize = 120;
-
-/// A replica count that an event shows.
-struct Count {
-    replicas: i32,
-    age: Option<Span>,
-    /// `set 2 min ago`, `until 2 min ago` or `now`.
-    when: String,
-}
 
 /// A message that the `answer` quotes is not repeated.
 pub(super) fn facts(subject: &Subject<'_>, answer: &str) -> Vec<Fact> {
@@ -51,34 +41,11 @@ pub(super) fn timeline(subject: &Subject<'_>) -> Option<Next> {
 }
 
 fn last_hour(subject: &Subject<'_>) -> Vec<String> {
-    let counts = counts(subject);
-    let highest = counts
-        .iter()
-        .min_by_key(|one| (Reverse(one.replicas), one.age));
-    let lowest = counts.iter().min_by_key(|one| (one.replicas, one.age));
-    let show = |label: &str, count: &Count| {
-        let bound = if subject.status.max == Some(count.replicas) {
-            " (the maximum)"
-        } else {
-            ""
-        };
-        format!("{label} {}{bound}, {}", count.replicas, count.when)
-    };
-
-    let mut parts = Vec::new();
-    match highest.zip(lowest) {
-        Some((highest, lowest)) if highest.replicas == lowest.replicas => {
-            parts.push(show("replica count", highest));
-        }
-        Some((highest, lowest)) => {
-            parts.extend([show("highest seen", highest), show("lowest seen", lowest)]);
-        }
-        None if subject.case.bundle.has_all_events() => {
-            parts.push("no scaling event".to_owned());
-            let scaled = subject.age(&subject.raw["status"]["lastScaleTime"]);
-            parts.extend(scaled.map(|_| format!("the HPA last scaled {}", ago(scaled))));
-        }
-        None => {}
+    let mut parts = counts::parts(subject);
+    if parts.is_empty() && subject.case.bundle.has_all_events() {
+        parts.push("no scaling event".to_owned());
+        let scaled = subject.age(&subject.raw["status"]["lastScaleTime"]);
+        parts.extend(scaled.map(|_| format!("the HPA last scaled {}", ago(scaled))));
     }
 
     let rollout = resets::last_rollout(subject);
@@ -96,41 +63,6 @@ fn last_hour(subject: &Subject<'_>) -> Vec<String> {
         parts.push(format!("a trigger was last active {}", ago(active)));
     }
     parts
-}
-
-fn counts(subject: &Subject<'_>) -> Vec<Count> {
-    let writes = events::writes(subject)
-        .into_iter()
-        .filter(|write| write.error.is_none());
-    let mut counts: Vec<_> = writes
-        .map(|write| Count {
-            replicas: write.size,
-            age: write.age,
-            when: format!("set {}", ago(write.age)),
-        })
-        .collect();
-
-    let mut changes = subject.own_events();
-    changes.retain(|event| !event.is_warning && event.reason.starts_with("KEDAScaleTarget"));
-    changes.extend(resets::of_deployment(subject));
-    for event in changes {
-        for (word, verb) in [("to", "set"), ("from", "until")] {
-            counts.extend(event.replicas_after(word).map(|replicas| Count {
-                replicas,
-                age: event.age,
-                when: format!("{verb} {}", ago(event.age)),
-            }));
-        }
-    }
-
-    let is_new = |now: &i32| !counts.is_empty() && counts.iter().all(|one| one.replicas != *now);
-    let now = super::settings::replicas(subject).filter(is_new);
-    counts.extend(now.map(|replicas| Count {
-        replicas,
-        age: None,
-        when: "now".to_owned(),
-    }));
-    counts
 }
 
 fn writers(subject: &Subject<'_>) -> Vec<String> {
@@ -157,17 +89,8 @@ fn writers(subject: &Subject<'_>) -> Vec<String> {
         Some(format!("the HPA found the count {side} {when}"))
     });
 
-    let owners = subject
-        .workload()
-        .map(|target| &target["metadata"]["ownerReferences"]);
-    let owner = owners.and_then(|owners| items(owners).find(|one| one["controller"] == true));
-    let owner = owner.map(|owner| {
-        format!(
-            "the target belongs to {} {}",
-            text(&owner["kind"]),
-            text(&owner["name"])
-        )
-    });
+    let owner = subject.owner_of(&subject.target());
+    let owner = owner.map(|owner| format!("the target belongs to {owner}"));
 
     foreign.into_iter().chain(outside).chain(owner).collect()
 }

@@ -390,6 +390,10 @@ impl<'a> Scaled<'a> {
                 ));
             }
         };
+        if let Some(finding) = super::flagger::paused(self.object).filter(|_| size == Some(0)) {
+            return Some(finding);
+        }
+
         let text = format!(
             "{} is paused{}: ScaledObject {} has the annotation {}.",
             self.subject,

@@ -481,12 +481,7 @@ fn container_not_in_sample(subject: &Subject<'_>) -> Next {
 
 fn edit(subject: &Subject<'_>) -> Next {
     let next = Next::new(Id::MetricInvalid, "Correct the metric:");
-    subject.kubectl(next, &["edit", &editable(subject)])
-}
-
-/// The object in which people write the metrics.
-fn editable(subject: &Subject<'_>) -> String {
-    owner(subject.hpa).map_or_else(|| subject.itself(), |owner| format!("scaledobject/{owner}"))
+    subject.kubectl(next, &["edit", &subject.editable()])
 }
 
 /// The container that a metric measures, unless there are several.
@@ -595,7 +590,7 @@ fn injected(subject: &Subject<'_>, container: &str, resource: &str) -> Next {
     let template = subject.case.situation.around.template.as_ref();
     let only = match template.map(|template| &template.containers[..]) {
         Some([only]) if only.resources.requests.contains_key(resource) => &only.name,
-        _ => return subject.kubectl(next(":"), &["edit", &editable(subject)]),
+        _ => return subject.kubectl(next(":"), &["edit", &subject.editable()]),
     };
 
     let mut metrics = subject.hpa.spec.metrics.iter().enumerate();

@@ -52,9 +52,10 @@ pub(crate) fn last_rollout<'a>(subject: &Subject<'a>) -> Option<RolloutStep<'a>>
 }
 
 /// The events in which a Deployment has changed its replica count, the newest first. A rollout moves pods between two
-/// ReplicaSets, so only the events after its end count.
+/// ReplicaSets, so only the events outside of rollouts count.
 pub(crate) fn of_deployment<'a>(subject: &Subject<'a>) -> Vec<Event<'a>> {
     let mut events = of_replica_sets(subject);
+    let older = before_rollouts(&events);
 
     if let Some(RolloutStep { earlier, later }) = last_rollout(subject) {
         let newest = later.word_after("set");
@@ -67,10 +68,55 @@ pub(crate) fn of_deployment<'a>(subject: &Subject<'a>) -> Vec<Event<'a>> {
         });
     }
 
+    events.extend(older);
+
     // The first pods of a ReplicaSet say nothing about the replicas before.
     let existing = subject.age(&subject.raw["metadata"]["creationTimestamp"]);
     events.retain(|event| event.replicas_after("from") > Some(0) && event.age < existing);
     events
+}
+
+/// The events of each ReplicaSet from the end of its own rollout to the start of the next one.
+fn before_rollouts<'a>(newest_first: &[Event<'a>]) -> Vec<Event<'a>> {
+    let runs: Vec<_> = newest_first
+        .chunk_by(|one, next| one.word_after("set") == next.word_after("set"))
+        .collect();
+    let mut found = Vec::new();
+
+    for (index, run) in runs.iter().enumerate().skip(1) {
+        let Some(start) = runs[index - 1].last().filter(|event| has_first_pods(event)) else {
+            continue;
+        };
+        let previous = runs.get(index + 1).map(|run| run[0]);
+        if previous.is_some_and(|event| event.replicas_after("to") != Some(0)) {
+            continue;
+        }
+
+        let end = previous.and_then(|event| event.age);
+        let own = run.iter().skip(usize::from(makes_room(&run[0], start)));
+        found.extend(own.filter(|event| !is_same_change(event.age, end)));
+    }
+    found
+}
+
+fn has_first_pods(event: &Event<'_>) -> bool {
+    event.replicas_after("from").unwrap_or(0) == 0
+}
+
+/// Whether a rollout without surge has begun with this event. The new ReplicaSet then gets what the old one has lost.
+fn makes_room(event: &Event<'_>, start: &Event<'_>) -> bool {
+    let counts = event.replicas_after("from").zip(event.replicas_after("to"));
+    let gained = start.replicas_after("to").unwrap_or(0);
+    counts.is_some_and(|(from, to)| to == 0 || (1..=gained).contains(&from.saturating_sub(to)))
+}
+
+/// Whether a rollout began at the time of this change.
+pub(super) fn came_with_rollout(subject: &Subject<'_>, change: &Event<'_>) -> bool {
+    of_replica_sets(subject).iter().any(|event| {
+        has_first_pods(event)
+            && event.word_after("set") != change.word_after("set")
+            && is_same_change(event.age, change.age)
+    })
 }
 
 /// The newest of those changes for which the autoscaler has no event.
@@ -103,7 +149,7 @@ pub(crate) fn unexplained<'a>(subject: &Subject<'a>) -> Option<Event<'a>> {
     })
 }
 
-fn is_same_change(one: Option<Span>, other: Option<Span>) -> bool {
+pub(crate) fn is_same_change(one: Option<Span>, other: Option<Span>) -> bool {
     one.zip(other)
         .is_some_and(|(one, other)| (one.0 - other.0).abs() <= SAME_CHANGE.0)
 }

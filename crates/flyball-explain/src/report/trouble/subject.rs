@@ -11,6 +11,7 @@ use super::trial::{giving, pointer, refused};
 use crate::change::Next;
 use crate::evidence::events::Event;
 use crate::evidence::keda;
+use crate::evidence::operator::ControllingOwner;
 use crate::evidence::status::Status;
 use crate::input::edit::last_edit;
 use crate::input::gaps::{Gap, Gaps};
@@ -277,6 +278,22 @@ impl<'a> Subject<'a> {
         )
     }
 
+    /// Who controls an object that a step names, such as `hpa/web`.
+    pub(crate) fn owner_of(&self, object: &str) -> Option<ControllingOwner<'a>> {
+        ControllingOwner::of(match object.split_once('/')? {
+            _ if object == self.itself() => self.raw,
+            _ if object == self.target() => self.workload()?,
+            ("scaledobject", _) => self.scaled_object(),
+            ("resourcequota", name) => self.object("ResourceQuota", name)?,
+            _ => return None,
+        })
+    }
+
+    /// The object in which people write the settings, for kubectl.
+    pub(crate) fn editable(&self) -> String {
+        keda::owner(self.hpa).map_or_else(|| self.itself(), |owner| format!("scaledobject/{owner}"))
+    }
+
     /// The target as it was read.
     pub(crate) fn workload(&self) -> Option<&'a Value> {
         let target = &self.hpa.spec.scale_target_ref;
@@ -285,7 +302,11 @@ impl<'a> Subject<'a> {
 }
 
 /// The step with a command of kubectl; without a namespace, that of the context counts.
-pub(crate) fn kubectl(next: Next, namespace: &str, words: &[&str]) -> Next {
+pub(crate) fn kubectl(mut next: Next, namespace: &str, words: &[&str]) -> Next {
+    if let ["patch" | "scale" | "edit", object, ..] | ["set", _, object, ..] = words {
+        next.changed_object = Some((*object).to_owned());
+    }
+
     let flag = ["-n", namespace];
     let flag = if namespace.is_empty() { &[][..] } else { &flag };
     next.run(&[&["kubectl"], flag, words].concat())

@@ -205,6 +205,23 @@ fn add_steps(subject: &Subject<'_>, report: &mut Report, mut steps: Vec<Next>) {
     steps.append(&mut report.next);
     steps.dedup_by(|one, other| one.command.is_some() && one.command == other.command);
     report.next = pasted::without_repeated_commands(subject, steps);
+
+    for next in &mut report.next {
+        if let Some(lasting) = through_owner(subject, next) {
+            *next = lasting;
+        }
+    }
+}
+
+/// The step without its command, if an operator can undo that.
+fn through_owner(subject: &Subject<'_>, next: &Next) -> Option<Next> {
+    let object = next.changed_object.as_ref()?;
+    let owner = subject.owner_of(object)?;
+
+    Some(next.instead(format!(
+        "{}. Make that change in {owner}: it controls {object}, and can undo a direct change.",
+        next.text.trim_end_matches([':', '.'])
+    )))
 }
 
 /// Points to the fields that the user can change: those of the ScaledObject, if there is one.

@@ -22,6 +22,8 @@ const ID: Id = Id::OtherWriter;
 const FIELD: &str = "the target's spec.replicas";
 const STOP_APPLYING: &str = "Remove spec.replicas from the manifest as docs/migrate.md shows; \
                              otherwise pods can be gone for a moment.";
+const LAST_FALL: &str =
+    "The deploy that removes the field can set 1 replica once; see docs/migrate.md.";
 
 /// A change of the replica count in the last hour that was not the autoscaler's.
 struct Reset {
@@ -143,17 +145,23 @@ fn reset(subject: &Subject<'_>) -> Option<Reset> {
     }
 
     let change = resets::unexplained(subject)?;
+    let from = change.replicas_after("from")?;
     let to = change.replicas_after("to")?;
     let how = if writers(subject)?.applied_replicas() == Some(to.into()) {
         "as in the applied manifest"
     } else if (1..subject.status.min?).contains(&to) && change.age < subject.age_of_edit() {
         "below minReplicas"
+    } else if to < from && resets::came_with_rollout(subject, &change) {
+        "when a rollout began"
     } else {
         return None;
     };
 
     Some(Reset {
-        what: format!("set the replica count to {to} {}, {how}", ago(change.age)),
+        what: format!(
+            "set the replica count from {from} to {to} {}, {how}",
+            ago(change.age)
+        ),
         is_recent: is_recent(change.age),
     })
 }
@@ -246,19 +254,26 @@ fn replaced(subject: &Subject<'_>) -> Option<String> {
 }
 
 fn step(subject: &Subject<'_>, manager: Option<&str>) -> Next {
+    if let Some(owner) = subject.owner_of(&subject.target()) {
+        let advice = format!(
+            "{owner} controls the target. Set up autoscaling there, or make it leave \
+             spec.replicas alone."
+        );
+        return Next::new(ID, advice);
+    }
+
     let advice = match manager {
         Some(manager) => format!(
             "Stop {manager} from writing spec.replicas: leave the field out of its manifest \
-             or custom resource. This shows what it writes:"
+             or custom resource. {LAST_FALL} This shows what it writes:"
         ),
         None if writers(subject).is_some_and(|writers| writers.applying().is_some()) => {
             return Next::new(ID, STOP_APPLYING);
         }
-        None => {
+        None => format!(
             "Look for spec.replicas in a manifest, for a deploy that replaces the target (such \
-                 as `helm upgrade --force`), and for an operator or a second autoscaler."
-                .to_owned()
-        }
+             as `helm upgrade --force`), and for an operator or a second autoscaler. {LAST_FALL}"
+        ),
     };
 
     let next = Next::new(ID, advice);
