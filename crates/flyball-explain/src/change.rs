@@ -7,6 +7,7 @@ mod load;
 mod next;
 pub mod safer;
 mod setting;
+pub(crate) mod threshold;
 
 use flyball_core::behavior::bounds::Limit;
 use flyball_core::behavior::stabilize::Held;
@@ -142,7 +143,7 @@ fn gives(view: &View<'_>, size: i32) -> String {
 }
 
 /// What a size rests on that comes from the averages in a status, as the end of a sentence; nothing if the pods are known.
-fn proviso(view: &View<'_>) -> String {
+pub(crate) fn proviso(view: &View<'_>) -> String {
     let mut metrics = view.metrics.iter();
     let is_of_pods = metrics.any(|one| {
         matches!(one.metric.aim(), Aim::Value(_))

@@ -48,7 +48,8 @@ def commands_do_not_wait_for_a_hanging_metrics_api(cluster: Cluster) -> None:
         print(done.stdout)
 
         output = " ".join(done.stdout.split())
-        assert phrase in output and "No problem found" not in output and f"{EXTERNAL} answers" not in output, done
+        assert "No problem found" not in output and "No symptom found" not in output, done
+        assert phrase in output and f"{EXTERNAL} answers" not in output, done
         assert "Waiting for" not in done.stderr, done
 
     terminal = cluster.tool("script", "-qc", "stty cols 80 rows 24; TERM=xterm flyball explain -A", "/dev/null")

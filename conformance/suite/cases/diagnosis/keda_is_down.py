@@ -16,7 +16,7 @@ def a_workload_that_nothing_can_wake_is_not_called_healthy(cluster: Cluster) -> 
         return " ".join(output.split())
 
     service.deploy().scale_with_keda().settle("ScalingDisabled", 0)
-    service.wait("a healthy sleep", lambda: "No problem found" in explain())
+    service.wait("a healthy sleep", lambda: "No symptom found" in explain())
 
     cluster.processes["operator"].kill()
     cluster.processes["operator"].wait()
@@ -24,5 +24,5 @@ def a_workload_that_nothing_can_wake_is_not_called_healthy(cluster: Cluster) -> 
 
     answer = explain()
     assert "s0-prometheus gives no value" in answer and "KEDA's operator" in answer, answer
-    assert "No problem found" not in answer and "Now the" not in answer, answer
+    assert "No symptom found" not in answer and "Now the" not in answer, answer
     assert service.replicas() == 0

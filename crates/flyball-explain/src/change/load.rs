@@ -13,7 +13,7 @@ use crate::words::{Unit, amount};
 /// How many steps are tried in each direction.
 const STEPS_MAX: i64 = 4000;
 /// Up to this value, the search can't overflow.
-const VALUE_MAX: i64 = i64::MAX / 100;
+pub(super) const VALUE_MAX: i64 = i64::MAX / 100;
 
 /// The nearest change of size with more load and with less.
 pub(super) fn changes(view: &View<'_>) -> Vec<Change> {
@@ -123,7 +123,7 @@ fn change(
 }
 
 /// The figure that is compared with the target: percent, or thousandths per pod or in total.
-fn present(metric: &MetricView<'_>) -> Option<i64> {
+pub(super) fn present(metric: &MetricView<'_>) -> Option<i64> {
     let measure = metric.first?;
     let is_total = metric.metric.is_object() || metric.metric.is_external();
     Some(if is_total {

@@ -45,6 +45,22 @@ pub fn trigger_without_secrets(trigger: &Value) -> Value {
     reduced
 }
 
+/// The same for a diagnosis in a cluster, which also shows a PromQL query. A bundle has none.
+pub fn trigger_with_query(trigger: &Value) -> Value {
+    let mut reduced = trigger_without_secrets(trigger);
+    if let Some(query) = shown_query(trigger) {
+        reduced["metadata"]["query"] = query.into();
+    }
+    reduced
+}
+
+/// The query of a Prometheus trigger in one line. Those of databases can have any data.
+pub(crate) fn shown_query(trigger: &Value) -> Option<String> {
+    let query = trigger["metadata"]["query"].as_str()?;
+    let words: Vec<_> = query.split_whitespace().collect();
+    (trigger["type"] == "prometheus" && query != AVERAGE).then(|| words.join(" "))
+}
+
 /// Whether the query begins with the aggregation `avg`.
 pub(crate) fn is_average(trigger: &Value) -> bool {
     let query = trigger["metadata"]["query"].as_str().unwrap_or_default();
@@ -57,6 +73,18 @@ mod tests {
     use flyball_manifest::keda::{Concern, ScaledObject};
 
     use super::*;
+
+    #[test]
+    fn only_a_prometheus_query_is_shown_and_none_is_shared() {
+        for (kind, is_shown) in [("prometheus", true), ("mysql", false)] {
+            let metadata = json!({"query": "sum(jobs)", "serverAddress": "secret"});
+            let read = trigger_with_query(&json!({"type": kind, "metadata": metadata}));
+
+            assert_eq!(read.to_string().contains("jobs"), is_shown);
+            assert!(!read.to_string().contains("secret"));
+            assert!(!trigger_without_secrets(&read).to_string().contains("jobs"));
+        }
+    }
 
     #[test]
     fn the_target_of_a_consumer_group_still_counts_without_its_name() {

@@ -12,6 +12,8 @@ use crate::words::shortened;
 
 /// The label of the command for what is older than the events.
 const EARLIER: &str = "Earlier";
+const NO_SYMPTOM: &str =
+    "No symptom found, but Flyball can't see whether the metrics show the real load.";
 const LINES_MAX: usize = 24;
 /// Longer texts quote a long message, of which the middle is left out.
 const ANSWER_MAX: usize = 600;
@@ -26,8 +28,14 @@ pub fn brief_text(report: &Report, screen: Screen) -> String {
     }
     let mut steps = shown_steps(report);
 
+    let verdict = match Group::of(report) {
+        Group::Healthy => screen.line("", NO_SYMPTOM),
+        _ => String::new(),
+    };
+
     let all = facts.len() + steps.len();
-    while screen.height(&first_paragraph(&answer, &facts, &steps, screen)) >= LINES_MAX {
+    while screen.height(&(first_paragraph(&answer, &facts, &steps, screen) + &verdict)) >= LINES_MAX
+    {
         if steps.len() > 1 {
             steps.pop();
         } else if let Some(index) = least_important(&facts) {
@@ -37,7 +45,7 @@ pub fn brief_text(report: &Report, screen: Screen) -> String {
         }
     }
 
-    let mut out = first_paragraph(&answer, &facts, &steps, screen);
+    let mut out = first_paragraph(&answer, &facts, &steps, screen) + &verdict;
     out += &screen.lines(&last_line(report, all - facts.len() - steps.len()));
     super::text::pod_section(&mut out, &report.explanation, screen);
     out
@@ -45,22 +53,20 @@ pub fn brief_text(report: &Report, screen: Screen) -> String {
 
 /// The lines between the answer and the next step.
 pub fn shown_facts(report: &Report) -> Vec<Fact> {
+    let mut facts = report.facts.clone();
+    add_changes(report, &mut facts);
+    with_findings(report, facts)
+}
+
+/// Adds further findings, what is not known, and where to look.
+pub(super) fn with_findings(report: &Report, mut facts: Vec<Fact>) -> Vec<Fact> {
     let explanation = &report.explanation;
     let answer = &explanation.answer;
-    let mut facts = report.facts.clone();
 
     let others = report.findings.iter().filter(|one| !one.is_in_answer);
     facts.extend(
         others.map(|one| Fact::new(if one.is_harm { "Problem" } else { "Risk" }, &one.text)),
     );
-
-    // For a delay or the tolerance, what would change it is a part of the answer.
-    let is_tolerated = answer.has(Id::InsideTolerance) && shown_steps(report).is_empty();
-    let has_time = answer.has(Id::WindowEndStated);
-    let changes = explanation.changes.iter().filter(|one| {
-        one.kind == Kind::Time && !has_time || one.kind == Kind::Setting && is_tolerated
-    });
-    facts.extend(changes.map(|one| Fact::new("Change", &one.said.text)));
 
     if Group::of_explanation(explanation) == Group::Unknown || !report.unread.is_empty() {
         facts.extend(
@@ -74,6 +80,38 @@ pub fn shown_facts(report: &Report) -> Vec<Fact> {
     facts.extend(timeline.map(|command| Fact::new(EARLIER, command)));
     facts.extend(answer.field.iter().map(|field| Fact::new("Field", field)));
     facts
+}
+
+/// Adds when a delay ends, and the setting that overcomes the tolerance, to the line of their direction.
+fn add_changes(report: &Report, facts: &mut Vec<Fact>) {
+    let explanation = &report.explanation;
+    let is_tolerated =
+        explanation.answer.has(Id::InsideTolerance) && shown_steps(report).is_empty();
+    let has_time = explanation.answer.has(Id::WindowEndStated);
+
+    for change in &explanation.changes {
+        let label = if Some(change.replicas) > explanation.to.or(explanation.from) {
+            Fact::MORE
+        } else {
+            Fact::FEWER
+        };
+        let line = facts.iter_mut().find(|fact| fact.about == label);
+        let is_shown = match change.kind {
+            Kind::Time => !has_time,
+            // That line has a target already.
+            Kind::Setting if label == Fact::FEWER && line.is_some() => {
+                is_tolerated && change.said.has(Id::ToleranceCanBeSet)
+            }
+            Kind::Setting => is_tolerated,
+            Kind::Load => false,
+        };
+
+        match line {
+            _ if !is_shown => {}
+            Some(line) => line.text = format!("{}; {}", line.text, change.said.text),
+            None => facts.push(Fact::new(label, &change.said.text)),
+        }
+    }
 }
 
 /// The next steps, without the offers of safer rules.
@@ -117,31 +155,22 @@ pub(super) fn first_paragraph(
     out
 }
 
-/// A note, or else the last line of the most frequent label.
+/// A note, or else the last line of the most frequent label. Risks, gaps, and the ways to more and fewer pods go last.
 fn least_important(facts: &[Fact]) -> Option<usize> {
     (0..facts.len()).max_by_key(|index| {
         let about = facts[*index].about;
         (
             about == Fact::NOTE,
             facts.iter().filter(|one| one.about == about).count(),
+            ![Fact::MORE, Fact::FEWER, "Risk", "Not known"].contains(&about),
         )
     })
 }
 
 fn last_line(report: &Report, hidden: usize) -> String {
-    let verdict = (Group::of(report) == Group::Healthy).then(|| "No problem found.".to_owned());
-    let details = match hidden {
-        0 if report.explanation.steps.is_empty() => None,
-        0 => Some("--details shows the arithmetic.".to_owned()),
-        _ => Some(format!(
-            "--details shows {hidden} more, and the arithmetic."
-        )),
-    };
-
-    let parts: Vec<_> = verdict.into_iter().chain(details).collect();
-    if parts.is_empty() {
-        String::new()
-    } else {
-        parts.join(" ") + "\n"
+    match hidden {
+        0 if report.explanation.steps.is_empty() => String::new(),
+        0 => "--details shows the arithmetic.\n".to_owned(),
+        _ => format!("--details shows {hidden} more, and the arithmetic.\n"),
     }
 }

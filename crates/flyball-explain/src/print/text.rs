@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use flyball_api::internal::Screen;
 use flyball_api::words::harmless;
 
-use super::brief::{first_paragraph, shown_facts};
+use super::brief::{first_paragraph, with_findings};
 use crate::change::Next;
 pub use crate::compat::text;
 use crate::report::Report;
@@ -27,9 +27,9 @@ impl Report {
 
 /// The report with the arithmetic, ending with a newline.
 pub fn detailed_text(report: &Report, screen: Screen) -> String {
-    // These have sections of their own.
-    let mut facts = shown_facts(report);
-    facts.retain(|fact| !["Change", "Not known"].contains(&fact.about));
+    // Changes and gaps have sections of their own.
+    let mut facts = with_findings(report, report.facts.clone());
+    facts.retain(|fact| fact.about != "Not known");
 
     let mut out = page(&report.explanation, &facts, &report.next, screen);
     if !report.assumed.is_empty() {

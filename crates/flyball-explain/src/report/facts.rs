@@ -3,7 +3,9 @@
 //! A fact judges nothing, and is left out if the input doesn't show it.
 
 mod counts;
+mod directions;
 mod history;
+mod meaning;
 mod metrics;
 mod pods;
 mod settings;
@@ -34,6 +36,9 @@ pub(crate) struct Cells {
 impl Fact {
     /// The label of a line that a rule has added.
     pub(crate) const NOTE: &str = "Note";
+    /// The labels of what gives more and fewer pods.
+    pub(crate) const MORE: &str = "More";
+    pub(crate) const FEWER: &str = "Fewer";
 
     pub(crate) fn new(about: &'static str, text: impl Into<String>) -> Self {
         Self {
@@ -55,6 +60,9 @@ pub(super) fn add(subject: &Subject<'_>, report: &mut Report) {
     facts.extend(pods::facts(subject));
     facts.extend(history::facts(subject, &report.explanation.answer.text));
     report.facts.splice(..0, facts);
+    if report.grounds.follows_metrics() {
+        report.facts.extend(directions::facts(subject));
+    }
 
     report.cells = Cells {
         replicas: settings::cell(subject),

@@ -119,6 +119,11 @@ impl Grounds {
         self.observed_group() == Group::Healthy
     }
 
+    /// Whether a sync decides the replica count, and at most something routine was found.
+    pub(crate) fn follows_metrics(&self) -> bool {
+        self.sync.is_some() && self.observed().all(|one| one.routine.is_some())
+    }
+
     fn observed(&self) -> impl Iterator<Item = &Claim> {
         let all = self.findings.iter().chain(&self.sync);
         all.filter(|one| one.group != Group::Healthy)

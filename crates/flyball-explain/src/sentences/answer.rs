@@ -359,7 +359,7 @@ fn held_by_window(view: &View<'_>, compared: &str, wanted: i32) -> Statement {
         return Statement::default();
     };
     if let Some(mut said) = window::surge(view) {
-        said.text = format!("{compared}, which recommends {wanted}, but {}", said.text);
+        said.text = format!("{compared}, but that average includes extra pods, as in a rollout");
         return said;
     }
 

@@ -103,7 +103,7 @@ pub(crate) fn surge(view: &View<'_>) -> Option<Statement> {
     scale.status = replicas;
     later.history = history(None, Steps::None, later.now);
     let text = format!(
-        "that is only so while {pods} pods exist, as in a rollout, and the stabilization window delays it; with {replicas} pods the value is inside the tolerance, so {replicas} stays if the rollout ends within {}",
+        "the recommendation is only lower while {pods} pods exist, as in a rollout, and the stabilization window delays it; with {replicas} pods the value is inside the tolerance, so {replicas} stays if the rollout ends within {}",
         span(length(view, Held::Down))
     );
     (later.decide().outcome.hold == Some(Hold::InsideTolerance))

@@ -3,6 +3,7 @@
 #![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
 #![expect(clippy::print_stdout, reason = "it prints its seeds and results")]
 
+mod directions;
 mod night;
 mod past;
 mod present;

@@ -77,7 +77,7 @@ impl Workload {
         report
     }
 
-    fn objects(&self, name: &str) -> Vec<Value> {
+    pub(crate) fn objects(&self, name: &str) -> Vec<Value> {
         let pods = self.replicas - self.missing;
         let mut target = json!({
             "apiVersion": "apps/v1",

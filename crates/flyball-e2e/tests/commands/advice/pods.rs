@@ -79,7 +79,7 @@ fn each_form_of_a_pod_gets_the_same_answer_from_each_command() {
             "{name}: {findings}"
         );
 
-        for (used, phrase) in [(350, "No problem found"), (500, "CPU limit")] {
+        for (used, phrase) in [(350, "No symptom found"), (500, "CPU limit")] {
             let text = explained(&saved(&form.dump(Scaling { used, ..SETTLED })));
             assert!(
                 text.contains(&format!("CPU is at {}%", used / 5)) && text.contains(phrase),

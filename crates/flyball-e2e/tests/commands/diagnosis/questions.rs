@@ -224,12 +224,8 @@ fn no_problem_is_ruled_out_without_the_pods() {
     let unread = json!({"apiVersion": "flyball.dev/v1", "kind": "UnreadResource", "metadata": {"name": "pods"}});
     let without = output("explain -f", &changed("steady", |all| all.push(unread)));
 
-    assert_says(
-        "explain -f",
-        &changed("steady", |_| ()),
-        "No problem found.",
-    );
-    assert!(!without.contains("No problem found"), "{without}");
+    assert_says("explain -f", &changed("steady", |_| ()), "No symptom found");
+    assert!(!without.contains("No symptom found"), "{without}");
 }
 
 #[test]
@@ -394,7 +390,7 @@ fn an_overload_that_waits_for_pending_pods_is_delayed() {
     let text = overloaded_with(&json!({"phase": "Pending"}));
 
     assert_leads(&text, "has to wait for pods that are not ready");
-    assert!(!output("explain -f", &text).contains("No problem found"));
+    assert!(!output("explain -f", &text).contains("No symptom found"));
 }
 
 #[test]
@@ -493,7 +489,7 @@ fn only_busy_pods_contradict_a_trigger_that_reads_zero() {
             "trigger-reads-zero-while-pods-are-busy/{name}.yaml"
         ))
     };
-    assert_says("explain -f", &bundle("idle"), "No problem found");
+    assert_says("explain -f", &bundle("idle"), "No symptom found");
 
     for text in ["empty-query", "long-jobs"].map(bundle) {
         assert_says(

@@ -41,12 +41,12 @@ impl Subject<'_> {
     }
 
     /// The same without a change.
-    pub(super) fn replicas_needed(&self) -> Option<i32> {
+    pub(crate) fn replicas_needed(&self) -> Option<i32> {
         self.replicas_after(|_| ())
     }
 
     /// The same for a new value of a field such as `spec.metrics[0].resource.target`.
-    pub(super) fn replicas_with(&self, field: &str, value: &Value) -> Option<i32> {
+    pub(crate) fn replicas_with(&self, field: &str, value: &Value) -> Option<i32> {
         let spec = self.spec_with(field, value)?;
         self.replicas_after(|changed| changed.hpa.spec = spec)
     }
