@@ -8,7 +8,7 @@ pub use crate::evidence::operator::ControllingOwner;
 pub use crate::evidence::period::unused::{UnusedPeriod, UnusedPeriods, has_period_annotation};
 pub use crate::input::api_service::{api_service_advice, is_of_flyball, serving_advice};
 pub use crate::input::share::parse::shared_pod;
-pub use crate::input::trigger::{trigger_with_query, trigger_without_secrets};
+pub use crate::input::trigger::trigger_with_query;
 pub use crate::input::unanswered::{OWN_TIMEOUT, api_of_answer, has_working_metrics, is_timeout};
 pub use crate::input::unread::{NotRead, WhyNotRead, unread_resource};
 pub use crate::print::brief::{add_flags, brief_text, shown_facts, shown_steps};

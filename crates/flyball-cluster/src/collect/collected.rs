@@ -180,6 +180,11 @@ impl Collected {
 
         if let Some(target) = targets.get(&reference) {
             objects.extend(target.objects());
+            if target.is_at_zero
+                && let Some(primary) = targets.get(&reference.primary())
+            {
+                objects.extend(primary.objects());
+            }
             if target.lacks_pods {
                 objects.extend(refusals.about(namespace, &reference.name));
                 objects.extend(quotas.of_namespace(namespace));

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use flyball_api::keda::owner_of_object as owner;
 use flyball_api::object;
 use flyball_explain::Bundle;
-use flyball_explain::internal::{NotRead, Scope, trigger_without_secrets};
+use flyball_explain::internal::{NotRead, Scope, trigger_with_query};
 use serde_json::Value;
 
 use super::failure::Failure;
@@ -114,7 +114,7 @@ impl Owner {
             .pointer_mut("/spec/triggers")
             .and_then(Value::as_array_mut);
         for trigger in triggers.into_iter().flatten() {
-            *trigger = trigger_without_secrets(trigger);
+            *trigger = trigger_with_query(trigger);
         }
         Some(object)
     }

@@ -7,7 +7,7 @@ use flyball_api::object;
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_api::target::{group, is_kind};
 use flyball_explain::change::is_similar;
-use flyball_explain::internal::{meant_kind, unread_resource};
+use flyball_explain::internal::{flagger_primary_name, meant_kind, unread_resource};
 use futures::future::join_all;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
@@ -43,6 +43,14 @@ impl Reference {
             name: text("name").to_owned(),
             group: group(text("apiVersion")).to_owned(),
             kind: text("kind").to_owned(),
+        }
+    }
+
+    /// The workload that serves in its place, if Flagger manages it.
+    pub(super) fn primary(&self) -> Self {
+        Self {
+            name: flagger_primary_name(&self.name),
+            ..self.clone()
         }
     }
 
@@ -82,6 +90,7 @@ pub(super) struct Target {
     pub(super) selector: Option<Selector>,
     /// Whether it has fewer pods than it wants.
     pub(super) lacks_pods: bool,
+    pub(super) is_at_zero: bool,
 }
 
 pub(super) type Targets = BTreeMap<Reference, Target>;
@@ -157,6 +166,7 @@ impl Target {
         let mut target = Self {
             workload: Some(workload.clone()),
             lacks_pods: replicas("status") < replicas("spec"),
+            is_at_zero: value["spec"]["replicas"] == 0,
             ..Self::default()
         };
 

@@ -7,7 +7,7 @@ use serde_json::{Map, Value, json};
 const AVERAGE: &str = "avg(...)";
 
 /// The trigger with only its type, its thresholds, a cron schedule, whether its query is an average, and whether it has a consumer group.
-pub fn trigger_without_secrets(trigger: &Value) -> Value {
+pub(crate) fn trigger_without_secrets(trigger: &Value) -> Value {
     let kind = trigger["type"].as_str().unwrap_or_default();
     let targets = target_fields(kind);
     let is_harmless = |name: &str, value: &str| match name {
