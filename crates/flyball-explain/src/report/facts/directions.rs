@@ -64,9 +64,10 @@ impl<'a> Directions<'a> {
 
     fn more(&self) -> Vec<String> {
         if self.current >= self.max {
+            let raise = self.advice("raise", "spec.maxReplicas", "the maximum");
             return vec![
                 format!("not above the maximum of {}", self.max),
-                self.advice("raise", "spec.maxReplicas", "the maximum"),
+                format!("{raise}, and for more pods at this load also the minimum"),
             ];
         }
 
