@@ -1,5 +1,7 @@
 //! Keeps an overview on one screen.
 
+pub(crate) mod shared_row;
+
 use flyball_api::internal::Screen;
 
 /// Even a screen that is too low gets so many rows.

@@ -23,7 +23,6 @@ mod print;
 pub mod replay;
 mod report;
 mod sentences;
-mod shared_row;
 pub mod startup;
 pub mod state;
 pub mod statement;

@@ -7,6 +7,7 @@ use flyball_core::time::Span;
 use super::table::{Listing, Table};
 use crate::change::Next;
 use crate::evidence::harm::{Course, Harm};
+use crate::fit::shared_row::{OwnRow, Shareable};
 use crate::input::unread::NotRead;
 use crate::report::cluster_cause::ClusterCause;
 use crate::report::explanation::Explanation;
@@ -14,7 +15,6 @@ use crate::report::facts::Cells;
 use crate::report::group::Group;
 use crate::report::routine::Routine;
 use crate::report::verdict::{Claim, Grounds};
-use crate::shared_row::{OwnRow, Shareable};
 use crate::style::Style;
 
 /// One autoscaler of an overview. Rows are sorted by harm, by what is wrong, and then by name.

@@ -10,11 +10,11 @@ use super::scope::{self, Scope};
 use super::summary::headline;
 use crate::Bundle;
 use crate::evidence::harm::Harm;
+use crate::fit;
+use crate::fit::shared_row::{self, Shareable as _};
 use crate::report::facts::Cells;
 use crate::report::group::Group;
-use crate::shared_row::Shareable as _;
 use crate::words::{count, short_age, shortened};
-use crate::{fit, shared_row};
 
 const HEADINGS: [&str; 5] = ["AUTOSCALER", "STATE", "SINCE", "REPLICAS", "METRICS"];
 const STATE: usize = 1;

@@ -18,8 +18,8 @@ use super::times::{self, TimeFormat, as_time};
 use crate::evidence::harm::Harm;
 use crate::evidence::symptom::START_MAX;
 use crate::fit;
+use crate::fit::shared_row::{self, OwnRow, Shareable};
 use crate::report::routine::Routine;
-use crate::shared_row::{self, OwnRow, Shareable};
 use crate::words::{count, list};
 
 /// The start of a symptom that was there from the beginning.
