@@ -75,6 +75,7 @@ fn losing_most_ready_pods_is_a_problem_after_a_minute_and_a_start_is_not() {
         (Workload { unready: 10, since: 60, ..TEN }, true),
         (Workload { unready: 6, since: 60, ..TEN }, true),
         (Workload { unready: 10, since: 59, ..TEN }, false),
+        (Workload { unready: 10, since: 70, pod_age: 80, ..TEN }, false),
         (Workload { unready: 5, since: 240, ..TEN }, false),
         (Workload { starting: 8, since: 240, ..TEN }, false),
         (Workload { starting: 2, since: 599, ..TEN }, false),

@@ -22,6 +22,7 @@ pub(crate) struct Workload {
     pub(crate) queue: Option<i64>,
     /// When its conditions last changed.
     pub(crate) since: i64,
+    pub(crate) pod_age: i64,
     pub(crate) unready: i64,
     /// Whether its unready pods are new, and wait for a node.
     pub(crate) lacks_nodes: bool,
@@ -50,6 +51,7 @@ pub(crate) const CALM: Workload = Workload {
     used: 340,
     queue: None,
     since: 30 * DAY,
+    pod_age: 40 * DAY,
     unready: 0,
     lacks_nodes: false,
     killed: None,
@@ -199,7 +201,7 @@ impl Workload {
             "spec": {"containers": [{"name": "app", "resources": resources}]},
             "status": {
                 "phase": "Running",
-                "startTime": ago(40 * DAY),
+                "startTime": ago(self.pod_age),
                 "conditions": [{"type": "Ready", "status": ready, "lastTransitionTime": ago(since)}],
                 "containerStatuses": Vec::from_iter(restart),
             },

@@ -23,7 +23,7 @@ impl Symptoms<'_> {
 
     /// Whether most of the pods that were once ready have been unready for a minute. New pods don't count on either side.
     pub(crate) fn has_lost_most_pods(&self) -> bool {
-        let lost = self.unready.iter().filter(|pod| !pod.is_starting);
+        let lost = self.unready.iter().filter(|pod| pod.has_served);
         let lasting = lost.clone().filter(|pod| pod.age >= MISSING_MAX);
 
         2 * lasting.count() > self.ready() + lost.count() && self.not_serving().some > 0

@@ -10,6 +10,8 @@ use crate::report::trouble::subject::{Subject, condition, items, text};
 
 /// The kubelet marks a new pod as not ready within this time. A later change shows that the pod was ready in between.
 const FIRST_STATUS: Span = Span::seconds(5);
+/// A busy kubelet can take longer. The HPA allows for this much.
+const FIRST_STATUS_MAX: Span = Span::seconds(30);
 /// A start may take this much longer than that of the workload's fastest pod.
 const START_SPREAD: Span = Span::seconds(30);
 /// Reasons of the kubelet for a waiting container that more time doesn't help with.
@@ -41,6 +43,8 @@ pub(crate) struct UnreadyPod<'a> {
     pub(crate) age: Span,
     /// Whether it was never ready, and none of its containers has failed.
     pub(crate) is_starting: bool,
+    /// Whether it certainly was ready once.
+    pub(crate) has_served: bool,
 }
 
 impl<'a> UnreadyPod<'a> {
@@ -59,6 +63,7 @@ impl<'a> UnreadyPod<'a> {
                 why,
                 age: Span(0),
                 is_starting: false,
+                has_served: false,
             });
         }
 
@@ -71,14 +76,16 @@ impl<'a> UnreadyPod<'a> {
 
         if pod.status.phase != "Pending" {
             let age = subject.age(&condition(object, "Ready")["lastTransitionTime"])?;
-            let was_ready = usage::age(subject.present, pod)
-                .is_some_and(|running| running.0 - age.0 > FIRST_STATUS.0);
+            let after_start =
+                usage::age(subject.present, pod).map(|running| Span(running.0 - age.0));
+            let was_ready = after_start > Some(FIRST_STATUS);
             let why = Why::Unready;
             return (was_ready || age >= patience).then_some(Self {
                 name,
                 why,
                 age,
                 is_starting: !was_ready,
+                has_served: after_start > Some(FIRST_STATUS_MAX),
             });
         }
 
@@ -95,6 +102,7 @@ impl<'a> UnreadyPod<'a> {
             why,
             age,
             is_starting: true,
+            has_served: false,
         })
     }
 
