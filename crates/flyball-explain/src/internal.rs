@@ -4,10 +4,11 @@ pub use crate::doctor::diagnosis::RULE_WARNING;
 pub use crate::doctor::diagnosis::{Examination, doctor_options, doctor_release};
 pub use crate::doctor::diagnosis::{assisted_periods, shared_targets};
 pub use crate::doctor::scalers::argo_cd::argo_cd_advice;
+pub use crate::evidence::operator::ControllingOwner;
 pub use crate::evidence::period::unused::{UnusedPeriod, UnusedPeriods, has_period_annotation};
 pub use crate::input::api_service::{api_service_advice, is_of_flyball, serving_advice};
 pub use crate::input::share::parse::shared_pod;
-pub use crate::input::trigger::trigger_without_secrets;
+pub use crate::input::trigger::trigger_with_query;
 pub use crate::input::unanswered::{
     OWN_TIMEOUT, SKIPPED, api_of_answer, has_working_metrics, is_about_metric, is_timeout,
     is_unavailable, reports_outage,
@@ -23,7 +24,9 @@ pub use crate::report::activity::{add_activity, add_activity_of_bundle, is_overd
 pub use crate::report::facts::Fact;
 pub use crate::report::group::Group;
 pub use crate::report::scaled_object::{report_of_scaled_object, report_without_hpa};
+pub use crate::report::trouble::flagger::flagger_primary_name;
 pub use crate::report::trouble::target::meant_kind;
+pub use crate::report::verdict::harm_of;
 
 pub use crate::evidence::symptom::AT_LIMIT;
 pub use crate::report::past::PastQuestion;

@@ -3,6 +3,7 @@
 
 mod dump;
 mod metric_kinds;
+mod owners;
 mod periods;
 mod questions;
 mod symptoms;

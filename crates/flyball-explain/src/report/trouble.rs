@@ -7,6 +7,7 @@ mod adapter_rules;
 mod assist;
 mod controller;
 pub(super) mod events;
+pub(crate) mod flagger;
 mod flapping;
 pub(crate) mod keda;
 pub(super) mod lint;
@@ -41,6 +42,8 @@ use crate::change::Next;
 use crate::input::inputs::Inputs;
 use crate::report::cluster_cause::ClusterCause;
 use crate::report::group::Group;
+use crate::report::routine::Routine;
+use crate::report::verdict::Claim;
 use crate::report::{Case, Report};
 use crate::state::State;
 use crate::statement::{Id, Statement};
@@ -60,6 +63,7 @@ pub(crate) struct Finding {
     cluster_cause: Option<ClusterCause>,
     /// Whether the effect is too small for the place of its rule.
     is_remark: bool,
+    routine: Option<Routine>,
 }
 
 /// A harm or a risk in a report.
@@ -75,7 +79,7 @@ pub(crate) struct Listed {
 
 /// Where the statement of a finding goes.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Place {
+pub(super) enum Place {
     /// It is the whole answer, because no sync decides the replica count.
     Alone,
     /// It comes before the sentence about the sync.
@@ -94,12 +98,17 @@ enum Place {
     Remark,
 }
 
+/// The findings that explain these symptoms.
+const OF_UNREADY_PODS: &[Id] = &[Id::PodsUnready, Id::PodsPending];
+const OF_MISSING_PODS: &[Id] = &[Id::PodsNotCreated, Id::PodsRefused, Id::Quota];
+
 type Rule = fn(&Subject<'_>) -> Vec<Finding>;
 
 /// The rules that can explain a symptom, by rank: a cause comes before its effects.
 const CAUSES: &[(Place, Rule)] = &[
     // No sync takes place.
     (Alone, |it| all(pasted::only_keda_error(it))),
+    (Alone, |it| all(flagger::at_zero(it))),
     (Alone, |it| all(keda::stopped(it))),
     (Alone, |it| {
         all(controller::absent(it).filter(|_| !it.is_target_missing()))
@@ -207,6 +216,7 @@ impl Finding {
             short: short.into(),
             cluster_cause: None,
             is_remark: false,
+            routine: None,
         }
     }
 
@@ -250,12 +260,30 @@ impl Finding {
         }
     }
 
+    /// An overview only counts it, unless the workload is hurt.
+    fn routine(self, routine: Routine) -> Self {
+        Self {
+            routine: Some(routine),
+            ..self
+        }
+    }
+
     /// The group of an autoscaler that has only this finding.
     fn group(&self, place: Place) -> Group {
         match &self.said {
             _ if place == Place::Lint => Group::Risk,
             Some(said) => Group::new(self.state, &said.ids),
             None => Group::new(self.state, &[]),
+        }
+    }
+
+    pub(super) fn claim(&self, place: Place) -> Claim {
+        Claim {
+            state: self.state,
+            group: self.group(place),
+            short: self.short.clone(),
+            explains_shortage: self.is_for_any(OF_UNREADY_PODS) || self.is_for_any(OF_MISSING_PODS),
+            routine: self.routine,
         }
     }
 
@@ -282,7 +310,7 @@ pub(crate) fn diagnose(case: &Case<'_>, sync: &Report) -> Report {
 
     let mut report = write::report(&subject, ranked(&subject));
     super::facts::add(&subject, &mut report);
-    super::impact::add(&subject, &mut report);
+    report.grounds.measured = super::impact::measure(&subject, &report);
     report
 }
 
@@ -315,6 +343,11 @@ fn applied(
 
 /// The reason why no sync decides, with the findings that matter even then.
 fn without_sync(subject: &Subject<'_>, mut reason: Finding) -> Vec<(Place, Finding)> {
+    // Flagger is meant to write the replicas, and no metric wakes the workload.
+    if reason.id() == Some(Id::FlaggerAtZero.as_str()) {
+        return vec![(Alone, reason)];
+    }
+
     let error = pasted::keda_error(subject).filter(|error| error.id() != reason.id());
 
     let is_harm = reason.state < State::Unknown;

@@ -3,9 +3,11 @@
 #![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
 #![expect(clippy::print_stdout, reason = "it prints its seeds and results")]
 
+mod directions;
 mod night;
 mod past;
 mod present;
+mod size;
 mod workload;
 
 use flyball_api::internal::Screen;

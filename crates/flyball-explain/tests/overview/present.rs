@@ -73,6 +73,9 @@ fn healthy(index: usize, dice: &mut Dice) -> Workload {
         CALM,
         OFF,
         FIXED,
+        Workload { killed: Some((3, 30 * idle)), killed_pods: 1, last_run: 9 * DAY, ..CALM },
+        Workload { starting: 1, since: 5 * idle, ..CALM },
+        Workload { applies_replicas: true, ..CALM },
         Workload { min: 3, used: idle, ..CALM },
         Workload { lint: Some("target-above-limit"), ..CALM },
         Workload { killed: Some((4, 3 * DAY)), ..CALM },
@@ -81,13 +84,16 @@ fn healthy(index: usize, dice: &mut Dice) -> Workload {
     ])
 }
 
-fn table(workloads: impl IntoIterator<Item = Workload>, names: &[impl AsRef<str>]) -> Table {
+pub(crate) fn table(
+    workloads: impl IntoIterator<Item = Workload>,
+    names: &[impl AsRef<str>],
+) -> Table {
     let pairs = workloads.into_iter().zip(names);
     let rows = pairs.map(|(one, name)| row_of_report(&one.report(name.as_ref())));
     Table::new(rows.collect(), Some(Scope::default()), Listing::Findings)
 }
 
-fn text_of(workload: Workload) -> String {
+pub(crate) fn text_of(workload: Workload) -> String {
     table([workload], &["web"]).text(Screen::PIPE)
 }
 
@@ -243,4 +249,22 @@ fn rows_of_explanations_have_no_empty_column() {
     let headings: Vec<_> = lines[0].split_whitespace().collect();
     assert_eq!(headings, ["AUTOSCALER", "STATE", "FINDING"]);
     assert!(lines[1].ends_with("limited by maxReplicas"), "{text}");
+}
+
+#[test]
+#[rustfmt::skip]
+fn one_event_is_one_row_and_a_worse_later_or_different_case_keeps_its_own() {
+    let hit = |replicas| Workload { replicas, unready: 1, since: 600 + replicas, ..CALM };
+    let others = [
+        Workload { unready: 8, ..hit(9) },
+        Workload { since: 310, ..hit(3) },
+        Workload { max: 4, used: 425, ..hit(4) },
+    ];
+
+    let names: Vec<_> = ('a'..='z').map(String::from).collect();
+    let text = table(others.into_iter().chain((3..12).map(hit)), &names).text(Screen::PIPE);
+
+    assert_eq!(listed(&text), ["a", "b", "c"], "{text}");
+    assert!(text.contains("\n9 autoscalers  Failing  10m "), "{text}");
+    assert!(text.contains("(shop/d); on node node-0; in namespace shop"), "{text}");
 }

@@ -4,12 +4,14 @@ use flyball_api::pod::Pod;
 use flyball_core::time::Span;
 use serde_json::Value;
 
-use crate::evidence::symptom::{MISSING_MAX, START_MAX};
+use crate::evidence::symptom::{MISSING_MAX, START_MAX, WAKING_MAX};
 use crate::evidence::usage;
 use crate::report::trouble::subject::{Subject, condition, items, text};
 
 /// The kubelet marks a new pod as not ready within this time. A later change shows that the pod was ready in between.
 const FIRST_STATUS: Span = Span::seconds(5);
+/// A busy kubelet can take longer. The HPA allows for this much.
+const FIRST_STATUS_MAX: Span = Span::seconds(30);
 /// A start may take this much longer than that of the workload's fastest pod.
 const START_SPREAD: Span = Span::seconds(30);
 /// Reasons of the kubelet for a waiting container that more time doesn't help with.
@@ -28,6 +30,7 @@ const FAILURES: [&str; 7] = [
 pub(crate) enum Why<'a> {
     Unschedulable,
     Container { name: &'a str, reason: &'a str },
+    Volume,
     Pending,
     Unready,
 }
@@ -40,11 +43,13 @@ pub(crate) struct UnreadyPod<'a> {
     pub(crate) age: Span,
     /// Whether it was never ready, and none of its containers has failed.
     pub(crate) is_starting: bool,
+    /// Whether it certainly was ready once.
+    pub(crate) has_served: bool,
 }
 
 impl<'a> UnreadyPod<'a> {
-    /// `None` if the pod is ready, or has been starting for less than `patience`.
-    pub(super) fn of(subject: &Subject<'a>, pod: &'a Pod, patience: Span) -> Option<Self> {
+    /// `None` if the pod is ready, or may still be starting.
+    pub(super) fn of(subject: &Subject<'a>, pod: &'a Pod, has_ready_pod: bool) -> Option<Self> {
         if usage::is_ready(pod) {
             return None;
         }
@@ -58,26 +63,38 @@ impl<'a> UnreadyPod<'a> {
                 why,
                 age: Span(0),
                 is_starting: false,
+                has_served: false,
             });
         }
 
+        // Without a ready pod, nothing serves the load during a start.
+        let patience = if has_ready_pod {
+            time_to_start(object)
+        } else {
+            MISSING_MAX
+        };
+
         if pod.status.phase != "Pending" {
             let age = subject.age(&condition(object, "Ready")["lastTransitionTime"])?;
-            let was_ready = usage::age(subject.present, pod)
-                .is_some_and(|running| running.0 - age.0 > FIRST_STATUS.0);
+            let after_start =
+                usage::age(subject.present, pod).map(|running| Span(running.0 - age.0));
+            let was_ready = after_start > Some(FIRST_STATUS);
             let why = Why::Unready;
             return (was_ready || age >= patience).then_some(Self {
                 name,
                 why,
                 age,
                 is_starting: !was_ready,
+                has_served: after_start > Some(FIRST_STATUS_MAX),
             });
         }
 
         let (why, patience) = if condition(object, "PodScheduled")["reason"] == "Unschedulable" {
             (Why::Unschedulable, MISSING_MAX)
+        } else if waits_for_volume(subject, name) {
+            (Why::Volume, patience.min(START_MAX))
         } else {
-            (Why::Pending, patience)
+            (Why::Pending, patience.min(START_MAX))
         };
         let age = subject.age(&object["metadata"]["creationTimestamp"])?;
         (age >= patience).then_some(Self {
@@ -85,13 +102,37 @@ impl<'a> UnreadyPod<'a> {
             why,
             age,
             is_starting: true,
+            has_served: false,
         })
     }
 
     /// Whether waiting is unlikely to help. A pod that has just failed its probe may pass the next one.
     pub(crate) fn is_stuck(&self) -> bool {
-        !matches!(self.why, Why::Pending | Why::Unready) || self.age >= START_MAX
+        matches!(self.why, Why::Unschedulable | Why::Container { .. }) || self.age >= START_MAX
     }
+}
+
+/// How long a start may take. Probes show that a slow one is expected.
+fn time_to_start(pod: &Value) -> Span {
+    let seconds = items(&pod["spec"]["containers"]).map(|container| {
+        let field = |probe: &str, name: &str| container[probe][name].as_i64();
+        let period = field("startupProbe", "periodSeconds").unwrap_or(10);
+        let attempts = field("startupProbe", "failureThreshold").unwrap_or(3);
+        let delay = field("startupProbe", "initialDelaySeconds")
+            .max(field("readinessProbe", "initialDelaySeconds"));
+
+        period
+            .saturating_mul(attempts)
+            .saturating_add(delay.unwrap_or(0))
+    });
+    Span(seconds.fold(0, i64::max).saturating_mul(1000)).clamp(START_MAX, WAKING_MAX)
+}
+
+fn waits_for_volume(subject: &Subject<'_>, pod: &str) -> bool {
+    let events = subject.events_of("Pod", pod);
+    events
+        .first()
+        .is_some_and(|newest| ["FailedAttachVolume", "FailedMount"].contains(&newest.reason))
 }
 
 /// The pods that have just become ready, too late for a start. Overloaded pods fail their probes in turn, so there are moments at

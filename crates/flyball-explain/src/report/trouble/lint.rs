@@ -3,6 +3,7 @@
 use super::{Finding, Place};
 use crate::change::Next;
 use crate::report::Report;
+use crate::report::routine::Routine;
 use crate::state::State;
 use crate::statement::{Id, Statement};
 
@@ -46,7 +47,7 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
 
     // A status that shows a working autoscaler outweighs a rule, which can't see everything in the cluster.
     let is_failing = cause.is_some() || explanation.state == State::Failing;
-    let is_open = explanation.state == State::Unknown && !report.has_healthy_sync;
+    let is_open = explanation.state == State::Unknown && !report.grounds.is_calm();
     let may_fail = is_failing || report.is_manifest || is_open;
     all.retain(|one| (may_fail || !one.is_error) && !said.contains(&&one.rule));
     all.sort_by_key(|one| !one.is_error);
@@ -61,9 +62,13 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
     for one in all.iter().take(FINDINGS_MAX) {
         let separator = if one.help.is_empty() { "" } else { "; " };
         let what = format!("({}): {}{separator}{}", one.rule, one.message, one.help);
+        let routine = match one.rule {
+            "no-room-to-scale" => Routine::FixedSize,
+            _ => Routine::Lint,
+        };
         let finding = |text| {
             let said = Statement::new(Id::Lint(one.rule), text).field(&one.field);
-            Finding::of(State::Fine, format!("lint: {}", one.rule), said, None)
+            Finding::of(State::Fine, format!("lint: {}", one.rule), said, None).routine(routine)
         };
 
         findings.push(
