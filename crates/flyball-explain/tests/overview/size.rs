@@ -73,6 +73,7 @@ fn a_further_fault_never_lowers_the_harm_or_improves_the_state() {
 fn losing_most_ready_pods_is_a_problem_after_a_minute_and_a_start_is_not() {
     for (workload, is_problem) in [
         (Workload { unready: 10, since: 60, ..TEN }, true),
+        (Workload { missing: 10, ..TEN }, true),
         (Workload { unready: 6, since: 60, ..TEN }, true),
         (Workload { unready: 10, since: 59, ..TEN }, false),
         (Workload { unready: 10, since: 70, pod_age: 80, ..TEN }, false),

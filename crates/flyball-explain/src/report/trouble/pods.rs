@@ -196,7 +196,7 @@ pub(super) fn not_created(subject: &Subject<'_>) -> Option<Finding> {
         pod.metadata.deletion_timestamp.is_none()
             && usage::age(subject.present, pod) >= Some(START_MAX)
     };
-    if pods.is_empty() || !pods.iter().all(is_old) {
+    if !pods.iter().all(is_old) {
         return None;
     }
 
