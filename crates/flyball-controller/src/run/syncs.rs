@@ -62,6 +62,7 @@ impl Syncs {
         } = &*self.reconciler;
         self.handler.begin(&run.key);
         let due = self.handler.queue.due(&run);
+        let place_in_line = self.handler.queue.place_in_line(&run);
 
         let sync = Box::pin(async {
             // After a panic, the HPA would count as running for good, and never be synced again.
@@ -71,7 +72,7 @@ impl Syncs {
                 lanes::throttled(),
             )
         });
-        let ended = seat.hold(due, sync).await;
+        let ended = seat.hold(place_in_line, sync).await;
         let (next, throttled) = ended.unwrap_or_else(|| (Next::Nothing, Throttled::default()));
 
         if let Some(lists) = gatherer.metrics.lists() {

@@ -332,6 +332,18 @@ impl<K: Ord + Clone> Queue<K> {
         }
     }
 
+    /// What decides the turn of a run under overload. Only periodic runs stretch: a new or changed HPA must not wait longer because
+    /// its period is short.
+    pub(crate) fn place_in_line(&self, due: Due, origin: Origin) -> Due {
+        match origin {
+            Origin::Period { .. } => due,
+            Origin::Event => Due {
+                period_ms: due.period_ms.max(self.period_ms),
+                ..due
+            },
+        }
+    }
+
     /// Adds the time that a run has waited for rate limits to its next measured delay. In upstream,
     /// such a wait blocks a worker and so shows in the delays; here it blocks no other sync.
     pub fn throttled(&mut self, key: &K, waited_ms: i64) {
@@ -421,7 +433,11 @@ impl<K: Ord + Clone> Queue<K> {
 
     fn make_ready(&mut self, key: &K, at_ms: UnixMs) {
         let (period_ms, _) = self.delay(key);
-        self.ready.push(key.clone(), Due { at_ms, period_ms });
+        let wanted = self.items.get(key).and_then(|item| item.wanted);
+        let origin = wanted.map_or(Origin::Event, |wanted| wanted.origin);
+
+        let due = self.place_in_line(Due { at_ms, period_ms }, origin);
+        self.ready.push(key.clone(), due);
     }
 
     fn wait(&mut self, key: &K, delay_ms: i64, source: PeriodSource, now_ms: UnixMs) {

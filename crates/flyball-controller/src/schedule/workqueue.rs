@@ -188,6 +188,12 @@ impl<K: Ord + Clone + fmt::Display> WorkQueue<K> {
         self.state().queue.due(run)
     }
 
+    /// What decides the turn of a run under overload.
+    pub(crate) fn place_in_line(&self, run: &Run<K>) -> Due {
+        let queue = &self.state().queue;
+        queue.place_in_line(queue.due(run), run.origin)
+    }
+
     /// Ends a run, and schedules the next one after the key's interval if `next` says so.
     pub fn done(&self, key: &K, next: Next) {
         let now_ms = self.shared.clock.now_ms();

@@ -19,6 +19,20 @@ fn sync(queue: &mut Queue<&'static str>, now_ms: UnixMs) -> Option<Run<&'static 
 }
 
 #[test]
+fn a_new_key_does_not_wait_longer_because_its_interval_is_short() {
+    let mut queue = queue();
+    queue.set_interval(&"short", Duration::from_secs(3));
+    queue.add(&"short", 0);
+    queue.add(&"plain", 1000);
+
+    let run = queue.get(5000).unwrap();
+
+    assert_eq!(run.key, "short");
+    let place = queue.place_in_line(queue.due(&run), run.origin);
+    assert_eq!(place.stretched_ms(PERIOD_MS), 0);
+}
+
+#[test]
 fn the_interval_is_the_global_period_unless_the_item_has_its_own() {
     let mut queue = queue();
     assert_eq!(queue.delay(&"a"), (15_000, PeriodSource::Global));
@@ -242,7 +256,8 @@ struct Model {
     /// (key, since, delay)
     ready: Vec<(u8, UnixMs, i64)>,
     now_ms: UnixMs,
-    again: Vec<u8>,
+    /// Whether the run is periodic, by key.
+    again: BTreeMap<u8, bool>,
     running: Vec<u8>,
     order: usize,
 }
@@ -256,12 +271,16 @@ impl Model {
     }
 
     fn add(&mut self, key: u8) {
+        self.want(key, false);
+    }
+
+    fn want(&mut self, key: u8, is_periodic: bool) {
         if self.running.contains(&key) {
-            if !self.again.contains(&key) {
-                self.again.push(key);
-            }
+            *self.again.entry(key).or_default() |= is_periodic;
         } else if self.ready.iter().all(|(k, ..)| *k != key) {
-            self.ready.push((key, self.now_ms, self.delay(key)));
+            let least_ms = if is_periodic { 0 } else { PERIOD_MS };
+            self.ready
+                .push((key, self.now_ms, self.delay(key).max(least_ms)));
         }
     }
 
@@ -288,7 +307,7 @@ impl Model {
         self.waiting = later;
         let due: Vec<_> = due;
         for (_, _, key) in due {
-            self.add(key);
+            self.want(key, true);
         }
         let is_latest = |(_, since, delay): &(u8, i64, i64)| {
             self.ready
@@ -313,9 +332,8 @@ impl Model {
 
     fn done(&mut self, key: u8) {
         self.running.retain(|k| *k != key);
-        if self.again.contains(&key) {
-            self.again.retain(|k| *k != key);
-            self.add(key);
+        if let Some(is_periodic) = self.again.remove(&key) {
+            self.want(key, is_periodic);
         }
     }
 }
