@@ -122,7 +122,7 @@ crds:
 # `helm uninstall` and `helm rollback` first hand the twins that would lose their controller back to the built-in kind, and stop if that
 # fails. `helm upgrade` refuses such a change.
 returnTwins: true
-# Helm stops if autoscalers would lose their scale-down (assist.manageScaleDown), or the metrics that Flyball serves.
+# Helm stops if autoscalers would lose their scale-down (assist.manageScaleDown), their MetricSources, or the metrics that Flyball serves.
 # If null, it is the same as returnTwins.
 checkDependents: null
 

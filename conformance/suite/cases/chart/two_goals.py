@@ -1,15 +1,18 @@
 """The files of two goals add up. If a second goal would do harm, Helm says how to go on."""
 
+import json
 import re
 
 from suite.case import Setup, case
 from suite.chart import LONG_LEASE, Release, prepare_release, served_apis
 from suite.manual import AS_TWINS, COMPARE, MANAGE, REPLACE, SERVE, WAKE, WORKERS, install_command
 from suite.metrics import Queues
-from suite.objects import MANAGED
+from suite.objects import MANAGED, SOURCES
+from suite.timing import until
 from suite.workloads.plain import Workload
 
 INSTALLS = Setup(prepare_release, sharing="in turn")
+DRY_RUN = "--dry-run=server"
 
 
 def command_for_both(first: str, second: str) -> str:
@@ -47,6 +50,35 @@ def the_advice_of_a_refusal_gives_both_goals(release: Release) -> None:
         assert keeps_busy_workers(release) and served_apis(cluster)
 
     cluster.shell("kubectl delete hpa mail")
+    release.helm("uninstall")
+
+
+@case(INSTALLS, "long")
+def no_goal_turns_off_a_metric_source_that_is_in_use(release: Release) -> None:
+    cluster = release.cluster
+    cluster.shell(install_command(WORKERS))
+    source = {"apiVersion": "metrics.flyball.dev/v1", "kind": "MetricSource", "metadata": {"name": "jobs"}}
+    spec = {"prometheus": "main", "metrics": [{"name": "jobs", "query": "jobs"}]}
+    until("a source", lambda: cluster.api("POST", SOURCES, source | {"spec": spec}))
+
+    worker = Workload(cluster, "worker")
+    worker.create(worker.manifest())
+    cluster.shell(f"{install_command(MANAGE)} {DRY_RUN}")
+
+    cluster.shell("kubectl annotate hpa worker autoscaling.flyball.dev/scale-down-metric=jobs")
+    refusal = cluster.shell(install_command(MANAGE), succeeds=False)
+    assert "MetricSources of these autoscalers: default/worker." in refusal, refusal
+    [flags] = re.findall(r"add `(.*?)`", refusal)
+    assert "--pod-metrics" in cluster.shell(f"{install_command(MANAGE)} {flags} {DRY_RUN}")
+    cluster.shell(f"{install_command(MANAGE)} --set checkDependents=false {DRY_RUN}; kubectl delete hpa worker")
+
+    cluster.shell(f"{install_command(AS_TWINS)} --values deploy/values/pod-metrics.yaml")
+    metric = {"metric": {"name": "jobs"}, "target": {"type": "AverageValue", "averageValue": "1"}}
+    twin = worker.manifest(metrics=[{"type": "Pods", "pods": metric}]) | {"apiVersion": "autoscaling.flyball.dev/v2"}
+    cluster.tool("kubectl", "create", "-f=-", text=json.dumps(twin))
+    assert refusal == cluster.shell(install_command(AS_TWINS), succeeds=False)
+
+    cluster.shell("kubectl delete fhpa/worker metricsource/jobs")
     release.helm("uninstall")
 
 
