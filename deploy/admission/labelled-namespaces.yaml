@@ -3,6 +3,8 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: hpa-short-sync-period-namespaces
+  labels:
+    app.kubernetes.io/component: policy
 spec:
   failurePolicy: Fail
   matchConstraints:

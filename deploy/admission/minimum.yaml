@@ -1,5 +1,5 @@
 # Sets a minimum for sync periods, in seconds, in a ConfigMap. Without the ConfigMap there is no minimum. Prefer fixed-minimum.yaml:
-# - Applying this file sets the ConfigMap back to 10.
+# - Applying this file sets the ConfigMap back to 10. To update only the policy, add `--selector app.kubernetes.io/component=policy`.
 # - If you delete this policy and apply it again, the API server can ignore the ConfigMap until it restarts (kubernetes#130887).
 apiVersion: v1
 kind: ConfigMap
@@ -13,6 +13,8 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: hpa-minimum-sync-period
+  labels:
+    app.kubernetes.io/component: policy
 spec:
   failurePolicy: Fail
   paramKind:

@@ -5,6 +5,8 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: hpa-resource-metric-sync-period
+  labels:
+    app.kubernetes.io/component: policy
 spec:
   failurePolicy: Fail
   matchConstraints:

@@ -4,6 +4,8 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: hpa-v1-sync-period
+  labels:
+    app.kubernetes.io/component: policy
 spec:
   failurePolicy: Fail
   matchConstraints:
