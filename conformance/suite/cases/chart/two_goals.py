@@ -78,6 +78,10 @@ def no_goal_turns_off_a_metric_source_that_is_in_use(release: Release) -> None:
     cluster.tool("kubectl", "create", "-f=-", text=json.dumps(twin))
     assert refusal == cluster.shell(install_command(AS_TWINS), succeeds=False)
 
+    to_metrics = f"{install_command(AS_TWINS)} --set mode=metrics {DRY_RUN}"
+    [flags] = re.findall(r"add `(.*?)`", cluster.shell(to_metrics, succeeds=False))
+    assert "--serve-custom-metrics" in cluster.shell(f"{to_metrics} {flags}")
+
     cluster.shell("kubectl delete fhpa/worker metricsource/jobs")
     release.helm("uninstall")
 
@@ -89,10 +93,18 @@ def no_goal_leaves_replace_except_through_shadow(release: Release) -> None:
     cluster.write_own_values(extraArgs=LONG_LEASE)
     cluster.shell(install_command(REPLACE))
 
-    for goal in (WAKE, MANAGE, WORKERS, SERVE, AS_TWINS, COMPARE):
-        refusal = cluster.shell(install_command(goal), succeeds=False)
+    upgrade = "helm upgrade flyball deploy/chart -n flyball"
+    for command in (
+        f"{upgrade} --reuse-values --set mode=twin",
+        *map(install_command, (WAKE, MANAGE, WORKERS, SERVE, AS_TWINS, COMPARE)),
+    ):
+        refusal = cluster.shell(command, succeeds=False)
         assert "no HPA would scale" in refusal, refusal
-    keep, leave = re.findall(r"`(.*?)`", refusal)
+        keep, leave = re.findall(r"`(.*?)`", refusal)
+
+        kept = cluster.shell(f"{command} {keep} {DRY_RUN}")
+        assert "--take-over" in kept and "HPAConfigurableSyncPeriod=true" in kept, command
+        assert command != install_command(SERVE) or "--serve-custom-metrics" in kept
 
     cluster.shell(f"{install_command(WORKERS)} {keep}")
     queues["web"] = 30
@@ -101,8 +113,8 @@ def no_goal_leaves_replace_except_through_shadow(release: Release) -> None:
     web.await_size(3)
 
     for way_back in (
-        f"{install_command(REPLACE)} --set mode=shadow --dry-run=server",
-        "helm upgrade flyball deploy/chart -n flyball --reuse-values --set mode=shadow --dry-run=server",
+        f"{install_command(REPLACE)} --set mode=shadow {DRY_RUN}",
+        f"{upgrade} --reuse-values --set mode=shadow {DRY_RUN}",
         f"{install_command(COMPARE)} {leave}",
     ):
         assert "No HPA scales until" in cluster.shell(way_back)
