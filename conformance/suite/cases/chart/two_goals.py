@@ -96,6 +96,8 @@ def no_goal_leaves_replace_except_through_shadow(release: Release) -> None:
     upgrade = "helm upgrade flyball deploy/chart -n flyball"
     for command in (
         f"{upgrade} --reuse-values --set mode=twin",
+        f"{upgrade} --values deploy/values/pod-metrics.yaml --values my-values.yaml",
+        f"{upgrade} --values deploy/values/serve-metrics.yaml --values my-values.yaml",
         *map(install_command, (WAKE, MANAGE, WORKERS, SERVE, AS_TWINS, COMPARE)),
     ):
         refusal = cluster.shell(command, succeeds=False)
