@@ -124,7 +124,8 @@ def twins_without_the_roles_of_the_chart(release: Release) -> None:
     Workload(release.cluster, "twin")
     release.cluster.start_built_in("5s")
     for command in (ROLLBACK, UNINSTALL):
-        assert "WARNING" not in release.cluster.shell(f"{UPGRADE} mode=twin")
+        warnings = re.findall("WARNING.*", release.cluster.shell(f"{UPGRADE} mode=twin"))
+        assert warnings == ["WARNING: the mode has changed from shadow to twin."], warnings
         create_hpa(release.cluster, "autoscaling.flyball.dev/v2", "twin", {})
         release.cluster.shell(command)
         release.cluster.shell("kubectl delete hpa/twin")

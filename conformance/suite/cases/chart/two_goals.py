@@ -63,7 +63,8 @@ def no_goal_turns_off_a_metric_source_that_is_in_use(release: Release) -> None:
 
     worker = Workload(cluster, "worker")
     worker.create(worker.manifest())
-    cluster.shell(f"{install_command(MANAGE)} {DRY_RUN}")
+    assert "the mode has changed" not in cluster.shell(f"{install_command(MANAGE)} {DRY_RUN}")
+    assert "the mode has changed from assist to shadow" in cluster.shell(f"{install_command(COMPARE)} {DRY_RUN}")
 
     cluster.shell("kubectl annotate hpa worker autoscaling.flyball.dev/scale-down-metric=jobs")
     refusal = cluster.shell(install_command(MANAGE), succeeds=False)
