@@ -25,11 +25,11 @@ spec:
       oldObject == null || object.spec.?syncPeriodSeconds != oldObject.spec.?syncPeriodSeconds ||
       object.metadata.?annotations[?'autoscaling.flyball.dev/sync-period-seconds'] !=
       oldObject.metadata.?annotations[?'autoscaling.flyball.dev/sync-period-seconds']
-  # KEDA only copies the period of a ScaledObject. Change the name if its ServiceAccount has another one.
+  # KEDA only copies the period of a ScaledObject. Edit this if its ServiceAccount has another namespace or name.
   - name: not-from-keda
     expression: >-
-      !request.userInfo.username.matches('^system:serviceaccount:[^:]+:keda-operator$') ||
-      request.userInfo.username == 'system:serviceaccount:' + request.namespace + ':keda-operator'
+      request.userInfo.username != 'system:serviceaccount:keda:keda-operator' ||
+      !has(object.metadata.ownerReferences) || object.metadata.ownerReferences.all(owner, owner.kind != 'ScaledObject')
   variables:
   # The sync periods in the field and in the annotation, in seconds. An annotation that is not a whole number counts as 0.
   - name: periods

@@ -31,11 +31,11 @@ spec:
       ? oldObject.spec.triggers.all(trigger, trigger.type != 'cpu' && trigger.type != 'memory')
       : has(oldObject.spec.metrics) && size(oldObject.spec.metrics) > 0 &&
       oldObject.spec.metrics.all(metric, metric.type != 'Resource' && metric.type != 'ContainerResource'))
-  # KEDA only copies the period of a ScaledObject. Change the name if its ServiceAccount has another one.
+  # KEDA only copies the period of a ScaledObject. Edit this if its ServiceAccount has another namespace or name.
   - name: not-from-keda
     expression: >-
-      !request.userInfo.username.matches('^system:serviceaccount:[^:]+:keda-operator$') ||
-      request.userInfo.username == 'system:serviceaccount:' + request.namespace + ':keda-operator'
+      request.userInfo.username != 'system:serviceaccount:keda:keda-operator' ||
+      !has(object.metadata.ownerReferences) || object.metadata.ownerReferences.all(owner, owner.kind != 'ScaledObject')
   variables:
   # The sync periods in the field and in the annotation, in seconds. An annotation that is not a whole number counts as 0.
   - name: periods

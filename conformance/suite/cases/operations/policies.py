@@ -39,8 +39,8 @@ def is_allowed(cluster: Cluster, *words: str, text: str = "") -> bool:
     return done.returncode == 0
 
 
-def allows_period(cluster: Cluster, name: str, seconds: int) -> bool:
-    return is_allowed(cluster, "annotate", name, "--overwrite", f"{SYNC_PERIOD}={seconds}")
+def allows_period(cluster: Cluster, name: str, seconds: int, *flags: str) -> bool:
+    return is_allowed(cluster, "annotate", name, "--overwrite", f"{SYNC_PERIOD}={seconds}", *flags)
 
 
 def allows_spec(cluster: Cluster, name: str, **spec: object) -> bool:
@@ -72,6 +72,12 @@ def a_scaled_object_gets_no_short_period_but_keeps_an_old_one(cluster: Cluster, 
         assert not allows_period(cluster, f"scaledobject/{name}", 4)
         assert not allows_period(cluster, f"hpa/keda-hpa-{name}", 4)
         assert allows_period(cluster, f"scaledobject/{name}", 15)
+
+        other_team = "system:serviceaccount:team-b:keda-operator"
+        cluster.shell(f"kubectl create rolebinding {name} --clusterrole=cluster-admin --user={other_team}")
+        until("the role", lambda: cluster.execute("kubectl", "get", "hpa", f"--as={other_team}").returncode == 0)
+        assert not allows_period(cluster, f"hpa/keda-hpa-{name}", 4, f"--as={other_team}")
+        assert not allows_period(cluster, "hpa/on-cpu", 4, "--as=system:serviceaccount:keda:keda-operator")
 
         cluster.api("PATCH", path, {"metadata": {"annotations": {"team": "mail"}}, "spec": {"maxReplicaCount": 12}})
         until("the new maximum", lambda: workload.hpa()["spec"]["maxReplicas"] == 12)
