@@ -130,5 +130,17 @@ def the_minimum_keeps_the_value_of_a_config_map_and_can_be_applied_again(cluster
 
     cluster.shell("kubectl delete -f deploy/admission/fixed-minimum.yaml")
     until("the end of the policy", lambda: allows_period(cluster, "hpa/on-cpu", 4))
+
+    cluster.shell("kubectl apply -f deploy/crds")
+    twins = "autoscaling.flyball.dev/v2"
+    twin = Workload(cluster, "twin").manifest() | {"apiVersion": twins}
+    until("a twin", lambda: cluster.api("POST", f"/apis/{twins}/namespaces/default/horizontalpodautoscalers", twin))
+    cluster.start_built_in("5s")
+
     with applied(cluster, "fixed-minimum"):
         assert allows_period(cluster, "hpa/on-cpu", 10)
+
+        # Returning a twin creates an HPA, so its older period has to go first.
+        return_twin = "flyball adopt hpa/twin --to native"
+        assert "hpa-fixed-minimum" in cluster.shell(return_twin, succeeds=False)
+        cluster.shell(f"kubectl annotate fhpa twin {SYNC_PERIOD}-; {return_twin}")
