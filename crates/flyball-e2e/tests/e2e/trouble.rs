@@ -124,7 +124,7 @@ fn an_autoscaler_that_no_controller_syncs_gets_no_prediction() {
     let out = all_say(
         &cluster,
         "shop scales nothing: no controller has synced it for",
-        "flyball controller",
+        "Flyball in the mode replace",
     );
     assert!(
         !out.contains("goes from") && !out.contains("minReplicas is"),
@@ -453,9 +453,15 @@ fn an_api_that_is_down_and_one_that_is_not_installed_get_their_own_steps() {
         ),
     ] {
         let place = "/apis/metrics.k8s.io/v1beta1/namespaces/shop/pods";
-        let out = explained(
-            |all| all["values"] = json!({"kind": "Status", "code": code, "message": message, "metadata": {"selfLink": place}}),
+        let reported = format!(
+            "unable to get metrics for resource cpu: unable to fetch metrics from resource metrics API: {message}"
         );
+        let failed = json!({"type": "ScalingActive", "status": "False", "reason": "FailedGetResourceMetric", "message": reported});
+
+        let out = explained(|all| {
+            all["hpa"]["status"] = json!({"currentReplicas": 3, "conditions": [failed]});
+            all["values"] = json!({"kind": "Status", "code": code, "message": message, "metadata": {"selfLink": place}});
+        });
         assert!(
             out.starts_with(&format!(
                 "web can't scale: cpu can't be read, because {said} (\"{message}\")."

@@ -205,9 +205,9 @@ async fn a_paused_autoscaler_names_the_pause_and_is_not_stuck_at_its_maximum() {
 async fn the_table_of_a_reader_ignores_decisions_and_outlasts_a_failure() {
     use crate::internal::{show_cluster, show_failure, show_reports};
 
-    let records = growing();
-    let reports = [flyball_explain::Report::recorded(&records[0]).unwrap()];
-    let live = live(records);
+    let scaled = json!({"kind": "ScaledObject", "metadata": {"namespace": "shop", "name": "mail"}});
+    let reports = [flyball_explain::internal::report_without_hpa(&scaled)];
+    let live = live(growing());
     let seen = async || json!(live.look(&Look::default()).await);
 
     show_cluster(&live, "prod".to_owned());
@@ -219,6 +219,7 @@ async fn the_table_of_a_reader_ignores_decisions_and_outlasts_a_failure() {
     show_failure(&live, "silent".to_owned(), 30);
 
     let during = seen().await;
+    assert_eq!(during["rows"][0]["autoscaler"], "shop/mail");
     assert_eq!(during["rows"], before["rows"]);
     let state = ["cluster", "read_ms", "failing_since_ms", "error"].map(|key| &during[key]);
     assert_eq!(json!(state), json!(["prod", 10, 20, "silent"]));
