@@ -11,7 +11,7 @@ pub use crate::input::share::parse::shared_pod;
 pub use crate::input::trigger::trigger_with_query;
 pub use crate::input::unanswered::{
     OWN_TIMEOUT, SKIPPED, api_of_answer, has_working_metrics, is_about_metric, is_timeout,
-    is_unavailable, reports_outage,
+    is_unavailable, lacks_value, reports_outage,
 };
 pub use crate::input::unread::{NotRead, WhyNotRead, unread_resource};
 pub use crate::print::brief::{add_flags, brief_text, shown_facts, shown_steps};

@@ -3,7 +3,9 @@
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_explain::doctor::apis::{Api, Asked};
 use flyball_explain::doctor::{Finding, Trouble};
-use flyball_explain::internal::{api_of_answer, is_about_metric, reports_outage};
+use flyball_explain::internal::{
+    api_of_answer, is_about_metric, is_timeout, lacks_value, reports_outage,
+};
 use serde::Deserialize as _;
 use serde_json::Value;
 
@@ -90,10 +92,13 @@ pub(super) fn only_unread(
     let is_down = servers
         .iter()
         .any(|api| api.group() == group && api.is_down());
+    let mut answers = asked.lists.iter().flatten();
+    let hangs = answers.any(|answer| answer["code"].as_u64().is_some_and(is_timeout));
+
     let mut hpas = autoscalers
         .iter()
         .flat_map(HorizontalPodAutoscaler::deserialize);
-    if is_down || hpas.any(|hpa| reports_outage(&hpa, group)) {
+    if is_down || hpas.any(|hpa| reports_outage(&hpa, group) || hangs && lacks_value(&hpa, group)) {
         return None;
     }
 

@@ -66,8 +66,9 @@ fn is_own_failure(
         None | Some(401 | 429) => true,
         _ if is_down(bundle, group) => false,
         _ if works_for_controller => true,
-        // No sync reads the metrics of a workload at zero, so only the API's own words can show that they fail.
-        _ => !is_about_metric(status) && !reports_outage(hpa, group),
+        // No sync reads the metrics of a workload at zero. Only the API's own words show that they fail, or its silence:
+        // without KEDA's operator, requests hang, and every status stays as it was.
+        Some(code) => !is_timeout(code) && !is_about_metric(status) && !reports_outage(hpa, group),
     }
 }
 
@@ -84,10 +85,7 @@ pub fn is_about_metric(status: &Value) -> bool {
 pub fn reports_outage(hpa: &HorizontalPodAutoscaler, api_group: &str) -> bool {
     // While another metric works, the status only lacks the value.
     if is_active(hpa) {
-        let mut metrics = hpa.spec.metrics.iter().enumerate();
-        return metrics.any(|(index, spec)| {
-            group(api(&spec.r#type)) == api_group && !works_for_controller(hpa, index)
-        });
+        return lacks_value(hpa, api_group);
     }
 
     let conditions = hpa.status.conditions.iter();
@@ -100,6 +98,14 @@ pub fn reports_outage(hpa: &HorizontalPodAutoscaler, api_group: &str) -> bool {
                 Cause::NoApi | Cause::Down | Cause::NoResponse | Cause::Other
             )
         })
+}
+
+/// Whether an HPA has a metric of this API that its last sync did not read.
+pub fn lacks_value(hpa: &HorizontalPodAutoscaler, api_group: &str) -> bool {
+    let mut metrics = hpa.spec.metrics.iter().enumerate();
+    metrics.any(|(index, spec)| {
+        group(api(&spec.r#type)) == api_group && !works_for_controller(hpa, index)
+    })
 }
 
 /// Whether an APIService says that its server can't be reached.
