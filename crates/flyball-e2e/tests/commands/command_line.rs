@@ -92,7 +92,7 @@ fn the_error_for_a_missing_kubeconfig_says_nothing_twice() {
     explain.args(["explain", "--kubeconfig=missing"]);
     let message = String::from_utf8(explain.output().unwrap().stderr).unwrap();
 
-    for words in ["--kubeconfig", "(os"] {
+    for words in ["--kubeconfig", "does not exist"] {
         assert_eq!(message.matches(words).count(), 1, "{message}");
     }
 }

@@ -145,6 +145,7 @@ fn prometheus_is_found_and_reached_through_the_api_server() {
         };
         let list = |items| response("200 OK", &json!({"items": items}).to_string());
         match request.path.split('?').next().unwrap() {
+            "/version" => response("200 OK", r#"{"gitVersion": "v1.37.2"}"#),
             "/api/v1/services" => list(json!([
                 service("thanos-query", 9090),
                 service("prometheus-k8s", 9090),
