@@ -106,9 +106,10 @@ fn each_refusal_names_the_flag_that_gets_past_it() {
         &line,
         &[token, ("FLYBALL_PROMETHEUS", &grafana)],
     );
+    let note = "note: the cluster does not tell its release, so Kubernetes 1.37 is assumed";
     assert_eq!(
         (out, error),
-        (expected, format!("using --prometheus {grafana}\n"))
+        (expected, format!("{note}\nusing --prometheus {grafana}\n"))
     );
 
     // The token belongs to the address of the environment.
