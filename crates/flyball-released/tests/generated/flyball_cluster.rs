@@ -80,3 +80,5 @@ const _: () = { async fn f(a0: &flyball_cluster::Cluster, a1: Option<&str>, a2: 
 // New in 28c8dc36
 const _: () = { fn f(a0: &flyball_cluster::Cluster, a1: &str, a2: Option<&str>) -> impl Send { flyball_cluster::doctor::examine(a0, a1, a2) } }; // Send
 const _: () = { fn f(a0: &flyball_cluster::Cluster, a1: &str, a2: Option<&str>, a3: Option<flyball_core::release::Release>) -> impl Send { flyball_cluster::doctor::examine_with(a0, a1, a2, a3) } }; // Send
+// New in 3dea3657
+const _: () = { fn f(v: &flyball_cluster::ClusterError) { use flyball_cluster::ClusterError as It; match v { It::NoAnswer(a0) => { let t = (a0,); let _: (&Box<flyball_controller::api_error::ApiError>,) = t; } It::Connection(a0) => { let t = (a0,); let _: (&String,) = t; } It::Exists => {} It::Conflict(a0) => { let t = (a0,); let _: (&String,) = t; } It::Missing(a0) => { let t = (a0,); let _: (&String,) = t; } It::NoNamespace(a0) => { let t = (a0,); let _: (&String,) = t; } It::Refused(a0) => { let t = (a0,); let _: (&String,) = t; } It::Earlier(a0) => { let t = (a0,); let _: (&String,) = t; } _ => {} } } };

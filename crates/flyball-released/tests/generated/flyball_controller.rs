@@ -760,3 +760,4 @@ const _: () = { fn f(v: &flyball_controller::sources::Settings) { match v { flyb
 // New in db70f4c6
 const _: () = { fn f(v: flyball_controller::gather::TimedReading) -> impl Clone + Send + Sync + std::fmt::Debug { v } };
 // New in 28c8dc36
+// New in 3dea3657

@@ -71,3 +71,4 @@ const _: fn(&[String], &[flyball_lint::Group<'_>], flyball_lint::Read<'_>, &flyb
 // New in a92ff04f
 // New in db70f4c6
 // New in 28c8dc36
+// New in 3dea3657

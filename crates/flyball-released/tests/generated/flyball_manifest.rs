@@ -444,3 +444,4 @@ const _: () = { fn f(v: flyball_manifest::target::SimilarNames) -> impl Clone + 
 // New in a92ff04f
 // New in db70f4c6
 // New in 28c8dc36
+// New in 3dea3657

@@ -19,3 +19,4 @@ const _: () = { fn f() -> impl Iterator<Item = (&'static str, &'static str)> { f
 // New in a92ff04f
 // New in db70f4c6
 // New in 28c8dc36
+// New in 3dea3657

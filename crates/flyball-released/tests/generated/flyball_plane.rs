@@ -687,3 +687,4 @@ use flyball_plane::manifest::resolve::read::why_incomplete as _;
 const _: () = { fn f(v: flyball_plane::manifest::target::SimilarNames) -> flyball_manifest::target::SimilarNames { v } };
 // New in db70f4c6
 // New in 28c8dc36
+// New in 3dea3657

@@ -94,3 +94,4 @@ const _: () = { fn f(v: &flyball_series::source::Spec) { match v { flyball_serie
 const _: () = { fn f(v: &flyball_series::source::Metric) { match v { flyball_series::source::Metric { name: a0, gauge: a1, rate: a2, histogram: a3, query: a4, quantile: a5, window_seconds: a6, absent_as_zero: a7, nan_as_zero: a8, keep_last_value: a9, object: a10, only_for: a11, for_selector: a12, .. } => { let t = (a0, a1, a2, a3, a4, a5, a6, a7, a8, a9, a10, a11, a12); let _: (&String, &Option<String>, &Option<String>, &Option<String>, &Option<String>, &Option<f64>, &Option<i64>, &bool, &bool, &Option<bool>, &Option<flyball_series::source::DescribedObjects>, &Option<String>, &Option<String>) = t; } } } };
 // New in db70f4c6
 // New in 28c8dc36
+// New in 3dea3657

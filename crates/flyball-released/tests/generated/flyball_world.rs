@@ -305,3 +305,4 @@ const _: () = { fn f(v: flyball_world::view::Write) -> impl Clone + PartialEq + 
 // New in a92ff04f
 // New in db70f4c6
 // New in 28c8dc36
+// New in 3dea3657
