@@ -14,6 +14,7 @@ pub fn unpack(folder: &Path) {
         "a92ff04f.tar.gz",
         "db70f4c6.tar.gz",
         "28c8dc36.tar.gz",
+        "3dea3657.tar.gz",
     ] {
         let mut tar = Command::new("tar");
         tar.args(["--extract", "--gzip", "--file"])

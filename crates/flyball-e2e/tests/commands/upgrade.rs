@@ -104,6 +104,10 @@ fn a_bundle_of_an_earlier_version_gets_the_same_answer() {
         ),
         ("db70f4c6/bundle.json", json!({"from": 8, "to": 6})),
         ("28c8dc36/bundle.json", json!({"from": 6, "to": 8})),
+        (
+            "3dea3657/bundle.json",
+            json!({"from": 6, "to": 6, "hold": "bound-min"}),
+        ),
     ] {
         let arguments = ["explain", "-f", bundle, "-o", "json"];
 
