@@ -20,6 +20,11 @@ pub(super) const RESOURCE_METRICS: &str = "resource metrics";
 pub(super) const CUSTOM_METRICS: &str = "custom metrics";
 pub(super) const EXTERNAL_METRICS: &str = "external metrics";
 
+/// Whether requests of this kind go to a metrics adapter.
+pub(super) fn is_adapter(what: &str) -> bool {
+    [CUSTOM_METRICS, EXTERNAL_METRICS].contains(&what)
+}
+
 /// What the arithmetic needs of an autoscaler.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Autoscaler {

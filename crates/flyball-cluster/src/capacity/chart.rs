@@ -5,7 +5,7 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::arithmetic::{CUSTOM_METRICS, Demand, EXTERNAL_METRICS};
+use super::arithmetic::{Demand, is_adapter};
 
 /// Requests per second. It prints as the arguments for Helm.
 #[derive(Clone, Copy, Debug, Serialize)]
@@ -23,8 +23,6 @@ const DEFAULTS: ChartLimits = ChartLimits {
 impl ChartLimits {
     /// The lowest with which no request waits.
     pub(super) fn needed(demand: &Demand) -> Self {
-        let is_adapter = |what: &str| [CUSTOM_METRICS, EXTERNAL_METRICS].contains(&what);
-
         Self {
             kube_api_qps: demand.needed_for(|what| !is_adapter(what)),
             adapter_qps: demand.needed_for(is_adapter),

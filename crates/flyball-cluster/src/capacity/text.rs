@@ -5,15 +5,29 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use super::arithmetic::{Controller, Demand, Limits, RESOURCE_METRICS};
+use super::arithmetic::{Controller, Demand, Limits, RESOURCE_METRICS, is_adapter};
 use super::chart::ChartLimits;
+
+const UNKNOWN_ADAPTER_LIMIT: &str = "
+These are only the controllers' own limits. Flyball can't know how many requests your metrics adapter can take.
+If it can take fewer, syncs are late with any of these values.
+";
 
 pub(super) fn text(demands: &[Demand], limits: Limits, request: Duration) -> String {
     let parts: Vec<_> = demands
         .iter()
         .map(|demand| one(demand, limits, request))
         .collect();
-    parts.join("\n")
+
+    let mut text = parts.join("\n");
+    if demands.iter().any(reads_adapter) {
+        text += UNKNOWN_ADAPTER_LIMIT;
+    }
+    text
+}
+
+fn reads_adapter(demand: &Demand) -> bool {
+    demand.requests.keys().any(|what| is_adapter(what))
 }
 
 fn name(demand: &Demand) -> &'static str {
