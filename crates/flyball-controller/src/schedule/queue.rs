@@ -194,7 +194,7 @@ impl<K: Ord + Clone> Queue<K> {
     }
 
     /// Makes the delays of `key` longer by `lateness_ppm` millionths of its interval, until its
-    /// first periodic run has started.
+    /// first periodic run has started. A long interval is only prolonged by that share of the global period.
     ///
     /// Note: all delays until then, because each status write adds a delay of its own, and the
     /// earliest counts.
@@ -235,7 +235,8 @@ impl<K: Ord + Clone> Queue<K> {
         };
         let spread = item.filter(|item| item.lateness_ppm > 0 && !self.is_member(key));
         let lateness_ppm = spread.map_or(0, |item| i64::from(item.lateness_ppm));
-        let late_ms = interval_ms.saturating_mul(lateness_ppm) / i64::from(WHOLE_PPM);
+        let spread_over_ms = interval_ms.min(self.period_ms);
+        let late_ms = spread_over_ms.saturating_mul(lateness_ppm) / i64::from(WHOLE_PPM);
         (interval_ms.saturating_add(late_ms), source)
     }
 
@@ -507,7 +508,7 @@ impl Item {
     }
 }
 
-pub(super) fn millis(duration: Duration) -> i64 {
+pub(crate) fn millis(duration: Duration) -> i64 {
     i64::try_from(duration.as_millis()).unwrap_or(i64::MAX)
 }
 

@@ -435,7 +435,7 @@ proptest! {
             starts.push(queue.next_due().expect("it runs again"));
         }
         let late_ms = starts[1] - interval_ms;
-        prop_assert_eq!(late_ms, interval_ms * i64::from(lateness_ppm) / 1_000_000);
+        prop_assert_eq!(late_ms, interval_ms.min(PERIOD_MS) * i64::from(lateness_ppm) / 1_000_000);
         prop_assert_eq!((starts[2] - starts[1], starts[3] - starts[2]), (interval_ms, interval_ms));
     }
 
