@@ -6,6 +6,7 @@ import ssl
 import threading
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 
 from suite.cluster import Cluster, Quiet, Server
 from suite.objects import EXTERNAL, FLYBALL, PERIOD, Object
@@ -109,3 +110,16 @@ class Queues(dict[str, int]):
             return len(last) == 3 and all(abs(gap - seconds) < seconds / 2 for gap in last)
 
         until(f"three gaps of {seconds} s between reads of {name}", is_kept, 2 * PATIENCE + 6 * seconds)
+
+
+class BusyQueues(Queues):
+    """An adapter that answers one request after the other."""
+
+    def __init__(self, cluster: Cluster, per_second: float) -> None:
+        self.seconds = 1 / per_second
+        self.one_at_a_time = ThreadPoolExecutor(1)
+        super().__init__(cluster)
+
+    def answer(self, path: str, user: str) -> Object:
+        self.one_at_a_time.submit(time.sleep, self.seconds).result()
+        return super().answer(path, user)

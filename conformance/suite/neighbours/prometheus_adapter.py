@@ -3,6 +3,7 @@
 import json
 import ssl
 import urllib.request
+from collections.abc import Sequence
 
 from suite.cluster import Cluster
 from suite.neighbours import Neighbour
@@ -12,6 +13,8 @@ from suite.timing import until
 
 NAME = "prometheus-adapter"
 PROMETHEUS_ADAPTER = Neighbour(NAME, needs=(PROMETHEUS,))
+# It lists pods for each request, by default five times a second at most.
+HIGH_LIMITS = ("--client-qps=500", "--client-burst=500")
 # The API group for each key of the configuration.
 GROUPS = {
     "rules": "custom.metrics.k8s.io",
@@ -34,10 +37,15 @@ class PrometheusAdapter:
     """It listens on port 443, because the APIServices of its chart name no port."""
 
     def __init__(
-        self, cluster: Cluster, config: Object, prometheus: str = PROMETHEUS_URL, relist_interval: str = "10s"
+        self,
+        cluster: Cluster,
+        config: Object,
+        prometheus: str = PROMETHEUS_URL,
+        relist_interval: str = "10s",
+        limits: Sequence[str] = HIGH_LIMITS,
     ) -> None:
         self.cluster = cluster
-        self.flags = [f"--prometheus-url={prometheus}", f"--metrics-relist-interval={relist_interval}"]
+        self.flags = [f"--prometheus-url={prometheus}", f"--metrics-relist-interval={relist_interval}", *limits]
         self.start(config)
 
     def start(self, config: Object) -> None:
@@ -50,8 +58,6 @@ class PrometheusAdapter:
             *("--config=rules.json", "--cert-dir=adapter-pki", "--bind-address=127.0.0.1", "--secure-port=443"),
             *(f"--{part}-kubeconfig=kubeconfig" for part in ("lister", "authentication", "authorization")),
             "--metrics-max-age=10m",
-            # It lists pods for each request, by default five times a second at most.
-            *("--client-qps=500", "--client-burst=500"),
             *self.flags,
         )
 

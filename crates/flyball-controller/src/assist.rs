@@ -5,7 +5,7 @@
 //! This file starts one loop for each HPA; `flyball_bridge::assist` has the rules that
 //! other commands share.
 //!
-//! `assisted_hpa` and `backoff` decide when to read and act. `wake` and `managers` write, and `zero` says when that is safe. The permissions
+//! `assisted_hpa` and `backoff` decide when to read and act, and `turn` lets the reads wait for the scheduler. `wake` and `managers` write, and `zero` says when that is safe. The permissions
 //! are in `deploy/chart/templates/assist.yaml`.
 //!
 //! **Bound:** one task for each HPA with an option, and one change of the HPA's spec in each period.
@@ -17,8 +17,8 @@ mod estimate;
 mod hpa_task;
 mod managers;
 mod metrics;
-mod read_limit;
 mod scale_down;
+mod turn;
 mod wake;
 mod warnings;
 mod zero;
@@ -43,12 +43,16 @@ use crate::client::api_client::ApiClient;
 use crate::config::Kind;
 use crate::events::sink::EventRecorder;
 use crate::key::ObjectKey;
+use crate::schedule::lanes::Lanes;
+use crate::schedule::lateness::Lateness;
 use crate::sync::gather::Gatherer;
 use crate::sync::idle::Marker;
 use crate::sync::reconcile::Reconciler;
 use hpa_task::HpaTask;
 pub use metrics::AssistMetrics;
-pub(crate) use read_limit::ReadRateLimit;
+
+/// The default number of workers in assist mode. It keeps 60 autoscalers at three seconds even if a response takes all of that time.
+pub const ASSIST_WORKERS: usize = 64;
 
 /// How soon a new or changed annotation is noticed.
 const NOTICE: Duration = Duration::from_millis(500);
@@ -66,7 +70,8 @@ pub(crate) struct Assistant {
     pub(crate) built_in: Controller,
     pub(crate) hpas: HpaCache,
     pub(crate) gatherer: Gatherer,
-    pub(crate) read_limit: ReadRateLimit,
+    pub(crate) lanes: Lanes,
+    pub(crate) lateness: Lateness,
     /// Reads and patches HPAs.
     pub(crate) client: ApiClient,
     pub(crate) recorder: EventRecorder,

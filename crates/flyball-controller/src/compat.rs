@@ -12,6 +12,7 @@ use flyball_core::outcome::{Outcome, WriteResult};
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
+use crate::assist::ASSIST_WORKERS;
 use crate::client::api_client::Rate;
 use crate::config::Config;
 use crate::metrics::apis::MetricsClient;
@@ -42,7 +43,12 @@ pub struct Extras {
 }
 
 impl Extras {
-    fn into_setup(self, config: Config) -> Setup {
+    fn into_setup(self, mut config: Config) -> Setup {
+        // The number of workers had no effect in assist mode when this was released, so callers have left the default.
+        if self.assist.is_some() {
+            config.workers = config.workers.max(ASSIST_WORKERS);
+        }
+
         Setup {
             config,
             assist: self.assist,

@@ -1,6 +1,7 @@
 //! Connects all parts, from top to bottom: clients, caches, queue, syncs, and the background loops.
 
 mod assisting;
+mod built_in_load;
 mod failing;
 pub(crate) mod reading;
 mod rounds;
@@ -15,6 +16,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use flyball_clock::Clock;
+use flyball_core::time::Span;
 use prometheus::Registry;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
@@ -39,6 +41,7 @@ use crate::metrics::apis::MetricsClient;
 use crate::schedule::lanes::Lanes;
 use crate::schedule::lanes::health::Health;
 use crate::schedule::limit::Rates;
+use crate::schedule::queue::millis;
 use crate::schedule::queue_metrics::QueueMetrics;
 use crate::schedule::workqueue::WorkQueue;
 use crate::shadow::watching::Watching;
@@ -279,7 +282,8 @@ impl Parts {
         let period = self.config.sync_period;
         let sharing = self.config.shares_reads().then(|| self.sharing(&loops));
         let rounds = self.rounds();
-        let assist = self.assist(&loops);
+        let assist = self.assist(lanes, &loops);
+        let built_in_load = self.built_in_load(lanes);
         let status_writer = self.write_waiting_statuses(&loops);
         self.write_statuses_of_sources(&loops);
         self.report_unserved_options(&loops);
@@ -302,7 +306,7 @@ impl Parts {
 
         let queue = self.handler.queue.clone();
         let scaled_objects = self.handler.cache.scaled_objects.clone();
-        let syncs = Syncs::new(self.handler, self.reconciler.clone());
+        let syncs = Syncs::new(self.handler, self.reconciler.clone(), Span(millis(period)));
         tokio::select! {
             biased;
             () = stop.cancelled() => {}
@@ -313,6 +317,10 @@ impl Parts {
                     // Otherwise each of the first syncs would read its scale, and wait for the rate
                     // limit.
                     self.reconciler.gatherer.scales.watched().listed(&self.clock).await;
+                }
+                if let Some(count) = built_in_load {
+                    count();
+                    loops.every(period, count);
                 }
                 scaled_objects.listed(&self.clock).await;
                 if let Some(rounds) = rounds {

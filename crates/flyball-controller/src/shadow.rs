@@ -37,6 +37,7 @@ pub mod published;
 mod record;
 mod release;
 pub mod replay;
+pub(crate) mod report;
 mod rhythm;
 pub mod settings;
 pub mod watching;
@@ -65,6 +66,7 @@ struct State {
     records: BTreeMap<ObjectKey, Record>,
     evidence: [Evidence; 2],
     rhythm: Rhythm,
+    not_compared: u64,
     /// The cluster's release, or the shadow's own until that is known.
     release: Release,
 }
@@ -103,6 +105,7 @@ impl Shadow {
                     Evidence::new(Setting::DownscaleStabilization),
                 ],
                 rhythm: Rhythm::default(),
+                not_compared: 0,
                 release: config.settings().release(),
             }),
         }
@@ -188,6 +191,14 @@ impl Shadow {
             state.records.remove(&report.hpa);
             return;
         }
+        if report.course == Course::Stale {
+            state.not_compared += 1;
+            if let Some(record) = state.records.get_mut(&report.hpa) {
+                record.skip();
+            }
+            return;
+        }
+
         let (Some((record, mut common)), Some(outcome)) =
             (state.record(&report.hpa, self.period), &report.outcome)
         else {

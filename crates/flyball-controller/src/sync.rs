@@ -3,6 +3,8 @@
 //! Only `act` writes to the cluster, and with their flags `idle` and `history`. No rule of the decision belongs here.
 
 pub mod act;
+pub(crate) mod adapter_reads;
+pub(crate) mod failed_reads;
 pub mod gather;
 pub(crate) mod history;
 pub(crate) mod idle;

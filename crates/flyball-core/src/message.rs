@@ -109,7 +109,7 @@ reasons! {
     InvalidSyncPeriod,
     /// Normal: with `--explain-events`, the replica count or the reason why it stays has changed.
     Explained,
-    /// Warning: three syncs in a row were late by a quarter of the sync period or more, and by at least a second.
+    /// Warning: three syncs in a row were late by a quarter of the sync period or more, and by at least a second, or were skipped for a busy adapter.
     SyncsLate,
 }
 

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::{ManagedScaleDown, reports_scaling_disabled};
+use flyball_api::internal::ManagedScaleDown;
 use flyball_api::options::Annotated;
 use flyball_bridge::assist::{ASSISTED, FAILED, Limit, Way, mark};
 use flyball_bridge::internal::{
@@ -37,7 +37,7 @@ use crate::client::api_error::ApiError;
 use crate::events::event::{Event, EventType};
 use crate::events::reminders::Reminders;
 use crate::key::ObjectKey;
-use crate::schedule::limit::Throttled;
+use crate::schedule::lanes::Yielding;
 use crate::sync::act::regarding;
 use crate::sync::idle::LoadReader;
 
@@ -119,7 +119,7 @@ impl AssistedHpa {
             self.tidy().await;
         }
         self.shared.metrics.moved(self.state, None);
-        self.shared.read_limit.forget(&self.key);
+        self.shared.lateness.forget(&self.key);
         self.shared.reconciler.writes().forget(&self.key);
         if self.shared.hpas.get(&self.key).is_none() {
             self.shared.recorder.forget(&self.key);
@@ -128,11 +128,10 @@ impl AssistedHpa {
 
     async fn follow(&mut self) {
         // An earlier process may have ended during a wake. The cache would not show a receipt that is left alone.
-        if self
-            .hpa()
-            .is_some_and(|hpa| self.shared.way == Way::Wake || mark::is_waking(&hpa))
+        if let Some(hpa) = self.hpa()
+            && (self.shared.way == Way::Wake || mark::is_waking(&hpa))
         {
-            self.shared.read_limit.wait_for_api_server().await;
+            self.shared.wait_for_api_server(&hpa).await;
             if !self.tidy().await {
                 self.shared
                     .clock
@@ -250,7 +249,7 @@ impl AssistedHpa {
             };
             let scale_down = estimate.floor.map(|floor| (estimate.size, floor));
             let marking = marker.mark_ahead(&reader, scale_down);
-            if let Some(warning) = Box::pin(marking).await {
+            if let Some(Some(warning)) = Box::pin(self.shared.with_seat(marking)).await {
                 self.emit(hpa, warning);
             }
         }
@@ -259,57 +258,20 @@ impl AssistedHpa {
     /// Manages scale-down if that is turned on. Returns an estimate if one `is_wanted` and the metrics can be read.
     async fn read(
         &mut self,
-        hpa: &HorizontalPodAutoscaler,
+        hpa: &Arc<HorizontalPodAutoscaler>,
         policy: &Policy,
         period: Span,
         is_wanted: bool,
     ) -> Option<EstimatedSync> {
-        let began = self.shared.now();
-        let sends_requests = self
-            .scale_down
-            .as_ref()
-            .map_or(is_wanted, |one| one.can_sync(hpa));
-        let throttled = if sends_requests {
-            self.wait_for_rate_limit(hpa).await
-        } else {
-            None
-        };
-
         let estimate = if self.scale_down.is_some() {
             Box::pin(self.manage_scale_down(hpa, policy, period)).await
         } else if is_wanted {
-            self.read_and_estimate(hpa, policy).await
+            Box::pin(self.read_and_estimate(hpa, policy, period)).await
         } else {
             None
         };
 
-        if let Some(throttled) = throttled
-            && let Some(late) = self.shared.read_limit.ended(hpa, period, began, throttled)
-        {
-            self.emit(hpa, late);
-        }
         estimate.filter(|_| is_wanted)
-    }
-
-    /// Takes a share of a rate limit only for the requests that will be sent. Returns `None` if no metric will be read.
-    async fn wait_for_rate_limit(&self, hpa: &HorizontalPodAutoscaler) -> Option<Throttled> {
-        let scales = self.shared.gatherer.scales.watched();
-        let watched = scales.get(&hpa.metadata.namespace, &hpa.spec.scale_target_ref);
-        let watched = watched.map(|scale| scale.replicas.spec);
-
-        // After a start, only the status shows which workloads are at zero.
-        let is_at_zero = match watched.or(self.estimated.size) {
-            Some(replicas) => replicas == 0,
-            None => reports_scaling_disabled(&hpa.status),
-        };
-        if !is_at_zero && self.backoff.may_read(&hpa.status, self.shared.now()) {
-            return Some(self.shared.read_limit.wait(hpa).await);
-        }
-
-        if watched != Some(0) {
-            self.shared.read_limit.wait_for_api_server().await;
-        }
-        None
     }
 
     fn start_or_end_scale_down(&mut self, options: &Annotated, policy: &Policy) {
@@ -330,7 +292,7 @@ impl AssistedHpa {
     /// Takes the place of [`Self::read_and_estimate`], so that each metric is read only once in a turn.
     async fn manage_scale_down(
         &mut self,
-        hpa: &HorizontalPodAutoscaler,
+        hpa: &Arc<HorizontalPodAutoscaler>,
         policy: &Policy,
         period: Span,
     ) -> Option<EstimatedSync> {
@@ -422,11 +384,21 @@ impl AssistedHpa {
         &mut self,
         hpa: &HorizontalPodAutoscaler,
         policy: &Policy,
+        period: Span,
     ) -> Option<EstimatedSync> {
-        let estimate = self
-            .shared
-            .read_and_estimate(hpa, policy, &mut self.estimated)
-            .await;
+        // Otherwise a mark would stay as long as the adapter is busy.
+        let yielding = if self.needs_reads_to_tidy(hpa) {
+            Yielding::Until(self.shared.now().plus(self.built_in()).0)
+        } else {
+            Yielding::OrSkip {
+                patience_ms: period.0,
+            }
+        };
+
+        let shared = &self.shared;
+        let reads = shared.read_and_estimate(hpa, policy, &mut self.estimated);
+        let estimate = shared.take_turn(hpa, period, yielding, reads).await.ok()?;
+
         if let Err(NoEstimate::Failed(error)) = &estimate {
             tracing::info!(hpa = %self.key, error, "left alone until the built-in controller has read its metrics again");
             self.backoff.read_failed(self.built_in(), self.shared.now());
@@ -528,6 +500,10 @@ impl AssistedHpa {
             // Another write before the built-in controller has written the status would make that fail with a conflict.
             PatchResult::Written(generation) => {
                 self.zero.changed();
+                if let Some(hpa) = self.hpa() {
+                    shared.count_caused_sync(&hpa);
+                }
+
                 let desired = shared
                     .await_sync(&self.key, generation, self.patience())
                     .await;

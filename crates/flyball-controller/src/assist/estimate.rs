@@ -25,6 +25,8 @@ use crate::sync::gather::{FoundScale, TimedReading, first_failure};
 
 /// **Bound:** attempts to write a scale that others change at the same time.
 const SCALE_ATTEMPTS: u32 = 5;
+/// After a longer wait for the metrics, the scale is read again.
+const WAIT_MAX: Duration = Duration::from_secs(1);
 
 /// What the built-in controller would probably do now.
 pub(super) struct EstimatedSync {
@@ -127,13 +129,21 @@ impl Assistant {
         policy: &Policy,
         estimated: &mut EstimatedHistory,
     ) -> Result<EstimatedSync, NoEstimate> {
-        let (scale, selector) = self.scale(hpa).await.ok_or(NoEstimate::NotRead)?;
+        let (mut scale, selector) = self.scale(hpa).await.ok_or(NoEstimate::NotRead)?;
+        let started = self.clock.elapsed();
+
         let needs = needs(policy, &scale, &lower::previous(&hpa.status));
         let readings = if scale.spec > 0 && needs == Needs::Metrics {
             self.gatherer.readings(hpa, policy, &selector).await
         } else {
             Vec::new()
         };
+
+        // The built-in controller may have scaled while the reads waited for their turn.
+        let took: Duration = readings.iter().map(|timed| timed.took).sum();
+        if self.clock.elapsed() >= started + took + WAIT_MAX {
+            (scale, _) = self.scale(hpa).await.ok_or(NoEstimate::NotRead)?;
+        }
 
         let mut estimate = self.estimate(hpa, policy, scale, &readings, estimated)?;
         estimate.selector = Some(selector);
@@ -211,7 +221,7 @@ impl Assistant {
         if let Some(scale) = watched.get(&hpa.metadata.namespace, &hpa.spec.scale_target_ref) {
             return Some((scale.replicas, scale.pods()?.clone()));
         }
-        let scale = self.gatherer.scale(hpa).await.ok()?.scale;
+        let scale = self.gatherer.scale_in_lane(hpa).await.ok()?.scale;
         let view = ScaleView {
             spec: scale.spec.replicas,
             status: scale.status.replicas,

@@ -11,7 +11,7 @@ const PREFIX: &str = "horizontal_pod_autoscaler_controller_assist";
 pub(super) enum AssistState {
     /// Its metrics are read at that period.
     Assisted,
-    /// It is left alone for now: it is at zero or paused, or a metric fails.
+    /// It is left alone for now: it is at zero or paused, a metric fails, or the adapter is busy.
     Waiting,
     /// It can't be assisted; an event says why.
     LeftOut,
@@ -70,7 +70,7 @@ impl AssistMetrics {
         let autoscalers = options(
             "autoscalers",
             "[ALPHA] Number of HPAs with a sync period of their own. The label 'state' is 'assisted', 'waiting' (at zero, paused, \
-             or a metric fails) or 'left_out' (an event says why).",
+             a metric fails, or the adapter is busy) or 'left_out' (an event says why).",
         );
         let attempts = options(
             "attempts_total",

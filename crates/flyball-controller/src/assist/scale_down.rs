@@ -12,12 +12,14 @@ use flyball_bridge::internal::KedaPauses;
 use flyball_core::condition::Condition;
 use flyball_core::message::Reason;
 use flyball_core::options::is_memory;
-use flyball_core::time::Span;
+use flyball_core::time::{Instant, Span};
 use flyball_core::{History, Policy};
 
 use super::Assistant;
 use super::backoff::{RetryBackoff, is_working};
 use crate::key::ObjectKey;
+use crate::schedule::lanes::{Unfinished, Yielding};
+use crate::sync::adapter_reads::schedule_adds_pods;
 use crate::sync::own_changes::Announcement;
 use crate::sync::reconcile::{ManagedSync, is_built_in_limited};
 use crate::sync::remembered::Remembered;
@@ -34,6 +36,8 @@ pub(super) struct ScaleDownManager {
     key: ObjectKey,
     timers: Vec<Condition>,
     last_replicas: Option<i32>,
+    /// When the last sync that was not skipped has ended.
+    last_sync: Instant,
     failures: u32,
     last_error: String,
     store: ChangeStore,
@@ -49,6 +53,7 @@ impl ScaleDownManager {
             key,
             timers: Vec::new(),
             last_replicas: None,
+            last_sync: Instant::default(),
             failures: 0,
             last_error: String::new(),
         }
@@ -67,15 +72,10 @@ impl ScaleDownManager {
         self.last_replicas = Some(replicas);
     }
 
-    /// Whether the next turn would sync the HPA.
-    pub(super) fn can_sync(&self, hpa: &HorizontalPodAutoscaler) -> bool {
-        self.check(hpa).is_ok()
-    }
-
     /// Syncs the HPA if that is allowed, and reports the result. Returns the sync if its metrics can be used for a scale-up.
     pub(super) async fn turn(
         &mut self,
-        hpa: &HorizontalPodAutoscaler,
+        hpa: &Arc<HorizontalPodAutoscaler>,
         policy: &Policy,
         period: Span,
         backoff: &mut RetryBackoff,
@@ -110,7 +110,17 @@ impl ScaleDownManager {
             may_announce: self.store.may_announce(),
             announcement: Announcement::NotMade.into(),
         });
-        let report = self.sync(managed.clone()).await?;
+
+        let yielding = self.yielding(hpa, policy, period);
+        let report = match self.sync(hpa.clone(), yielding, managed.clone()).await {
+            Ok(report) => report,
+            Err(Unfinished::Skipped) => {
+                self.skip(hpa);
+                return None;
+            }
+            Err(Unfinished::Stopped) => return None,
+        };
+        self.last_sync = shared.now();
 
         let has_metrics = managed.may_read.load(Ordering::Relaxed);
         if may_read && !has_metrics {
@@ -179,12 +189,49 @@ impl ScaleDownManager {
     }
 
     /// The sync is a task of its own, so that a controller that stops waits for its write before it removes the marks on pods.
-    async fn sync(&self, managed: Arc<ManagedSync>) -> Option<SyncReport> {
-        let reconciler = self.shared.reconciler.clone();
+    async fn sync(
+        &self,
+        hpa: Arc<HorizontalPodAutoscaler>,
+        yielding: Yielding,
+        managed: Arc<ManagedSync>,
+    ) -> Result<SyncReport, Unfinished> {
+        let shared = self.shared.clone();
         let key = self.key.clone();
-        let sync = async move { reconciler.sync_managed(key, &managed).await };
+        let task = self.shared.tasks.spawn(async move {
+            let sync = Box::pin(shared.reconciler.sync_managed(key, &managed));
+            shared.take_turn(&hpa, managed.period, yielding, sync).await
+        });
 
-        self.shared.tasks.spawn(sync).await.ok()
+        task.await.unwrap_or(Err(Unfinished::Stopped))
+    }
+
+    /// The built-in controller can't scale down or give pods back, so the reads for that take place in each of its periods.
+    fn yielding(&self, hpa: &HorizontalPodAutoscaler, policy: &Policy, period: Span) -> Yielding {
+        let now = self.shared.now();
+        let replicas = self.last_replicas.unwrap_or(hpa.status.desired_replicas);
+        let built_in = self.shared.built_in.sync_period;
+        if schedule_adds_pods(hpa, replicas, now, built_in) {
+            return Yielding::Never;
+        }
+
+        if is_built_in_limited(hpa, Reason::ScaleDownLimit) || self.delays_scale_up(hpa, policy) {
+            Yielding::Until(self.last_sync.plus(built_in).0)
+        } else {
+            Yielding::OrSkip {
+                patience_ms: period.0,
+            }
+        }
+    }
+
+    /// The adapter had no capacity for this turn.
+    fn skip(&mut self, hpa: &HorizontalPodAutoscaler) {
+        if self.shared.now().since(self.last_sync) <= self.shared.built_in.sync_period {
+            return;
+        }
+
+        // The built-in controller may have seen a peak meanwhile, so the next scale-down waits for a whole new window.
+        self.last_replicas = None;
+        self.reporter.stopped(hpa, ScaleDownObstacle::AdapterIsBusy);
     }
 
     /// Whether the built-in controller waits for a scale-up policy that doesn't count the pods that Flyball has removed.

@@ -1,5 +1,6 @@
 //! The whole controller with `--assist` in virtual time. The built-in controller is not there, so the tests change the HPA in its place.
 
+mod busy_adapter;
 mod harm;
 mod scale_down;
 

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 use bytes::Bytes;
 use flyball_clock::Clock;
@@ -40,6 +41,7 @@ pub(crate) enum Answer {
 struct Script {
     answers: BTreeMap<String, Answer>,
     first: BTreeMap<String, VecDeque<Answer>>,
+    delays: BTreeMap<String, Duration>,
     watches: BTreeMap<String, mpsc::UnboundedSender<io::Result<Bytes>>>,
     requests: Vec<String>,
     bodies: Vec<Value>,
@@ -105,6 +107,11 @@ impl Scripted {
     /// From now on `request` gets no response.
     pub(crate) fn hang(&self, request: &str) {
         self.react_with(request, Answer::Silent);
+    }
+
+    /// From now on the response to `request` takes this long.
+    pub(crate) fn delay(&self, request: &str, time: Duration) {
+        self.script().delays.insert(request.to_owned(), time);
     }
 
     fn react_with(&self, request: &str, answer: Answer) {
@@ -183,6 +190,13 @@ impl Scripted {
             Reaction::Watch(body) => return Ok(Response::new(body)),
             Reaction::Answer(answer) => answer,
         };
+
+        let plain = format!("{} {}", parts.method, parts.uri.path());
+        let delay = self.script().delays.get(&plain).copied();
+        if let Some(time) = delay {
+            tokio::time::sleep(time).await;
+        }
+
         let reset = || io::Error::from(io::ErrorKind::ConnectionReset);
         let response = Response::builder();
         let (response, text) = match answer {

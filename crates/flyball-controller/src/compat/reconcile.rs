@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use flyball_clock::Clock;
 use flyball_core::policy::Settings;
@@ -15,6 +16,7 @@ use crate::internal;
 use crate::key::ObjectKey;
 use crate::schedule::workqueue::Next;
 use crate::sync::act::Actor;
+use crate::sync::failed_reads::FailedReads;
 use crate::sync::gather::Gatherer;
 use crate::sync::remembered::Remembered;
 use crate::sync::report::Observer;
@@ -88,6 +90,7 @@ impl Reconciler {
             explain_events: self.explain_events,
             gates: self.gates,
             remembered: Mutex::new(entry.into_iter().collect()),
+            failed_reads: FailedReads::new(Duration::ZERO),
             reminders: Reminders::default(),
             marker: None,
             keeper: None,

@@ -6,8 +6,9 @@ use flyball_bridge::assist::Way;
 use prometheus::Registry;
 
 use super::{Loops, Parts, Setup};
-use crate::assist::{AssistMetrics, Assistant, ReadRateLimit};
+use crate::assist::{AssistMetrics, Assistant};
 use crate::client::api_client::ApiClient;
+use crate::schedule::lanes::Lanes;
 use crate::schedule::lateness::Lateness;
 
 /// What `--assist` needs before the parts are connected.
@@ -38,7 +39,11 @@ impl AssistParts {
 
 impl Parts {
     /// The work of `--assist`, if it is on. It ends after the controller has stopped.
-    pub(super) fn assist(&self, loops: &Loops) -> Option<impl Future<Output = ()> + Send + use<>> {
+    pub(super) fn assist(
+        &self,
+        lanes: &Lanes,
+        loops: &Loops,
+    ) -> Option<impl Future<Output = ()> + Send + use<>> {
         let AssistParts {
             way,
             manages_scale_down,
@@ -46,7 +51,6 @@ impl Parts {
         } = self.assisting.as_ref()?;
         let transport = self.transport.clone();
         let requests = self.client_metrics.clone();
-        let lateness = Lateness::new(self.handler.queue.metrics().clone());
         let assistant = Arc::new(Assistant {
             way: *way,
             manages_scale_down: *manages_scale_down,
@@ -55,7 +59,8 @@ impl Parts {
             built_in: self.config.controller(),
             hpas: self.handler.cache.clone(),
             gatherer: self.reconciler.gatherer.clone(),
-            read_limit: ReadRateLimit::new(self.rates(), lateness, self.clock.clone()),
+            lanes: lanes.clone(),
+            lateness: Lateness::new(self.handler.queue.metrics().clone()),
             client: ApiClient::new(transport, self.clock.clone(), self.config.rate, requests),
             recorder: self.reconciler.actor.recorder.clone(),
             marker: self.reconciler.marker.clone(),

@@ -3,7 +3,7 @@
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
-use flyball_core::time::Span;
+use flyball_core::time::{Instant, Span};
 use futures::FutureExt as _;
 
 use super::Loops;
@@ -11,26 +11,33 @@ use super::rounds::earliest_sync;
 use crate::cache::hpa_cache::HpaHandler;
 use crate::config::Mode;
 use crate::key::ObjectKey;
-use crate::schedule::lanes::{self, Lanes, Seat};
+use crate::schedule::lanes::{Lanes, Seat, Unfinished, Yielding};
 use crate::schedule::lateness::Lateness;
-use crate::schedule::limit::Throttled;
+use crate::schedule::overdue::Due;
 use crate::schedule::queue::{Origin, Run};
 use crate::schedule::workqueue::Next;
 use crate::sync::act::regarding;
+use crate::sync::adapter_reads::schedule_adds_pods;
 use crate::sync::reconcile::Reconciler;
 
 pub(super) struct Syncs {
     handler: HpaHandler,
     reconciler: Arc<Reconciler>,
     lateness: Lateness,
+    global_period: Span,
 }
 
 impl Syncs {
-    pub(super) fn new(handler: HpaHandler, reconciler: Arc<Reconciler>) -> Self {
+    pub(super) fn new(
+        handler: HpaHandler,
+        reconciler: Arc<Reconciler>,
+        global_period: Span,
+    ) -> Self {
         Self {
             lateness: Lateness::new(handler.queue.metrics().clone()),
             handler,
             reconciler,
+            global_period,
         }
     }
 
@@ -63,17 +70,21 @@ impl Syncs {
         self.handler.begin(&run.key);
         let due = self.handler.queue.due(&run);
         let place_in_line = self.handler.queue.place_in_line(&run);
+        let yielding = self.yielding(&run.key, place_in_line);
 
         let sync = Box::pin(async {
             // After a panic, the HPA would count as running for good, and never be synced again.
             let next = AssertUnwindSafe(self.reconciler.sync(&run.key)).catch_unwind();
-            (
-                next.await.unwrap_or(Next::AfterInterval),
-                lanes::throttled(),
-            )
+            next.await.unwrap_or(Next::AfterInterval)
         });
-        let ended = seat.hold(place_in_line, sync).await;
-        let (next, throttled) = ended.unwrap_or_else(|| (Next::Nothing, Throttled::default()));
+        let (ended, throttled) = seat.run(place_in_line, yielding, sync).await;
+
+        // A skipped sync has waited for a whole period, so the next one is due.
+        if ended == Err(Unfinished::Skipped) {
+            self.reconciler.report_skipped(&run.key);
+            self.handler.queue.add(&run.key);
+        }
+        let next = ended.unwrap_or(Next::Nothing);
 
         if let Some(lists) = gatherer.metrics.lists() {
             lists.synced(&run.key);
@@ -97,5 +108,31 @@ impl Syncs {
         }
 
         self.handler.queue.done(&run.key, next);
+    }
+
+    /// A sync yields as long as Kubernetes alone would not read its metrics.
+    fn yielding(&self, key: &ObjectKey, due: Due) -> Yielding {
+        if self.reconciler.actor.mode == Mode::Shadow {
+            return Yielding::OrSkip {
+                patience_ms: due.period_ms,
+            };
+        }
+
+        if due.period_ms >= self.global_period.0 || self.has_urgent_schedule(key) {
+            Yielding::Never
+        } else {
+            Yielding::UntilBuiltInWould(due.stretched_ms(self.global_period.0))
+        }
+    }
+
+    fn has_urgent_schedule(&self, key: &ObjectKey) -> bool {
+        let Reconciler { cache, clock, .. } = &*self.reconciler;
+        let now = Instant(clock.now_ms());
+        let longest_wait = Span(2 * self.global_period.0);
+
+        cache.get(key).is_some_and(|hpa| {
+            let hpa = cache.scaled_objects.with_options(&hpa);
+            schedule_adds_pods(&hpa, hpa.status.desired_replicas, now, longest_wait)
+        })
     }
 }

@@ -14,6 +14,7 @@ use crate::sync::other_controller::Ownership;
 use crate::sync::report::{Course, SyncReport};
 
 mod backends;
+mod busy_adapter;
 mod failing;
 mod history;
 mod idle_pods;

@@ -6,13 +6,17 @@
 //! cancelled and sent again later. That is safe for every request of a sync: reads change nothing,
 //! and writes contain the resourceVersion they are based on.
 //!
+//! A read that Kubernetes alone would not make also waits until its adapter has capacity to spare ([`Yielding`]).
+//!
 //! [`schedule`] has the rules.
 
+mod adapter;
 pub mod health;
 mod line;
 mod place;
 mod record;
 mod schedule;
+mod spare;
 
 use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -28,7 +32,8 @@ use crate::schedule::limit::{Rates, Throttled};
 use crate::schedule::overdue::Due;
 use crate::schedule::queue::millis;
 use place::Place;
-use schedule::{Schedule, SyncId};
+use schedule::{Answer, Schedule, SyncId};
+pub(crate) use spare::MetricId;
 
 /// The time limit for all attempts of a request together. The API server itself ends requests after 60 s. Waiting for a seat
 /// doesn't count, because it says nothing about the backend.
@@ -69,6 +74,9 @@ impl fmt::Display for MetricsApi {
 }
 
 impl MetricsApi {
+    /// Those that an adapter serves. Priority and Fairness doesn't protect them.
+    pub(crate) const ADAPTERS: [Self; 2] = [Self::Custom, Self::External];
+
     /// The API that has metrics of a type (`spec.metrics[*].type`).
     pub fn of_type(metric_type: &str) -> Self {
         match metric_type {
@@ -98,6 +106,14 @@ impl From<&CrossVersionObjectReference> for TargetKind {
 }
 
 impl Backend {
+    /// The API, if an adapter serves it.
+    pub(crate) fn adapter(&self) -> Option<MetricsApi> {
+        match self {
+            Self::Metrics(api) => MetricsApi::ADAPTERS.contains(api).then_some(*api),
+            _ => None,
+        }
+    }
+
     /// The lane for requests about HPAs in `namespace`.
     pub fn lane(self, namespace: &str) -> Lane {
         Lane {
@@ -128,6 +144,36 @@ pub enum Unanswered {
         /// Seconds since the first request without a response.
         seconds: i64,
     },
+}
+
+/// How long the metrics of a sync wait for an adapter to have spare capacity.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Yielding {
+    /// They don't, because Kubernetes would read them now, too.
+    Never,
+    /// Up to this time. Then they are read anyway.
+    Until(UnixMs),
+    /// The same, but up to one more global period if the built-in controller is that late itself.
+    UntilBuiltInWould(UnixMs),
+    /// Then the sync is skipped.
+    OrSkip { patience_ms: i64 },
+}
+
+/// A request that reads a metric.
+#[derive(Clone, Copy, Debug)]
+struct MetricRead {
+    metric: MetricId,
+    due: Due,
+    yielding: Yielding,
+}
+
+/// Why a sync was dropped while it waited.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Unfinished {
+    /// The controller stops.
+    Stopped,
+    /// Its adapter had no capacity to spare.
+    Skipped,
 }
 
 /// The seats, and the syncs that wait for one. Cheap to clone.
@@ -180,6 +226,7 @@ impl Lanes {
                 at_ms: 0,
                 period_ms: 0,
             },
+            yielding: Yielding::Never,
             abandoned: CancellationToken::new(),
         };
         // A new sync has not sent a request yet, so it cannot be refused.
@@ -204,6 +251,19 @@ impl Lanes {
         self.schedule(Schedule::close);
     }
 
+    /// Sets the number of reads that the built-in controller sends to an adapter in each global period.
+    pub(crate) fn set_built_in_reads(&self, api: MetricsApi, reads: usize) {
+        self.lock().adapter(api).capacity.set_built_in_reads(reads);
+    }
+
+    /// Takes reads that Flyball has made the built-in controller send out of an adapter's spare capacity.
+    pub(crate) fn count_caused_reads(&self, api: MetricsApi, reads: usize) {
+        self.schedule(|schedule, now_ms| {
+            let capacity = &mut schedule.adapter(api).capacity;
+            capacity.count_caused_reads(reads, now_ms);
+        });
+    }
+
     async fn sleep_until(&self, at_ms: Option<UnixMs>) {
         match at_ms {
             Some(at_ms) => self.shared.clock.sleep_until(at_ms).await,
@@ -216,8 +276,11 @@ impl Lanes {
         let now_ms = self.shared.clock.now_ms();
         let mut schedule = self.lock();
         let waits = schedule.waits();
+        let release_ms = schedule.next_release_ms(now_ms);
+
         let result = change(&mut schedule, now_ms);
-        if schedule.waits() > waits {
+
+        if schedule.waits() > waits || schedule.next_release_ms(now_ms) != release_ms {
             self.shared.waiting.notify_one();
         }
         result
@@ -235,31 +298,62 @@ pub struct Seat {
     id: SyncId,
     /// Notified when the place of the sync has changed.
     bell: Arc<Notify>,
-    /// Set by [`Seat::hold`].
+    /// Both are set when the sync begins.
     due: Due,
+    yielding: Yielding,
     abandoned: CancellationToken,
 }
 
 impl Seat {
     /// Runs a sync whose requests go through [`ask`]. Returns `None` if the controller stopped
     /// while the sync was waiting.
-    pub async fn hold<T>(mut self, due: Due, sync: impl Future<Output = T>) -> Option<T> {
-        self.due = due;
-        let abandoned = self.abandoned.clone();
-        tokio::select! {
-            biased;
-            result = SEAT.scope(Arc::new(self), sync) => Some(result),
-            () = abandoned.cancelled() => None,
-        }
+    pub async fn hold<T>(self, due: Due, sync: impl Future<Output = T>) -> Option<T> {
+        let (result, _) = self.run(due, Yielding::Never, sync).await;
+        result.ok()
     }
 
-    async fn ask<T, F>(&self, lane: Lane, request: impl Fn() -> F) -> Result<T, Unanswered>
+    /// Like [`Self::hold`], for a sync whose metrics may yield. Also returns what it has waited for.
+    pub(crate) async fn run<T>(
+        mut self,
+        due: Due,
+        yielding: Yielding,
+        sync: impl Future<Output = T>,
+    ) -> (Result<T, Unfinished>, Throttled) {
+        self.due = due;
+        self.yielding = yielding;
+        let seat = Arc::new(self);
+
+        let result = tokio::select! {
+            biased;
+            result = SEAT.scope(seat.clone(), sync) => Ok(result),
+            () = seat.abandoned.cancelled() => Err(match seat.place() {
+                Place::Skipped => Unfinished::Skipped,
+                _ => Unfinished::Stopped,
+            }),
+        };
+
+        let throttled = seat.lanes.lock().throttled(seat.id);
+        (result, throttled)
+    }
+
+    async fn ask<T, F>(
+        &self,
+        lane: Lane,
+        metric: Option<MetricId>,
+        request: impl Fn() -> F,
+        has_value: fn(&T) -> bool,
+    ) -> Result<T, Unanswered>
     where
         F: Future<Output = T>,
     {
         let clock = &self.lanes.shared.clock;
+        let read = metric.map(|metric| MetricRead {
+            metric,
+            due: self.due,
+            yielding: self.yielding,
+        });
         self.lanes
-            .schedule(|schedule, now_ms| schedule.ask(self.id, lane, self.due, now_ms));
+            .schedule(|schedule, now_ms| schedule.ask(self.id, lane, read, self.due, now_ms));
 
         let mut time_left = TIME_LIMIT;
         loop {
@@ -277,8 +371,14 @@ impl Seat {
                 }
                 () = clock.sleep(time_left) => Err(Unanswered::TooLate),
             };
+
+            let kind = match &answer {
+                Ok(answer) if has_value(answer) => Answer::Value,
+                Ok(_) => Answer::Failure,
+                Err(_) => Answer::None,
+            };
             self.lanes
-                .schedule(|schedule, now_ms| schedule.finish(self.id, answer.is_ok(), now_ms));
+                .schedule(|schedule, now_ms| schedule.finish(self.id, kind, now_ms));
             return answer;
         }
     }
@@ -289,9 +389,9 @@ impl Seat {
             match self.place() {
                 Place::Seated => return Ok(()),
                 Place::Refused { seconds } => return Err(Unanswered::NotAsked { seconds }),
-                Place::Abandoned => {
+                Place::Abandoned | Place::Skipped => {
                     self.abandoned.cancel();
-                    // `hold` drops this future.
+                    // `run` drops this future.
                     std::future::pending::<()>().await;
                 }
                 Place::Displaced => self
@@ -335,9 +435,47 @@ pub async fn ask<T, F>(lane: Lane, request: impl Fn() -> F) -> Result<T, Unanswe
 where
     F: Future<Output = T>,
 {
+    ask_for_metric(lane, None, request, |_| true).await
+}
+
+/// Like [`ask`]. With the `metric` that it reads from an adapter, the request yields as its sync does, and its time shows whether the
+/// adapter is busy.
+pub(crate) async fn ask_for_metric<T, F>(
+    lane: Lane,
+    metric: Option<MetricId>,
+    request: impl Fn() -> F,
+    has_value: fn(&T) -> bool,
+) -> Result<T, Unanswered>
+where
+    F: Future<Output = T>,
+{
     match SEAT.try_with(Arc::clone) {
-        Ok(seat) => Box::pin(seat.ask(lane, request)).await,
+        Ok(seat) => Box::pin(seat.ask(lane, metric, request, has_value)).await,
         Err(_) => Ok(Box::pin(request()).await),
+    }
+}
+
+/// Prepares `work` for another task, where it gets its own seat in the lanes of this one. It is skipped if its adapter has no capacity to
+/// spare within `patience`.
+pub(crate) fn in_background<F: Future>(
+    patience: Duration,
+    work: F,
+) -> impl Future<Output = Option<F::Output>> {
+    let lanes = SEAT.try_with(|seat| seat.lanes.clone());
+
+    async move {
+        let Ok(lanes) = lanes else {
+            return Some(work.await);
+        };
+
+        let patience_ms = millis(patience);
+        let due = Due {
+            at_ms: lanes.shared.clock.now_ms(),
+            period_ms: patience_ms,
+        };
+        let seat = lanes.seat().await;
+        let (result, _) = seat.run(due, Yielding::OrSkip { patience_ms }, work).await;
+        result.ok()
     }
 }
 
@@ -354,12 +492,6 @@ pub(crate) async fn without_seat<T>(wait: impl Future<Output = T>) -> T {
     // It has no request that could be refused.
     let _ = seat.turn().await;
     result
-}
-
-/// How long the sync of this task has waited for rate limits so far.
-pub(crate) fn throttled() -> Throttled {
-    SEAT.try_with(|seat| seat.lanes.lock().throttled(seat.id))
-        .unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -387,14 +519,17 @@ mod tests {
         let others = async {
             for _ in 0..10 {
                 clock.sleep(Duration::from_secs(20)).await;
-                lanes.seat().await.ask(lane(), || async {}).await.unwrap();
+                let seat = lanes.seat().await;
+                seat.ask(lane(), None, || async {}, |()| true)
+                    .await
+                    .unwrap();
             }
         };
 
         let seat = lanes.seat().await;
         tokio::select! {
             biased;
-            answer = seat.ask(lane(), hanging) => assert_eq!(answer, Err(Unanswered::TooLate)),
+            answer = seat.ask(lane(), None, hanging, |()| true) => assert_eq!(answer, Err(Unanswered::TooLate)),
             () = others => panic!("the request is still pending after {} attempts", attempts.get()),
             () = lanes.run() => {}
         }

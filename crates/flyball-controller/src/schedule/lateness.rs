@@ -1,13 +1,14 @@
 //! Reports HPAs whose syncs are further apart than their sync period: in a metric, and with an event if it stays so.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use flyball_clock::UnixMs;
 use flyball_core::message::Reason;
 
 use crate::events::event::{Event, EventType};
 use crate::key::ObjectKey;
+use crate::schedule::lanes::MetricsApi;
 use crate::schedule::limit::{RateLimit, Throttled};
 use crate::schedule::overdue::Due;
 use crate::schedule::queue_metrics::QueueMetrics;
@@ -26,6 +27,16 @@ const REPEAT_MS: i64 = 900_000;
 struct Streak {
     syncs: u32,
     reported_ms: Option<UnixMs>,
+    /// Whether the last one was skipped. Then the next one is not on time, however short its own wait is.
+    has_gap: bool,
+}
+
+/// Why a sync is late.
+#[derive(Clone, Copy)]
+enum Cause {
+    RateLimit(RateLimit),
+    BusyAdapter(MetricsApi),
+    Unknown,
 }
 
 /// **Bound:** one entry for each HPA whose last sync was late.
@@ -52,52 +63,108 @@ impl Lateness {
         let late_ms = now_ms - due.at_ms;
         self.metrics.interval_ratio.observe(1.0 + share);
 
-        let limit = throttled.cause_of(late_ms);
+        // A higher rate limit can't help while reads also wait for the adapter.
+        let has_yielded = throttled.has_yielded_for(late_ms);
+        let limit = throttled.cause_of(late_ms).filter(|_| !has_yielded);
         if share < LATE_SHARE || (late_ms < LATE_MS && limit.is_none()) {
-            self.forget(hpa);
+            self.end_streak(hpa);
             return None;
         }
 
+        let cause = match (limit, throttled.busy_adapter()) {
+            (Some(limit), _) => Cause::RateLimit(limit),
+            (None, Some(api)) => Cause::BusyAdapter(api),
+            // After a start, Flyball still finds out how much the adapter can take.
+            (None, None) if has_yielded => return None,
+            (None, None) => Cause::Unknown,
+        };
         self.metrics.late_syncs(limit).inc();
 
-        let mut all = self.streaks.lock().unwrap_or_else(PoisonError::into_inner);
-        let streak = all.entry(hpa.clone()).or_default();
-        streak.syncs = streak.syncs.saturating_add(1);
-        let is_reported = (streak.reported_ms).is_some_and(|at_ms| now_ms - at_ms < REPEAT_MS);
-        if streak.syncs < IN_A_ROW || is_reported {
-            return None;
-        }
-        streak.reported_ms = Some(now_ms);
+        self.extend_streak(hpa, false, now_ms).then(|| {
+            let period = period_seconds(due);
+            let interval = period * (1.0 + share);
+            let delay = format!("synced every {interval:.0}s instead of every {period}s");
+            event(&delay, cause)
+        })
+    }
 
-        let period = due.period_ms as f64 / 1000.0;
-        let interval = period * (1.0 + share);
-        let cause = cause(limit);
-        Some(Event {
-            event_type: EventType::Warning,
-            reason: Reason::SyncsLate.name().to_owned(),
-            message: format!(
-                "synced every {interval:.0}s instead of every {period}s, because {cause}"
-            ),
+    /// Counts a sync that was skipped, because its adapter had no capacity to spare. Returns the event that is due for it, if any.
+    pub(crate) fn skipped(
+        &self,
+        hpa: &ObjectKey,
+        due: Due,
+        throttled: Throttled,
+        now_ms: UnixMs,
+    ) -> Option<Event> {
+        let cause = Cause::BusyAdapter(throttled.busy_adapter()?);
+        self.metrics.late_syncs(None).inc();
+
+        self.extend_streak(hpa, true, now_ms).then(|| {
+            let period = period_seconds(due);
+            let delay = format!("skipped syncs instead of syncing every {period}s");
+            event(&delay, cause)
         })
     }
 
     pub(crate) fn forget(&self, hpa: &ObjectKey) {
-        let mut all = self.streaks.lock().unwrap_or_else(PoisonError::into_inner);
-        all.remove(hpa);
+        self.streaks().remove(hpa);
+    }
+
+    /// Adds a late sync, and returns whether an event is due.
+    fn extend_streak(&self, hpa: &ObjectKey, is_skipped: bool, now_ms: UnixMs) -> bool {
+        let mut streaks = self.streaks();
+        let streak = streaks.entry(hpa.clone()).or_default();
+        streak.syncs = streak.syncs.saturating_add(1);
+        streak.has_gap = is_skipped;
+
+        let is_reported = (streak.reported_ms).is_some_and(|at_ms| now_ms - at_ms < REPEAT_MS);
+        let is_due = streak.syncs >= IN_A_ROW && !is_reported;
+        if is_due {
+            streak.reported_ms = Some(now_ms);
+        }
+        is_due
+    }
+
+    fn end_streak(&self, hpa: &ObjectKey) {
+        let mut streaks = self.streaks();
+
+        match streaks.get_mut(hpa) {
+            Some(streak) if streak.has_gap => streak.has_gap = false,
+            _ => drop(streaks.remove(hpa)),
+        }
+    }
+
+    fn streaks(&self) -> MutexGuard<'_, BTreeMap<ObjectKey, Streak>> {
+        self.streaks.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-fn cause(limit: Option<RateLimit>) -> String {
-    match limit {
-        Some(limit) => format!(
+fn period_seconds(due: Due) -> f64 {
+    due.period_ms as f64 / 1000.0
+}
+
+/// Released CLIs split the message at ", because " and at the first semicolon after that.
+fn event(delay: &str, cause: Cause) -> Event {
+    let cause = match cause {
+        Cause::RateLimit(limit) => format!(
             "its requests wait for Flyball's own rate limit; raise --{} (in the Helm \
              chart: {})",
             limit.flag(),
             limit.chart_value()
         ),
-        None => "the controller has more work than its limits allow or an API is slow; `flyball \
-            capacity -A` prints the limits that it needs"
+        Cause::BusyAdapter(api) => format!(
+            "the adapter for {api} metrics is at its limit; give that adapter more capacity, or \
+             use a short sync period for fewer autoscalers"
+        ),
+        Cause::Unknown => "the controller has more work than its limits allow or an API is slow; \
+            `flyball capacity -A` prints the limits that it needs"
             .to_owned(),
+    };
+
+    Event {
+        event_type: EventType::Warning,
+        reason: Reason::SyncsLate.name().to_owned(),
+        message: format!("{delay}, because {cause}"),
     }
 }
 
@@ -107,38 +174,87 @@ mod tests {
 
     use super::*;
 
-    /// The minutes in which an HPA gets an event, and its text, if each sync is 10 s late and has waited so long for the limit.
-    fn events(limit: RateLimit, waited_ms: i64) -> (Vec<i64>, String) {
-        let lateness = Lateness::new(QueueMetrics::register(&Registry::new()).unwrap());
+    /// Half of the delay of each sync in these tests.
+    const HALF_MS: i64 = 5_000;
+
+    fn waits(limit: RateLimit, limit_ms: i64, yielding_ms: i64, is_busy: bool) -> Throttled {
         let mut throttled = Throttled::default();
-        throttled.add(limit, waited_ms);
+        throttled.add(limit, limit_ms);
+        throttled.add_yielding(yielding_ms);
+        throttled.note_adapter(MetricsApi::External, is_busy);
+        throttled
+    }
+
+    fn lateness() -> Lateness {
+        Lateness::new(QueueMetrics::register(&Registry::new()).unwrap())
+    }
+
+    fn due_in(minute: i64) -> Due {
+        Due {
+            at_ms: minute * 60_000,
+            period_ms: 15_000,
+        }
+    }
+
+    /// The minutes in which an HPA gets an event, and their texts, if each sync is 10 s late.
+    fn events(throttled: Throttled) -> (Vec<i64>, Vec<String>) {
+        let lateness = lateness();
         let event = |minute: i64| {
-            let due = Due {
-                at_ms: minute * 60_000,
-                period_ms: 15_000,
-            };
+            let due = due_in(minute);
             let hpa = ObjectKey::new("shop", "web");
-            let event = lateness.ended(&hpa, due, throttled, due.at_ms + 10_000);
+            let event = lateness.ended(&hpa, due, throttled, due.at_ms + 2 * HALF_MS);
             Some((minute, event?.message))
         };
-        let (minutes, mut texts): (_, Vec<_>) = (1..=40).filter_map(event).unzip();
-        (minutes, texts.remove(0))
+        (1..=40).filter_map(event).unzip()
     }
 
     #[test]
     fn the_event_is_repeated_while_syncs_stay_late() {
-        assert_eq!(events(RateLimit::Adapter, 0).0, [3, 18, 33]);
+        assert_eq!(events(Throttled::default()).0, [3, 18, 33]);
     }
 
     #[test]
     fn a_limit_is_named_only_if_it_explains_the_delay() {
-        for (limit, waited_ms, named) in [
-            (RateLimit::Adapter, 9_000, "requestsPerSecond.adapters"),
-            (RateLimit::KubeApi, 9_000, "--kube-api-qps"),
-            (RateLimit::Adapter, 4_000, "or an API is slow"),
+        use RateLimit::{Adapter, KubeApi};
+        let busy = "because the adapter for external metrics is at its limit; give";
+
+        for (throttled, named) in [
+            (
+                waits(Adapter, 9_000, 0, false),
+                "requestsPerSecond.adapters",
+            ),
+            (waits(KubeApi, 9_000, 0, true), "--kube-api-qps"),
+            (waits(Adapter, 4_000, 0, false), "or an API is slow"),
+            (waits(Adapter, 4_000, 0, true), busy),
+            (waits(Adapter, HALF_MS, HALF_MS, true), busy),
         ] {
-            let (_, text) = events(limit, waited_ms);
-            assert!(text.contains(named), "{text}");
+            let (_, texts) = events(throttled);
+            assert!(texts[0].contains(named), "{}", texts[0]);
         }
+    }
+
+    #[test]
+    fn yielding_to_an_adapter_that_was_never_busy_is_not_reported() {
+        let (minutes, _) = events(waits(RateLimit::Adapter, 0, HALF_MS, false));
+
+        assert_eq!(minutes, [0; 0]);
+    }
+
+    #[test]
+    fn skipping_every_second_sync_is_reported() {
+        let lateness = lateness();
+        let hpa = ObjectKey::new("shop", "web");
+        let throttled = waits(RateLimit::Adapter, 0, 0, true);
+
+        let messages = [1, 2, 3].map(|minute| {
+            let due = due_in(minute);
+            assert!(lateness.ended(&hpa, due, throttled, due.at_ms).is_none());
+
+            let event = lateness.skipped(&hpa, due, throttled, due.at_ms);
+            event.map(|event| event.message).unwrap_or_default()
+        });
+
+        assert_eq!(messages[..2], ["", ""]);
+        assert!(messages[2].starts_with("skipped syncs instead of syncing every 15s, because"));
     }
 }

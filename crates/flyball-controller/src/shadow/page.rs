@@ -111,6 +111,14 @@ fn percent(part: u64, whole: u64) -> String {
 
 impl fmt::Display for Page {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.write_summary(f)?;
+        self.write_details(f)
+    }
+}
+
+impl Page {
+    /// The first line.
+    pub(super) fn write_summary(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let differing = self.differing();
         let all = self.autoscalers.len();
         let hpas = if all == 1 { "HPA" } else { "HPAs" };
@@ -128,21 +136,24 @@ impl fmt::Display for Page {
             writeln!(
                 f,
                 "no decisions yet for {all} {hpas}; try again in a minute"
-            )?;
+            )
         } else {
             writeln!(
                 f,
                 "{} of {} {decisions} of {all} {hpas} {agree}; {differ}",
                 percent(self.agreed, self.decisions),
                 grouped(self.decisions),
-            )?;
+            )
         }
+    }
+
+    pub(super) fn write_details(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "counted from {} to {}", self.since, self.until)?;
         for setting in &self.settings {
             writeln!(f, "{setting}")?;
         }
 
-        if all == 0 {
+        if self.autoscalers.is_empty() {
             return Ok(());
         }
         let names = self.autoscalers.iter().map(Autoscaler::full_name);

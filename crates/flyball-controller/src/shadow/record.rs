@@ -220,6 +220,15 @@ impl Record {
         self.sight = Some(sight);
     }
 
+    /// Called if the shadow has skipped a sync. What it saw before is too old to explain a decision.
+    pub(super) fn skip(&mut self) {
+        self.waiting = None;
+        self.sight = None;
+        self.synced_at = None;
+        self.in_doubt = false;
+        self.has_gap = true;
+    }
+
     /// Before Kubernetes 1.37, a controller sees a change of the spec only at its next sync, and writes no status if the result is
     /// the same. So one period after the change, the old status is also its decision with the new spec.
     fn end_edit(&mut self, now: Instant, common: &mut Common<'_>) {

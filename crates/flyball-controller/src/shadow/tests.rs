@@ -547,3 +547,33 @@ fn a_summary_comes_first_and_percentages_are_rounded_down() {
 }
 
 mod options;
+
+#[tokio::test(start_paused = true)]
+async fn skipped_syncs_are_counted_and_neither_agree_nor_differ() {
+    let hpa = hpa(&metrics()[0], &behaviors()[0]);
+    let mut world = World::new(hpa, &Config::default(), Settings::default());
+    world.run(2).await;
+    let before = world.shadow.page();
+
+    for load in LOADS {
+        let key = key_of(&world.hpa);
+        let skipped = SyncReport::new(key, world.clock.now_ms(), Course::Stale);
+        world.shadow.synced(&skipped);
+
+        world.load = load;
+        world.other_syncs();
+        world.clock.sleep(Duration::from_secs(15)).await;
+    }
+
+    let report = report::ShadowReport::of(&world.shadow);
+    assert_eq!(report.page.autoscalers, before.autoscalers);
+    assert_eq!(report.not_compared, LOADS.len() as u64);
+    assert!(report.to_string().contains(" syncs were not compared, "));
+
+    // The released type must read the new report, and the new type an old one.
+    let json = serde_json::to_string(&report).unwrap();
+    assert_eq!(serde_json::from_str::<Page>(&json).unwrap(), report.page);
+    let old = serde_json::to_string(&before).unwrap();
+    let old: report::ShadowReport = serde_json::from_str(&old).unwrap();
+    assert_eq!(old.page, before);
+}

@@ -28,6 +28,8 @@ use crate::metrics::rules::values::RuleValues;
 use crate::metrics::sources::Sources;
 use crate::metrics::sources::extension::SourcesExt as _;
 use crate::scale::client::{ScaleClient, ScaleTarget};
+use crate::schedule::lanes::{self, Backend, MetricsApi};
+use crate::sync::adapter_reads::metric_id;
 
 pub use flyball_bridge::reading::Gathered;
 pub(crate) use flyball_bridge::reading::{group_of, needs_pods};
@@ -72,10 +74,22 @@ pub struct TimedReading {
 
 /// Why the first metric without a value has none.
 pub(crate) fn first_failure(readings: &[TimedReading]) -> Option<&Text> {
-    readings.iter().find_map(|timed| match &timed.gathered {
+    readings.iter().find_map(failure)
+}
+
+fn failure(timed: &TimedReading) -> Option<&Text> {
+    match &timed.gathered {
         Gathered::Unavailable(why) | Gathered::BadSelector(why) => Some(why),
         _ => None,
-    })
+    }
+}
+
+/// The reading of a metric that was not requested, or got no response.
+pub(crate) fn unavailable(why: impl Into<Text>) -> TimedReading {
+    TimedReading {
+        gathered: Gathered::Unavailable(why.into()),
+        took: Duration::ZERO,
+    }
 }
 
 impl Gatherer {
@@ -118,6 +132,18 @@ impl Gatherer {
         Err(ScaleProblem::Unreadable(
             first_error.unwrap_or_else(|| "unrecognized resource".into()),
         ))
+    }
+
+    /// Like [`Self::scale`], once the scheduler admits the request.
+    pub(crate) async fn scale_in_lane(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+    ) -> Result<FoundScale, ScaleProblem> {
+        let backend = Backend::ReadScale((&hpa.spec.scale_target_ref).into());
+        let lane = backend.lane(&hpa.metadata.namespace);
+
+        let answer = lanes::ask(lane, || self.scale(hpa)).await;
+        answer.map_err(|unanswered| ScaleProblem::Unreadable(unanswered.to_string().into()))?
     }
 
     /// Checks and registers the selector of a scale. It must exist, be valid, and match no pods
@@ -167,23 +193,47 @@ impl Gatherer {
         let pods = selector.to_string();
         let mut readings = Vec::with_capacity(policy.metrics.len());
         for (spec, metric) in hpa.spec.metrics.iter().zip(&policy.metrics) {
-            let started = self.clock.elapsed();
             let asked = Question {
                 hpa,
                 policy,
                 selector,
                 pods: &pods,
             };
+            readings.push(self.reading_in_lane(asked, spec, metric).await);
+        }
+        readings
+    }
 
+    /// Reads a metric once the scheduler admits its request.
+    async fn reading_in_lane(
+        &self,
+        asked: Question<'_>,
+        spec: &MetricSpec,
+        metric: &Metric,
+    ) -> TimedReading {
+        let request = || async {
+            let started = self.clock.elapsed();
             let gathered = match self.reading(asked, spec, metric).await {
                 Ok(gathered) => gathered,
                 Err(Absent::BadSelector(text)) => Gathered::BadSelector(text),
                 Err(Absent::Unavailable(text)) => Gathered::Unavailable(text),
             };
+
             let took = self.clock.elapsed().saturating_sub(started);
-            readings.push(TimedReading { gathered, took });
-        }
-        readings
+            TimedReading { gathered, took }
+        };
+
+        let api = MetricsApi::of_type(&spec.r#type);
+        let lane = Backend::Metrics(api).lane(&asked.hpa.metadata.namespace);
+        let id = metric_id(asked.hpa, spec);
+        let has_value = |timed: &TimedReading| failure(timed).is_none();
+
+        let answer = lanes::ask_for_metric(lane, id, request, has_value).await;
+        answer.unwrap_or_else(|error| {
+            unavailable(format!(
+                "unable to fetch metrics from {api} metrics API: {error}"
+            ))
+        })
     }
 
     /// The reading of the only metric of an HPA, if it needs no request of its own.

@@ -34,6 +34,7 @@ use crate::gates::{Gate, Gates};
 use crate::key::ObjectKey;
 use crate::schedule::workqueue::Next;
 use crate::sync::act::Actor;
+use crate::sync::failed_reads::FailedReads;
 use crate::sync::gather::Gatherer;
 use crate::sync::history::Keeper;
 use crate::sync::idle::Marker;
@@ -82,6 +83,8 @@ pub struct Reconciler {
     /// What earlier syncs have left. **Bound:** one entry for each HPA; the first sync that finds
     /// the HPA gone removes it.
     pub(crate) remembered: Mutex<BTreeMap<ObjectKey, Remembered>>,
+    /// The KEDA metrics that must not be read again yet.
+    pub(crate) failed_reads: FailedReads,
     /// Limits how often a warning about annotations is repeated.
     pub(crate) reminders: Reminders,
     /// Marks idle pods before a scale-down; `None` without `--idle-pods-first`.
@@ -116,6 +119,7 @@ impl Reconciler {
             gates: config.gates,
             observer,
             remembered: Mutex::default(),
+            failed_reads: FailedReads::new(config.sync_period),
             reminders: Reminders::default(),
             marker: None,
             keeper: None,
@@ -150,6 +154,16 @@ impl Reconciler {
         }
         self.publish(report);
         Next::AfterInterval
+    }
+
+    /// Reports a shadow's sync that its adapter had no capacity for. That is intended, so the HPA doesn't count as stuck.
+    pub(crate) fn report_skipped(&self, key: &ObjectKey) {
+        self.monitor.observe_finished(key);
+        self.publish(SyncReport::new(
+            key.clone(),
+            self.clock.now_ms(),
+            Course::Stale,
+        ));
     }
 
     /// Syncs the HPA of `report`. `newer` is a version that the cache doesn't have yet.

@@ -49,8 +49,8 @@ pub struct SyncReport {
 pub enum Course {
     /// To its end.
     Reconciled,
-    /// Not started, because the cache does not contain the last status write; or given up, because the HPA kept changing or the
-    /// controller stops.
+    /// Not started, because the cache does not contain the last status write; or given up, because the HPA kept changing, the
+    /// controller stops, or a shadow's adapter is busy.
     Stale,
     /// Not started, because another controller owns the HPA's status.
     Foreign,

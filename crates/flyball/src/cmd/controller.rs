@@ -17,7 +17,7 @@ use flyball_cluster::Cluster;
 use flyball_controller::admin::Readers;
 use flyball_controller::api_client::Rate;
 use flyball_controller::config::{Config, Detail, Kind, Mode};
-use flyball_controller::internal::{Setup, SourcesExt as _};
+use flyball_controller::internal::{ASSIST_WORKERS, Setup, SourcesExt as _};
 use flyball_controller::lease::Ended;
 use flyball_controller::ownership::Ownership;
 use flyball_controller::rights::{MissingRights, Reach, Role};
@@ -95,7 +95,7 @@ pub(crate) struct Args {
     #[arg(long)]
     take_over: bool,
 
-    /// Spread the syncs over time, by delaying each autoscaler's first periodic sync by up to this percentage of its period.
+    /// Spread the syncs over time, by delaying each autoscaler's first periodic sync by up to this percentage of its period, or of the global one if that is shorter.
     /// Autoscalers that share one list of pod metrics are not delayed
     #[arg(long, value_name = "PERCENT", default_value = "0", value_parser = spread, hide_default_value = true)]
     spread: Spread,
@@ -326,6 +326,11 @@ impl Args {
         let mode = self.mode();
         let is_shown = self.v >= VERBOSITY_OF_DECISIONS || mode == Mode::Shadow;
 
+        let mut config = self.autoscaler.clone().config();
+        if self.assist.assist.is_some() {
+            config.workers = self.autoscaler.workers().unwrap_or(ASSIST_WORKERS);
+        }
+
         Config {
             rate: Rate {
                 per_second: self.kube_api_qps,
@@ -348,7 +353,7 @@ impl Args {
             } else {
                 Ownership::Respect
             },
-            ..self.autoscaler.clone().config()
+            ..config
         }
     }
 }

@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 use clap::ValueEnum;
 use flyball_clock::Clock;
 use flyball_controller::admin::client::{self, PageError};
-use flyball_controller::shadow::page::{PATH, Page};
+use flyball_controller::internal::ShadowReport;
+use flyball_controller::shadow::page::PATH;
 use thiserror::Error;
 
 use crate::flags::OutputArgs;
@@ -96,7 +97,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
 /// **Bound:** the size of a saved report.
 const SAVED_BYTES_MAX: usize = 1 << 30;
 
-fn saved(file: &Path) -> Result<Page, NoReport> {
+fn saved(file: &Path) -> Result<ShadowReport, NoReport> {
     let unusable = |source| NoReport::File {
         file: output::harmless(&file.to_string_lossy()),
         source,
@@ -106,7 +107,7 @@ fn saved(file: &Path) -> Result<Page, NoReport> {
     serde_json::from_slice(&text).map_err(|error| unusable(error.into()))
 }
 
-async fn served(address: &str) -> Result<Page, NoReport> {
+async fn served(address: &str) -> Result<ShadowReport, NoReport> {
     let page = client::read(address, PATH, &Clock::system()).await;
     let page = page.map_err(|source| NoReport::Endpoint {
         address: address.to_owned(),

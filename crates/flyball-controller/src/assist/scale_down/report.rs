@@ -23,6 +23,7 @@ const RENEW_AFTER: Span = Span::seconds(120);
 pub(super) enum ScaleDownObstacle<'a> {
     Paused,
     NeverSynced,
+    AdapterIsBusy,
     UnknownScaledObject,
     ReadsHideLag,
     /// With the length of the pause.
@@ -65,6 +66,10 @@ impl ScaleDownReporter {
             ScaleDownObstacle::NeverSynced => managed(
                 "does not scale",
                 "it waits for the first sync of the built-in controller",
+            ),
+            ScaleDownObstacle::AdapterIsBusy => managed(
+                "does not scale",
+                "the metrics adapter has no capacity to spare, and the built-in controller recommends no scale-down",
             ),
             ScaleDownObstacle::UnknownScaledObject => not_managed(
                 "the ScaledObject can't be read, and may be paused; check that Flyball may list scaledobjects.keda.sh",

@@ -11,7 +11,7 @@ const RESTORE: &str = "GET /api/v1/namespaces/shop/events/flyball-changes-";
 const STORE: &str = "PATCH /api/v1/namespaces/shop/events/flyball-changes-";
 
 /// It has a scale-down window of a minute, and the built-in controller would scale down.
-fn disabled() -> Value {
+pub(super) fn disabled() -> Value {
     let policies = json!([{"type": "Percent", "value": 100, "periodSeconds": 15}, {"type": "Pods", "value": 1, "periodSeconds": 15}]);
     let mut hpa = hpa("True");
     hpa["spec"]["behavior"]["scaleDown"] =
@@ -24,7 +24,7 @@ fn disabled() -> Value {
     hpa
 }
 
-fn with_slow_scale_up() -> Value {
+pub(super) fn with_slow_scale_up() -> Value {
     let mut hpa = disabled();
     hpa["spec"]["behavior"]["scaleUp"] =
         json!({"policies": [{"type": "Pods", "value": 1, "periodSeconds": 300}]});
@@ -47,7 +47,7 @@ fn managing() -> Setup {
 
 impl World {
     /// Six pods for a load that needs two. The ScaledObject has the annotation, a period of 3 s, and `more`.
-    async fn managed(hpa: Value, more: &[(&str, &str)]) -> Self {
+    pub(super) async fn managed(hpa: Value, more: &[(&str, &str)]) -> Self {
         let world = Self::with_setup(managing(), hpa).await;
         world.annotate(more);
         world.set(6, 20);
@@ -67,13 +67,13 @@ impl World {
     }
 
     /// The first replica count that is written in the next `seconds`.
-    async fn written(&self, seconds: u64) -> Option<i64> {
+    pub(super) async fn written(&self, seconds: u64) -> Option<i64> {
         self.count("PUT", seconds).await;
         self.sent("/spec/replicas").first()?.as_i64()
     }
 
     /// Waits for the scale-down from 6 to 2.
-    async fn scale_down(&self) {
+    pub(super) async fn scale_down(&self) {
         for _ in 0..70 {
             if self.written(1).await == Some(2) {
                 return;

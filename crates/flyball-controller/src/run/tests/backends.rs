@@ -13,8 +13,8 @@ type Faults = fn(&Method, &str) -> Option<Fault>;
 
 /// A cluster with one workload for each HPA. Writes change nothing, so its watches are silent.
 #[derive(Clone)]
-struct Cluster {
-    hpas: Arc<Vec<Value>>,
+pub(super) struct Cluster {
+    pub(super) hpas: Arc<Vec<Value>>,
     faults: Arc<Mutex<Faults>>,
     changes: Arc<Mutex<Changes>>,
 }
@@ -29,7 +29,7 @@ fn rows(count: usize, namespace: &'static str, source: &'static str) -> Vec<Row>
         .collect()
 }
 
-fn object((namespace, name, source, kind): &Row) -> Value {
+pub(super) fn object((namespace, name, source, kind): &Row) -> Value {
     let target = json!({"type": "AverageValue", "averageValue": "100m"});
     let metric = json!({"name": name});
     let metric = match *source {
@@ -44,8 +44,12 @@ fn object((namespace, name, source, kind): &Row) -> Value {
 
 impl Cluster {
     fn new(rows: &[Row]) -> Self {
+        Self::of(rows.iter().map(object).collect())
+    }
+
+    pub(super) fn of(hpas: Vec<Value>) -> Self {
         Self {
-            hpas: Arc::new(rows.iter().map(object).collect()),
+            hpas: Arc::new(hpas),
             faults: Arc::new(Mutex::new(|_, _| None)),
             changes: Arc::default(),
         }

@@ -120,3 +120,41 @@ async fn a_period_that_a_scaled_object_lacks_ends_only_if_keda_has_copied_it() {
         );
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_short_period_does_not_repeat_a_failed_read_of_keda_sooner() {
+    const QUEUE: &str = "GET /apis/external.metrics.k8s.io/v1beta1/namespaces/shop/queue";
+
+    for (owner_kind, reads) in [("ScaledObject", 3), ("Other", 15)] {
+        let target = json!({"type": "AverageValue", "averageValue": "10"});
+        let queue = json!({"type": "External", "external": {"metric": {"name": "queue"}, "target": target}});
+        let owner = json!({"apiVersion": "keda.sh/v1alpha1", "kind": owner_kind, "name": "web"});
+        let mut object = annotated("3");
+        object["metadata"]["ownerReferences"] = json!([owner]);
+        object["spec"]["metrics"]
+            .as_array_mut()
+            .unwrap()
+            .push(queue);
+
+        let server = World::cluster(vec![object], Vec::new());
+        let annotations = json!({SYNC_PERIOD: "3"});
+        let scaled_object =
+            json!({"metadata": {"namespace": "shop", "name": "web", "annotations": annotations}});
+        let list = json!({"metadata": {"resourceVersion": "10"}, "items": [scaled_object]});
+        server.serve("GET /apis/keda.sh/v1alpha1/scaledobjects", list);
+        server.answer(QUEUE, 500, failure(500, "InternalError", "no queue"));
+
+        let world = World::on(server, with_gate(true)).await;
+        let syncs = world.pass(Duration::from_secs(44)).await;
+
+        let requests = world.server.requests();
+        let count = |start: &str| requests.iter().filter(|one| one.starts_with(start)).count();
+        assert_eq!(count(QUEUE), reads, "{owner_kind}");
+        assert_eq!(count(&format!("GET {METRICS}")), 15, "CPU keeps its period");
+        assert!(
+            syncs
+                .iter()
+                .all(|sync| reasons(sync).contains(&"FailedGetExternalMetric"))
+        );
+    }
+}

@@ -16,4 +16,6 @@ pub(super) enum Place {
     },
     /// The controller is stopping, and the sync would have to wait.
     Abandoned,
+    /// Its adapter had no capacity to spare.
+    Skipped,
 }

@@ -3,19 +3,23 @@
 //! Rules, in this order:
 //! 1. Syncs whose backend is fast go first, the oldest sync first.
 //! 2. Slow backends together get half of the seats, or all but one if nobody else is waiting. Among them, the backend with the
-//!    fewest pending requests goes first. A sync with a short period waits there as if it had the global one.
+//!    fewest pending requests goes first. A sync with a short period waits there as if it had the global one. If a backend is slow only in some
+//!    namespaces, they get equal shares of its seats.
 //! 3. A request that has taken a second loses its seat if a request to a fast backend needs it, or one to a slow backend with
 //!    fewer pending requests. When it is sent again, it may keep its seat twice as long. The oldest requests, up to half of the
-//!    seats, never make room for a fast backend.
+//!    seats, never make room for a fast backend. A request that only waits in its backend's queue isn't cancelled for the next one,
+//!    because the backend would do its work twice.
 //! 4. A backend without any response for 15 seconds gets only one request at a time. Other requests to it fail at once, so that
 //!    their syncs can use their other metrics.
 //!
 //! Before all that, a request waits for the rate limit of its backend, without a seat and in the order of [`crate::schedule::overdue`].
+//! And before that, a read that yields waits for the spare capacity of its adapter, also without a seat.
 //!
 //! **Bound:** one entry for each sync, [`LANES_MAX`] records of namespaces, and one of each backend that was used in the last ten minutes.
 
 mod rate;
 mod turn;
+mod yielding;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -23,13 +27,15 @@ use std::sync::Arc;
 use flyball_clock::UnixMs;
 use tokio::sync::Notify;
 
+use super::adapter::Adapter;
 use super::line::{Line, Position};
 use super::place::Place;
 use super::record::{PROMPT_MS, Promptness, Record, Whole};
-use super::{Backend, Lane};
+use super::{Backend, Lane, MetricRead, MetricsApi};
 use crate::client::token_bucket::TokenBucket;
 use crate::schedule::limit::{Rates, Throttled};
 use crate::schedule::overdue::{Due, Overdue};
+use yielding::Admission;
 
 /// How long only one request tries a backend that is down, before another may try.
 const PROBE_MS: i64 = 5_000;
@@ -42,15 +48,26 @@ const LANES_MAX: usize = 10_000;
 /// The number of a sync; older syncs have lower numbers.
 pub(super) type SyncId = u64;
 
+/// How a request has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Answer {
+    Value,
+    Failure,
+    None,
+}
+
 #[derive(Debug)]
 struct Sync {
     bell: Arc<Notify>,
     place: Place,
     /// The lane of its request; `None` between requests.
     lane: Option<Arc<Lane>>,
+    /// Set if that request reads a metric.
+    read: Option<MetricRead>,
+    admissions: BTreeMap<MetricsApi, Admission>,
     /// Its position in the queue.
     order: Position,
-    /// How long its requests have waited for rate limits.
+    /// How long its requests have waited for rate limits and for spare capacity.
     throttled: Throttled,
     /// When the request was sent.
     sent_ms: UnixMs,
@@ -67,6 +84,8 @@ struct BackendState {
     throttled: Overdue<(SyncId, UnixMs)>,
     whole: Whole,
     asked_ms: UnixMs,
+    /// When the request that got the last response was sent, and when that response came.
+    last_response: Option<(UnixMs, UnixMs)>,
 }
 
 /// The state of all syncs and backends.
@@ -79,6 +98,7 @@ pub(super) struct Schedule {
     seated: BTreeSet<SyncId>,
     line: Line,
     backends: BTreeMap<Backend, BackendState>,
+    adapters: BTreeMap<MetricsApi, Adapter>,
     /// Lanes without a fast response since they were last used.
     lanes: BTreeMap<Arc<Lane>, Record>,
     last_order: u64,
@@ -95,6 +115,9 @@ impl Schedule {
             seated: BTreeSet::new(),
             line: Line::default(),
             backends: BTreeMap::new(),
+            adapters: MetricsApi::ADAPTERS
+                .map(|api| (api, Adapter::new(global_period_ms)))
+                .into(),
             lanes: BTreeMap::new(),
             last_order: 0,
             closed: false,
@@ -108,6 +131,8 @@ impl Schedule {
             bell,
             place: Place::InLine,
             lane: None,
+            read: None,
+            admissions: BTreeMap::new(),
             order,
             throttled: Throttled::default(),
             sent_ms: now_ms,
@@ -127,7 +152,14 @@ impl Schedule {
     }
 
     /// A sync wants to send a request. If the backend is fast, it keeps its seat.
-    pub(super) fn ask(&mut self, id: SyncId, lane: Lane, due: Due, now_ms: UnixMs) {
+    pub(super) fn ask(
+        &mut self,
+        id: SyncId,
+        lane: Lane,
+        read: Option<MetricRead>,
+        due: Due,
+        now_ms: UnixMs,
+    ) {
         let is_slow = self.is_slow(&lane, now_ms);
         let lane = Arc::new(lane);
         let verdict = is_slow.then(|| self.verdict(&lane, now_ms)).flatten();
@@ -140,6 +172,7 @@ impl Schedule {
             return;
         };
         sync.lane = Some(lane);
+        sync.read = read;
         sync.displaced = 0;
         sync.is_repeated = false;
         if is_slow {
@@ -147,7 +180,7 @@ impl Schedule {
             sync.order.since_ms = sync.order.since_ms.max(stretched_ms);
         }
 
-        if self.throttle(id, due, now_ms) {
+        if self.yield_to_others(id, now_ms) || self.throttle(id, due, now_ms) {
             self.settle(now_ms);
         } else if self.seated.contains(&id) && !is_slow {
             self.take_seat(id, now_ms);
@@ -158,7 +191,9 @@ impl Schedule {
     }
 
     /// The request of a sync has ended, with a response or without one.
-    pub(super) fn finish(&mut self, id: SyncId, answered: bool, now_ms: UnixMs) {
+    pub(super) fn finish(&mut self, id: SyncId, answer: Answer, now_ms: UnixMs) {
+        self.observe_response(id, answer == Answer::Value, now_ms);
+
         let Some(sync) = self.syncs.get_mut(&id) else {
             return;
         };
@@ -168,27 +203,28 @@ impl Schedule {
         // backend.
         sync.place = Place::Seated;
 
-        let Some(lane) = lane.filter(|_| answered) else {
-            return;
-        };
+        if let Some(lane) = lane.filter(|_| answer != Answer::None) {
+            self.note_response(&lane, sent_ms, now_ms);
+        }
+        self.settle_if_any_waits(now_ms);
+    }
+
+    fn note_response(&mut self, lane: &Arc<Lane>, sent_ms: UnixMs, now_ms: UnixMs) {
         if Promptness::after(now_ms - sent_ms) == Promptness::Prompt
-            && self.silence(&lane, now_ms).is_some()
+            && self.silence(lane, now_ms).is_some()
         {
-            self.send_again(&lane, now_ms);
+            self.send_again(lane, now_ms);
         }
 
         if let Some(served) = self.backends.get_mut(&lane.backend) {
-            served.whole.answered(&lane, sent_ms, now_ms);
+            served.whole.answered(lane, sent_ms, now_ms);
+            served.last_response = Some((sent_ms, now_ms));
         }
-        if let Some(record) = self.lanes.get_mut(&lane) {
+        if let Some(record) = self.lanes.get_mut(lane) {
             record.answered(Promptness::after(now_ms - sent_ms));
             if !record.is_slow(now_ms) {
-                self.lanes.remove(&lane);
+                self.lanes.remove(lane);
             }
-        }
-
-        if !self.line.is_empty() {
-            self.settle(now_ms);
         }
     }
 
@@ -220,7 +256,12 @@ impl Schedule {
         if let Some(sync) = self.syncs.remove(&id) {
             self.line.remove(sync.lane.as_ref(), sync.order);
         }
-        if !self.line.is_empty() {
+        self.leave_adapters(id);
+        self.settle_if_any_waits(now_ms);
+    }
+
+    fn settle_if_any_waits(&mut self, now_ms: UnixMs) {
+        if !self.line.is_empty() || self.next_release_ms(now_ms).is_some() {
             self.settle(now_ms);
         }
     }
@@ -259,6 +300,7 @@ impl Schedule {
 
     /// Applies the rules until nothing changes. Returns when to check again, if a sync is waiting.
     pub(super) fn settle(&mut self, now_ms: UnixMs) -> Option<UnixMs> {
+        self.release_yielding(now_ms);
         self.release(now_ms);
         while !self.line.is_empty() {
             self.dismiss(now_ms);
@@ -274,7 +316,8 @@ impl Schedule {
         }
         let tokens = self.throttling().map(|served| served.bucket.next_ms());
         let again = (!self.line.is_empty()).then_some(now_ms + LOOK_AGAIN_MS);
-        tokens.chain(again).min().map(|at_ms| at_ms.max(now_ms + 1))
+        let times = tokens.chain(again).chain(self.next_release_ms(now_ms));
+        times.min().map(|at_ms| at_ms.max(now_ms + 1))
     }
 
     /// A sync has cancelled its request to make room, and now waits behind the others of its lane.
@@ -297,6 +340,7 @@ impl Schedule {
         for lane in self.doubtful_lanes(now_ms) {
             if let Some(verdict) = self.verdict(&lane, now_ms) {
                 for id in self.line.take(&lane) {
+                    self.leave_adapters(id);
                     self.put(id, verdict);
                 }
             }

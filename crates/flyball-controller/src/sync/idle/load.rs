@@ -24,6 +24,7 @@ use crate::metrics::sources::extension::SourcesExt as _;
 use crate::metrics::sources::{Freshness, LoadValues};
 use crate::schedule::lanes::{self, Backend, MetricsApi};
 use crate::sync::act::regarding;
+use crate::sync::adapter_reads::metric_id;
 use crate::sync::gather::Gatherer;
 
 /// A metrics API can't be made to measure again. Its values are fresh up to this age, which is twice the usual longest resolution.
@@ -131,14 +132,23 @@ impl LoadReader {
 
         let recorder = recorder.clone();
         let stop = self.marker.stop.clone();
+        let reader = Arc::new(self);
+        let read = lanes::in_background(every, {
+            let reader = reader.clone();
+            async move { reader.read(Freshness::Kept).await }
+        });
+
         tokio::spawn(stop.run_until_cancelled_owned(async move {
-            let loads = self.read(Freshness::Kept).await;
-            let longest = self.marker.with_memory(&self.hpa, LoadMemory::end_survey);
+            let loads = read.await;
+            let longest = reader
+                .marker
+                .with_memory(&reader.hpa, LoadMemory::end_survey);
 
             if longest >= FIRST_VALUE_MAX.min(timeout)
-                && let Some(warning) = loads.warning().filter(|one| self.is_due(one))
+                && let Some(warning) = loads.and_then(|loads| loads.warning())
+                && reader.is_due(&warning)
             {
-                recorder.record(&regarding(&self.hpa), warning);
+                recorder.record(&regarding(&reader.hpa), warning);
             }
         }));
     }
@@ -242,7 +252,9 @@ impl LoadReader {
         };
 
         let lane = Backend::Metrics(MetricsApi::of_type(&metric.r#type)).lane(namespace);
-        let answer = lanes::ask(lane, read)
+        // Only a survey yields. A scale-down that is due needs the loads now.
+        let id = metric_id(&self.hpa, &metric).filter(|_| matches!(freshness, Freshness::Kept));
+        let answer = lanes::ask_for_metric(lane, id, read, Result::is_ok)
             .await
             .map_err(|unanswered| unanswered.to_string())?;
         let samples = answer.map_err(|error| match (custom, metrics.sources()) {

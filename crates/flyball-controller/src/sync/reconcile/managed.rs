@@ -23,11 +23,10 @@ use flyball_core::time::Span;
 
 use super::attempt::Attempt;
 use super::decide::Facts;
-use super::readings::unavailable;
 use super::{ATTEMPTS, KEEPS_CHANGING, Reconciler};
 use crate::cache::hpa_cache::key_of;
 use crate::key::ObjectKey;
-use crate::sync::gather::{TimedReading, first_failure};
+use crate::sync::gather::{TimedReading, first_failure, unavailable};
 use crate::sync::own_changes::{Announcement, OwnChanges, has_long_scale_up_policy};
 use crate::sync::report::{Course, SyncReport};
 
@@ -192,7 +191,7 @@ impl ManagedSync {
 
         let why =
             "after a failure, Flyball waits until the built-in controller has read the metrics";
-        let unread = policy.metrics.iter().map(|_| unavailable(why.to_owned()));
+        let unread = policy.metrics.iter().map(|_| unavailable(why));
         (Ok(()), unread.collect())
     }
 

@@ -19,7 +19,6 @@ use super::decide::{BusyPodFacts, Facts};
 use crate::cache::hpa_cache::{key_of, kind_of};
 use crate::key::ObjectKey;
 use crate::scale::watched::WatchedScale;
-use crate::schedule::lanes::{self, Backend};
 use crate::sync::gather::{FoundScale, TimedReading};
 use crate::sync::idle::{LoadReader, TargetPods};
 use crate::sync::remembered::{Gist, Remembered};
@@ -252,11 +251,8 @@ impl Reconciler {
             return Ok(TargetScale::Watched(scale));
         }
 
-        let lane = Backend::ReadScale(target.into()).lane(namespace);
-        match lanes::ask(lane, || self.gatherer.scale(hpa)).await {
-            Ok(found) => Ok(TargetScale::Read(Box::new(found?))),
-            Err(unanswered) => Err(ScaleProblem::Unreadable(unanswered.to_string().into())),
-        }
+        let found = self.gatherer.scale_in_lane(hpa).await?;
+        Ok(TargetScale::Read(Box::new(found)))
     }
 
     /// Whether the workload has as many pods as a watched scale says. Pods have a watch of their

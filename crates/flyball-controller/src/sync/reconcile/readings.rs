@@ -1,15 +1,15 @@
 //! The part of a sync that reads the metrics.
 
-use std::time::Duration;
-
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
+use flyball_bridge::keda;
 use flyball_core::Policy;
 use flyball_core::failure::ComputeError;
 
 use super::Reconciler;
-use crate::schedule::lanes::{self, Backend, MetricsApi};
-use crate::sync::gather::{Gathered, TimedReading, needs_pods};
+use crate::schedule::lanes::MetricId;
+use crate::sync::adapter_reads::metric_id;
+use crate::sync::gather::{TimedReading, first_failure, needs_pods, unavailable};
 
 impl Reconciler {
     /// Checks the selector of the scale, and reads the metrics.
@@ -68,14 +68,33 @@ impl Reconciler {
             return vec![TimedReading { gathered, took }];
         }
 
-        let metric_type = hpa.spec.metrics.first().map_or("", |metric| &metric.r#type);
-        let api = MetricsApi::of_type(metric_type);
-        let lane = Backend::Metrics(api).lane(&hpa.metadata.namespace);
-        let request = || self.gatherer.readings(hpa, policy, selector);
-        lanes::ask(lane, request).await.unwrap_or_else(|error| {
-            let text = format!("unable to fetch metrics from {api} metrics API: {error}");
-            vec![unavailable(text)]
-        })
+        match keda_metric(hpa) {
+            Some(metric) => Box::pin(self.keda_reading(metric, hpa, policy, selector)).await,
+            None => self.gatherer.readings(hpa, policy, selector).await,
+        }
+    }
+
+    /// Reads a metric from KEDA, unless that has just failed.
+    async fn keda_reading(
+        &self,
+        metric: MetricId,
+        hpa: &HorizontalPodAutoscaler,
+        policy: &Policy,
+        selector: &Selector,
+    ) -> Vec<TimedReading> {
+        if let Some(error) = self.failed_reads.recent(metric, self.clock.elapsed()) {
+            return vec![unavailable(error)];
+        }
+
+        let readings = self.gatherer.readings(hpa, policy, selector).await;
+
+        if let Some(error) = first_failure(&readings)
+            && let Some(period) = self.cache.scaled_objects.sync_period(hpa, self.gates)
+        {
+            self.failed_reads
+                .add(metric, error.clone(), period, self.clock.elapsed());
+        }
+        readings
     }
 
     fn unlisted_pods(&self, hpa: &HorizontalPodAutoscaler) -> Option<String> {
@@ -84,9 +103,10 @@ impl Reconciler {
     }
 }
 
-pub(super) fn unavailable(text: String) -> TimedReading {
-    TimedReading {
-        gathered: Gathered::Unavailable(text.into()),
-        took: Duration::ZERO,
-    }
+/// The only metric of an HPA, if KEDA serves it.
+fn keda_metric(hpa: &HorizontalPodAutoscaler) -> Option<MetricId> {
+    let metric = hpa.spec.metrics.first()?;
+    let is_of_keda = metric.external.is_some() && keda::owner(hpa).is_some();
+
+    is_of_keda.then(|| metric_id(hpa, metric))?
 }

@@ -24,9 +24,9 @@ use crate::release::{self, Choice, Named};
 #[derive(Clone, Debug, clap::Args)]
 #[command(args_override_self = true, mut_args = go_flag::as_in_go)]
 pub(crate) struct AutoscalerArgs {
-    /// How many requests the syncs may have in progress at the same time
-    #[arg(long, value_name = "N", default_value_t = 5, value_parser = go_flag::count)]
-    concurrent_horizontal_pod_autoscaler_syncs: u16,
+    /// How many requests the syncs may have in progress at the same time [default: 5; in assist mode 64]
+    #[arg(long, value_name = "N", value_parser = go_flag::count)]
+    concurrent_horizontal_pod_autoscaler_syncs: Option<u16>,
 
     #[command(flatten)]
     decision: DecisionArgs,
@@ -140,6 +140,12 @@ impl AutoscalerArgs {
         self.decision.gates(usual)
     }
 
+    /// The number of workers, if the user has set it.
+    pub(crate) fn workers(&self) -> Option<usize> {
+        self.concurrent_horizontal_pod_autoscaler_syncs
+            .map(usize::from)
+    }
+
     /// Whether the user has left the start of rounds to the controller.
     pub(crate) fn rounds_only_if_needed(&self) -> bool {
         self.shared_reads_from.is_none()
@@ -150,7 +156,7 @@ impl AutoscalerArgs {
         let config = self.decision.config();
 
         Config {
-            workers: self.concurrent_horizontal_pod_autoscaler_syncs.into(),
+            workers: self.workers().unwrap_or(config.workers),
             shared_reads_from: self.shared_reads_from.unwrap_or(config.shared_reads_from),
             status_min_interval: self.status_min_interval,
             ..config

@@ -6,6 +6,7 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
 use flyball_controller::config::{Config, Mode};
+use flyball_controller::internal::ShadowReport;
 use flyball_controller::key::ObjectKey;
 use flyball_controller::report::{Observer, SyncReport};
 use flyball_controller::shadow::Shadow;
@@ -109,7 +110,7 @@ impl Observer for Compared {
     }
 
     fn page(&self, path: &str) -> Option<serde_json::Value> {
-        let page = (path == PATH).then(|| self.0.page())?;
+        let page = (path == PATH).then(|| ShadowReport::of(&self.0))?;
         serde_json::to_value(page).ok()
     }
 }

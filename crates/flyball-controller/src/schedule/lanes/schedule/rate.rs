@@ -33,6 +33,7 @@ impl Schedule {
                 throttled: Overdue::new(self.global_period_ms),
                 whole: Whole::default(),
                 asked_ms: now_ms,
+                last_response: None,
             });
         served.asked_ms = now_ms;
 

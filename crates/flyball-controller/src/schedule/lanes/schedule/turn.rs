@@ -14,7 +14,7 @@ const DOUBLINGS_MAX: (u32, u32) = (2, 4);
 /// The first waiting sync of a lane.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Head {
-    /// Pending requests to the backend, and those of this namespace; zero for a fast backend.
+    /// Pending requests to the backend, and those of this namespace if only some namespaces are slow; zero for a fast backend.
     in_flight: (usize, usize),
     order: Position,
     id: SyncId,
@@ -58,6 +58,7 @@ impl Schedule {
 
     /// Looks at the lanes of a backend, the oldest first, until no later one can get the next seat.
     fn add_heads(&self, backend: &Backend, heads: &mut Heads, now_ms: UnixMs) {
+        let is_all_slow = self.is_all_slow(backend, now_ms);
         let mut has_idle_lane = false;
 
         for (order, id, lane) in self.line.heads(backend) {
@@ -66,17 +67,19 @@ impl Schedule {
             }
 
             if !has_idle_lane {
-                let in_flight = self.in_flight(lane);
-                has_idle_lane = in_flight.1 == 0;
+                // With shares in a backend that is slow for all, many small namespaces would outvote a large one.
+                let (of_backend, of_namespace) = self.in_flight(lane);
+                let share = if is_all_slow { 0 } else { of_namespace };
+                has_idle_lane = share == 0;
 
                 let head = Head {
-                    in_flight,
+                    in_flight: (of_backend, share),
                     order,
                     id,
                 };
                 head.compete(&mut heads.slow);
             }
-            if has_idle_lane && self.is_all_slow(backend, now_ms) {
+            if is_all_slow {
                 return;
             }
         }
@@ -122,7 +125,9 @@ impl Schedule {
 
             let taken_ms = now_ms - sync.sent_ms;
             let for_rival = rival.is_some_and(|rival| {
-                self.in_flight(lane).0 > rival.in_flight.0 + 1 || taken_ms >= PROBE_MS
+                self.in_flight(lane).0 > rival.in_flight.0 + 1
+                    || (taken_ms >= PROBE_MS
+                        && !self.is_queued(&lane.backend, sync.sent_ms, now_ms))
             });
             let is_overdue = |max| taken_ms >= PROMPT_MS << sync.displaced.min(max);
             let (before_prompt, before_slow) = DOUBLINGS_MAX;
@@ -134,6 +139,14 @@ impl Schedule {
             }
         }
         slowest.map(|(_, id)| id)
+    }
+
+    /// Whether a backend is still responding to requests that are older than the one from `sent_ms`.
+    fn is_queued(&self, backend: &Backend, sent_ms: UnixMs, now_ms: UnixMs) -> bool {
+        let served = self.backends.get(backend);
+        let last = served.and_then(|served| served.last_response);
+
+        last.is_some_and(|(other_ms, at_ms)| other_ms <= sent_ms && now_ms - at_ms < PROBE_MS)
     }
 
     /// Whether a request is within the half of the seats that slow backends keep. If the oldest requests had to make room, none

@@ -1,0 +1,73 @@
+//! Runs the reads of one turn in the scheduler's lanes, and reports HPAs that can't keep their period.
+
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_core::time::Span;
+
+use super::Assistant;
+use crate::cache::hpa_cache::key_of;
+use crate::schedule::lanes::{self, Backend, MetricsApi, Unfinished, Yielding};
+use crate::schedule::overdue::Due;
+use crate::sync::act::regarding;
+use crate::sync::adapter_reads::reads_of_sync;
+
+impl Assistant {
+    /// Runs `reads`, which belong to the turn of an HPA with this `period`.
+    pub(super) async fn take_turn<T>(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        period: Span,
+        yielding: Yielding,
+        reads: impl Future<Output = T>,
+    ) -> Result<T, Unfinished> {
+        let began = self.due_now(period);
+        let seat = self.lanes.seat().await;
+        let (result, throttled) = seat.run(began, yielding, reads).await;
+
+        // A wait that is shorter than the period only shifts the reads. A longer one is the time between two of them.
+        let next = Due {
+            at_ms: began.at_ms + period.0,
+            ..began
+        };
+        let key = key_of(hpa);
+        let now_ms = self.clock.now_ms();
+        let event = match result {
+            Ok(_) => self.lateness.ended(&key, next, throttled, now_ms),
+            Err(Unfinished::Skipped) => self.lateness.skipped(&key, next, throttled, now_ms),
+            Err(Unfinished::Stopped) => None,
+        };
+
+        if let Some(event) = event {
+            self.recorder.record(&regarding(hpa), event);
+        }
+        result
+    }
+
+    /// Runs `work` that doesn't yield, and that doesn't count as a turn. Returns `None` if the controller stops.
+    pub(super) async fn with_seat<T>(&self, work: impl Future<Output = T>) -> Option<T> {
+        let seat = self.lanes.seat().await;
+        seat.hold(self.due_now(self.built_in.sync_period), work)
+            .await
+    }
+
+    /// Waits for the API server's rate limit, so that the loops of many HPAs don't all begin at once.
+    pub(super) async fn wait_for_api_server(&self, hpa: &HorizontalPodAutoscaler) {
+        let backend = Backend::ReadScale((&hpa.spec.scale_target_ref).into());
+        let lane = backend.lane(&hpa.metadata.namespace);
+
+        self.with_seat(lanes::ask(lane, || async {})).await;
+    }
+
+    /// Counts the reads of a sync that Flyball has made the built-in controller run.
+    pub(super) fn count_caused_sync(&self, hpa: &HorizontalPodAutoscaler) {
+        for api in MetricsApi::ADAPTERS {
+            self.lanes.count_caused_reads(api, reads_of_sync(hpa, api));
+        }
+    }
+
+    fn due_now(&self, period: Span) -> Due {
+        Due {
+            at_ms: self.clock.now_ms(),
+            period_ms: period.0,
+        }
+    }
+}

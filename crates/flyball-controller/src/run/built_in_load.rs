@@ -1,0 +1,26 @@
+//! Tells the scheduler how much the built-in controller reads from each adapter. The more that is, the less delay it can take.
+
+use super::Parts;
+use crate::config::{Kind, Mode};
+use crate::schedule::lanes::{Lanes, MetricsApi};
+use crate::sync::adapter_reads::reads_of_sync;
+
+impl Parts {
+    /// A function that counts the reads; `None` if Flyball replaces the built-in controller.
+    pub(super) fn built_in_load(&self, lanes: &Lanes) -> Option<impl Fn() + Send + use<>> {
+        if self.config.mode == Mode::Act && self.config.kinds.contains(&Kind::Native) {
+            return None;
+        }
+
+        let cache = self.handler.cache.clone();
+        let lanes = lanes.clone();
+        Some(move || {
+            let hpas = cache.all(Kind::Native);
+
+            for api in MetricsApi::ADAPTERS {
+                let reads = hpas.iter().map(|hpa| reads_of_sync(hpa, api));
+                lanes.set_built_in_reads(api, reads.sum());
+            }
+        })
+    }
+}
