@@ -66,6 +66,12 @@ class Cluster(contextlib.ExitStack):
                     version = event["object"]["metadata"]["resourceVersion"]
                     yield event
 
+    def requests_of(self, user: str) -> list[Object]:
+        """The entries of the audit log for this user."""
+        # The last line may be incomplete.
+        lines = Path(self.state["audit_log"]).read_text().split("\n")[:-1]
+        return [json.loads(line) for line in lines if f'"user":{{"username":"{user}"' in line]
+
     def token(self, namespace: str, account: str) -> str:
         path = f"/api/v1/namespaces/{namespace}/serviceaccounts/{account}/token"
         return str(self.api("POST", path, {"spec": {"expirationSeconds": 7 * 86400}})["status"]["token"])

@@ -8,26 +8,14 @@ from suite.case import Setup, Subjects, case
 from suite.chart import Release, sync_period
 from suite.cluster import Cluster
 from suite.kubelet import Pod, running
-from suite.metrics import Queues, serve_metrics
-from suite.objects import CUSTOM, PODS, PREFIX, Object
+from suite.metrics import Queues
+from suite.objects import PODS, PREFIX, Object
 from suite.timing import until
+from suite.workloads.jobs import Jobs
 from suite.workloads.plain import Workload
 
 ORDER = {f"{PREFIX}scale-down-order": "least-loaded", f"{PREFIX}scale-down-metric": "jobs"}
 WAITS = ORDER | {f"{PREFIX}busy-above": "0"}
-
-
-class Jobs(dict[str, dict[str, int]]):
-    """The custom metric `jobs`, by workload and pod."""
-
-    def __init__(self, cluster: Cluster) -> None:
-        super().__init__()
-        serve_metrics(cluster, CUSTOM, "v1beta2", self.answer)
-
-    def answer(self, path: str, _user: str) -> Object:
-        pods = self[path.partition("app%3D")[2].partition("&")[0]]
-        items = [{"describedObject": {"name": pod}, "value": str(jobs)} for pod, jobs in pods.items()]
-        return {"kind": "MetricValueList", "apiVersion": f"{CUSTOM}/v1beta2", "items": items}
 
 
 class Workers(Workload):

@@ -4,8 +4,8 @@
 //!
 //! Each error here becomes a warning. It delays a scale-down only if that waits for busy pods.
 //!
-//! The admission policy for the marks is in `deploy/chart/templates/idle-pods.yaml`. After a change here, run `cargo xtask conform
-//! idle-pods`.
+//! The admission policy for the marks is in `deploy/chart/templates/idle-pods.yaml`. After a change here, run `cargo xtask suite
+//! options/idle_pods`.
 
 mod choice;
 mod listed;

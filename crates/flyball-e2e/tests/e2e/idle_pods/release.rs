@@ -69,7 +69,7 @@ impl Release {
     }
 
     /// The name of its account.
-    pub(super) fn user(&self) -> String {
+    fn user(&self) -> String {
         format!("system:serviceaccount:{}:flyball", self.namespace)
     }
 
