@@ -32,6 +32,11 @@ def sync_period(period: str) -> str:
     return f"extraArgs={{--horizontal-pod-autoscaler-sync-period={period}}}"
 
 
+def render(cluster: Cluster, *flags: str) -> str:
+    """The manifests of a release in the namespace `default`."""
+    return cluster.tool("helm", "template", "flyball", CHART, "--set=image.repository=flyball", *flags)
+
+
 class Container:
     """The process of one of the chart's pods."""
 
@@ -206,6 +211,9 @@ class Release:
     def controllers(self) -> list[Container]:
         """Each container so far that is not that of a Job."""
         return [one for one in self.containers if one.is_controller]
+
+    def running_controllers(self) -> list[Container]:
+        return [one for one in self.controllers() if one.process.poll() is None]
 
     def refusals(self) -> list[str]:
         return [line for container in self.containers for line in container.refusals()]

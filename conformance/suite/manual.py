@@ -21,6 +21,14 @@ def block(page: str, heading: str, language: str = "sh") -> str:
     return str(re.findall(rf"```{language}\n(.*?)```", below, re.DOTALL)[0])
 
 
+def blocks(page: str, heading: str, language: str = "sh") -> list[str]:
+    """All code blocks in this language between a heading and the next one."""
+    section = (DOCS / page).read_text().split(f"# {heading}\n")[1].split("\n##")[0]
+    found = re.findall(rf"```{language}\n(.*?)```", section, re.DOTALL)
+    assert found, f"{page} has no such block below {heading!r}"
+    return found
+
+
 def install_command(goal: str) -> str:
     """The Helm command below a heading of docs/install.md, in one line."""
     return block("install.md", goal).replace("\\\n", "").splitlines()[0]

@@ -1,4 +1,4 @@
-"""Stands in for kube-proxy where the port of a Service is not that of its pod."""
+"""Stands in for kube-proxy where the port of a Service is not that of its pod, and for `kubectl port-forward`."""
 
 import contextlib
 import socket
@@ -6,8 +6,8 @@ import socket
 from suite.timing import in_background
 
 
-def forward_port(address: str, port: int, target: int) -> None:
-    """Passes the connections to one port of an address on to another, until the run ends."""
+def forward_port(address: str, port: int, target: int, target_address: str = "") -> None:
+    """Passes the connections to one port on to another, by default of the same address, until the run ends."""
     listener = socket.create_server((address, port))
 
     def copy(source: socket.socket, destination: socket.socket) -> None:
@@ -21,7 +21,7 @@ def forward_port(address: str, port: int, target: int) -> None:
         while True:
             client, _ = listener.accept()
             try:
-                server = socket.create_connection((address, target))
+                server = socket.create_connection((target_address or address, target))
             except OSError:
                 client.close()
                 continue

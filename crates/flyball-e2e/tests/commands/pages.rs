@@ -7,7 +7,7 @@
 //! - The blocks of `metrics.md` are run on a cluster with the scenario of that page
 //!   (`metric_kinds`).
 //!
-//! The other blocks are run by `install` and `manual`.
+//! The other blocks are run by `manual` and by `conformance/suite`.
 
 use std::fs::{self, File};
 use std::os::unix::fs::symlink;

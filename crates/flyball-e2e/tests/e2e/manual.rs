@@ -118,7 +118,7 @@ fn the_workflow_for_lint_passes_a_valid_chart_and_fails_without_a_request() {
     reader.enter(step, "");
 }
 
-/// The other commands of the page need Helm and a node: `install` runs them.
+/// The other commands of the page need Helm and a node: the suite's `chart/goals` runs them.
 #[test]
 fn the_controller_takes_over_without_a_pod() {
     let page = blocks("docs/install.md");

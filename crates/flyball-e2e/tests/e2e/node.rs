@@ -141,11 +141,7 @@ impl Container {
             namespace,
             text(&server.state["ca_file"]),
         );
-        // Who asks a port-forwarded pod finds the first one where the chart has it.
-        let free = ["127.0.0.1:8357", "127.0.0.1:0"];
-        let free = free
-            .iter()
-            .find_map(|address| TcpListener::bind(address).ok());
+        let free = TcpListener::bind("127.0.0.1:0");
         let address = free.unwrap().local_addr().unwrap().to_string();
         let arguments = container["args"].as_array().into_iter().flatten();
         let pod_ip = pod_ip();
