@@ -34,8 +34,8 @@ Comparisons with Kubernetes:
   conform aggregator    test the metrics server with the real API server and autoscaler
   conform timelines-of VERSION FILE  compare a profile with recorded runs of that release's controller
   conform faults [DIR]  test the controller with failing API servers (default: conformance/faults)
-  conform idle-pods     test which pods the real ReplicaSet controller removes, and the stored history
-  conform install       run the commands of docs/install.md on the real control plane
+  conform idle-pods     measure which pods the real ReplicaSet controller removes
+  conform install       run the chart's pods in an empty root directory, on the real control plane
   conform install-source  install the CLI with cargo install --git and from the packaged crates
   conform manual        run the commands of the README and the other pages
   conform neighbours    test the files for kube-state-metrics and Argo CD with these programs
