@@ -20,8 +20,10 @@ use response_times::ResponseTimes;
 const FIRST_WINDOW: f64 = 0.25;
 /// The share by which a response without delay enlarges a window below one, or any window before the first delay.
 const GROWTH: f64 = 0.35;
-/// What is left of the window after a delay. Halving it would leave too much capacity unused.
-const SHRINKING: f64 = 0.7;
+/// The share that the window loses for each tolerated delay too many, and its limits. Halving it would leave too much capacity unused.
+const SHRINKING: f64 = 0.3;
+const SHRINKING_MIN: f64 = 0.1;
+const SHRINKING_MAX: f64 = 0.4;
 
 /// How long only probes are sent before slow responses count as normal.
 const RELEARN_AFTER_MS: i64 = 60_000;
@@ -153,7 +155,8 @@ impl SpareCapacity {
         if headroom < 0.0 {
             // Reads that were sent before the last change don't show its effect.
             if is_known && Some(sent_ms) > self.shrunk_ms {
-                self.window = (self.window * SHRINKING).max(self.window_of_probes());
+                let loss = (-headroom * SHRINKING).clamp(SHRINKING_MIN, SHRINKING_MAX);
+                self.window = (self.window * (1.0 - loss)).max(self.window_of_probes());
                 self.shrunk_ms = Some(now_ms);
             }
             return;
