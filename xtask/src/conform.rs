@@ -76,7 +76,7 @@ pub(crate) const NATIVE: Referee = Referee {
         serviceaccount-controller",
 };
 
-/// The chart and the commands of `docs/install.md`, alongside the upstream autoscaler.
+/// The chart's pods in an empty root directory, alongside the upstream autoscaler.
 pub(crate) const INSTALL: Referee = Referee {
     asks: Asks::Tests(&["install::", "--test-threads=1"]),
     controllers: "deployment-controller,replicaset-controller,garbage-collector-controller,namespace-controller,\
@@ -95,7 +95,7 @@ pub(crate) const MANUAL: Referee = Referee {
     ..INSTALL
 };
 
-/// Which pods a scale-down removes, and the history across a crash. The tests mostly wait, so they all run at the same time.
+/// The benchmark of which pods a scale-down removes. Its tests mostly wait, so they all run at the same time.
 pub(crate) const IDLE_PODS: Referee = Referee {
     asks: Asks::Tests(&["idle_pods::", "--test-threads=8", "--nocapture"]),
     ..AGGREGATOR

@@ -263,7 +263,6 @@ fn with_real_servers(steps: &mut Steps) -> Result<()> {
     for (name, referee) in [
         ("aggregator", conform::AGGREGATOR),
         ("native", conform::NATIVE),
-        ("idle-pods", conform::IDLE_PODS),
         ("scraping", conform::SCRAPING),
         ("manual", conform::MANUAL),
     ] {
