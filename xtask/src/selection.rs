@@ -1,9 +1,8 @@
 //! Selects tests by their names. Cargo accepts a filter that matches nothing, so a renamed module would silently lose its step.
 
-use std::process::{Command, Stdio};
+use std::process::Command;
 
-use anyhow::{Context as _, Result, ensure};
-use serde_json::Value;
+use anyhow::{Result, ensure};
 
 use crate::project;
 
@@ -34,43 +33,20 @@ pub(crate) fn tests(programs: &[&str], arguments: &[&str]) -> Result<Command> {
     Ok(command)
 }
 
-/// Builds the test programs of the workspace, and returns those of one crate. `cargo test -p` would select other features of
-/// third-party crates, and compile many of them again.
-pub(crate) fn of_crate(name: &str) -> Result<Vec<Command>> {
-    let folders = [
-        project::root().join("crates").join(name),
-        project::root().join(name),
-    ];
-    let folder = folders
-        .into_iter()
-        .find(|folder| folder.join("Cargo.toml").exists());
-    let folder = folder
-        .with_context(|| format!("there is no crate {name}; use a name such as flyball-core"))?;
+/// A crate without test programs, whose dependencies have the features of the whole workspace. Selected alone, most other crates would
+/// choose other features, and compile many dependencies again.
+pub(crate) const ALL_FEATURES: &str = "--package=flyball-released";
 
-    let mut build = project::cargo(&["test", "--workspace", "--no-run", "--tests"]);
-    build
-        .arg("--message-format=json-render-diagnostics")
-        .stderr(Stdio::inherit());
-
-    let mut programs = Vec::new();
-    for line in project::stdout(&mut build)?.lines() {
-        let artifact: Value = serde_json::from_str(line)?;
-        let is_own = artifact["manifest_path"].as_str() == folder.join("Cargo.toml").to_str();
-
-        if let Some(file) = artifact["executable"].as_str()
-            && is_own
-            && artifact["profile"]["test"] == true
-        {
-            let mut program = Command::new(file);
-            program
-                .current_dir(&folder)
-                .env("CARGO_MANIFEST_DIR", &folder);
-            programs.push(program);
-        }
+/// The command that builds and runs only the tests of one crate, except those in its documentation.
+pub(crate) fn of_crate(name: &str) -> Result<Command> {
+    // Its tests run the binary, which is not one of its dependencies.
+    if name == "flyball-e2e" {
+        project::program("flyball")?;
     }
 
-    ensure!(!programs.is_empty(), "{name} has no tests");
-    Ok(programs)
+    let mut command = project::cargo(&["test", "--tests", "--no-fail-fast", ALL_FEATURES]);
+    command.arg(format!("--package={name}"));
+    Ok(command)
 }
 
 /// The arguments that select or skip nothing in `list`, which is the output of `--list`.

@@ -123,13 +123,8 @@ pub(crate) fn only(names: &[&str]) -> Result<ExitCode> {
 
 /// Runs the tests of one crate, except those in its documentation. `arguments` are for its test programs.
 pub(crate) fn of_crate(name: &str, arguments: &[&str]) -> Result<ExitCode> {
-    let mut code = ExitCode::SUCCESS;
-    for mut program in selection::of_crate(name)? {
-        if !program.args(arguments).status()?.success() {
-            code = ExitCode::FAILURE;
-        }
-    }
-    Ok(code)
+    let mut cargo = selection::of_crate(name)?;
+    Err(cargo.arg("--").args(arguments).exec()).context("cannot start cargo")
 }
 
 fn full_steps(steps: &mut Steps) -> Result<()> {
