@@ -18,7 +18,7 @@ use flyball_core::policy::{Behavior, Gate, PolicyKind, Rules, SelectPolicy};
 use flyball_core::safer::SaferRule;
 use flyball_core::step::{Hold, Step};
 use flyball_core::time::{Instant, Span};
-use flyball_core::{Outcome, ScaleView, WriteResult};
+use flyball_core::{Needs, Outcome, ScaleView, WriteResult};
 
 /// What a row expects: replica count, hold, conditions (`Type=Status Reason`), events (`Reason`).
 type Row = (&'static str, World, Expect);
@@ -644,6 +644,21 @@ fn with_zero_replicas_an_average_is_reported_as_the_smallest_number() {
     });
     let slots = Metrics::Slots(vec![Slot::Average(i64::MIN)]);
     assert_eq!(world.sync().0.status.metrics, slots);
+}
+
+#[test]
+fn a_workload_at_zero_without_a_metric_for_that_is_woken_only_by_a_higher_minimum() {
+    for (min, expected) in [(1, Needs::Metrics), (0, Needs::NothingPaused)] {
+        let world = with(World::cpu(0, 0), |w| {
+            w.policy.replicas_min = Some(min);
+            w.previous.conditions = vec![asleep()];
+        });
+        let at_zero = ScaleView { spec: 0, status: 0 };
+
+        let needs = flyball_core::needs(&world.policy, &at_zero, &world.previous);
+
+        assert_eq!(needs, expected, "minReplicas {min}");
+    }
 }
 
 #[test]
