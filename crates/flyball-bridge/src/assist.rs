@@ -20,6 +20,8 @@ use flyball_core::time::{Instant, Span};
 use flyball_core::{History, Policy};
 use serde::{Deserialize, Serialize};
 
+use crate::period_events::NO_WAKE;
+
 /// The reason of the event that a workload has grown earlier.
 pub const ASSISTED: &str = "Assisted";
 /// The reason of the event with a [`Limit`].
@@ -188,10 +190,7 @@ impl fmt::Display for Limit {
                  or window are stricter than the default, and the built-in controller \
                  would not count Flyball's scaling actions",
             ),
-            Self::NoWake => f.write_str(
-                "--assist can't wake the built-in controller, because it does not sync \
-                 when the spec of an autoscaler changes",
-            ),
+            Self::NoWake => f.write_str(NO_WAKE),
             Self::NoRoomForMark => f.write_str(
                 "--assist can't wake the built-in controller, because the field that it \
                  would set is in use in every metric",

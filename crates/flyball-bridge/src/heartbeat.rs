@@ -100,3 +100,29 @@ impl Heartbeat {
         self.until_ms - self.at_ms
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The CLI that parses it can be of another release.
+    #[test]
+    fn the_message_keeps_its_released_words() {
+        let heartbeat = Heartbeat {
+            at_ms: 0,
+            until_ms: 60_000,
+        };
+        let mut status = HorizontalPodAutoscalerStatus::default();
+
+        heartbeat.store(&mut status);
+
+        assert_eq!(
+            status.conditions[0].message,
+            "synced at 1970-01-01T00:00:00Z; the controller renews this condition by 1970-01-01T00:01:00Z"
+        );
+        assert_eq!(
+            Heartbeat::stored(&status).map(Heartbeat::lasts_ms),
+            Some(60_000)
+        );
+    }
+}

@@ -11,8 +11,10 @@ pub use crate::heartbeat::Heartbeat;
 pub use crate::keda::period::{
     fields_of_period, has_copied_period, has_period_only_on_hpa, period_source, shows_period_writer,
 };
+pub use crate::late_syncs::LateSyncsMessage;
 pub use crate::period_events::{
     ONLY_TWINS, PERIOD_APPLIED, PERIOD_GATE_ADVICE, PERIOD_GATE_IS_OFF, PERIOD_IGNORED,
+    says_no_wake,
 };
 pub use crate::pod_load::{PodLoad, ProtectedPods};
 pub use crate::rescale::Rescale;

@@ -10,6 +10,7 @@ pub mod idle;
 #[doc(hidden)]
 pub mod internal;
 pub mod keda;
+mod late_syncs;
 pub mod lower;
 pub mod metrics_list;
 pub mod options;

@@ -15,6 +15,7 @@
 pub(crate) mod busy;
 mod conditions;
 mod fallback;
+pub(crate) mod messages;
 mod minimum;
 mod pause;
 

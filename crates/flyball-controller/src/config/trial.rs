@@ -143,6 +143,21 @@ mod tests {
         }
     }
 
+    /// The CLI that parses it can be of another release.
+    #[test]
+    fn the_message_keeps_its_released_words() {
+        let mut twin = hpa(Kind::Twin, &[]);
+
+        report(
+            &mut twin,
+            "2",
+            &Err(Failure::Scale("no".into())),
+            Time::from_millis(0),
+        );
+
+        assert_eq!(twin.status.conditions[0].message, "trial 2: no");
+    }
+
     #[test]
     fn a_native_autoscaler_is_also_judged_by_its_syncs() {
         let able = "AbleToScale True ReadyForNewScale";

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use flyball_bridge::internal::LateSyncsMessage;
 use flyball_clock::UnixMs;
 use flyball_core::message::Reason;
 
@@ -143,28 +144,44 @@ fn period_seconds(due: Due) -> f64 {
     due.period_ms as f64 / 1000.0
 }
 
-/// Released CLIs split the message at ", because " and at the first semicolon after that.
 fn event(delay: &str, cause: Cause) -> Event {
-    let cause = match cause {
-        Cause::RateLimit(limit) => format!(
-            "its requests wait for Flyball's own rate limit; raise --{} (in the Helm \
-             chart: {})",
-            limit.flag(),
-            limit.chart_value()
-        ),
-        Cause::BusyAdapter(api) => format!(
-            "the adapter for {api} metrics is at its limit; give that adapter more capacity, or \
-             use a short sync period for fewer autoscalers"
-        ),
-        Cause::Unknown => "the controller has more work than its limits allow or an API is slow; \
-            `flyball capacity -A` prints the limits that it needs"
-            .to_owned(),
+    let message = LateSyncsMessage {
+        delay,
+        cause: &cause.text(),
+        remedy: &cause.remedy(),
     };
 
     Event {
         event_type: EventType::Warning,
         reason: Reason::SyncsLate.name().to_owned(),
-        message: format!("{delay}, because {cause}"),
+        message: message.to_string(),
+    }
+}
+
+impl Cause {
+    fn text(self) -> String {
+        match self {
+            Self::RateLimit(_) => "its requests wait for Flyball's own rate limit".to_owned(),
+            Self::BusyAdapter(api) => format!("the adapter for {api} metrics is at its limit"),
+            Self::Unknown => {
+                "the controller has more work than its limits allow or an API is slow".to_owned()
+            }
+        }
+    }
+
+    fn remedy(self) -> String {
+        match self {
+            Self::RateLimit(limit) => format!(
+                "raise --{} (in the Helm chart: {})",
+                limit.flag(),
+                limit.chart_value()
+            ),
+            Self::BusyAdapter(_) => {
+                "give that adapter more capacity, or use a short sync period for fewer autoscalers"
+                    .to_owned()
+            }
+            Self::Unknown => "`flyball capacity -A` prints the limits that it needs".to_owned(),
+        }
     }
 }
 

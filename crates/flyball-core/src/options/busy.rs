@@ -2,6 +2,7 @@
 //! one.
 
 use super::conditions::{self, PODS_BUSY, duration};
+use super::messages::unknown_load;
 use super::{InForce, Override, Size};
 use crate::condition::ConditionState;
 use crate::decide::Decision;
@@ -65,12 +66,6 @@ pub fn waited_for_busy_pods(decision: &Decision, now: Instant) -> Option<Span> {
     conditions::age(&decision.status.conditions, PODS_BUSY, now)
 }
 
-/// Whether the message of a condition or an event says that a scale-down waits for pods with an unknown load.
-pub fn mentions_unknown_load(message: &str) -> bool {
-    let count = message.split_once("the load of ");
-    count.is_some_and(|(_, rest)| rest.contains(" is unknown"))
-}
-
 pub(super) fn apply(
     busy: Option<Busy>,
     policy: &Policy,
@@ -131,8 +126,8 @@ fn describe(busy: i32, unknown: i32, replicas: i32) -> String {
         _ => format!("{busy} pods are busy"),
     };
     let are_unknown = match unknown {
-        1 => "the load of 1 pod is unknown".to_owned(),
-        _ => format!("the load of {unknown} pods is unknown"),
+        1 => unknown_load("1 pod"),
+        _ => unknown_load(&format!("{unknown} pods")),
     };
     let pods = match (busy, unknown) {
         (_, 0) => are_busy,

@@ -157,7 +157,7 @@ pub(super) fn report_size(decision: &mut Decision, size: &Size, decided: i32, no
 
     let (state, reason, message) = match &size.changed {
         Some((by, _)) if size.to != decided => {
-            let message = format!("{asked}; otherwise the replica count would be {decided}");
+            let message = super::messages::overridden(&asked, decided);
             (ConditionState::True, by.reason(), message)
         }
         _ if texts.is_empty() => return remove(conditions, OVERRIDDEN),

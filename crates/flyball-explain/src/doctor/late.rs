@@ -22,7 +22,7 @@ pub fn findings(events: &Value, now: Instant) -> Vec<Finding> {
     let mut late: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     for event in events["items"].as_array().into_iter().flatten() {
         if let Some(one) = LateSyncs::of(event, now) {
-            late.entry((one.cause, one.step()))
+            late.entry((one.message.cause, one.step()))
                 .or_default()
                 .insert(one.autoscaler);
         }

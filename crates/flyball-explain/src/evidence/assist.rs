@@ -6,6 +6,7 @@ use flyball_api::options::Options;
 use flyball_bridge::assist::{ASSISTED, FAILED, LIMITED, Limit, Way};
 use flyball_bridge::internal::{
     ONLY_TWINS, PERIOD_IGNORED, limit_of_reads, limit_of_values, missing_for_scale_down,
+    says_no_wake,
 };
 use flyball_bridge::keda::{self, Owner};
 use flyball_bridge::lower;
@@ -93,5 +94,5 @@ pub(crate) fn reports_other_mode(event: &Value) -> bool {
 
 pub(crate) fn reports_no_wake(event: &Value) -> bool {
     let message = event["message"].as_str().unwrap_or_default();
-    message.starts_with(&Limit::NoWake.to_string())
+    says_no_wake(message)
 }

@@ -1,5 +1,6 @@
 //! Reads the event in which Flyball's controller reports late syncs, for `explain` and `doctor`.
 
+use flyball_bridge::internal::LateSyncsMessage;
 use flyball_core::message::Reason;
 use flyball_core::time::{Instant, Span};
 use serde_json::Value;
@@ -14,10 +15,7 @@ pub(crate) struct LateSyncs<'e> {
     /// Its namespace and name.
     pub(crate) autoscaler: (&'e str, &'e str),
     pub(crate) age: Span,
-    /// For example `synced every 50s instead of every 15s`.
-    pub(crate) delay: &'e str,
-    pub(crate) cause: &'e str,
-    remedy: &'e str,
+    pub(crate) message: LateSyncsMessage<'e>,
 }
 
 impl<'e> LateSyncs<'e> {
@@ -28,21 +26,18 @@ impl<'e> LateSyncs<'e> {
         }
 
         let age = last_seen(event, now).filter(|age| *age <= CURRENT)?;
-        let (delay, rest) = event["message"].as_str()?.split_once(", because ")?;
-        let (cause, remedy) = rest.split_once("; ")?;
+        let message = LateSyncsMessage::parse(event["message"].as_str()?)?;
 
         let object = &event["involvedObject"];
         let namespace = object["namespace"].as_str().unwrap_or_default();
         Some(Self {
             autoscaler: (namespace, object["name"].as_str()?),
             age,
-            delay,
-            cause,
-            remedy,
+            message,
         })
     }
 
     pub(crate) fn step(&self) -> String {
-        format!("If they are still late: {}.", self.remedy)
+        format!("If they are still late: {}.", self.message.remedy)
     }
 }

@@ -12,6 +12,7 @@ use flyball_api::options::Annotated;
 use flyball_api::options::names::RULES;
 use flyball_bridge::options::{add_rules, in_force};
 use flyball_core::behavior::bounds::Limit;
+use flyball_core::internal::{replicas_without_options, what_options_require};
 use flyball_core::options::{METRICS_FAILING, OVERRIDDEN, Override, SAFER_RULES};
 
 use super::explanation::Explanation;
@@ -27,11 +28,6 @@ use crate::sentences::steps::{Step, steps};
 use crate::sentences::{failure, observed};
 use crate::state::State;
 use crate::statement::{Id, Statement};
-
-/// The end of the message of [`OVERRIDDEN`], before the size without options.
-const OTHERWISE: &str = "; otherwise the replica count would be ";
-/// The same, as earlier versions of the controller write it.
-const OTHERWISE_EARLIER: &str = "; otherwise the size would be ";
 
 /// Which controller scales an autoscaler.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -281,8 +277,12 @@ impl Chosen {
 
         let option = cause.as_ref().map(|(by, message)| {
             let is_exact = plain.to.is_some() && to.is_some();
-            let asked = message.split(OTHERWISE).next().filter(|_| !is_exact);
-            Statement::new(Id::Option(*by), asked.unwrap_or(message))
+            let text = if is_exact {
+                message
+            } else {
+                what_options_require(message)
+            };
+            Statement::new(Id::Option(*by), text)
         });
         let answer = self.answer(past.said, &next, option.as_ref());
         let mut steps = steps(&decision.view());
@@ -340,11 +340,7 @@ impl Chosen {
 
 /// The size that the last sync would have given without options, if they have changed it.
 fn without_options(status: &Status<'_>) -> Option<i32> {
-    let message = &status.condition(OVERRIDDEN)?.message;
-    let (_, size) = message
-        .split_once(OTHERWISE)
-        .or_else(|| message.split_once(OTHERWISE_EARLIER))?;
-    size.parse().ok()
+    replicas_without_options(&status.condition(OVERRIDDEN)?.message)
 }
 
 impl Past {

@@ -9,6 +9,7 @@ use flyball_api::options::{BusyPods, LeastLoaded};
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_bridge::idle::load_metric;
 use flyball_bridge::internal::{PodLoad, ProtectedPods};
+use flyball_core::internal::unknown_load;
 use flyball_core::pod::Sample;
 use flyball_core::time::{Instant, Span};
 use flyball_series::internal::{Request, Subject};
@@ -87,7 +88,8 @@ impl Loads {
         let ready = self.ready.len();
         let cause = &self.values.cause;
 
-        let mut message = format!("the load of {unknown} of {ready} pods is unknown: {cause}");
+        let pods = unknown_load(&format!("{unknown} of {ready} pods"));
+        let mut message = format!("{pods}: {cause}");
         if unknown < ready && !cause.contains(&**example) {
             message = format!("{message}; check the pod {example}");
         }

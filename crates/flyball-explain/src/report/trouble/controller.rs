@@ -42,12 +42,12 @@ pub(super) fn late(subject: &Subject<'_>) -> Option<Finding> {
     let text = format!(
         "Flyball reported late syncs {}: {}, because {}.",
         ago(Some(late.age)),
-        late.delay,
-        late.cause
+        late.message.delay,
+        late.message.cause
     );
     let next = Next::new(Id::SyncsLate, late.step());
     let cause = ClusterCause {
-        text: format!("Flyball's syncs are late, because {}.", late.cause),
+        text: format!("Flyball's syncs are late, because {}.", late.message.cause),
         next: next.clone(),
         api_group: Some(Id::SyncsLate.as_str().to_owned()),
     };
