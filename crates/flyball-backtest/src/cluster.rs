@@ -4,11 +4,11 @@
 use std::time::Duration;
 
 use flyball_api::selector::LabelSelector;
+use flyball_client::path::{collection, segment, with_query};
 use flyball_clock::Clock;
 use flyball_cluster::internal::{LIMIT_RANGES, VERTICAL_AUTOSCALERS};
 use flyball_cluster::list::{self, Resource};
 use flyball_cluster::{Cluster, ClusterError};
-use flyball_controller::path::{collection, segment, with_query};
 use flyball_controller::promql::{Prometheus, QueryError};
 use flyball_world::object::{created_ms, items, ready_since, text};
 use futures::{StreamExt as _, stream};

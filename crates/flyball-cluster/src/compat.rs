@@ -14,8 +14,8 @@ pub async fn examine(cluster: &Cluster, namespace: &str, as_controller: Option<&
 #[cfg(test)]
 #[allow(deprecated)]
 mod tests {
+    use flyball_client::transport::Transport;
     use flyball_clock::Clock;
-    use flyball_controller::transport::Transport;
     use flyball_explain::doctor::scalers::no_namespace;
     use flyball_plane::{Config, Plane};
 

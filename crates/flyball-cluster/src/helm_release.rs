@@ -1,7 +1,7 @@
 //! The controllers of a Helm release of Flyball, as their Deployments show them. The chart's hooks need this, because a rollback runs
 //! the hooks of another revision than the one that is running.
 
-use flyball_controller::path::{collection, with_query};
+use flyball_client::path::{collection, with_query};
 use serde_json::Value;
 
 use crate::{Cluster, ClusterError};

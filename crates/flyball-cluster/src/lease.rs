@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use flyball_api::time::MicroTime;
-use flyball_controller::path::collection;
+use flyball_client::path::collection;
 use serde_json::json;
 use tokio_util::task::AbortOnDropHandle;
 

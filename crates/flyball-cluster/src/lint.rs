@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use flyball_controller::path::{collection, with_query};
+use flyball_client::path::{collection, with_query};
 use flyball_explain::internal::has_period_annotation;
 use serde_json::Value;
 

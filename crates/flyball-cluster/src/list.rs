@@ -1,6 +1,6 @@
 //! Lists the autoscalers of a cluster, and the objects around them, in pages. Every command does that here.
 
-use flyball_controller::path::collection;
+use flyball_client::path::collection;
 use serde_json::Value;
 
 use crate::{Cluster, ClusterError};

@@ -119,8 +119,8 @@ fn of(Placed { path, object }: &Placed) -> String {
 
 #[cfg(test)]
 mod tests {
+    use flyball_client::transport::Transport;
     use flyball_clock::Clock;
-    use flyball_controller::transport::Transport;
     use flyball_plane::{Config, Plane};
     use flyball_sim::scenario::Document;
 

@@ -1,7 +1,7 @@
 //! The requests of `flyball timeline` for events.
 
 use flyball_api::object;
-use flyball_controller::path::{collection, with_query};
+use flyball_client::path::{collection, with_query};
 use serde_json::Value;
 
 use crate::{Cluster, ClusterError};

@@ -33,13 +33,13 @@ use flyball_api::options::names::is_for_flyball;
 use flyball_bridge::assist::{Way, mark};
 use flyball_bridge::internal::assisted_period;
 use flyball_bridge::settings::Controller;
+use flyball_client::api_client::ApiClient;
 use flyball_clock::Clock;
 use flyball_core::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use crate::cache::hpa_cache::{HpaCache, key_of};
-use crate::client::api_client::ApiClient;
 use crate::config::Kind;
 use crate::events::sink::EventRecorder;
 use crate::key::ObjectKey;

@@ -7,13 +7,13 @@ pub mod replica;
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_client::api_client::Rate;
 use flyball_clock::Clock;
 use flyball_core::outcome::{Outcome, WriteResult};
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
 use crate::assist::ASSIST_WORKERS;
-use crate::client::api_client::Rate;
 use crate::config::Config;
 use crate::metrics::apis::MetricsClient;
 use crate::metrics::sources::Sources;

@@ -10,12 +10,12 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use flyball_bridge::settings::{self, Controller};
+use flyball_client::api_client::Rate;
 use flyball_core::policy::{Options, Profile, Settings};
 use flyball_core::release::Release;
 use flyball_core::time::Span;
 
 use self::spread::Spread;
-use crate::client::api_client::Rate;
 use crate::gates::Gates;
 
 /// Whether decisions are carried out.

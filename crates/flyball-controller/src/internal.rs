@@ -2,10 +2,6 @@
 
 pub use crate::assist::ASSIST_WORKERS;
 pub use crate::cache::pod_watch::WatchedPods;
-pub use crate::client::transport::choice::{ChosenCluster, ClusterChoice};
-pub use crate::client::transport::extension::TransportExt;
-pub use crate::client::transport::failure::ConnectionError;
-pub use crate::client::transport::gzip::compressed;
 pub use crate::leader::lifecycle::run_replica;
 pub use crate::metrics::rules::check::{RuleCheck, TargetPods, Verdict};
 pub use crate::metrics::rules::kinds::read_kinds;

@@ -1,12 +1,11 @@
 //! The controller: watches HorizontalPodAutoscalers, reads what a decision needs, lets
 //! `flyball-core` decide, and writes the result.
 //!
-//! Each of these folders uses only those before it: `client` (requests), `telemetry`, `events`, `schedule` (when to sync), `cache`
+//! Each of these folders uses only those before it: `telemetry`, `events`, `schedule` (when to sync), `cache`
 //! (watches), `scale`, `metrics`, `sync`, `shadow`, `assist`, `run` and `leader`. `rights` lists the permissions that they need.
 
 mod assist;
 mod cache;
-mod client;
 mod compat;
 pub mod config;
 mod events;
@@ -25,7 +24,6 @@ mod telemetry;
 
 // The folders are private. Their public modules keep the paths under which they were released.
 pub use cache::{consistency, hpa_cache, labelled, pod_index, selector_store, watch as source};
-pub use client::{api_client, api_error, path, rest_mapper, token_bucket, transport};
 pub use compat::{reconcile, replica};
 pub use config::spread;
 pub use events::{correlator as event_correlator, event, lru, sink as event_sink};
@@ -43,3 +41,4 @@ pub use telemetry::{admin, monitor};
 
 pub use assist::AssistMetrics;
 pub use flyball_api::gates;
+pub use flyball_client::{api_client, api_error, path, rest_mapper, token_bucket, transport};

@@ -5,11 +5,11 @@ use std::sync::Once;
 use std::time::Duration;
 
 use flyball_api::internal::export_commands;
+use flyball_client::internal::{ChosenCluster, ClusterChoice};
+use flyball_client::transport::{ConnectError, Transport};
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
 use flyball_cluster::internal::{connect, with_request_timeout};
-use flyball_controller::internal::{ChosenCluster, ClusterChoice};
-use flyball_controller::transport::{ConnectError, Transport};
 use thiserror::Error;
 
 use crate::{CommandError, data_dir, output, progress};

@@ -7,14 +7,14 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use clap::ArgAction;
+use flyball_client::api_client::{ApiClient, ClientMetrics, Rate};
+use flyball_client::path::collection;
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_cluster::{Cluster, lease};
-use flyball_controller::api_client::{ApiClient, ClientMetrics, Rate};
 use flyball_controller::lease::{Candidate, LeaseSettings};
-use flyball_controller::path::collection;
 use flyball_controller::run::HistoryPlace;
 use flyball_controller::term::Term;
-use flyball_controller::transport::Transport;
 use prometheus::Registry;
 use thiserror::Error;
 

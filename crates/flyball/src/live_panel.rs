@@ -6,8 +6,8 @@ mod troubles;
 use std::io;
 use std::path::Path;
 
+use flyball_client::internal::TransportExt as _;
 use flyball_cluster::{Cluster, ClusterError};
-use flyball_controller::internal::TransportExt as _;
 use flyball_explain::Controller;
 use flyball_panel::internal::show_cluster;
 use flyball_panel::{Live, Manifests, Options, Sights};

@@ -5,9 +5,9 @@ use std::path::Path;
 
 use clap::{Arg, Command, CommandFactory as _};
 use flyball_api::gates::{Gate, Gates, KNOWN, Stage};
+use flyball_client::api_client::ClientMetrics;
 use flyball_clock::Clock;
 use flyball_controller::AssistMetrics;
-use flyball_controller::api_client::ClientMetrics;
 use flyball_controller::lease::ElectionMetrics;
 use flyball_controller::monitor::Monitor;
 use flyball_controller::queue_metrics::QueueMetrics;

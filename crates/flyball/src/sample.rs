@@ -103,10 +103,10 @@ mod tests {
     use std::sync::{Arc, Mutex};
     use std::time::Duration;
 
+    use flyball_client::transport::Transport;
     use flyball_controller::config::Config;
     use flyball_controller::report::{Observer, SyncReport};
     use flyball_controller::run::{Controller, Surroundings};
-    use flyball_controller::transport::Transport;
     use flyball_plane::Plane;
 
     use super::*;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::{Quantity, keda};
-use flyball_controller::path::{segment, with_query};
+use flyball_client::path::{segment, with_query};
 use flyball_explain::doctor::Finding;
 use flyball_series::internal::{NAMESPACES, Request, Subject};
 use futures::stream::{self, StreamExt as _};

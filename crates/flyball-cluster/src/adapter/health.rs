@@ -1,7 +1,7 @@
 //! For `doctor`: the state of the servers behind the metrics APIs, and what Flyball's server says about its rules.
 
 use flyball_api::object;
-use flyball_controller::path::collection;
+use flyball_client::path::collection;
 use flyball_explain::doctor::{Finding, Trouble};
 use flyball_explain::internal::{api_service_advice, serving_advice};
 use flyball_manifest::internal::AdapterConfig;

@@ -3,8 +3,8 @@
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::object;
 use flyball_api::target::{group, serving_group};
+use flyball_client::path::{collection, segment, with_query};
 use flyball_controller::internal::read_kinds;
-use flyball_controller::path::{collection, segment, with_query};
 use flyball_manifest::internal::Kinds;
 use serde_json::Value;
 

@@ -2,7 +2,7 @@
 
 use flyball_api::internal::CommandLine;
 use flyball_api::keda;
-use flyball_controller::path::{collection, segment};
+use flyball_client::path::{collection, segment};
 use serde_json::{Value, json};
 use thiserror::Error;
 

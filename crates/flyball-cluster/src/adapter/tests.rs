@@ -2,8 +2,8 @@
 
 use std::sync::{Arc, Mutex};
 
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
-use flyball_controller::transport::Transport;
 use http_body_util::BodyExt as _;
 use serde_json::json;
 

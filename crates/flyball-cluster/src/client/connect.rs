@@ -3,10 +3,10 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use flyball_client::api_error::ApiError;
+use flyball_client::internal::{ConnectionError, TransportExt as _};
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
-use flyball_controller::api_error::ApiError;
-use flyball_controller::internal::{ConnectionError, TransportExt as _};
-use flyball_controller::transport::Transport;
 use flyball_core::release::minor_of;
 use flyball_core::time::{Instant, Span};
 use flyball_explain::doctor::server;

@@ -1,7 +1,7 @@
 //! Why something was not read, in a form that many autoscalers can share.
 
-use flyball_controller::api_error::ApiError;
-use flyball_controller::internal::TransportExt as _;
+use flyball_client::api_error::ApiError;
+use flyball_client::internal::TransportExt as _;
 use flyball_explain::internal::{OWN_TIMEOUT, is_timeout, unread_resource};
 use serde_json::Value;
 

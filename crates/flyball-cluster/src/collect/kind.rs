@@ -2,8 +2,8 @@
 
 use std::borrow::Cow;
 
-use flyball_controller::path::{collection, with_query};
-use flyball_controller::rest_mapper::Mapping;
+use flyball_client::path::{collection, with_query};
+use flyball_client::rest_mapper::Mapping;
 use flyball_series::source;
 
 /// A kind that can be listed.

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use flyball_api::wire::nullable;
-use flyball_controller::api_error::ApiError;
+use flyball_client::api_error::ApiError;
+use flyball_client::path::with_query;
 use flyball_controller::labelled::Labels;
-use flyball_controller::path::with_query;
 use flyball_explain::internal::shared_pod;
 use serde::Deserialize;
 use serde_json::Value;

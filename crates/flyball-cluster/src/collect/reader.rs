@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use flyball_api::object;
 use flyball_api::selector::Selector;
-use flyball_controller::internal::ConnectionError;
+use flyball_client::internal::ConnectionError;
 use futures::future::{join_all, try_join};
 use serde_json::Value;
 

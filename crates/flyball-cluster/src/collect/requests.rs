@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use flyball_api::selector::Selector;
-use flyball_controller::path::{segment, with_query};
+use flyball_client::path::{segment, with_query};
 use serde_json::Value;
 use tokio::sync::{OnceCell, Semaphore};
 

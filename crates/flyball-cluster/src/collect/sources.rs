@@ -1,6 +1,6 @@
 //! Reads the MetricSources of a namespace, if one of its autoscalers can use them.
 
-use flyball_controller::path::collection;
+use flyball_client::path::collection;
 use flyball_explain::Bundle;
 use flyball_explain::doctor::apis::Api;
 use flyball_series::source::{GROUP, PLURAL, VERSION};

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_api::selector::Selector;
+use flyball_client::path::{collection, with_query};
 use flyball_controller::config::Kind;
-use flyball_controller::path::{collection, with_query};
 use flyball_controller::rights::{RIGHTS, Source};
 use flyball_core::release::Release;
 use flyball_core::time::Instant;

@@ -2,8 +2,8 @@
 
 use std::error::Error;
 
-use flyball_controller::api_error::ApiError;
-use flyball_controller::internal::ConnectionError;
+use flyball_client::api_error::ApiError;
+use flyball_client::internal::ConnectionError;
 use flyball_explain::doctor::{Finding, Trouble};
 use flyball_explain::internal::Examination;
 

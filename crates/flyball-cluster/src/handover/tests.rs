@@ -5,11 +5,11 @@ mod afterwards;
 use std::sync::Arc;
 
 use flyball_api::gates::{Gate, Gates};
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_controller::config::Config;
 use flyball_controller::report::{Observer, SyncReport};
 use flyball_controller::run::{Controller, Surroundings};
-use flyball_controller::transport::Transport;
 use flyball_plane::Plane;
 use prometheus::Registry;
 

@@ -3,8 +3,8 @@
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::deployer::Deployer;
 use flyball_api::options::names::{is_option, short};
+use flyball_client::path::{collection, segment};
 use flyball_controller::config::Kind;
-use flyball_controller::path::{collection, segment};
 use flyball_explain::internal::argo_cd_advice;
 use serde::Deserialize as _;
 use serde_json::Value;

@@ -18,6 +18,7 @@ use flyball_bridge::internal::{
 };
 use flyball_bridge::keda::Owner;
 use flyball_bridge::lower;
+use flyball_client::api_error::ApiError;
 use flyball_core::Policy;
 use flyball_core::time::{Instant, Span};
 use siphasher::sip::SipHasher13;
@@ -33,7 +34,6 @@ use super::scale_down::ScaleDownManager;
 use super::wake::{MarkChange, PatchResult};
 use super::zero::ScaleToZeroGuard;
 use crate::cache::hpa_cache::key_of;
-use crate::client::api_error::ApiError;
 use crate::events::event::{Event, EventType};
 use crate::events::reminders::Reminders;
 use crate::key::ObjectKey;

@@ -11,6 +11,7 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
 use flyball_bridge::internal::{ScaleUpSeries, due_scale_up, keep_scale_up};
 use flyball_bridge::lower;
+use flyball_client::api_error::ApiError;
 use flyball_core::behavior::rate::Rate;
 use flyball_core::history::store_event;
 use flyball_core::time::{Instant, Span};
@@ -19,7 +20,6 @@ use flyball_core::{
 };
 
 use super::Assistant;
-use crate::client::api_error::ApiError;
 use crate::scale::client::ScaleTarget;
 use crate::sync::gather::{FoundScale, TimedReading, first_failure};
 

@@ -9,12 +9,12 @@ use std::time::Duration;
 
 use flyball_api::options::SYNC_PERIOD;
 use flyball_bridge::assist::Way;
+use flyball_client::api_client::Rate;
+use flyball_client::internal::scripted::{Answer, Scripted, failure};
 use flyball_clock::Clock;
 use prometheus::Registry;
 use serde_json::{Value, json};
 
-use crate::client::api_client::Rate;
-use crate::client::scripted::{Answer, Scripted, failure};
 use crate::run::setup::Setup;
 use crate::run::{Controller, Surroundings};
 use crate::sync::report::Unobserved;

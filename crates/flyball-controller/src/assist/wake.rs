@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_bridge::assist::mark::{self, tolerance};
+use flyball_client::api_client::Call;
+use flyball_client::api_error::{ApiError, Asked};
+use flyball_client::path;
 use http::Method;
 use serde_json::{Map, Value, json};
 
 use super::{Assistant, managers};
-use crate::client::api_client::Call;
-use crate::client::api_error::{ApiError, Asked};
-use crate::client::path;
 use crate::key::ObjectKey;
 
 /// **Bound:** attempts to patch an HPA that others change at the same time.

@@ -4,6 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use flyball_client::internal::WireStatus;
+use flyball_client::transport::{Body, Transport};
 use flyball_clock::Clock;
 use futures::future::{join_all, select_all};
 use http::{Request, Response};
@@ -12,8 +14,6 @@ use tokio::sync::watch;
 use tower::{BoxError, service_fn};
 
 use crate::cache::watch::{Change, Sink};
-use crate::client::api_error::WireStatus;
-use crate::client::transport::{Body, Transport};
 use crate::config::Kind;
 
 /// How long syncs wait for a list that has failed. A server that restarts is back by then. A list

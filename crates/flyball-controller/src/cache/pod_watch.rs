@@ -1,14 +1,14 @@
 //! Watches the pods. A process does that once: its MetricSources begin before it leads, and its controller then uses their pods.
 
+use flyball_client::api_client::{ApiClient, ClientMetrics, Rate};
+use flyball_client::path;
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use tokio_util::sync::CancellationToken;
 
 use super::feed::Feed;
 use super::pod_index::{PodWithTarget, SharedPodIndex};
 use super::watch::{Source, Watched};
-use crate::client::api_client::{ApiClient, ClientMetrics, Rate};
-use crate::client::path;
-use crate::client::transport::Transport;
 
 /// Pods that are being watched already. Cheap to clone.
 #[derive(Clone, Debug)]

@@ -10,13 +10,13 @@ use std::time::Duration;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_bridge::internal::{KedaPauses, keda_pauses, limit_of_reads, period_source};
 use flyball_bridge::keda::{self, Owner};
+use flyball_client::api_client::ApiClient;
+use flyball_client::path;
 use flyball_clock::Clock;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
 use crate::cache::watch::{Change, Sink, Source, Watched};
-use crate::client::api_client::ApiClient;
-use crate::client::path;
 use crate::gates::Gates;
 use crate::schedule::period::sync_period;
 
@@ -238,10 +238,10 @@ impl Sink<Owner> for List {
 #[cfg(test)]
 mod tests {
     use flyball_api::options::{Options, SYNC_PERIOD};
+    use flyball_client::internal::scripted::{Scripted, failure};
     use serde_json::{Value, json};
 
     use super::*;
-    use crate::client::scripted::{Scripted, failure};
 
     const ALL: &str = "/apis/keda.sh/v1alpha1/scaledobjects";
 

@@ -14,16 +14,19 @@ use std::io;
 use std::time::Duration;
 
 use flyball_api::protobuf::Malformed;
+use flyball_client::api_client::ApiClient;
+use flyball_client::api_error::{ApiError, Asked};
+use flyball_client::internal::ApiClientExt as _;
+use flyball_client::internal::reasons;
+use flyball_client::path;
 use flyball_clock::Clock;
 use thiserror::Error;
 use tokio_util::sync::CancellationToken;
 
-use crate::client::api_client::ApiClient;
-use crate::client::api_error::{ApiError, Asked, reasons};
-use crate::client::path;
 use encoding::Encoded;
 pub use encoding::Unparsed;
 use frames::{FRAME_MAX, Frame, Frames};
+
 pub(crate) use parts::read_in_parts;
 
 /// The requested duration of a watch. Then the server ends it, and the loop opens the next one.

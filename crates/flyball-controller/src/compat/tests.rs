@@ -3,6 +3,7 @@
 use std::sync::Mutex;
 use std::time::Duration;
 
+use flyball_client::internal::scripted::{Scripted, failure};
 use prometheus::Registry;
 use serde_json::{Value, json};
 
@@ -10,7 +11,6 @@ use super::reconcile::Reconciler;
 use super::*;
 use crate::cache::hpa_cache::HpaHandler;
 use crate::cache::watch::Change;
-use crate::client::scripted::{Scripted, failure};
 use crate::events::sink;
 use crate::key::ObjectKey;
 use crate::leader::lease::Ended;

@@ -10,9 +10,9 @@ use std::collections::BTreeSet;
 use flyball_bridge::internal::{
     PERIOD_APPLIED, PERIOD_IGNORED, SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED,
 };
+use flyball_client::token_bucket::TokenBucket;
 use flyball_clock::UnixMs;
 
-use crate::client::token_bucket::TokenBucket;
 use crate::events::event::{Event, EventType, Regarding, StoredEvent};
 use crate::events::lru::Lru;
 use crate::key::ObjectKey;

@@ -9,6 +9,9 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use flyball_client::api_client::{ApiClient, Call};
+use flyball_client::api_error::{ApiError, Asked};
+use flyball_client::path;
 use flyball_clock::{Clock, UnixMs};
 use futures::StreamExt;
 use futures::future::BoxFuture;
@@ -17,9 +20,6 @@ use http::Method;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
-use crate::client::api_client::{ApiClient, Call};
-use crate::client::api_error::{ApiError, Asked};
-use crate::client::path;
 use crate::events::correlator::{Correlated, EventCorrelator};
 use crate::events::event::{Event, Regarding, StoredEvent};
 use crate::key::ObjectKey;
@@ -229,8 +229,9 @@ impl Writer {
 
 #[cfg(test)]
 mod tests {
+    use flyball_client::internal::scripted::{Scripted, failure};
+
     use super::*;
-    use crate::client::scripted::{Scripted, failure};
     use crate::events::event::EventType;
     use serde_json::json;
 

@@ -9,6 +9,9 @@ mod metrics;
 
 use std::time::Duration;
 
+use flyball_client::api_client::{ApiClient, Call};
+use flyball_client::api_error::{ApiError, Asked};
+use flyball_client::path;
 use flyball_clock::Clock;
 use http::Method;
 use serde_json::Value;
@@ -16,9 +19,6 @@ use thiserror::Error;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
-use crate::client::api_client::{ApiClient, Call};
-use crate::client::api_error::{ApiError, Asked};
-use crate::client::path;
 use crate::leader::term::Term;
 use election::Election;
 

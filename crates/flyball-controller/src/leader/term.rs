@@ -11,6 +11,7 @@ use std::task::Poll;
 use std::time::Duration;
 
 use bytes::Bytes;
+use flyball_client::transport::{Body, Transport};
 use flyball_clock::Clock;
 use http::{Method, Request, Response};
 use http_body_util::Full;
@@ -18,8 +19,6 @@ use thiserror::Error;
 use tokio::sync::watch;
 use tokio_util::task::TaskTracker;
 use tower::{BoxError, service_fn};
-
-use crate::client::transport::{Body, Transport};
 
 /// The write was refused because this replica does not lead, or cancelled because it no longer
 /// does.
@@ -149,8 +148,9 @@ fn is_read(method: &Method) -> bool {
 mod tests {
     use std::sync::atomic::{AtomicU64, Ordering};
 
+    use flyball_client::internal::scripted::Scripted;
+
     use super::*;
-    use crate::client::scripted::Scripted;
     use serde_json::json;
 
     /// A server, its clock, a term, and a number that sets the term's time forward.

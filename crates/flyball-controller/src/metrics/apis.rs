@@ -10,13 +10,15 @@ pub(crate) mod shared_list;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use flyball_bridge::metrics_list::{ExternalList, MetricList, PodMetricsList};
+use flyball_client::api_client::{ApiClient, Call, Rate};
+use flyball_client::api_error::{ApiError, Asked};
+use flyball_client::internal::ApiClientExt as _;
+use flyball_client::internal::discover_group;
+use flyball_client::path;
+use flyball_client::rest_mapper::{MapError, Mapping, RestMapper};
 use flyball_clock::Clock;
 use thiserror::Error;
 
-use crate::client::api_client::{ApiClient, Call, Rate};
-use crate::client::api_error::{ApiError, Asked};
-use crate::client::path;
-use crate::client::rest_mapper::{MapError, Mapping, RestMapper, discover_group};
 use crate::metrics::sources::Sources;
 
 const EXTERNAL: &str = "external.metrics.k8s.io";

@@ -21,12 +21,12 @@ pub(crate) use self::answer::QueryResult;
 use self::answer::{PartialAnswers, ResponseReader, ResultReader};
 pub use self::answer::{QueryError, Series};
 use self::listing::ListingReader;
-use crate::client::api_error::reasons;
-use crate::client::path::with_query;
-pub use crate::client::transport::direct::{Endpoint, SetupError};
-use crate::client::transport::environment::Environment;
-use crate::client::transport::gzip::compressed;
-use crate::client::transport::{Body, Transport};
+use flyball_client::internal::compressed;
+use flyball_client::internal::{connect_to, reasons};
+use flyball_client::path::with_query;
+use flyball_client::transport::environment::Environment;
+use flyball_client::transport::{Body, Transport};
+pub use flyball_client::{Endpoint, SetupError};
 
 /// **Bound:** how often a query is sent again to a server that is busy or starting.
 const REPEATS: u32 = 6;
@@ -69,7 +69,7 @@ impl Prometheus {
         environment: &Environment,
         clock: Clock,
     ) -> Result<Self, SetupError> {
-        let transport = endpoint.transport(environment, clock.clone())?;
+        let transport = connect_to(endpoint, environment, clock.clone())?;
         Ok(Self::through(transport, "", clock))
     }
 

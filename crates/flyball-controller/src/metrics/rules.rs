@@ -20,6 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use flyball_client::api_client::ApiClient;
 use flyball_clock::Clock;
 use flyball_manifest::internal::{AdapterConfig, Kinds, RuleMatch};
 use flyball_series::internal::{Request, Subject};
@@ -27,7 +28,6 @@ use thiserror::Error;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
-use crate::client::api_client::ApiClient;
 use crate::metrics::prometheus::Prometheus;
 use crate::metrics::sources::Settings;
 use problems::{ProblemCause, RuleProblem};

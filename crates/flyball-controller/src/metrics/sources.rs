@@ -35,6 +35,9 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use flyball_api::selector::Selector;
+use flyball_client::api_client::{ApiClient, ClientMetrics, Rate};
+use flyball_client::path;
+use flyball_client::transport::Transport;
 use flyball_clock::{Clock, UnixMs};
 use flyball_core::pod::Sample;
 use flyball_core::time::{Instant, Span};
@@ -49,15 +52,13 @@ use crate::cache::feed::Feed;
 use crate::cache::pod_index::{PodIndex, PodWithTarget, SharedPodIndex};
 use crate::cache::pod_watch::{PodWatcher, WatchedPods};
 use crate::cache::watch::Source;
-use crate::client::api_client::{ApiClient, ClientMetrics, Rate};
-use crate::client::path;
-use crate::client::transport::Transport;
 use crate::metrics::apis::Samples;
 use crate::metrics::prometheus::Prometheus;
 use crate::metrics::rules::Rules;
 use crate::schedule::lanes;
 use catalog::{Catalog, CatalogSink, Entry, Offer};
 use extension::{SourcesExt as _, not_ready_gauge};
+
 pub(crate) use pod_loads::{Freshness, LoadValues};
 use trouble::Trouble;
 

@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
+use flyball_client::transport::{Body, Transport};
 use flyball_clock::{Clock, UnixMs};
 use http::{Request, Response, StatusCode};
 use http_body_util::{BodyExt, Full};
@@ -14,7 +15,6 @@ use tower::{BoxError, service_fn};
 
 use super::request::Asked;
 use super::{Reach, Right, Role, Source};
-use crate::client::transport::{Body, Transport};
 
 /// **Bound:** missing permissions that are remembered: those in the table, and one or two for each
 /// other kind that is scaled.
@@ -214,8 +214,9 @@ fn is_missing_permission(body: &[u8]) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use flyball_client::internal::scripted::{Scripted, failure};
+
     use super::*;
-    use crate::client::scripted::{Scripted, failure};
     use serde_json::{Value, json};
 
     const SCALE: &str = "/apis/apps/v1/namespaces/shop/deployments/web/scale";

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use flyball_bridge::assist::Way;
+use flyball_client::api_client::ApiClient;
 use prometheus::Registry;
 
 use super::{Loops, Parts, Setup};
 use crate::assist::{AssistMetrics, Assistant};
-use crate::client::api_client::ApiClient;
 use crate::schedule::lanes::Lanes;
 use crate::schedule::lateness::Lateness;
 

@@ -1,11 +1,11 @@
 //! Connects the clients that a sync reads with.
 
+use flyball_client::api_client::{ApiClient, Rate};
+use flyball_client::rest_mapper::RestMapper;
 use flyball_clock::Clock;
 
 use super::{Setup, UNLIMITED};
 use crate::cache::hpa_cache::Records;
-use crate::client::api_client::{ApiClient, Rate};
-use crate::client::rest_mapper::RestMapper;
 use crate::metrics::apis::MetricsClient;
 use crate::scale::client::ScaleClient;
 use crate::sync::gather::Gatherer;

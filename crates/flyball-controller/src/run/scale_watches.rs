@@ -5,14 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_client::api_client::{ApiClient, ClientMetrics, Rate};
+use flyball_client::path;
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use crate::cache::watch::Source;
-use crate::client::api_client::{ApiClient, ClientMetrics, Rate};
-use crate::client::path;
-use crate::client::transport::Transport;
 use crate::scale::watched::{self, WatchedScales};
 
 /// What the watches need.

@@ -1,9 +1,10 @@
 //! Everything that a controller is started with. A new flag gets a field here.
 
+use flyball_client::api_client::Rate;
+use flyball_client::transport::Transport;
+
 use super::{HistoryPlace, Way};
 use crate::cache::pod_watch::WatchedPods;
-use crate::client::api_client::Rate;
-use crate::client::transport::Transport;
 use crate::config::Config;
 use crate::metrics::sources::Sources;
 

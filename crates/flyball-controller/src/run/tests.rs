@@ -2,12 +2,12 @@
 
 use std::sync::{Mutex, PoisonError};
 
+use flyball_client::api_client::Rate;
+use flyball_client::internal::scripted::{Scripted, failure};
 use flyball_core::message::Reason;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::client::api_client::Rate;
-use crate::client::scripted::{Scripted, failure};
 use crate::config::spread::Spread;
 use crate::gates::Gates;
 use crate::sync::other_controller::Ownership;

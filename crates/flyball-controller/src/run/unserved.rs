@@ -7,10 +7,10 @@ use flyball_api::internal::{MANAGE_SCALE_DOWN, ManagedScaleDown, disables_scale_
 use flyball_api::options::names::is_option;
 use flyball_api::options::{Annotated, Problem};
 use flyball_bridge::internal::ONLY_TWINS;
+use flyball_client::api_client::FIELD_MANAGER;
 
 use super::{Loops, Parts};
 use crate::cache::hpa_cache::key_of;
-use crate::client::api_client::FIELD_MANAGER;
 use crate::config::{Kind, Mode};
 use crate::events::reminders::{Reminders, invalid_options};
 use crate::sync::act::regarding;

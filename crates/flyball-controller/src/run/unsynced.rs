@@ -6,6 +6,9 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_bridge::internal::Heartbeat;
+use flyball_client::api_client::{ApiClient, Call};
+use flyball_client::api_error::{ApiError, Asked};
+use flyball_client::path;
 use flyball_clock::UnixMs;
 use prometheus::IntGauge;
 use serde::Deserialize;
@@ -13,9 +16,6 @@ use serde_json::Value;
 
 use super::{Loops, Parts};
 use crate::cache::hpa_cache::key_of;
-use crate::client::api_client::{ApiClient, Call};
-use crate::client::api_error::{ApiError, Asked};
-use crate::client::path;
 use crate::config::{Kind, Mode};
 use crate::key::ObjectKey;
 use crate::sync::twin_conflict::outdated::is_outdated;

@@ -5,12 +5,13 @@
 mod forms;
 
 use flyball_api::scale::Scale;
+use flyball_client::api_client::{ApiClient, Call};
+use flyball_client::api_error::{ApiError, Asked};
+use flyball_client::internal::ApiClientExt as _;
+use flyball_client::path;
+use flyball_client::rest_mapper::Mapping;
 use http::Method;
 
-use crate::client::api_client::{ApiClient, Call};
-use crate::client::api_error::{ApiError, Asked};
-use crate::client::path;
-use crate::client::rest_mapper::Mapping;
 use crate::scale::watched::WatchedScales;
 use crate::scale::write_records::WriteRecords;
 use forms::AnyForm;
@@ -125,9 +126,10 @@ impl ScaleClient {
 
 #[cfg(test)]
 mod tests {
+    use flyball_client::internal::scripted::{Scripted, failure};
+    use flyball_client::rest_mapper::RestMapper;
+
     use super::*;
-    use crate::client::rest_mapper::RestMapper;
-    use crate::client::scripted::{Scripted, failure};
     use flyball_clock::Clock;
     use serde_json::json;
 

@@ -15,6 +15,7 @@ use std::time::Duration;
 use flyball_api::autoscaling::v2::CrossVersionObjectReference;
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_api::wire::nullable;
+use flyball_client::rest_mapper::Mapping;
 use flyball_clock::Clock;
 use flyball_core::ScaleView;
 use serde::Deserialize;
@@ -22,7 +23,6 @@ use tokio_util::task::task_tracker::{TaskTracker, TaskTrackerToken};
 
 use crate::cache::consistency::compare_versions;
 use crate::cache::watch::{Change, Sink, Watched};
-use crate::client::rest_mapper::Mapping;
 
 /// The kinds whose scale can be computed from the object itself, with their resources. All of them
 /// are in the API group `apps`.

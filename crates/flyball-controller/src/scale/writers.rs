@@ -9,6 +9,9 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_bridge::internal::replicas_entry;
+use flyball_client::api_client::Call;
+use flyball_client::api_error::Asked;
+use flyball_client::path;
 use flyball_clock::Clock;
 use serde_json::Value;
 use tokio::sync::mpsc;
@@ -17,9 +20,6 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 use super::client::ScaleClient;
 use super::watched;
 use crate::cache::watch::{Change, Sink, Source, Watched};
-use crate::client::api_client::Call;
-use crate::client::api_error::Asked;
-use crate::client::path;
 
 /// How long the request for a workload may delay a sync.
 const PATIENCE: Duration = Duration::from_secs(1);

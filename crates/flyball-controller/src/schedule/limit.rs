@@ -3,7 +3,8 @@
 //! Priority and Fairness protects the API server. It doesn't protect a metrics adapter or the queues behind KEDA, so those can
 //! have a lower limit.
 
-use crate::client::api_client::Rate;
+use flyball_client::api_client::Rate;
+
 use crate::schedule::lanes::{Backend, MetricsApi};
 
 /// A rate limit, named after its flag.

@@ -11,12 +11,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, KIND};
+use flyball_client::api_client::ApiClient;
 use flyball_clock::Clock;
 use flyball_core::message;
 use flyball_core::outcome::{Effect, OnFailure, Outcome, WriteResult};
 
 use crate::cache::hpa_cache::{Records, kind_of};
-use crate::client::api_client::ApiClient;
 use crate::config::Mode;
 use crate::events::event::{Event, EventType, Regarding};
 use crate::events::sink::EventRecorder;

@@ -11,6 +11,7 @@ use flyball_api::autoscaling::v2::{
 use flyball_api::scale::Scale;
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_bridge::reading;
+use flyball_client::rest_mapper::{Mapping, RestMapper};
 use flyball_clock::Clock;
 use flyball_core::Policy;
 use flyball_core::failure::{ComputeError, ScaleProblem};
@@ -22,7 +23,6 @@ use flyball_series::internal::{Request, Subject};
 
 use crate::cache::hpa_cache::{Records, key_of};
 use crate::cache::pod_index::SharedPodIndex;
-use crate::client::rest_mapper::{Mapping, RestMapper};
 use crate::metrics::apis::{Described, MetricsClient, MetricsError, Query, Samples};
 use crate::metrics::rules::values::RuleValues;
 use crate::metrics::sources::Sources;
@@ -32,6 +32,7 @@ use crate::schedule::lanes::{self, Backend, MetricsApi};
 use crate::sync::adapter_reads::metric_id;
 
 pub use flyball_bridge::reading::Gathered;
+
 pub(crate) use flyball_bridge::reading::{group_of, needs_pods};
 
 /// How many HPAs a search for ambiguous selectors looks for; two are enough.

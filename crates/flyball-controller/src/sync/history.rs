@@ -17,6 +17,7 @@ use std::hash::Hasher as _;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use flyball_client::api_client::ApiClient;
 use flyball_clock::Clock;
 use flyball_core::History;
 use flyball_core::outcome::Action;
@@ -25,12 +26,12 @@ use futures::future::join_all;
 use siphasher::sip::SipHasher13;
 use tokio_util::sync::CancellationToken;
 
-use crate::client::api_client::ApiClient;
 use crate::events::event::{Event, EventType};
 use crate::key::ObjectKey;
 use crate::schedule::lanes;
 use config_map::ConfigMap;
 use format::Content;
+
 pub(crate) use record::Latest;
 use record::Record;
 pub(crate) use stored::StoredHistory;

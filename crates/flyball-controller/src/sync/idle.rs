@@ -23,18 +23,19 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_client::api_client::ApiClient;
+use flyball_client::api_error::ApiError;
 use flyball_clock::Clock;
 use futures::future::try_join_all;
 use tokio_util::sync::CancellationToken;
 
 use crate::cache::hpa_cache::key_of;
-use crate::client::api_client::ApiClient;
-use crate::client::api_error::ApiError;
 use crate::events::event::Event;
 use crate::key::ObjectKey;
 use crate::schedule::lanes;
 use choice::Choice;
 use listed::ListedPods;
+
 pub(crate) use load::{LoadReader, Loads};
 use memory::LoadMemory;
 use pods::Pods;

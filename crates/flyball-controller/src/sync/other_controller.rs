@@ -2,10 +2,10 @@
 //! the same HPA.
 
 use flyball_api::meta::{ManagedFieldsEntry, ObjectMeta};
+use flyball_client::api_client::FIELD_MANAGER;
 use flyball_clock::Clock;
 use thiserror::Error;
 
-use crate::client::api_client::FIELD_MANAGER;
 pub use crate::config::Ownership;
 use crate::events::event::{Event, EventType};
 

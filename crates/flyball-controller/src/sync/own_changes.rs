@@ -7,6 +7,9 @@
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_client::api_client::Call;
+use flyball_client::api_error::{ApiError, Asked};
+use flyball_client::path;
 use flyball_core::history::ScaleEvent;
 use flyball_core::time::{Instant, Span};
 use flyball_core::{History, Policy};
@@ -15,9 +18,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::cache::hpa_cache::key_of;
-use crate::client::api_client::Call;
-use crate::client::api_error::{ApiError, Asked};
-use crate::client::path;
 use crate::events::event::{Event, EventType, StoredEvent};
 use crate::sync::act::{Actor, regarding};
 

@@ -12,10 +12,10 @@ mod rule_responses;
 
 use std::net::SocketAddr;
 
+use flyball_client::api_client::Rate;
 use flyball_clock::Clock;
 use flyball_cluster::Cluster;
 use flyball_controller::admin::Readers;
-use flyball_controller::api_client::Rate;
 use flyball_controller::config::{Config, Detail, Kind, Mode};
 use flyball_controller::internal::{ASSIST_WORKERS, Setup, SourcesExt as _};
 use flyball_controller::lease::Ended;

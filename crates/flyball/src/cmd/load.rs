@@ -7,8 +7,8 @@ use std::path::PathBuf;
 
 use clap::ArgGroup;
 use flyball_api::Quantity;
+use flyball_client::path::segment;
 use flyball_cluster::{Cluster, ClusterError};
-use flyball_controller::path::segment;
 use flyball_plane::workload::load::LOAD;
 use flyball_sim::scenario::scaled::scaled;
 use serde_json::{Map, Value, json};

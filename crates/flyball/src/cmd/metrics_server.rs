@@ -8,8 +8,8 @@ mod registration;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+use flyball_client::api_client::{ApiClient, ClientMetrics, Rate};
 use flyball_clock::Clock;
-use flyball_controller::api_client::{ApiClient, ClientMetrics, Rate};
 use flyball_controller::source::{Change, Sink, Source, Watched};
 use flyball_plane::metrics_server::{
     Admission, COLLECTIONS, Collection, MetricsConfig, MetricsServer, Mirror,

@@ -6,10 +6,10 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use flyball_client::internal::TransportExt as _;
 use flyball_clock::Clock;
 use flyball_cluster::collect;
 use flyball_controller::config::{Config, Detail, Mode};
-use flyball_controller::internal::TransportExt as _;
 use flyball_controller::report::{Observer, SyncReport};
 use flyball_controller::run::{Controller, Surroundings};
 use flyball_core::release::Release;

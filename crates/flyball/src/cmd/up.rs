@@ -6,16 +6,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::internal::{Screen, export_commands, with_sync_period_field};
+use flyball_client::api_client::Rate;
+use flyball_client::transport::Transport;
 use flyball_clock::{Clock, UnixMs};
 use flyball_cluster::{Cluster, ClusterError, collect, lease, staging};
 use flyball_controller::admin::Readers;
-use flyball_controller::api_client::Rate;
 use flyball_controller::config::{Config, Detail};
 use flyball_controller::gates::{Gate, Gates};
 use flyball_controller::internal::Setup;
 use flyball_controller::report::{Observer, SyncReport};
 use flyball_controller::rights::{MissingRights, Reach, Role};
-use flyball_controller::transport::Transport;
 use flyball_core::release::Release;
 use flyball_panel::Live;
 use flyball_plane::Plane;

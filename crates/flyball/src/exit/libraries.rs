@@ -3,12 +3,12 @@
 use std::io;
 
 use flyball_backtest::BacktestError;
+use flyball_client::api_error::ApiError;
+use flyball_client::internal::ConnectionError;
+use flyball_client::transport::ConnectError;
 use flyball_cluster::ClusterError;
 use flyball_cluster::handover::HandoverError;
-use flyball_controller::api_error::ApiError;
-use flyball_controller::internal::ConnectionError;
 use flyball_controller::lease::UnsafeTimes;
-use flyball_controller::transport::ConnectError;
 use flyball_explain::BundleError;
 use flyball_explain::replay::ReplayError;
 use flyball_lint::ConfigError;

@@ -4,10 +4,10 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use flyball_api::selector::Selector;
+use flyball_client::internal::TransportExt as _;
 use flyball_clock::Clock;
 use flyball_cluster::internal::{Reader, compare_statuses, diagnose, server_info, while_connected};
 use flyball_cluster::{Cluster, ClusterError};
-use flyball_controller::internal::TransportExt as _;
 use flyball_core::release::Release;
 use flyball_explain::internal::report_without_hpa;
 use flyball_explain::{Options, Report};

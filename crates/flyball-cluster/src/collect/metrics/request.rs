@@ -1,7 +1,7 @@
 //! One request to a metrics API, within the time limit.
 
-use flyball_controller::api_error::ApiError;
-use flyball_controller::path::{segment, with_query};
+use flyball_client::api_error::ApiError;
+use flyball_client::path::{segment, with_query};
 use flyball_explain::internal::SKIPPED;
 use flyball_explain::question::Question;
 use serde_json::Value;
@@ -69,8 +69,8 @@ pub(super) fn path(question: &Question, version: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use flyball_client::transport::Transport;
     use flyball_clock::Clock;
-    use flyball_controller::transport::Transport;
     use serde_json::json;
 
     use super::*;

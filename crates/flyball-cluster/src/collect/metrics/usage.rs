@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_controller::path::{collection, with_query};
+use flyball_client::path::{collection, with_query};
 use flyball_explain::doctor::apis::Api;
 use serde_json::{Value, json};
 

@@ -1,13 +1,13 @@
 //! Finds the objects in a page of a list and in an event of a watch, in JSON and in protobuf.
 
 use flyball_api::protobuf::{self, Malformed};
+use flyball_client::internal::WireStatus;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use thiserror::Error;
 
 use super::Watched;
 use super::frames::Frame;
-use crate::client::api_error::WireStatus;
 
 /// Why a response or an object cannot be parsed.
 #[derive(Debug, Error)]
@@ -130,11 +130,11 @@ pub(super) fn event(frame: &Frame) -> Result<(&str, Encoded<'_>), Unparsed> {
 #[cfg(test)]
 mod tests {
     use flyball_api::pod::Pod;
+    use flyball_client::api_error::ApiError;
+    use flyball_client::internal::scripted::{in_parts, recorded};
 
     use super::super::frames::Frames;
     use super::*;
-    use crate::client::api_error::ApiError;
-    use crate::client::scripted::{in_parts, recorded};
 
     fn pod(object: Encoded<'_>) -> Pod {
         match object {

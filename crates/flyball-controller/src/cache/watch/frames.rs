@@ -1,10 +1,10 @@
 //! Splits the body of a watch into events. In JSON each is a line; in protobuf each follows its length.
 
 use bytes::{Bytes, BytesMut};
+use flyball_client::transport::Body;
 use http_body_util::BodyExt;
 
 use super::RoundError;
-use crate::client::transport::Body;
 
 /// **Bound:** if an event is longer than this, the watch is closed.
 pub(super) const FRAME_MAX: usize = 32 << 20;

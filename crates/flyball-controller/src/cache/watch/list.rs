@@ -6,11 +6,11 @@ use std::ops::ControlFlow;
 use std::time::Duration;
 
 use flyball_api::protobuf;
+use flyball_client::api_client::{Call, Rate};
+use flyball_client::path;
 
 use super::encoding::{self, Encoded, Meta};
 use super::{Change, RoundError, Sink, Source, Watched, read_in_parts};
-use crate::client::api_client::{Call, Rate};
-use crate::client::path;
 
 /// Objects per page of a list.
 const PAGE: usize = 500;
@@ -128,6 +128,9 @@ impl Source {
 
 #[cfg(test)]
 mod tests {
+    use flyball_client::api_client::{ApiClient, ClientMetrics};
+    use flyball_client::internal::scripted::{in_parts, recorded};
+    use flyball_client::transport::Transport;
     use flyball_clock::Clock;
     use http::Response;
     use prometheus::Registry;
@@ -135,9 +138,6 @@ mod tests {
 
     use super::*;
     use crate::cache::pod_index::IndexedPod;
-    use crate::client::api_client::{ApiClient, ClientMetrics};
-    use crate::client::scripted::{in_parts, recorded};
-    use crate::client::transport::Transport;
 
     async fn whole(body: Vec<u8>) -> (String, Vec<IndexedPod>) {
         let transport = Transport::in_process(service_fn(move |_| {

@@ -1,10 +1,10 @@
 //! Reads a list in protobuf while it arrives, so that a long one is never in memory as a whole. It does not look into the items.
 
 use flyball_api::protobuf::{self, Fields, Malformed};
+use flyball_client::transport::Body;
 use http_body_util::BodyExt as _;
 
 use super::{RoundError, Unparsed};
-use crate::client::transport::Body;
 
 /// Calls `each` with one part of the list after the other; a part has only whole fields. If the list is not in protobuf, it is
 /// returned instead.

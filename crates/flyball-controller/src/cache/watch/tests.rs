@@ -2,10 +2,10 @@
 
 use std::sync::{Arc, Mutex};
 
+use flyball_client::internal::scripted::{Answer, Scripted, failure};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::client::scripted::{Answer, Scripted, failure};
 
 const PATH: &str = "/things";
 

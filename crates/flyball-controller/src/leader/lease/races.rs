@@ -5,6 +5,9 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
+use flyball_client::api_client::{ClientMetrics, Rate};
+use flyball_client::internal::scripted::failure;
+use flyball_client::transport::Transport;
 use http::{Request, Response, StatusCode};
 use http_body_util::{BodyExt, Full};
 use prometheus::Registry;
@@ -12,9 +15,6 @@ use serde_json::json;
 use tower::{BoxError, service_fn};
 
 use super::*;
-use crate::client::api_client::{ClientMetrics, Rate};
-use crate::client::scripted::failure;
-use crate::client::transport::Transport;
 
 const SEEDS: u64 = 8;
 /// How often each run checks who may write: four times per second of virtual time.

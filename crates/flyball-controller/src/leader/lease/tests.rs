@@ -1,9 +1,9 @@
 //! Elections against a scripted server.
 
+use flyball_client::internal::scripted::{Scripted, failure};
 use serde_json::json;
 
 use super::*;
-use crate::client::scripted::{Scripted, failure};
 
 const ALL: &str = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
 

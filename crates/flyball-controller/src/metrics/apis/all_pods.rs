@@ -10,13 +10,13 @@ use flyball_api::pod::PodMeta;
 use flyball_api::protobuf::{self, Field, Fields, Malformed};
 use flyball_api::selector::Selector;
 use flyball_bridge::metrics_list::{PodMetrics, Samples};
+use flyball_client::transport::Body;
 use serde::de::{Error as _, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
 use crate::cache::labelled::{Labelled, Labels};
 use crate::cache::watch::read_in_parts;
-use crate::client::transport::Body;
 
 /// The metrics of pods by their names.
 type Group = BTreeMap<Arc<str>, PodMetrics<()>>;
@@ -172,10 +172,10 @@ impl<'de> Visitor<'de> for AllPods {
 
 #[cfg(test)]
 mod tests {
+    use flyball_client::internal::scripted::{in_parts, recorded};
     use serde_json::json;
 
     use super::*;
-    use crate::client::scripted::{in_parts, recorded};
 
     /// The cpu and the memory of all pods, by namespace.
     fn all_samples(pods: &AllPods) -> Vec<(&String, [Option<Samples>; 2])> {

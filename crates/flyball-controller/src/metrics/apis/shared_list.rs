@@ -8,14 +8,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use flyball_client::api_client::ApiClient;
+use flyball_client::api_error::{ApiError, Asked};
+use flyball_client::internal::ApiClientExt as _;
+use flyball_client::path;
 use flyball_clock::Clock;
 use thiserror::Error;
 
 use super::all_pods::AllPods;
 use crate::cache::pod_index::Census;
-use crate::client::api_client::ApiClient;
-use crate::client::api_error::{ApiError, Asked};
-use crate::client::path;
 use crate::key::ObjectKey;
 
 /// A request costs controller and API server about as much as this number of pods in a list.

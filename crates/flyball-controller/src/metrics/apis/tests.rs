@@ -1,7 +1,8 @@
 //! Paths, versions and error texts of the three APIs, with a scripted server.
 
+use flyball_client::internal::scripted::{Scripted, failure};
+
 use super::*;
-use crate::client::scripted::{Scripted, failure};
 use flyball_clock::Clock;
 use serde_json::json;
 

@@ -1,11 +1,11 @@
 //! The client against scripted servers. The tests of `flyball backtest` use it with a real Prometheus.
 
+use flyball_client::internal::scripted::{Answer, Scripted, failure};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
 
 use super::*;
-use crate::client::scripted::{Answer, Scripted, failure};
 
 const QUERY: &str = "GET /api/v1/query";
 
@@ -214,10 +214,8 @@ fn answers_without_a_whole_result_are_errors_of_their_kind() {
 /// What a server on this machine receives from a client for the endpoint that `change` makes of its address.
 async fn received(change: impl FnOnce(&mut Endpoint)) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let mut endpoint = Endpoint {
-        url: format!("{}/prefix/", listener.local_addr().unwrap()),
-        ..Endpoint::default()
-    };
+    let mut endpoint = Endpoint::default();
+    endpoint.url = format!("{}/prefix/", listener.local_addr().unwrap());
     change(&mut endpoint);
     let client = Prometheus::at(&endpoint, &Environment::default(), Clock::system()).unwrap();
     let client = client.with_header("X-Scope-OrgID: shop").unwrap();
@@ -254,7 +252,7 @@ async fn a_server_gets_only_the_credentials_of_its_endpoint() {
 #[tokio::test]
 async fn an_answer_is_compressed_and_its_unpacked_size_is_limited() {
     let answer = success("scalar", &json!([5, "1.5"])).to_string() + &" ".repeat(1 << 20);
-    let server = crate::client::transport::gzip::tests::serving(answer.as_bytes(), |_| ());
+    let server = flyball_client::internal::scripted::serving_gzip(answer.as_bytes(), |_| ());
     let client = Prometheus::through(server, "", Clock::system());
 
     let whole = client.instant("a", None).await;

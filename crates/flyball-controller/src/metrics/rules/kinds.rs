@@ -4,14 +4,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::wire::nullable;
+use flyball_client::api_client::{ApiClient, Call};
+use flyball_client::api_error::{ApiError, Asked};
+use flyball_client::internal::ApiClientExt as _;
 use flyball_clock::Clock;
 use flyball_manifest::internal::{Kinds, ObjectKind};
 use serde::Deserialize;
 use tokio::sync::watch;
 
 use super::repeat;
-use crate::client::api_client::{ApiClient, Call};
-use crate::client::api_error::{ApiError, Asked};
 
 const TIME_LIMIT: Duration = Duration::from_secs(20);
 

@@ -5,6 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::time::Time;
+use flyball_client::api_client::{ApiClient, Call};
+use flyball_client::api_error::Asked;
+use flyball_client::path;
 use flyball_clock::UnixMs;
 use flyball_series::source::{Condition, GROUP, PLURAL, Problem, Status, VERSION};
 use http::Method;
@@ -14,9 +17,6 @@ use super::catalog::Entry;
 use super::findings::Findings;
 use super::trouble::Trouble;
 use super::{Shared, lock};
-use crate::client::api_client::{ApiClient, Call};
-use crate::client::api_error::Asked;
-use crate::client::path;
 
 /// The reason of a problem that ends by itself.
 pub(super) const STARTING: &str = "Starting";

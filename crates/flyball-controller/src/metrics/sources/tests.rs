@@ -5,11 +5,11 @@ mod several;
 
 use std::io::{Read as _, Write as _};
 
+use flyball_client::internal::scripted::{Answer, Scripted};
 use flyball_series::{History, Plan};
 use serde_json::{Value as Json, json};
 
 use super::*;
-use crate::client::scripted::{Answer, Scripted};
 
 const SOURCES: &str = "/apis/metrics.flyball.dev/v1/metricsources";
 const STATUS: &str = "PATCH /apis/metrics.flyball.dev/v1/namespaces/shop/metricsources/a/status";

@@ -1,7 +1,8 @@
 //! `--idle-pods-first`: the requests around a scale-down from two pods to one, of which `web-2` has less load.
 
+use flyball_client::internal::scripted::Answer;
+
 use super::*;
-use crate::client::scripted::Answer;
 
 const OWN_PODS: &str = "/api/v1/namespaces/shop/pods";
 const COST: &str = "controller.kubernetes.io/pod-deletion-cost";

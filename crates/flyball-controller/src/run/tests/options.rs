@@ -1,7 +1,8 @@
 //! An HPA with options while a user edits it, or while its ScaledObject can't be read. Without a change, it scales from 2 to 4.
 
+use flyball_client::internal::scripted::Answer;
+
 use super::*;
-use crate::client::scripted::Answer;
 
 const OWN_HPAS: &str = "/apis/autoscaling/v2/namespaces/shop/horizontalpodautoscalers";
 const SCALED_OBJECTS: &str = "GET /apis/keda.sh/v1alpha1/scaledobjects";

@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use flyball_client::transport::{Body, Transport};
 use flyball_clock::{Clock, UnixMs};
 use http::{Method, Request, Response, Uri};
 use tower::{BoxError, service_fn};
 
 use super::record::PROMPT_MS;
-use crate::client::transport::{Body, Transport};
 use crate::telemetry::monitor::Monitor;
 pub use crate::telemetry::monitor::Trouble;
 

@@ -24,6 +24,8 @@ mod yielding;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use flyball_client::internal::next_token_ms;
+use flyball_client::token_bucket::TokenBucket;
 use flyball_clock::UnixMs;
 use tokio::sync::Notify;
 
@@ -32,7 +34,6 @@ use super::line::{Line, Position};
 use super::place::Place;
 use super::record::{PROMPT_MS, Promptness, Record, Whole};
 use super::{Backend, Lane, MetricRead, MetricsApi};
-use crate::client::token_bucket::TokenBucket;
 use crate::schedule::limit::{Rates, Throttled};
 use crate::schedule::overdue::{Due, Overdue};
 use yielding::Admission;
@@ -314,7 +315,9 @@ impl Schedule {
                 break;
             }
         }
-        let tokens = self.throttling().map(|served| served.bucket.next_ms());
+        let tokens = self
+            .throttling()
+            .map(|served| next_token_ms(&served.bucket));
         let again = (!self.line.is_empty()).then_some(now_ms + LOOK_AGAIN_MS);
         let times = tokens.chain(again).chain(self.next_release_ms(now_ms));
         times.min().map(|at_ms| at_ms.max(now_ms + 1))

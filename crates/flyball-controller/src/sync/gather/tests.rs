@@ -1,10 +1,10 @@
 //! Autoscalers as KEDA and Argo Rollouts write them, with the responses of their adapters.
 
+use flyball_client::internal::scripted::Scripted;
 use serde_json::{Value, json};
 
 use super::*;
 use crate::cache::selector_store::{Search, SelectorStore};
-use crate::client::scripted::Scripted;
 use crate::config::Config;
 
 #[test]

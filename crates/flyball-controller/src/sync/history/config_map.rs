@@ -5,15 +5,15 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
+use flyball_client::api_client::{ApiClient, Call};
+use flyball_client::api_error::{ApiError, Asked};
+use flyball_client::path;
 use flyball_clock::Clock;
 use http::Method;
 use serde::Deserialize;
 use serde_json::json;
 
 use super::HistoryPlace;
-use crate::client::api_client::{ApiClient, Call};
-use crate::client::api_error::{ApiError, Asked};
-use crate::client::path;
 
 const KEY: &str = "history.json";
 /// Syncs wait for a read or a write, with all its attempts.

@@ -5,6 +5,9 @@ use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
+use flyball_client::api_client::{ApiClient, Call};
+use flyball_client::api_error::{ApiError, Asked};
+use flyball_client::path;
 use flyball_core::pod::Phase;
 use flyball_core::policy::TargetRef;
 use http::Method;
@@ -14,9 +17,6 @@ use serde_json::{Value, json};
 
 use crate::cache::pod_index::IndexedPod;
 use crate::cache::watch::Watched as _;
-use crate::client::api_client::{ApiClient, Call};
-use crate::client::api_error::{ApiError, Asked};
-use crate::client::path;
 
 pub(super) const COST: &str = "controller.kubernetes.io/pod-deletion-cost";
 /// Has the cost that Flyball has set. Others set negative costs, too, and may replace ours.

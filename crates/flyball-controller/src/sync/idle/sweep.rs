@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use flyball_api::protobuf::{self, Malformed};
+use flyball_client::api_client::Rate;
+use flyball_client::path;
 use futures::future::join_all;
 use tokio_util::sync::CancellationToken;
 
 use super::pods::{Annotated, MARK};
 use super::{HEAD_START, MARK_LIFE, Mark, Marker};
 use crate::cache::watch::{Change, FromProtobuf, Sink, Source, Watched};
-use crate::client::api_client::Rate;
-use crate::client::path;
 use crate::sync::gather::Gatherer;
 
 const EVERY: Duration = Duration::from_secs(10);

@@ -7,14 +7,14 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
+use flyball_client::api_client::ApiClient;
+use flyball_client::api_error::ApiError;
 use futures::{StreamExt as _, stream};
 
 use super::pods::{Cost, Pod, Pods};
 use super::sets::Set;
 use super::{AT_ONCE, MARK_LIFE, Marker};
 use crate::cache::hpa_cache::key_of;
-use crate::client::api_client::ApiClient;
-use crate::client::api_error::ApiError;
 use crate::sync::gather::Gatherer;
 
 /// A workload whose pods were marked.

@@ -8,12 +8,12 @@ use std::time::Duration;
 
 use flyball_api::InputError;
 use flyball_api::selector::Selector;
+use flyball_client::api_client::{ApiClient, Call, ClientMetrics, Rate};
+use flyball_client::api_error::Asked;
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
-use flyball_controller::api_client::{ApiClient, Call, ClientMetrics, Rate};
-use flyball_controller::api_error::Asked;
 use flyball_controller::internal::{Rules, SourcesExt as _, not_ready_gauge};
 use flyball_controller::sources::{self, Sources};
-use flyball_controller::transport::Transport;
 use flyball_plane::adapter::{Adapter, Credentials, Metric, Provider, Reading, Readings, Reviewer};
 use flyball_plane::internal::{Described, Extension, RuleReadings, RuleRefusal, extended_adapter};
 use flyball_series::internal::{Request, Subject};

@@ -2,6 +2,7 @@
 
 use std::sync::{Arc, OnceLock};
 
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_controller::admin::{Admin, Probes, Readers};
 use flyball_controller::internal::{Setup, run_replica};
@@ -9,7 +10,6 @@ use flyball_controller::lease::{Candidate, ElectionMetrics, Ended};
 use flyball_controller::report::Observer;
 use flyball_controller::rights::MissingRights;
 use flyball_controller::run::{Controller, Surroundings};
-use flyball_controller::transport::Transport;
 use prometheus::{IntGauge, Registry};
 use tokio::net::TcpListener;
 use tokio::sync::watch;

@@ -7,8 +7,8 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use flyball_controller::api_client::{ApiClient, Call};
-use flyball_controller::api_error::{ApiError, Asked};
+use flyball_client::api_client::{ApiClient, Call};
+use flyball_client::api_error::{ApiError, Asked};
 use flyball_plane::adapter::FrontProxy;
 use flyball_plane::metrics_server::Admission;
 use serde_json::Value;

@@ -4,12 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use flyball_client::transport::Transport;
 use flyball_clock::{Clock, UnixMs};
 use flyball_testkit::{Changes, Fault, Reply, Request, Server, Watch};
 use http::Method;
 use serde_json::{Value, json};
-
-use crate::client::transport::Transport;
 
 pub(super) const WORKLOADS: usize = 40;
 const HPAS: &str = "horizontalpodautoscalers";

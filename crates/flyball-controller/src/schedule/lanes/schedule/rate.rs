@@ -1,11 +1,11 @@
 //! The rate limit of each backend, and the syncs that wait for it.
 
+use flyball_client::token_bucket::TokenBucket;
 use flyball_clock::UnixMs;
 
 use super::super::place::Place;
 use super::super::record::Whole;
 use super::{BackendState, Schedule, SyncId};
-use crate::client::token_bucket::TokenBucket;
 use crate::schedule::limit::Throttled;
 use crate::schedule::overdue::{Due, Overdue};
 

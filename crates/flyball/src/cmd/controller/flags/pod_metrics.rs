@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use flyball_api::name::dns_label;
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_controller::config::Config;
 use flyball_controller::sources::{Settings, Sources};
-use flyball_controller::transport::Transport;
 use flyball_series::internal::is_label_name;
 use tokio_util::sync::CancellationToken;
 

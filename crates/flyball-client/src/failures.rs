@@ -20,13 +20,16 @@ const FORGOTTEN_AFTER: Duration = Duration::from_mins(6);
 
 /// What a request does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Operation {
+pub enum Operation {
+    /// A read of a scale.
     ReadScale,
+    /// A write of any object except an event.
     Write,
 }
 
 impl Operation {
-    pub(crate) const ALL: [Self; 2] = [Self::ReadScale, Self::Write];
+    /// Each operation.
+    pub const ALL: [Self; 2] = [Self::ReadScale, Self::Write];
 
     /// `None` for requests that have other alerts, or that scaling doesn't need.
     fn of(call: &Call<'_>) -> Option<Self> {
@@ -37,7 +40,8 @@ impl Operation {
         }
     }
 
-    pub(crate) const fn label(self) -> &'static str {
+    /// Its value in a metric.
+    pub const fn label(self) -> &'static str {
         match self {
             Self::ReadScale => "read-scale",
             Self::Write => "write",
@@ -46,15 +50,15 @@ impl Operation {
 }
 
 /// An operation and its path.
-pub(crate) type RequestKey = (Operation, String);
+type RequestKey = (Operation, String);
 
 /// The failures of one request since its last success.
 #[derive(Clone, Debug)]
-pub(crate) struct FailureStreak {
+pub struct FailureStreak {
     /// Such as `deployments`.
-    pub(crate) resource: String,
+    pub resource: String,
     /// That of the last response; `None` if there was none.
-    pub(crate) status: Option<StatusCode>,
+    pub status: Option<StatusCode>,
     count: u32,
     first: Duration,
     last: Duration,
@@ -62,7 +66,7 @@ pub(crate) struct FailureStreak {
 
 /// The requests whose last attempt has failed. Clones share them.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Failures(Arc<Mutex<BTreeMap<RequestKey, FailureStreak>>>);
+pub struct Failures(Arc<Mutex<BTreeMap<RequestKey, FailureStreak>>>);
 
 impl Failures {
     /// Notes the result of one attempt.
@@ -89,7 +93,7 @@ impl Failures {
     }
 
     /// The requests that keep failing.
-    pub(crate) fn lasting(&self, now: Duration) -> BTreeMap<RequestKey, FailureStreak> {
+    pub fn lasting(&self, now: Duration) -> BTreeMap<RequestKey, FailureStreak> {
         let mut streaks = self.lock();
         streaks.retain(|_, streak| now < streak.last + FORGOTTEN_AFTER);
 
@@ -108,7 +112,7 @@ impl Failures {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::client::api_error::Asked;
+    use crate::api_error::Asked;
 
     #[test]
     fn a_write_keeps_failing_until_it_succeeds_or_is_no_longer_sent() {

@@ -91,28 +91,11 @@ impl Unpacker {
 }
 
 #[cfg(test)]
-pub(crate) mod tests {
-    use flate2::Compression;
-    use flate2::write::GzEncoder;
-
+mod tests {
     use super::*;
-    use crate::client::scripted::in_parts;
+    use crate::scripted::serving_gzip;
 
     type Change = fn(&mut Vec<u8>);
-
-    /// A server that only has a compressed response. `change` gets its packed bytes.
-    pub(crate) fn serving(text: &[u8], change: Change) -> Transport {
-        let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
-        encoder.write_all(text).unwrap();
-        let mut packed = encoder.finish().unwrap();
-        change(&mut packed);
-
-        Transport::in_process(tower::service_fn(move |request: Request<_>| {
-            assert_eq!(request.headers()[header::ACCEPT_ENCODING], GZIP);
-            let response = Response::builder().header(header::CONTENT_ENCODING, GZIP);
-            std::future::ready(response.body(in_parts(&packed, 7)))
-        }))
-    }
 
     #[tokio::test]
     async fn only_a_whole_response_within_the_limit_is_read() {
@@ -134,7 +117,7 @@ pub(crate) mod tests {
             ),
         ];
         for (name, change, limit, expected) in rows {
-            let transport = compressed(serving(&b"pod".repeat(30_000), change), limit);
+            let transport = compressed(serving_gzip(&b"pod".repeat(30_000), change), limit);
 
             let response = transport.send(Request::default()).await.unwrap();
             let body = response.into_body().collect().await;

@@ -10,9 +10,9 @@ use tokio::io::DuplexStream;
 use tokio::sync::mpsc;
 
 use super::*;
-use crate::client::api_client::{ApiClient, Call, ClientMetrics, Rate};
-use crate::client::api_error::Asked;
-use crate::client::transport::Transport;
+use crate::api_client::{ApiClient, Call, ClientMetrics, Rate};
+use crate::api_error::Asked;
+use crate::transport::Transport;
 
 /// A client, and the other ends of the connections that it opens.
 fn client() -> (HttpClient, mpsc::UnboundedReceiver<DuplexStream>) {

@@ -69,50 +69,50 @@ impl Endpoint {
         };
         (format!("{scheme}://{}", place.trim_end_matches('/')), login)
     }
+}
 
-    /// A transport to this server, through the proxy that `environment` names for it. It does not connect yet.
-    pub(crate) fn transport(
-        &self,
-        environment: &Environment,
-        clock: Clock,
-    ) -> Result<Transport, SetupError> {
-        let (address, login) = self.split();
-        let uri = address.parse::<Uri>().ok();
-        let uri = uri.filter(|uri| matches!(uri.scheme_str(), Some("http" | "https")));
-        let uri = uri.filter(|uri| uri.query().is_none());
-        let uri = uri.ok_or(SetupError::Url)?;
+/// A transport to a server, through the proxy that `environment` names for it. It does not connect yet.
+pub fn connect_to(
+    endpoint: &Endpoint,
+    environment: &Environment,
+    clock: Clock,
+) -> Result<Transport, SetupError> {
+    let (address, login) = endpoint.split();
+    let uri = address.parse::<Uri>().ok();
+    let uri = uri.filter(|uri| matches!(uri.scheme_str(), Some("http" | "https")));
+    let uri = uri.filter(|uri| uri.query().is_none());
+    let uri = uri.ok_or(SetupError::Url)?;
 
-        let login = match (login, self.token_file.clone()) {
-            (Some(_), Some(_)) => return Err(SetupError::TwoLogins),
-            (Some(login), None) => {
-                let (user, password) = login.split_once(':').unwrap_or((login, ""));
-                let [user, password] =
-                    [user, password].map(|text| percent_decode_str(text).decode_utf8_lossy());
-                Login::Header(proxy::basic(&user, &password))
-            }
-            (None, Some(file)) => Login::of_file(file),
-            (None, None) => Login::Nothing,
-        };
+    let login = match (login, endpoint.token_file.clone()) {
+        (Some(_), Some(_)) => return Err(SetupError::TwoLogins),
+        (Some(login), None) => {
+            let (user, password) = login.split_once(':').unwrap_or((login, ""));
+            let [user, password] =
+                [user, password].map(|text| percent_decode_str(text).decode_utf8_lossy());
+            Login::Header(proxy::basic(&user, &password))
+        }
+        (None, Some(file)) => Login::of_file(file),
+        (None, None) => Login::Nothing,
+    };
 
-        let identity = match (self.cert_file.clone(), self.key_file.clone()) {
-            (Some(certificate), Some(key)) => Some((Pem::File(certificate), Pem::File(key))),
-            (None, None) => None,
-            _ => return Err(SetupError::HalfIdentity),
-        };
+    let identity = match (endpoint.cert_file.clone(), endpoint.key_file.clone()) {
+        (Some(certificate), Some(key)) => Some((Pem::File(certificate), Pem::File(key))),
+        (None, None) => None,
+        _ => return Err(SetupError::HalfIdentity),
+    };
 
-        let proxy = Proxy::of_environment(&uri, environment);
-        let mut config = kube::Config::new(uri);
-        config.accept_invalid_certs = self.insecure;
-        let roots = self.ca_file.clone().map(Pem::File);
-        let access = Access {
-            context: None,
-            config,
-            certificates: Sources { roots, identity },
-            login,
-            proxy,
-        };
-        Ok(server::service(&access, clock)?)
-    }
+    let proxy = Proxy::of_environment(&uri, environment);
+    let mut config = kube::Config::new(uri);
+    config.accept_invalid_certs = endpoint.insecure;
+    let roots = endpoint.ca_file.clone().map(Pem::File);
+    let access = Access {
+        context: None,
+        config,
+        certificates: Sources { roots, identity },
+        login,
+        proxy,
+    };
+    Ok(server::service(&access, clock)?)
 }
 
 impl fmt::Debug for Endpoint {

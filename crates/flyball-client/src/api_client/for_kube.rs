@@ -7,7 +7,7 @@ use serde_json::json;
 use tower::{BoxError, service_fn};
 
 use super::{ApiClient, Call};
-use crate::client::api_error::{ApiError, Asked};
+use crate::api_error::{ApiError, Asked};
 
 /// The only content type besides JSON.
 const MERGE_PATCH: &str = "application/merge-patch+json";

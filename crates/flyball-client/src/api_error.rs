@@ -2,15 +2,13 @@
 //!
 //! Source: apimachinery/pkg/api/errors (NewGenericServerResponse), client-go/rest (Request, Result.Error), v0.37.2.
 
-use std::error::Error;
-use std::io;
-
 use bytes::Bytes;
-use flyball_api::protobuf::{self, Malformed};
 use http::{Method, StatusCode};
-use serde::Deserialize;
 use thiserror::Error;
 use tower::BoxError;
+
+use crate::causes::reasons;
+use crate::status::WireStatus;
 
 /// Why an API call failed.
 #[derive(Debug, Error)]
@@ -94,50 +92,6 @@ pub struct Asked<'a> {
     pub resource: &'a str,
     /// Object name, or empty.
     pub name: &'a str,
-}
-
-/// The fields of a Status object that are read here. ERROR events of a watch contain the same
-/// object.
-#[derive(Deserialize)]
-pub(crate) struct WireStatus {
-    #[serde(default)]
-    status: String,
-    #[serde(default)]
-    pub(crate) message: String,
-    #[serde(default)]
-    reason: String,
-    #[serde(default)]
-    code: u16,
-}
-
-impl WireStatus {
-    /// Reads a body in JSON or protobuf; `None` if it is neither.
-    pub(crate) fn parse(body: &[u8]) -> Option<Self> {
-        match protobuf::unwrap(body) {
-            Ok(message) => Self::from_protobuf(message).ok(),
-            Err(Malformed) => serde_json::from_slice(body).ok(),
-        }
-    }
-
-    pub(crate) fn from_protobuf(status: &[u8]) -> Result<Self, Malformed> {
-        let code = protobuf::integer(status, 6)?.unwrap_or_default();
-        Ok(Self {
-            status: protobuf::text(status, 2)?.to_owned(),
-            message: protobuf::text(status, 3)?.to_owned(),
-            reason: protobuf::text(status, 4)?.to_owned(),
-            code: code.try_into().map_err(|_| Malformed)?,
-        })
-    }
-}
-
-impl From<WireStatus> for ApiError {
-    fn from(status: WireStatus) -> Self {
-        Self::Status {
-            code: status.code,
-            reason: status.reason,
-            message: status.message,
-        }
-    }
 }
 
 /// Turns an unsuccessful response into an error: from the Status object in its body, or else with a
@@ -244,36 +198,6 @@ fn suffix(method: &Method, asked: Asked<'_>) -> String {
         (resource, "") => format!(" ({verb} {resource})"),
         (resource, name) => format!(" ({verb} {resource} {name})"),
     }
-}
-
-/// The error and each of its causes.
-pub(crate) fn causes(error: &BoxError) -> impl Iterator<Item = &(dyn Error + 'static)> {
-    let first: &(dyn Error + 'static) = &**error;
-
-    std::iter::successors(Some(first), |&error| {
-        // The source of an io::Error skips the error inside it.
-        let inner = error
-            .downcast_ref::<io::Error>()
-            .and_then(io::Error::get_ref);
-        inner.map_or_else(|| error.source(), |inner| Some(inner))
-    })
-}
-
-/// The error with its causes, down to the operating system's. The outermost message of hyper's
-/// client is left out, because it says nothing.
-pub(crate) fn reasons(error: &BoxError) -> String {
-    let mut text = String::new();
-    let mut next: Option<&(dyn Error + 'static)> = Some(&**error);
-    while let Some(error) = next {
-        let reason = error.to_string();
-        // Some errors already contain the message of their cause.
-        if !error.is::<hyper_util::client::legacy::Error>() && !text.contains(&reason) {
-            let separator = if text.is_empty() { "" } else { ": " };
-            text = format!("{text}{separator}{reason}");
-        }
-        next = error.source();
-    }
-    text
 }
 
 /// The method as Go's HTTP client prints it, e.g. `Get`.

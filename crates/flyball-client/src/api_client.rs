@@ -1,10 +1,11 @@
 //! Sends requests to an API server, with a rate limit and metrics. Returns bytes or a typed error,
 //! and repeats a request where that is safe.
 
+pub(crate) mod extension;
 mod for_kube;
 mod retry;
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -14,11 +15,12 @@ use http_body_util::{BodyExt, Full};
 use prometheus::{HistogramOpts, HistogramVec, IntCounterVec, Opts, Registry, core::Collector};
 use tower::BoxError;
 
-use crate::client::api_error::{ApiError, Asked, failure};
-use crate::client::failures::Failures;
-use crate::client::token_bucket::TokenBucket;
-use crate::client::transport::extension::TransportExt as _;
-use crate::client::transport::{Body, CredentialsRenewed, Transport};
+use crate::api_error::{ApiError, Asked, failure};
+use crate::failures::Failures;
+use crate::token_bucket::TokenBucket;
+use crate::transport::extension::TransportExt as _;
+use crate::transport::{Body, CredentialsRenewed, Transport};
+use extension::ApiClientExt as _;
 use retry::{Cause, Repeats};
 
 /// The time limit of one attempt; the API server itself gives up after 60 s.
@@ -160,54 +162,11 @@ impl ApiClient {
         }
     }
 
-    /// The same client, which prefers protobuf to JSON. Callers must be able to read both.
-    #[must_use]
-    pub(crate) fn with_protobuf(&self) -> Self {
-        Self {
-            accept: "application/vnd.kubernetes.protobuf,application/json",
-            ..self.clone()
-        }
-    }
-
-    /// The same client, to which `/api` and `/apis` return all resources.
-    #[must_use]
-    pub(crate) fn with_aggregated_discovery(&self) -> Self {
-        Self {
-            accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList",
-            ..self.clone()
-        }
-    }
-
     /// Sends the request and reads the whole response. It returns an error if the server does not
     /// respond.
     pub async fn call(&self, call: Call<'_>) -> Result<Bytes, ApiError> {
         let body = self.call_while(call, || true).await?;
         Ok(body.unwrap_or_default())
-    }
-
-    /// Sends a request that can become wrong while it waits to be sent, or sent again. Returns
-    /// `None` as soon as `is_wanted` is false before an attempt.
-    pub(crate) async fn call_while(
-        &self,
-        call: Call<'_>,
-        is_wanted: impl Fn() -> bool,
-    ) -> Result<Option<Bytes>, ApiError> {
-        self.wait_for_token().await;
-        let mut tries = Tries::new(&self.clock);
-        while is_wanted() {
-            let left = self
-                .left(&tries)
-                .map_or(TRY_LIMIT, |left| left.min(TRY_LIMIT));
-            let whole = async {
-                let body = self.answer(&call).await?.into_body();
-                read(&call, body).await
-            };
-            match self.limit(&call, Some(left), whole).await {
-                Ok(body) => return Ok(Some(body)),
-                Err(failure) => self.wait_for_next(&mut tries, &call, failure).await?,
-            }
-        }
-        Ok(None)
     }
 
     /// Sends the request and parses the response as an object.
@@ -321,19 +280,6 @@ impl ApiClient {
             .seconds
             .with_label_values(&[method.as_str(), self.host.as_ref()])
             .observe(now.saturating_sub(started).as_secs_f64());
-    }
-
-    /// Waits until the rate limit allows a request.
-    pub(crate) async fn wait_for_token(&self) {
-        let now_ms = self.clock.now_ms();
-        let wait = self
-            .bucket
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .reserve(now_ms);
-        if !wait.is_zero() {
-            self.clock.sleep(wait).await;
-        }
     }
 }
 

@@ -1,5 +1,5 @@
 //! The connection to an API server, as one service that can be cloned. Each call of
-//! [`Transport::send`] is one attempt; [`crate::client::api_client`] repeats them.
+//! [`Transport::send`] is one attempt; [`crate::api_client`] repeats them.
 
 pub(crate) mod choice;
 mod connection;

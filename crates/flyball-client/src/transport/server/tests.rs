@@ -20,8 +20,8 @@ use tokio::task::JoinSet;
 use tokio_rustls::TlsAcceptor;
 
 use super::*;
-use crate::client::api_client::{ApiClient, Call, ClientMetrics, Rate};
-use crate::client::api_error::{ApiError, Asked};
+use crate::api_client::{ApiClient, Call, ClientMetrics, Rate};
+use crate::api_error::{ApiError, Asked};
 
 type Certificate = CertifiedKey<rcgen::KeyPair>;
 

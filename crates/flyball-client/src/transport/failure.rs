@@ -11,7 +11,8 @@ use super::credentials::{CredentialsError, Login};
 use super::kubeconfig::Access;
 use super::tls::TlsError;
 use super::{ServerError, Transport};
-use crate::client::api_error::{ApiError, causes};
+use crate::api_error::ApiError;
+use crate::causes::causes;
 
 const USE_PROXY: &str = "If kubectl works, run `kubectl proxy`, and use a kubeconfig whose server is http://127.0.0.1:8001.";
 const NEW_KUBECONFIG: &str =

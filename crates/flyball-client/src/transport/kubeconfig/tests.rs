@@ -3,8 +3,8 @@
 use std::fs;
 
 use super::*;
-use crate::client::transport::choice::ClusterChoice;
-use crate::client::transport::credentials::Credentials;
+use crate::transport::choice::ClusterChoice;
+use crate::transport::credentials::Credentials;
 
 /// A folder with kubeconfig files.
 struct Folder(tempfile::TempDir);

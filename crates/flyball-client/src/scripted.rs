@@ -1,28 +1,34 @@
 //! A scripted API server for tests. It returns fixed responses by method and path, sends watch
 //! events on request, and records every request. It has no rules of Kubernetes.
+#![expect(
+    clippy::missing_panics_doc,
+    reason = "a test that cannot go on fails by panicking"
+)]
 
 use std::collections::{BTreeMap, VecDeque};
-use std::io;
+use std::io::{self, Write as _};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use bytes::Bytes;
+use flate2::Compression;
+use flate2::write::GzEncoder;
 use flyball_clock::Clock;
 use futures::StreamExt;
 use futures::channel::mpsc;
-use http::{Request, Response};
+use http::{Request, Response, header};
 use http_body::Frame;
 use http_body_util::{BodyExt, Full, StreamBody};
 use prometheus::Registry;
 use serde_json::{Value, json};
 use tower::{BoxError, service_fn};
 
-use crate::client::api_client::{ApiClient, ClientMetrics, Rate};
-use crate::client::transport::{Body, Transport};
+use crate::api_client::{ApiClient, ClientMetrics, Rate};
+use crate::transport::{Body, Transport};
 
 /// What happens to a request.
 #[derive(Clone, Debug)]
-pub(crate) enum Answer {
+pub enum Answer {
     /// It gets a response with this status code and body.
     Reply(u16, String),
     /// The same, with a `Retry-After` header.
@@ -79,18 +85,18 @@ impl Script {
 
 /// The server. Cheap to clone.
 #[derive(Clone, Default)]
-pub(crate) struct Scripted {
+pub struct Scripted {
     script: Arc<Mutex<Script>>,
 }
 
 impl Scripted {
     /// From now on `GET /path` returns 200 and `body`.
-    pub(crate) fn serve(&self, request: &str, body: Value) {
+    pub fn serve(&self, request: &str, body: Value) {
         self.answer(request, 200, body);
     }
 
     /// From now on `request` returns `code` and `body`.
-    pub(crate) fn answer(&self, request: &str, code: u16, body: Value) {
+    pub fn answer(&self, request: &str, code: u16, body: Value) {
         let text = if let Value::String(text) = body {
             text
         } else {
@@ -100,17 +106,17 @@ impl Scripted {
     }
 
     /// From now on connections for `request` are refused.
-    pub(crate) fn refuse(&self, request: &str) {
+    pub fn refuse(&self, request: &str) {
         self.react_with(request, Answer::Refused);
     }
 
     /// From now on `request` gets no response.
-    pub(crate) fn hang(&self, request: &str) {
+    pub fn hang(&self, request: &str) {
         self.react_with(request, Answer::Silent);
     }
 
     /// From now on the response to `request` takes this long.
-    pub(crate) fn delay(&self, request: &str, time: Duration) {
+    pub fn delay(&self, request: &str, time: Duration) {
         self.script().delays.insert(request.to_owned(), time);
     }
 
@@ -120,14 +126,14 @@ impl Scripted {
 
     /// The next requests that equal `request` get these responses, one each. Later ones get the
     /// usual response.
-    pub(crate) fn first(&self, request: &str, answers: impl IntoIterator<Item = Answer>) {
+    pub fn first(&self, request: &str, answers: impl IntoIterator<Item = Answer>) {
         let mut script = self.script();
         let first = script.first.entry(request.to_owned()).or_default();
         first.extend(answers);
     }
 
     /// Sends an event to the open watch of the collection at `path`.
-    pub(crate) fn send(&self, path: &str, kind: &str, object: &Value) {
+    pub fn send(&self, path: &str, kind: &str, object: &Value) {
         let frame = json!({"type": kind, "object": object}).to_string() + "\n";
         let watch = self.script().watches.get(path).cloned();
         watch
@@ -137,12 +143,12 @@ impl Scripted {
     }
 
     /// Ends the open watch of the collection at `path`.
-    pub(crate) fn end_watch(&self, path: &str) {
+    pub fn end_watch(&self, path: &str) {
         self.script().watches.remove(path).expect("a watch is open");
     }
 
     /// Breaks the connection of the open watch of the collection at `path`.
-    pub(crate) fn break_watch(&self, path: &str) {
+    pub fn break_watch(&self, path: &str) {
         let watch = self.script().watches.remove(path);
         let reset = io::Error::from(io::ErrorKind::ConnectionReset);
         let sent = watch.expect("a watch is open").unbounded_send(Err(reset));
@@ -150,17 +156,17 @@ impl Scripted {
     }
 
     /// The requests since the last call, as `METHOD /path?query`.
-    pub(crate) fn requests(&self) -> Vec<String> {
+    pub fn requests(&self) -> Vec<String> {
         std::mem::take(&mut self.script().requests)
     }
 
     /// The bodies sent since the last call.
-    pub(crate) fn bodies(&self) -> Vec<Value> {
+    pub fn bodies(&self) -> Vec<Value> {
         std::mem::take(&mut self.script().bodies)
     }
 
     /// A transport to this server.
-    pub(crate) fn transport(&self) -> Transport {
+    pub fn transport(&self) -> Transport {
         let server = self.clone();
         Transport::in_process(service_fn(move |request| {
             let server = server.clone();
@@ -169,7 +175,7 @@ impl Scripted {
     }
 
     /// A client of this server.
-    pub(crate) fn client(&self, clock: &Clock) -> ApiClient {
+    pub fn client(&self, clock: &Clock) -> ApiClient {
         let metrics = ClientMetrics::register(&Registry::new()).expect("a fresh registry");
         let rate = Rate {
             per_second: 20.0,
@@ -226,12 +232,12 @@ impl Scripted {
 }
 
 /// A Status object with an error.
-pub(crate) fn failure(code: u16, reason: &str, message: &str) -> Value {
+pub fn failure(code: u16, reason: &str, message: &str) -> Value {
     json!({"kind": "Status", "apiVersion": "v1", "status": "Failure", "message": message, "reason": reason, "code": code})
 }
 
 /// A response that Kubernetes' own code has written, in protobuf and in JSON.
-pub(crate) fn recorded(name: &str) -> (Vec<u8>, String) {
+pub fn recorded(name: &str) -> (Vec<u8>, String) {
     let file = format!(
         "{}/../../fixtures/protobuf/{name}",
         env!("CARGO_MANIFEST_DIR")
@@ -244,9 +250,23 @@ pub(crate) fn recorded(name: &str) -> (Vec<u8>, String) {
 }
 
 /// A body that arrives in parts of this size.
-pub(crate) fn in_parts(body: &[u8], size: usize) -> Body {
+pub fn in_parts(body: &[u8], size: usize) -> Body {
     let parts = body
         .chunks(size)
         .map(|part| Ok(Frame::data(Bytes::copy_from_slice(part))));
     StreamBody::new(futures::stream::iter(parts.collect::<Vec<_>>())).boxed_unsync()
+}
+
+/// A server that only has a compressed response. `change` gets its packed bytes.
+pub fn serving_gzip(text: &[u8], change: fn(&mut Vec<u8>)) -> Transport {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+    encoder.write_all(text).expect("bytes in memory");
+    let mut packed = encoder.finish().expect("bytes in memory");
+    change(&mut packed);
+
+    Transport::in_process(service_fn(move |request: Request<_>| {
+        assert_eq!(request.headers()[header::ACCEPT_ENCODING], "gzip");
+        let response = Response::builder().header(header::CONTENT_ENCODING, "gzip");
+        std::future::ready(response.body(in_parts(&packed, 7)))
+    }))
 }

@@ -1,7 +1,7 @@
 //! The client with a scripted server: which errors it returns, and what it repeats.
 
 use super::*;
-use crate::client::scripted::{Answer, Scripted};
+use crate::scripted::{Answer, Scripted};
 use serde_json::json;
 
 const NOTHING: Asked<'_> = Asked {
@@ -190,7 +190,7 @@ async fn a_client_of_kube_gets_the_same_answers_refusals_and_repetitions() {
     server.answer(
         "PATCH /x",
         409,
-        crate::client::scripted::failure(409, "Conflict", "no"),
+        crate::scripted::failure(409, "Conflict", "no"),
     );
     let refused = kube.request::<serde_json::Value>(patch()).await;
     let Err(kube::Error::Api(status)) = refused else {

@@ -12,9 +12,10 @@ use flyball_api::wire::nullable;
 use serde::Deserialize;
 use thiserror::Error;
 
-use crate::client::api_client::{ApiClient, Call};
-use crate::client::api_error::{ApiError, Asked};
-use crate::client::path;
+use crate::api_client::{ApiClient, Call};
+use crate::api_error::{ApiError, Asked};
+use crate::discovery::{ApiGroup, discover_group};
+use crate::path;
 
 /// The resource of a kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -180,39 +181,6 @@ fn of_kind(mappings: &[Mapping], kind: &str) -> Vec<Mapping> {
         .collect()
 }
 
-/// A group as discovery returns it.
-#[derive(Debug, Default, Deserialize)]
-#[serde(default, rename_all = "camelCase")]
-pub(crate) struct ApiGroup {
-    #[serde(deserialize_with = "nullable")]
-    pub(crate) versions: Vec<GroupVersion>,
-    pub(crate) preferred_version: Option<GroupVersion>,
-}
-
-/// One version of a group.
-#[derive(Debug, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct GroupVersion {
-    pub(crate) version: String,
-}
-
-impl ApiGroup {
-    /// The preferred version, then the others as listed.
-    fn into_versions(self) -> Vec<String> {
-        let mut versions: Vec<_> = self
-            .preferred_version
-            .into_iter()
-            .map(|v| v.version)
-            .collect();
-        for GroupVersion { version } in self.versions {
-            if !versions.contains(&version) {
-                versions.push(version);
-            }
-        }
-        versions
-    }
-}
-
 #[derive(Deserialize)]
 struct ResourceList {
     #[serde(default, deserialize_with = "nullable")]
@@ -225,32 +193,10 @@ struct Resource {
     kind: String,
 }
 
-/// The group `name`, or `None` if the server does not have it.
-pub(crate) async fn discover_group(
-    client: &ApiClient,
-    name: &str,
-) -> Result<Option<ApiGroup>, ApiError> {
-    let path = format!("/apis/{}", path::segment(name));
-    match client
-        .object(Call::get(
-            &path,
-            Asked {
-                resource: "",
-                name: "",
-            },
-        ))
-        .await
-    {
-        Ok(group) => Ok(Some(group)),
-        Err(error) if error.is_not_found() => Ok(None),
-        Err(error) => Err(error),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::client::scripted::Scripted;
+    use crate::scripted::Scripted;
     use flyball_clock::Clock;
     use serde_json::json;
 

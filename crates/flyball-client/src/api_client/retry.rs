@@ -11,7 +11,7 @@ use std::time::Duration;
 use http::{HeaderMap, Method, StatusCode, header};
 use tower::BoxError;
 
-use crate::client::api_error::causes;
+use crate::causes::causes;
 
 /// **Bound:** how often one request is sent again.
 const REPEATS: u32 = 10;

@@ -1,0 +1,24 @@
+//! Requests to an API server: the kubeconfig, the login, the connection, rate limits, retries and errors. The CLI and the controller
+//! both use it.
+//!
+//! It follows client-go, so that Flyball connects as kubectl does, and behaves like kube-controller-manager on a bad network. It knows
+//! nothing about autoscalers.
+//!
+//! In [`transport`], `kubeconfig.rs` reads the file, `credentials.rs` logs in, and `failure.rs` words the errors.
+
+pub mod api_client;
+pub mod api_error;
+mod causes;
+mod discovery;
+mod failures;
+#[doc(hidden)]
+pub mod internal;
+pub mod path;
+pub mod rest_mapper;
+#[cfg(any(test, feature = "testing"))]
+mod scripted;
+mod status;
+pub mod token_bucket;
+pub mod transport;
+
+pub use transport::direct::{Endpoint, SetupError};
