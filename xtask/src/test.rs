@@ -225,17 +225,7 @@ fn with_tools(steps: &mut Steps) -> Result<()> {
     steps.step("neighbours", |_| tools::argocd_health())?;
     // Some of these tests wait for minutes without using a processor.
     let without_genuine = [
-        "--skip=aggregator::",
-        "--skip=shadowing::",
-        "--skip=native::",
-        "--skip=elections::",
-        "--skip=rights::",
-        "--skip=idle_pods::",
-        "--skip=scraping::",
-        "--skip=install::",
-        "--skip=manual::",
-        "--skip=outages::",
-        "--skip=backtest::",
+        "tools::",
         // Building kube-state-metrics takes minutes: `cargo xtask conform neighbours`.
         "--skip=neighbours::kube_state_metrics",
         "--test-threads=4",

@@ -7,6 +7,8 @@
 )]
 
 pub mod deadline;
+pub mod exports;
+pub mod fixes;
 pub mod http;
 pub mod markdown;
 pub mod old_data;

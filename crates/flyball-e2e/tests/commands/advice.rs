@@ -4,6 +4,7 @@ mod capacity;
 mod changes;
 mod clock;
 mod comparisons;
+mod manifests;
 mod maximum;
 mod pods;
 mod properties;

@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 use super::row;
 use super::server::{Prometheus, SOON};
 use crate::kubectl::Cluster;
-use crate::monitoring::tool;
-use crate::sync_period::ON;
+use crate::tools::monitoring::tool;
+use crate::tools::sync_period::ON;
 
 /// Parts of the names of the series that a backtest reads.
 const READ: [&str; 10] = [

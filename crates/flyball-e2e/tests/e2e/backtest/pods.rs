@@ -10,7 +10,7 @@ use flyball_e2e::process::run;
 
 use super::server::Prometheus;
 use crate::kubectl::Cluster;
-use crate::monitoring::tool;
+use crate::tools::monitoring::tool;
 
 /// 2026-03-01T00:00:00Z.
 const START: usize = 1_772_323_200;

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::server::Prometheus;
 use super::{number, row};
-use crate::monitoring::tool;
+use crate::tools::monitoring::tool;
 
 /// 2026-03-01T00:00:00Z.
 const START: i32 = 1_772_323_200;

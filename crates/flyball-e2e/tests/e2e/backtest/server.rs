@@ -14,7 +14,7 @@ use flyball_e2e::process::{Process, flyball, run, workspace};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::monitoring::tool;
+use crate::tools::monitoring::tool;
 
 pub(super) const SOON: Duration = Duration::from_mins(1);
 

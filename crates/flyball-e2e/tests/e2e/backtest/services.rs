@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::server::{Prometheus, SOON, history, response};
 use super::{FITTING, assert_fits, number, row};
-use crate::monitoring::tool;
+use crate::tools::monitoring::tool;
 
 #[test]
 fn victoria_metrics_gives_the_answers_of_prometheus() {

@@ -8,7 +8,7 @@ use flyball_e2e::process::{flyball, run};
 use serde_json::{Value, json};
 
 use crate::backtest::server::{Prometheus, Request, response};
-use crate::monitoring::tool;
+use crate::tools::monitoring::tool;
 
 /// 2026-03-02T03:00:00Z.
 const START: i64 = 1_772_420_400;

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::sync_period::{OFF, Place};
+use crate::tools::sync_period::{OFF, Place};
 
 /// The time for a server to react to a change.
 const SOON: Duration = Duration::from_mins(2);

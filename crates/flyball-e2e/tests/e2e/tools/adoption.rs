@@ -9,7 +9,7 @@ use flyball_e2e::process::{Process, flyball, run};
 use serde_json::Value;
 
 use crate::kubectl::Cluster;
-use crate::sync_period::{ON, Place, workload_with};
+use crate::tools::sync_period::{ON, Place, workload_with};
 
 const SOON: Duration = Duration::from_mins(1);
 

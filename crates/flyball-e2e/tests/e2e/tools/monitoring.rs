@@ -13,8 +13,8 @@ use flyball_e2e::http::get;
 use flyball_e2e::process::{Process, run, workspace};
 use serde_json::Value;
 
-use crate::controller::admin_address;
 use crate::kubectl::Cluster;
+use crate::tools::controller::admin_address;
 
 /// The shortest period of an HPA is three seconds, and a rate needs two of its samples; the rest is for a busy machine.
 const SOON: Duration = Duration::from_mins(1);

@@ -1,71 +1,12 @@
 //! `flyball lint --fix`: it changes what it says and nothing else, or nothing at all.
 
-mod overlays;
-mod random;
-
 use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
-use std::path::Path;
 use std::process::Command;
 
+use flyball_e2e::fixes::{WEB, in_folder, metric, web};
 use flyball_e2e::process::{flyball, run};
 use serde_json::Value;
-
-const WEB: &str = "\
-apiVersion: apps/v1
-kind: Deployment
-metadata:
-  name: web
-spec:
-  selector:
-    matchLabels: {app: web}
-  template:
-    metadata:
-      labels: {app: web}
-    spec:
-      containers:
-      - name: app
-        image: example/app:1
-        resources: {requests: {cpu: \"1\"}}
----
-apiVersion: autoscaling/v2
-kind: HorizontalPodAutoscaler
-metadata:
-  name: web
-spec:
-  scaleTargetRef:
-    apiVersion: apps/v1
-    kind: Deployment
-    name: web
-  minReplicas: 2
-  maxReplicas: 100
-  metrics:
-";
-
-const CPU: &str = "  - type: Resource
-    resource:
-      name: cpu
-      target: {type: Utilization, averageUtilization: 80}
-";
-
-fn web() -> String {
-    [WEB, CPU].concat()
-}
-
-/// A metric of the pods as an element of `spec.metrics`.
-fn metric(name: &str, value: &str) -> String {
-    format!(
-        "  - type: Pods
-    pods:
-      metric: {{name: {name}}}
-      target: {{type: AverageValue, averageValue: \"{value}\"}}
-"
-    )
-}
-
-fn in_folder(folder: &Path, line: &str) -> (Option<i32>, String, String) {
-    run(flyball().args(line.split(' ')).current_dir(folder))
-}
 
 /// The text after `--fix --write`, and the messages. JSON must announce a fix exactly if there is one, and a second run
 /// must find none.

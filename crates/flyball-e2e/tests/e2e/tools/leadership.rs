@@ -8,8 +8,8 @@ use flyball_e2e::http::get;
 use flyball_e2e::process::{self, Process, flyball};
 use serde_json::Value;
 
-use crate::controller::admin_address;
 use crate::kubectl::Cluster;
+use crate::tools::controller::admin_address;
 
 /// A lease lasts eight seconds here; the rest is for a busy machine.
 const SOON: Duration = Duration::from_mins(1);

@@ -10,7 +10,7 @@ use flyball_e2e::markdown::{blocks, commands};
 use flyball_e2e::process::{flyball, run, workspace};
 
 use crate::kubectl::Cluster;
-use crate::redaction::redact;
+use crate::tools::redaction::redact;
 
 const SCENARIO: &str = "scenarios/metric-kinds.yaml";
 

@@ -10,8 +10,8 @@ use std::os::unix::fs::symlink;
 use flyball_e2e::markdown;
 use flyball_e2e::process::{run, workspace};
 
-use crate::handover::{CHART, sizes_since};
 use crate::kubectl::Cluster;
+use crate::tools::handover::{CHART, sizes_since};
 use reader::{Reader, blocks};
 
 const WEB: &str = "kubectl create deployment web --image=example/web";

@@ -1,10 +1,10 @@
 //! The controller instead of the autoscaler of the real servers, which is switched off. `cargo
 //! xtask conform native` starts the servers and runs this; without them it cannot run.
 
-use crate::aggregator::{available, serve};
+use crate::cluster::aggregator::{available, serve};
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::sync_period::{ON, Place};
+use crate::tools::sync_period::{ON, Place};
 
 #[test]
 fn annotations_set_the_sync_period_on_a_server_without_the_field() {

@@ -10,8 +10,8 @@ use flyball_e2e::process::{Process, run, workspace};
 use serde_json::{Value, json};
 
 use crate::kubectl::Cluster;
-use crate::monitoring::tool;
-use crate::sync_period::ON;
+use crate::tools::monitoring::tool;
+use crate::tools::sync_period::ON;
 
 /// kube-state-metrics looks for definitions every three seconds; the rest is for a busy machine.
 const SOON: Duration = Duration::from_mins(1);
@@ -20,7 +20,7 @@ const SOON: Duration = Duration::from_mins(1);
 fn kube_state_metrics_reports_the_same_for_a_twin_and_for_the_built_in_kind() {
     let cluster = Cluster::plane();
     cluster.define_twin();
-    let built_in = include_str!("manifests/all-metrics.yaml");
+    let built_in = include_str!("../manifests/all-metrics.yaml");
     cluster.apply(built_in);
     let twin = built_in.replace("built-in", "twin");
     cluster.apply(&twin.replace("autoscaling/v2", "autoscaling.flyball.dev/v2"));

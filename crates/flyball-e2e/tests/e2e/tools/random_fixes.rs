@@ -6,7 +6,8 @@ mod writer;
 use std::fmt::Write as _;
 use std::fs;
 
-use super::in_folder;
+use flyball_e2e::fixes::in_folder;
+
 use crate::kubectl::Cluster;
 use writer::Writer;
 

@@ -24,7 +24,7 @@ use flyball_e2e::words::words;
 use serde_json::Value;
 
 use crate::kubectl::Cluster;
-use crate::redaction::redact;
+use crate::tools::redaction::redact;
 
 /// How long a cluster may take to apply a change, on a busy machine, too.
 const SOON: Duration = Duration::from_mins(1);

@@ -139,7 +139,7 @@ impl Reader {
         let mut shell = self.shell(&format!("exec {}", line.trim_end_matches('&')));
         let process = Process::start(&mut shell, &self.cluster.path(&log));
         if server == "controller" {
-            until(SOON, || crate::controller::admin_address(&process));
+            until(SOON, || crate::tools::controller::admin_address(&process));
         } else {
             process.line();
         }

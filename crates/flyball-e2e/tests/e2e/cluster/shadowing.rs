@@ -10,10 +10,10 @@ use flyball_e2e::deadline::until;
 use flyball_e2e::process::{self, Process, flyball};
 use serde_json::{Value, json};
 
-use crate::aggregator::{available, serve};
-use crate::controller::admin_address;
+use crate::cluster::aggregator::{available, serve};
 use crate::genuine;
 use crate::kubectl::Cluster;
+use crate::tools::controller::admin_address;
 use pods::Pods;
 
 /// Number of HPAs, each with its own target: every type of metric twice with `behavior`, and twice without. Three controllers sync each

@@ -1,28 +1,6 @@
-//! Exports of dashboards and load tests as the load of `flyball simulate`. The files are in `exports/`.
+//! Exports of dashboards and load tests as the load of `flyball simulate`.
 
-mod bundles;
-
-use std::path::PathBuf;
-
-use flyball_e2e::process::{flyball, run, workspace};
-use flyball_e2e::words::words;
-
-fn folder() -> PathBuf {
-    workspace().join("crates/flyball-e2e/tests/e2e/exports")
-}
-
-/// The exit code, the output and the messages of `flyball LINE`.
-fn ran(line: &str) -> (Option<i32>, String, String) {
-    run(flyball().current_dir(folder()).args(words(line)))
-}
-
-/// The output of a simulation without delays on one line, and its messages.
-#[track_caller]
-fn simulated(arguments: &str) -> (String, String) {
-    let (code, out, messages) = ran(&format!("simulate --log none --no-delays {arguments}"));
-    assert_eq!(code, Some(0), "{arguments}\n{messages}");
-    (out.replace('\n', " "), messages)
-}
+use flyball_e2e::exports::{folder, ran, simulated};
 
 /// A file with a value for each minute.
 fn export(headings: &str, rows: &[&str]) -> tempfile::NamedTempFile {

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::endpoints::{Endpoints, ok};
 use super::{LOOPBACK, SOON, Scene, autoscaler, per_pod, source};
-use crate::monitoring::Prometheus;
+use crate::tools::monitoring::Prometheus;
 
 /// No window begins exactly at a scrape, where Prometheus 2 and 3 differ.
 const INTERVAL_MS: i64 = 700;

@@ -10,10 +10,10 @@ use flyball_e2e::deadline::until;
 use flyball_e2e::process::{Process, flyball, workspace};
 use serde_json::{Value, json};
 
-use crate::aggregator::{available, serve};
+use crate::cluster::aggregator::{available, serve};
 use crate::genuine;
 use crate::kubectl::Cluster;
-use crate::sync_period::{Place, workload_with};
+use crate::tools::sync_period::{Place, workload_with};
 
 /// Every permission is used within this time, even on a busy machine.
 const SOON: Duration = Duration::from_mins(4);

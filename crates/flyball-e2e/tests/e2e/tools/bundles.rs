@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use flyball_e2e::deadline::until;
+use flyball_e2e::exports::{folder, ran, simulated};
 use serde_json::Value;
 
-use super::{folder, ran, simulated};
 use crate::kubectl::Cluster;
 
 /// Writes the bundle of an autoscaler when its pods have metrics. Returns the path and the text.

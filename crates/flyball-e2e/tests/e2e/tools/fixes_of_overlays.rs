@@ -2,9 +2,8 @@
 
 use std::fs;
 
+use flyball_e2e::fixes::{WEB, metric, web};
 use flyball_e2e::process::{flyball, run, workspace};
-
-use super::{WEB, metric, web};
 
 const BASE: &str = "base/web.yaml";
 

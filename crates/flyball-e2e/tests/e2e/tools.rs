@@ -1,0 +1,35 @@
+//! The tests that need kubectl, Helm or Prometheus, but no real control plane.
+
+mod adoption;
+mod assist;
+mod autoscaling;
+mod bundles;
+mod contexts;
+pub(crate) mod controller;
+mod custom;
+mod data_directory;
+mod doctor;
+mod explain;
+mod fixes_of_overlays;
+mod habits;
+pub(crate) mod handover;
+mod leadership;
+mod lint;
+mod metric_kinds;
+mod metric_sources;
+pub(crate) mod monitoring;
+mod neighbours;
+mod options;
+mod ordinary_files;
+mod random_fixes;
+pub(crate) mod redaction;
+mod referee;
+mod repositories;
+mod staging;
+pub(crate) mod sync_period;
+mod transcript;
+mod trouble;
+mod up;
+mod upgrade;
+mod walkthrough;
+mod watching;
