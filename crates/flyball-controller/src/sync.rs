@@ -4,6 +4,7 @@
 
 pub mod act;
 pub(crate) mod adapter_reads;
+mod all_metrics;
 pub(crate) mod failed_reads;
 pub mod gather;
 pub(crate) mod history;

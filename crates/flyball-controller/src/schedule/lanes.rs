@@ -455,6 +455,12 @@ where
     }
 }
 
+/// How long the sync of this task has waited for spare capacity so far.
+pub(crate) fn yielded_ms() -> i64 {
+    let throttled = SEAT.try_with(|seat| seat.lanes.lock().throttled(seat.id));
+    throttled.unwrap_or_default().yielding_ms()
+}
+
 /// Prepares `work` for another task, where it gets its own seat in the lanes of this one. It is skipped if its adapter has no capacity to
 /// spare within `patience`.
 pub(crate) fn in_background<F: Future>(

@@ -78,6 +78,10 @@ impl Throttled {
         self.busy_adapter
     }
 
+    pub(crate) const fn yielding_ms(self) -> i64 {
+        self.yielding_ms
+    }
+
     pub(crate) fn total_ms(self) -> i64 {
         self.limits_ms.iter().sum::<i64>() + self.yielding_ms
     }

@@ -30,6 +30,7 @@ use crate::metrics::sources::extension::SourcesExt as _;
 use crate::scale::client::{ScaleClient, ScaleTarget};
 use crate::schedule::lanes::{self, Backend, MetricsApi};
 use crate::sync::adapter_reads::metric_id;
+use crate::sync::all_metrics::read_all;
 
 pub use flyball_bridge::reading::Gathered;
 
@@ -192,17 +193,18 @@ impl Gatherer {
         selector: &Selector,
     ) -> Vec<TimedReading> {
         let pods = selector.to_string();
-        let mut readings = Vec::with_capacity(policy.metrics.len());
-        for (spec, metric) in hpa.spec.metrics.iter().zip(&policy.metrics) {
-            let asked = Question {
-                hpa,
-                policy,
-                selector,
-                pods: &pods,
-            };
-            readings.push(self.reading_in_lane(asked, spec, metric).await);
-        }
-        readings
+        let asked = Question {
+            hpa,
+            policy,
+            selector,
+            pods: &pods,
+        };
+
+        let count = hpa.spec.metrics.len().min(policy.metrics.len());
+        let read = |index: usize| {
+            self.reading_in_lane(asked, &hpa.spec.metrics[index], &policy.metrics[index])
+        };
+        read_all(count, read).await
     }
 
     /// Reads a metric once the scheduler admits its request.

@@ -9,6 +9,7 @@ use flyball_core::failure::ComputeError;
 use super::Reconciler;
 use crate::schedule::lanes::MetricId;
 use crate::sync::adapter_reads::metric_id;
+use crate::sync::all_metrics::read_all;
 use crate::sync::gather::{TimedReading, first_failure, needs_pods, unavailable};
 
 impl Reconciler {
@@ -35,17 +36,23 @@ impl Reconciler {
         if hpa.spec.metrics.len() == 1 {
             return self.reading(hpa, policy, selector).await;
         }
+
         let mut hpa = Box::new(hpa.clone());
         let mut policy = Box::new(policy.clone());
         let specs = std::mem::take(&mut hpa.spec.metrics);
         let metrics = std::mem::take(&mut policy.metrics);
-        let mut readings = Vec::with_capacity(specs.len());
-        for (spec, metric) in specs.into_iter().zip(metrics) {
-            hpa.spec.metrics = vec![spec];
-            policy.metrics = vec![metric];
-            readings.extend(self.reading(&hpa, &policy, selector).await);
-        }
-        readings
+
+        let read_alone = |index: usize| {
+            let mut hpa = hpa.clone();
+            let mut policy = policy.clone();
+            hpa.spec.metrics = vec![specs[index].clone()];
+            policy.metrics = vec![metrics[index].clone()];
+
+            async move { self.reading(&hpa, &policy, selector).await }
+        };
+
+        let readings = read_all(specs.len().min(metrics.len()), read_alone).await;
+        readings.into_iter().flatten().collect()
     }
 
     /// Reads the metric of an HPA that has only one.
