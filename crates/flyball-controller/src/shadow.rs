@@ -66,7 +66,6 @@ struct State {
     records: BTreeMap<ObjectKey, Record>,
     evidence: [Evidence; 2],
     rhythm: Rhythm,
-    not_compared: u64,
     /// The cluster's release, or the shadow's own until that is known.
     release: Release,
 }
@@ -105,7 +104,6 @@ impl Shadow {
                     Evidence::new(Setting::DownscaleStabilization),
                 ],
                 rhythm: Rhythm::default(),
-                not_compared: 0,
                 release: config.settings().release(),
             }),
         }
@@ -192,7 +190,6 @@ impl Shadow {
             return;
         }
         if report.course == Course::Stale {
-            state.not_compared += 1;
             if let Some(record) = state.records.get_mut(&report.hpa) {
                 record.skip();
             }

@@ -93,9 +93,16 @@ impl Syncs {
             let earliest_ms = earliest.map(|earliest| earliest.0);
             self.handler.queue.set_earliest_turn(&run.key, earliest_ms);
         }
-        if throttled.total_ms() > 0 {
-            self.handler.queue.throttled(&run.key, throttled.total_ms());
+
+        // A shadow that yields delays no workload, so that must not fire an alert.
+        let delay_ms = match actor.mode {
+            Mode::Shadow => throttled.total_ms() - throttled.yielding_ms(),
+            _ => throttled.total_ms(),
+        };
+        if delay_ms > 0 {
+            self.handler.queue.throttled(&run.key, delay_ms);
         }
+
         if next == Next::Nothing {
             self.lateness.forget(&run.key);
         } else if run.origin != Origin::Event

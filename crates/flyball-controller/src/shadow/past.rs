@@ -111,7 +111,7 @@ impl Past {
 }
 
 /// How much of the past a decision with this policy depends on.
-fn longest(policy: &Policy) -> Span {
+pub(super) fn longest(policy: &Policy) -> Span {
     let flag = policy.settings.downscale_window;
     let Some(behavior) = &policy.behavior else {
         return flag;

@@ -15,8 +15,8 @@ use flyball_core::release::Release;
 use flyball_core::time::{Instant, Span};
 
 use crate::shadow::cause::{Cause, Why};
-use crate::shadow::past::Past;
-use crate::shadow::published::{self, Published};
+use crate::shadow::past::{self, Past};
+use crate::shadow::published::{self, Influence, Published};
 use crate::shadow::release;
 use crate::shadow::replay::{Question, Sight};
 use crate::shadow::settings::Evidence;
@@ -49,6 +49,11 @@ pub(super) struct Record {
     pub(super) past: Past,
     /// Whether there may have been decisions that no status showed.
     pub(super) has_gap: bool,
+    /// Whether the shadow has skipped its last sync.
+    has_skipped: bool,
+    /// Whether the last recommendation in the past is a guess because of that, and until when decisions depend on a guess.
+    has_guessed: bool,
+    incomparable_until: Option<Instant>,
     /// When the last sync of the shadow was, and the time between its last two syncs.
     synced_at: Option<Instant>,
     pub(super) pace: Span,
@@ -62,6 +67,7 @@ pub(super) struct Record {
     decided: Option<i32>,
     pub(super) decisions: u64,
     pub(super) agreed: u64,
+    pub(super) not_compared: u64,
     pub(super) differences: BTreeMap<Why, (u64, Disagreement)>,
 }
 
@@ -123,6 +129,9 @@ impl Record {
             last_at: now,
             past,
             has_gap: false,
+            has_skipped: false,
+            has_guessed: false,
+            incomparable_until: None,
             synced_at: None,
             pace: Span::default(),
             is_fresh: false,
@@ -132,6 +141,7 @@ impl Record {
             decided: None,
             decisions: 0,
             agreed: 0,
+            not_compared: 0,
             differences: BTreeMap::new(),
         }
     }
@@ -161,6 +171,7 @@ impl Record {
         if std::mem::take(&mut self.has_gap) {
             self.past.miss(&self.policy, at);
         }
+        self.note_guess(&published, at, common);
 
         let before = Before {
             history: self.past.history().clone(),
@@ -216,6 +227,7 @@ impl Record {
             }
         }
         self.is_fresh = false;
+        self.has_skipped = false;
         self.decided = shadow;
         self.sight = Some(sight);
     }
@@ -226,7 +238,23 @@ impl Record {
         self.sight = None;
         self.synced_at = None;
         self.in_doubt = false;
-        self.has_gap = true;
+        self.has_skipped = true;
+        self.not_compared += 1;
+    }
+
+    /// If a window or a policy may have changed a recommendation, only the pods show what it was. It lasts until the next decision.
+    fn note_guess(&mut self, published: &Published, at: Instant, common: &Common<'_>) {
+        let is_guess = self.has_skipped && published.past != Influence::None;
+        let was_guess = std::mem::replace(&mut self.has_guessed, is_guess);
+
+        if is_guess || was_guess {
+            let until = at.plus(past::longest(&self.policy));
+            self.incomparable_until = Some(until.plus(common.period));
+        }
+    }
+
+    fn is_comparable(&self, at: Instant) -> bool {
+        self.incomparable_until.is_none_or(|until| at > until)
     }
 
     /// Before Kubernetes 1.37, a controller sees a change of the spec only at its next sync, and writes no status if the result is
@@ -286,6 +314,11 @@ impl Record {
         let periods = at.since(self.last_at).0 / common.period.0.max(1);
         let repeated = Span(periods.saturating_mul(common.period.0));
         self.past.repeat(self.last_at.plus(repeated));
+
+        if !self.is_comparable(at) {
+            self.not_compared += 1;
+            return;
+        }
 
         let failure = self.own_failure(sight, own.is_none(), last, common);
         let shadow = own.unwrap_or(sight.scale.spec);
@@ -404,7 +437,9 @@ impl Record {
             return;
         };
 
-        if answer.desired == waiting.published.to {
+        if !self.is_comparable(waiting.at) {
+            self.not_compared += u64::from(after.is_some());
+        } else if answer.desired == waiting.published.to {
             for index in 0..common.evidence.len() {
                 if common.evidence[index].is_suspected() {
                     self.weigh(index, waiting, &sights, common);

@@ -15,7 +15,8 @@ pub struct ShadowReport {
     /// The decisions that were compared.
     #[serde(flatten)]
     pub page: Page,
-    /// The syncs that were skipped, because their adapter had no capacity to spare. Releases before 0.7.0 skipped none.
+    /// The syncs that were skipped, because their adapter had no capacity to spare, and those that depend on a skipped one.
+    /// Releases before 0.7.0 skipped none.
     #[serde(default)]
     pub not_compared: u64,
 }
@@ -23,11 +24,12 @@ pub struct ShadowReport {
 impl ShadowReport {
     /// The report up to now.
     pub fn of(shadow: &Shadow) -> Self {
-        let not_compared = shadow.state().not_compared;
+        let page = shadow.page();
+        let state = shadow.state();
 
         Self {
-            page: shadow.page(),
-            not_compared,
+            page,
+            not_compared: state.records.values().map(|one| one.not_compared).sum(),
         }
     }
 }

@@ -577,3 +577,34 @@ async fn skipped_syncs_are_counted_and_neither_agree_nor_differ() {
     let old: report::ShadowReport = serde_json::from_str(&old).unwrap();
     assert_eq!(old.page, before);
 }
+
+#[tokio::test(start_paused = true)]
+async fn skipped_syncs_cause_no_difference_later() {
+    for behavior in behaviors() {
+        for skipped in 1..=6 {
+            let hpa = hpa(&cpu(), &behavior);
+            let mut world = World::new(hpa, &Config::default(), Settings::default());
+
+            // The shadow skips the first syncs of every eight, until the load is steady.
+            for sync in 0..200 {
+                world.load = LOADS[sync.min(140) * 2 / 3 % LOADS.len()];
+                world.other_syncs();
+                world.clock.sleep(LATER).await;
+
+                if sync < 140 && sync % 8 < skipped {
+                    let key = key_of(&world.hpa);
+                    let report = SyncReport::new(key, world.clock.now_ms(), Course::Stale);
+                    world.shadow.synced(&report);
+                } else {
+                    world.shadow_syncs();
+                }
+                let rest = Duration::from_secs(15).saturating_sub(LATER);
+                world.clock.sleep(rest).await;
+            }
+
+            let page = world.shadow.page();
+            assert_eq!(page.agreed, page.decisions, "{behavior} {skipped} {page:?}");
+            assert!(page.agreed >= 20);
+        }
+    }
+}
