@@ -142,7 +142,6 @@ impl Case {
     }
 }
 
-#[expect(clippy::print_stdout, reason = "a failed test shows its seed")]
 fn assert_shares_fairly(trouble: Trouble) {
     for seed in cases_of(0..5) {
         let case = Case::random(seed, trouble);

@@ -101,8 +101,7 @@ impl SpareCapacity {
 
     /// How much later than its period the built-in controller probably syncs, because its workers wait for this adapter.
     pub(super) fn built_in_lateness_ms(&self) -> i64 {
-        let response_ms = self.times.usual_best_ms() + self.times.delay_ms();
-        self.built_in.lateness_ms(response_ms) as i64
+        self.built_in.lateness_ms(self.times.usual_ms()) as i64
     }
 
     /// Counts reads that Flyball has made the built-in controller send.
@@ -203,7 +202,7 @@ impl SpareCapacity {
 
     /// The window that allows one read in each global period.
     fn window_of_probes(&self) -> f64 {
-        let window = self.last_ms.max(1) as f64 / self.built_in.period_ms as f64;
+        let window = self.times.usual_ms().max(1.0) / self.built_in.period_ms as f64;
         window.min(FIRST_WINDOW)
     }
 

@@ -10,8 +10,10 @@ use flyball_clock::UnixMs;
 /// How much the newest response counts in the mean of the delays, and in that of the best times.
 const WEIGHT_OF_DELAY: f64 = 0.25;
 const WEIGHT_OF_BEST: f64 = 0.125;
-/// One response counts with at most this many tolerated delays, so that a single slow scaler doesn't stop all reads.
+/// One response counts with at most this many tolerated delays.
 const OUTLIER: f64 = 4.0;
+/// And with at most this many more than the last response of another metric. A busy adapter delays all, and a slow scaler only one.
+const ABOVE_OTHER_METRIC: f64 = 1.5;
 
 /// A best time is replaced after one or two such periods, because a metric can become slower for good.
 const BEST_KEPT_MS: i64 = 600_000;
@@ -59,6 +61,9 @@ pub(super) struct ResponseTimes {
     fastest_ms: Option<i64>,
     usual_best_ms: Option<f64>,
     delay_ms: f64,
+    /// The newest delay with its metric, and the newest one of any other metric.
+    last_delay_ms: Option<(MetricId, f64)>,
+    other_delay_ms: Option<f64>,
     swept_ms: UnixMs,
 }
 
@@ -71,6 +76,11 @@ impl ResponseTimes {
     /// The mean of the best times of the metrics that were read lately.
     pub(super) fn usual_best_ms(&self) -> f64 {
         self.usual_best_ms.unwrap_or_default()
+    }
+
+    /// How long a response takes at present.
+    pub(super) fn usual_ms(&self) -> f64 {
+        self.usual_best_ms() + self.delay_ms
     }
 
     pub(super) fn best_ms(&self, metric: MetricId) -> Option<i64> {
@@ -100,9 +110,9 @@ impl ResponseTimes {
         let best_ms = if let Some(times) = self.metrics.get_mut(&metric) {
             times.add(took_ms, now_ms);
 
-            let delay_ms = ((took_ms - times.best_ms) as f64).min(OUTLIER * tolerated_ms);
-            self.delay_ms += WEIGHT_OF_DELAY * (delay_ms - self.delay_ms);
-            times.best_ms
+            let best_ms = times.best_ms;
+            self.add_delay(metric, (took_ms - best_ms) as f64, tolerated_ms);
+            best_ms
         } else {
             // The first response is probably delayed like the others. A guess that is too low would look like a lasting delay.
             let best_ms = fastest_ms.max(took_ms - (self.delay_ms / 2.0) as i64);
@@ -118,6 +128,22 @@ impl ResponseTimes {
 
         let usual_ms = self.usual_best_ms.get_or_insert(best_ms as f64);
         *usual_ms += WEIGHT_OF_BEST * (best_ms as f64 - *usual_ms);
+    }
+
+    fn add_delay(&mut self, metric: MetricId, delay_ms: f64, tolerated_ms: f64) {
+        if let Some((last, last_ms)) = self.last_delay_ms
+            && last != metric
+        {
+            self.other_delay_ms = Some(last_ms);
+        }
+
+        let other_ms = self.other_delay_ms.unwrap_or(f64::INFINITY);
+        let delay_ms = delay_ms
+            .min(OUTLIER * tolerated_ms)
+            .min(other_ms + ABOVE_OTHER_METRIC * tolerated_ms);
+
+        self.last_delay_ms = Some((metric, delay_ms));
+        self.delay_ms += WEIGHT_OF_DELAY * (delay_ms - self.delay_ms);
     }
 
     fn sweep(&mut self, now_ms: UnixMs) {

@@ -1,3 +1,5 @@
+//! One reader and an adapter whose response times are given.
+
 use super::*;
 
 const PERIOD_MS: i64 = 15_000;
@@ -86,6 +88,26 @@ fn one_metric_that_becomes_very_slow_does_not_stop_the_others() {
     times_ms[0] = 10_000;
 
     assert!(reader.pass(104, &times_ms) >= 180);
+}
+
+#[test]
+fn one_slow_metric_among_few_does_not_make_the_adapter_busy() {
+    let mut reader = Reader::new();
+    reader.pass(10, &[20, 20, 20]);
+
+    reader.pass(120, &[20, 20, 2500]);
+
+    assert!(!reader.is_paused() && !reader.is_busy());
+}
+
+#[test]
+fn several_metrics_that_stay_slower_give_the_others_their_reads_back() {
+    let mut reader = Reader::new();
+    reader.pass(10, &[20; 4]);
+
+    reader.pass(400, &[20, 20, 2500, 2500]);
+
+    assert!(!reader.is_paused());
 }
 
 #[test]
