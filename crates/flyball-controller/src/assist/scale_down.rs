@@ -36,7 +36,7 @@ pub(super) struct ScaleDownManager {
     key: ObjectKey,
     timers: Vec<Condition>,
     last_replicas: Option<i32>,
-    /// When the last sync that was not skipped has ended.
+    /// When the last sync that was not skipped has ended, or when this began.
     last_sync: Instant,
     failures: u32,
     last_error: String,
@@ -49,11 +49,11 @@ impl ScaleDownManager {
         Self {
             reporter: ScaleDownReporter::new(shared.clone()),
             store: ChangeStore::new(shared.clone()),
+            last_sync: shared.now(),
             shared,
             key,
             timers: Vec::new(),
             last_replicas: None,
-            last_sync: Instant::default(),
             failures: 0,
             last_error: String::new(),
         }

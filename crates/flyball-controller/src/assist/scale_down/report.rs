@@ -69,7 +69,7 @@ impl ScaleDownReporter {
             ),
             ScaleDownObstacle::AdapterIsBusy => managed(
                 "does not scale",
-                "the metrics adapter has no capacity to spare, and the built-in controller recommends no scale-down",
+                "it reads the metrics only when their adapter has capacity to spare, until the built-in controller recommends a scale-down",
             ),
             ScaleDownObstacle::UnknownScaledObject => not_managed(
                 "the ScaledObject can't be read, and may be paused; check that Flyball may list scaledobjects.keda.sh",

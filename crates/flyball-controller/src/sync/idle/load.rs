@@ -15,7 +15,6 @@ use flyball_core::time::{Instant, Span};
 use flyball_series::internal::{Request, Subject};
 
 use super::Marker;
-use super::memory::LoadMemory;
 use super::pods::is_active_in;
 use crate::events::event::Event;
 use crate::events::sink::EventRecorder;
@@ -142,9 +141,12 @@ impl LoadReader {
 
         tokio::spawn(stop.run_until_cancelled_owned(async move {
             let loads = read.await;
-            let longest = reader
-                .marker
-                .with_memory(&reader.hpa, LoadMemory::end_survey);
+            let longest = reader.marker.with_memory(&reader.hpa, |memory, now| {
+                if loads.is_none() {
+                    memory.skip_read(now);
+                }
+                memory.end_survey(now)
+            });
 
             if longest >= FIRST_VALUE_MAX.min(timeout)
                 && let Some(warning) = loads.and_then(|loads| loads.warning())

@@ -67,6 +67,11 @@ impl LoadMemory {
         is_due
     }
 
+    /// Called if a survey was skipped. A pod may have had a value since the last read, so that time doesn't count.
+    pub(super) const fn skip_read(&mut self, now: Duration) {
+        self.last_read = Some(now);
+    }
+
     /// Returns the longest time for which a pod has had no value.
     pub(super) fn end_survey(&mut self, now: Duration) -> Duration {
         self.is_surveying = false;
@@ -124,5 +129,17 @@ mod tests {
             let found = memory.long_unknown(Duration::from_mins(2));
             assert_eq!(found.contains("a"), is_long, "{minutes}");
         }
+    }
+
+    #[test]
+    fn the_time_of_skipped_surveys_does_not_count() {
+        let mut memory = LoadMemory::default();
+        let ready = ["a".into(), "b".into()];
+
+        memory.add_read(&ready, |pod| pod == "b", Duration::ZERO);
+        memory.skip_read(Duration::from_mins(9));
+        memory.add_read(&ready, |pod| pod == "b", Duration::from_mins(10));
+
+        assert!(memory.long_unknown(Duration::from_mins(2)).is_empty());
     }
 }
