@@ -2,7 +2,7 @@
 {{- define "flyball.namespacesOf" -}}
 {{- $names := list -}}
 {{- $args := join " " (first .spec.template.spec.containers).args -}}
-{{- if .spec.replicas -}}
+{{- if and .spec.replicas (hasPrefix "controller " $args) -}}
 {{- range regexFindAll `--namespaces[= ]\S+` $args -1 -}}
 {{- $names = concat $names (regexSplit "[=, ]" . -1 | rest) -}}
 {{- end -}}
