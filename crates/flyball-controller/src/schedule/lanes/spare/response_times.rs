@@ -12,7 +12,9 @@ const WEIGHT_OF_DELAY: f64 = 0.25;
 const WEIGHT_OF_BEST: f64 = 0.125;
 /// One response counts with at most this many tolerated delays.
 const OUTLIER: f64 = 4.0;
-/// And with at most this many more than the last response of another metric. A busy adapter delays all, and a slow scaler only one.
+/// After so many outliers in a row, a metric may be slow by itself. A busy adapter delays all metrics, and a slow scaler only one.
+const OUTLIERS_OF_SLOW_METRIC: u32 = 3;
+/// Its delay then counts with at most this many tolerated ones more than that of another metric.
 const ABOVE_OTHER_METRIC: f64 = 1.5;
 
 /// A best time is replaced after one or two such periods, because a metric can become slower for good.
@@ -32,13 +34,13 @@ impl MetricId {
 }
 
 #[derive(Debug)]
-#[expect(clippy::struct_field_names, reason = "the names say the unit")]
 struct MetricTimes {
     best_ms: i64,
     /// The best time since `renewed_ms`, which replaces `best_ms` later.
     recent_best_ms: i64,
     renewed_ms: UnixMs,
     read_ms: UnixMs,
+    outliers_in_a_row: u32,
 }
 
 impl MetricTimes {
@@ -51,6 +53,16 @@ impl MetricTimes {
         self.best_ms = self.best_ms.min(took_ms);
         self.recent_best_ms = self.recent_best_ms.min(took_ms);
         self.read_ms = now_ms;
+    }
+
+    /// Returns whether the metric may be slow by itself.
+    const fn count_outlier(&mut self, is_outlier: bool) -> bool {
+        self.outliers_in_a_row = if is_outlier {
+            self.outliers_in_a_row.saturating_add(1)
+        } else {
+            0
+        };
+        self.outliers_in_a_row > OUTLIERS_OF_SLOW_METRIC
     }
 }
 
@@ -111,7 +123,9 @@ impl ResponseTimes {
             times.add(took_ms, now_ms);
 
             let best_ms = times.best_ms;
-            self.add_delay(metric, (took_ms - best_ms) as f64, tolerated_ms);
+            let delay_ms = (took_ms - best_ms) as f64;
+            let is_slow = times.count_outlier(delay_ms > OUTLIER * tolerated_ms);
+            self.add_delay(metric, delay_ms, is_slow, tolerated_ms);
             best_ms
         } else {
             // The first response is probably delayed like the others. A guess that is too low would look like a lasting delay.
@@ -121,6 +135,7 @@ impl ResponseTimes {
                 recent_best_ms: took_ms,
                 renewed_ms: now_ms,
                 read_ms: now_ms,
+                outliers_in_a_row: 0,
             };
             self.metrics.insert(metric, times);
             best_ms
@@ -130,17 +145,17 @@ impl ResponseTimes {
         *usual_ms += WEIGHT_OF_BEST * (best_ms as f64 - *usual_ms);
     }
 
-    fn add_delay(&mut self, metric: MetricId, delay_ms: f64, tolerated_ms: f64) {
+    fn add_delay(&mut self, metric: MetricId, delay_ms: f64, is_slow: bool, tolerated_ms: f64) {
         if let Some((last, last_ms)) = self.last_delay_ms
             && last != metric
         {
             self.other_delay_ms = Some(last_ms);
         }
 
-        let other_ms = self.other_delay_ms.unwrap_or(f64::INFINITY);
-        let delay_ms = delay_ms
-            .min(OUTLIER * tolerated_ms)
-            .min(other_ms + ABOVE_OTHER_METRIC * tolerated_ms);
+        let mut delay_ms = delay_ms.min(OUTLIER * tolerated_ms);
+        if is_slow && let Some(other_ms) = self.other_delay_ms {
+            delay_ms = delay_ms.min(other_ms + ABOVE_OTHER_METRIC * tolerated_ms);
+        }
 
         self.last_delay_ms = Some((metric, delay_ms));
         self.delay_ms += WEIGHT_OF_DELAY * (delay_ms - self.delay_ms);

@@ -91,11 +91,11 @@ fn one_metric_that_becomes_very_slow_does_not_stop_the_others() {
 }
 
 #[test]
-fn one_slow_metric_among_few_does_not_make_the_adapter_busy() {
+fn one_slow_metric_among_few_does_not_keep_the_adapter_busy() {
     let mut reader = Reader::new();
     reader.pass(10, &[20, 20, 20]);
 
-    reader.pass(120, &[20, 20, 2500]);
+    reader.pass(400, &[20, 20, 2500]);
 
     assert!(!reader.is_paused() && !reader.is_busy());
 }
