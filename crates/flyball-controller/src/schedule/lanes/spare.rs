@@ -20,6 +20,8 @@ use response_times::ResponseTimes;
 const FIRST_WINDOW: f64 = 0.25;
 /// The share by which a response without delay enlarges a window below one, or any window before the first delay.
 const GROWTH: f64 = 0.35;
+/// Otherwise, this is what a whole window of such responses adds. A whole read would take too much from the built-in controller.
+const STEADY_GROWTH: f64 = 0.5;
 /// The share that the window loses for each tolerated delay too many, and its limits. Halving it would leave too much capacity unused.
 const SHRINKING: f64 = 0.3;
 const SHRINKING_MIN: f64 = 0.1;
@@ -181,7 +183,7 @@ impl SpareCapacity {
         } else if is_known && self.shrunk_ms.is_none() {
             GROWTH
         } else {
-            self.window.recip()
+            STEADY_GROWTH / self.window
         }
     }
 

@@ -7,7 +7,7 @@
 const WORKERS: f64 = 5.0;
 
 /// How much longer Flyball may make the period. The window overshoots, and the promise is a tenth.
-const LONGER_BY: f64 = 0.03;
+const LONGER_BY: f64 = 0.026;
 
 /// A shorter delay is within the error of measuring it.
 const TOLERATED_MIN_MS: f64 = 2.0;
@@ -58,11 +58,11 @@ mod tests {
     #[test]
     fn the_busier_the_workers_are_the_less_delay_is_tolerated() {
         for (reads, best_ms, lateness_ms, tolerated_ms) in [
-            (0, 100.0, 0, 453),
-            (90, 100.0, 0, 453),
+            (0, 100.0, 0, 393),
+            (90, 100.0, 0, 393),
             (1000, 10.0, 0, 67),
-            (60, 1200.0, 0, 191),
-            (180, 500.0, 2500, 15),
+            (60, 1200.0, 0, 185),
+            (180, 500.0, 2500, 13),
         ] {
             let mut built_in = BuiltInController::new(15_000);
             built_in.reads = reads;
