@@ -97,7 +97,7 @@ impl Syncs {
         // A shadow that yields delays no workload, so that must not fire an alert.
         let delay_ms = match actor.mode {
             Mode::Shadow => throttled.total_ms() - throttled.yielding_ms(),
-            _ => throttled.total_ms(),
+            Mode::Act => throttled.total_ms(),
         };
         if delay_ms > 0 {
             self.handler.queue.throttled(&run.key, delay_ms);

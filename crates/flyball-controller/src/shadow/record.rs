@@ -4,6 +4,7 @@
 //! **Bound:** one record for each HPA, which is removed with the HPA.
 
 mod search;
+mod skips;
 
 use std::collections::BTreeMap;
 
@@ -16,11 +17,12 @@ use flyball_core::time::{Instant, Span};
 
 use crate::shadow::cause::{Cause, Why};
 use crate::shadow::past::{self, Past};
-use crate::shadow::published::{self, Influence, Published};
+use crate::shadow::published::{self, Published};
 use crate::shadow::release;
 use crate::shadow::replay::{Question, Sight};
 use crate::shadow::settings::Evidence;
 use crate::sync::gather::Gathered;
+use skips::SkippedSyncs;
 
 /// **Bound:** by how many seconds a status can be late on a busy cluster.
 const SECONDS_LATE_MAX: i64 = 5;
@@ -49,11 +51,7 @@ pub(super) struct Record {
     pub(super) past: Past,
     /// Whether there may have been decisions that no status showed.
     pub(super) has_gap: bool,
-    /// Whether the shadow has skipped its last sync.
-    has_skipped: bool,
-    /// Whether the last recommendation in the past is a guess because of that, and until when decisions depend on a guess.
-    has_guessed: bool,
-    incomparable_until: Option<Instant>,
+    skips: SkippedSyncs,
     /// When the last sync of the shadow was, and the time between its last two syncs.
     synced_at: Option<Instant>,
     pub(super) pace: Span,
@@ -129,9 +127,7 @@ impl Record {
             last_at: now,
             past,
             has_gap: false,
-            has_skipped: false,
-            has_guessed: false,
-            incomparable_until: None,
+            skips: SkippedSyncs::default(),
             synced_at: None,
             pace: Span::default(),
             is_fresh: false,
@@ -171,7 +167,9 @@ impl Record {
         if std::mem::take(&mut self.has_gap) {
             self.past.miss(&self.policy, at);
         }
-        self.note_guess(&published, at, common);
+
+        let effect = Span(past::longest(&self.policy).0 + common.period.0);
+        self.skips.add_decision(&published, at, effect);
 
         let before = Before {
             history: self.past.history().clone(),
@@ -227,7 +225,7 @@ impl Record {
             }
         }
         self.is_fresh = false;
-        self.has_skipped = false;
+        self.skips.is_skipping = false;
         self.decided = shadow;
         self.sight = Some(sight);
     }
@@ -238,23 +236,8 @@ impl Record {
         self.sight = None;
         self.synced_at = None;
         self.in_doubt = false;
-        self.has_skipped = true;
+        self.skips.is_skipping = true;
         self.not_compared += 1;
-    }
-
-    /// If a window or a policy may have changed a recommendation, only the pods show what it was. It lasts until the next decision.
-    fn note_guess(&mut self, published: &Published, at: Instant, common: &Common<'_>) {
-        let is_guess = self.has_skipped && published.past != Influence::None;
-        let was_guess = std::mem::replace(&mut self.has_guessed, is_guess);
-
-        if is_guess || was_guess {
-            let until = at.plus(past::longest(&self.policy));
-            self.incomparable_until = Some(until.plus(common.period));
-        }
-    }
-
-    fn is_comparable(&self, at: Instant) -> bool {
-        self.incomparable_until.is_none_or(|until| at > until)
     }
 
     /// Before Kubernetes 1.37, a controller sees a change of the spec only at its next sync, and writes no status if the result is
@@ -315,7 +298,7 @@ impl Record {
         let repeated = Span(periods.saturating_mul(common.period.0));
         self.past.repeat(self.last_at.plus(repeated));
 
-        if !self.is_comparable(at) {
+        if !self.skips.is_comparable(at) {
             self.not_compared += 1;
             return;
         }
@@ -437,7 +420,7 @@ impl Record {
             return;
         };
 
-        if !self.is_comparable(waiting.at) {
+        if !self.skips.is_comparable(waiting.at) {
             self.not_compared += u64::from(after.is_some());
         } else if answer.desired == waiting.published.to {
             for index in 0..common.evidence.len() {

@@ -65,7 +65,7 @@ mod tests {
             let _ = lanes.seat().await.run(due, Yielding::Never, read(1)).await;
             lanes.count_caused_reads(MetricsApi::External, caused_reads);
 
-            let all = read_all(2, |index| read(index));
+            let all = read_all(2, &read);
             let seat = lanes.seat().await;
             seat.run(due, Yielding::Until(12_000), all).await.0.unwrap()
         };
