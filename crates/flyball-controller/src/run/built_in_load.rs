@@ -1,4 +1,4 @@
-//! Tells the scheduler how much the built-in controller reads from each adapter. The more that is, the less delay it can take.
+//! Counts how many metrics the built-in controller reads from each adapter. With more reads, the same delay makes its syncs later.
 
 use super::Parts;
 use crate::config::{Kind, Mode};

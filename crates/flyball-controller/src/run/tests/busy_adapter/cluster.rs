@@ -62,7 +62,7 @@ impl Role {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Autoscaler {
     pub(super) namespace: usize,
-    /// Whether it asks for a period of 3 s.
+    /// Whether its sync period is 3 s.
     pub(super) is_fast: bool,
     /// That of its external metric; `None` if it scales on CPU.
     pub(super) latency: Option<Duration>,
