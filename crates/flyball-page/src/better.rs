@@ -3,17 +3,17 @@
 
 use std::collections::BTreeMap;
 
-use flyball_manifest::yaml;
 use flyball_sim::InputError;
 use flyball_sim::figures::Usage;
 use flyball_sim::internal::{FixedBacklog, full_name, set_manifest};
 use flyball_sim::tune::{self, Goal, Rule, Study, Surge};
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::answer::{Figures, Question};
 use crate::control::{self, Changes};
 use crate::prepared::Prepared;
+use crate::{link, patch};
 
 /// The response.
 #[derive(Debug, Serialize)]
@@ -98,13 +98,14 @@ fn found(question: &Question) -> Result<Found, InputError> {
     let study = Study::new(world, &goal).map_err(InputError::new)?;
     let verdict = study.search(study.usual_candidates(), &mut |_| true);
 
+    let is_from_link = link::has_left_out_fields(&document.value()["workloads"][0]);
     let setting = |fields: &BTreeMap<String, Value>, usage: &Usage| {
-        let patch = tune::merge_patch(&written, &tune::patched(today, fields)?);
+        let patched = tune::patched(today, fields)?;
         Ok::<_, InputError>(Setting {
             changes: control::tuned(&question.changes, fields),
             fields: fields.clone(),
             figures: Figures::of(usage.clone()),
-            patch: yaml::write(&json!({"spec": patch["spec"]})),
+            patch: patch::text(&written, &patched, is_from_link),
             drawback: None,
         })
     };

@@ -25,6 +25,7 @@ mod means;
 mod otherwise;
 mod overload;
 mod paste;
+mod patch;
 mod prepared;
 mod preset;
 mod route;

@@ -37,6 +37,11 @@ pub(crate) fn scenario(question: &Question) -> Option<String> {
     Some(yaml::write(&value))
 }
 
+/// Whether this workload of a scenario comes from [`scenario`], so that its manifests are not the user's whole ones.
+pub(crate) fn has_left_out_fields(workload: &Value) -> bool {
+    workload["deployment"]["spec"]["template"]["spec"]["containers"][0]["image"] == OMITTED
+}
+
 /// The parts of a value that the shape has. `true` keeps everything below, and a list has one shape
 /// for its items.
 fn kept(value: &Value, shape: &Value) -> Value {

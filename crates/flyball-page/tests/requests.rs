@@ -221,6 +221,27 @@ fn a_backlog_gets_no_advice_also_from_a_link_without_its_query() {
 }
 
 #[test]
+fn the_patch_for_a_link_does_not_replace_the_triggers() {
+    let patch = |text: &str| {
+        let changes = json!({"externalTarget": 80, "duration": 300});
+        let found = &ask("better", json!({"text": text, "changes": changes}))["found"];
+        found["today"]["patch"].as_str().unwrap().to_owned()
+    };
+
+    assert!(patch(WORKER).contains("serverAddress"));
+
+    let of_link = patch(&linked(WORKER));
+    assert!(
+        of_link.lines().all(|line| line.starts_with('#')),
+        "{of_link}"
+    );
+    assert!(
+        of_link.contains("spec.triggers[0].metadata.threshold: \"80\""),
+        "{of_link}"
+    );
+}
+
+#[test]
 fn an_export_whose_replicas_contradict_the_run_is_named() {
     for (replicas, is_contradicted) in [(10, false), (4, true)] {
         let export = format!("seconds,value,replicas\n0,200,{replicas}\n600,200,{replicas}\n");
