@@ -95,7 +95,10 @@ class Cluster(contextlib.ExitStack):
 
     def apply_definitions(self, folder: Path) -> None:
         self.tool("kubectl", "apply", "--server-side", "-f", f"{folder}/")
-        self.tool("kubectl", "wait", "--for=condition=Established", "crd", "--all", f"--timeout={PATIENCE}s")
+
+        # `kubectl wait` fails at once for a definition that has no conditions yet.
+        wait = ("kubectl", "wait", "--for=condition=Established", "crd", "--all")
+        until("established definitions", lambda: self.execute(*wait).returncode == 0)
 
     def execute(self, *words: object, text: str = "") -> "subprocess.CompletedProcess[str]":
         """Runs a program as a user would, with `text` as its input. `commands.log` keeps the output."""
