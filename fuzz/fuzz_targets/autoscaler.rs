@@ -2,7 +2,7 @@
 
 #![no_main]
 
-#[path = "../../crates/flyball-plane/tests/untrusted/entry.rs"]
+#[path = "../../crates/flyball-plane/tests/plane/untrusted/entry.rs"]
 mod entry;
 
 libfuzzer_sys::fuzz_target!(|bytes: &[u8]| entry::autoscaler(bytes));

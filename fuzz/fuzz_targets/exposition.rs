@@ -2,7 +2,7 @@
 
 #![no_main]
 
-#[path = "../../crates/flyball-series/tests/untrusted/entry.rs"]
+#[path = "../../crates/flyball-series/tests/series/untrusted/entry.rs"]
 mod entry;
 
 libfuzzer_sys::fuzz_target!(|bytes: &[u8]| entry::exposition(bytes));

@@ -1,6 +1,6 @@
 //! Clients that break the rules, on the real listener: each gets a Status or a closed connection,
 //! no object changes, and other clients are still served. `listen` tests slow clients in virtual
-//! time, `tests/untrusted` the parsers.
+//! time, `tests/plane/untrusted.rs` the parsers.
 
 mod server;
 

@@ -14,7 +14,7 @@ pub const LONGEST_WINDOW_MS: i64 = 120_000;
 /// The difference between two windows that are tried.
 const STEP_MS: i64 = 3000;
 /// A rise of more standard deviations than this is a jump of the load. Many windows are tested in each period, so chance would often
-/// pass a lower limit. `tests/jumps.rs` measures both effects.
+/// pass a lower limit. `tests/series/jumps.rs` measures both effects.
 const JUMP_DEVIATIONS: f64 = 4.0;
 /// A load is even if this many usual windows in a row have nearly the same number of events.
 const EVEN_WINDOWS: i64 = 12;

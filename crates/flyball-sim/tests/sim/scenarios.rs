@@ -105,7 +105,7 @@ fn what_is_wrong_is_reported_with_its_place_and_what_to_do() {
 
 #[test]
 fn a_manifest_is_judged_as_a_server_does_and_a_changed_value_too() {
-    let ramp = include_str!("../../../scenarios/article-ramp.yaml");
+    let ramp = include_str!("../../../../scenarios/article-ramp.yaml");
     let mut document = read(ramp);
     document
         .set("hpa.spec.maxReplicas", Value::from(2))

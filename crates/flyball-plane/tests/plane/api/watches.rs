@@ -5,7 +5,7 @@ use flyball_plane::respond::Body;
 use http_body_util::BodyExt as _;
 use serde_json::{Value, json};
 
-use crate::world::{CONFIG_MAPS, MERGE, PODS, World, config_map, request};
+use super::world::{CONFIG_MAPS, MERGE, PODS, World, config_map, request};
 
 struct Watch(Body);
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::world::{CONFIG_MAPS, DEPLOYMENTS, MERGE, PODS, World, config_map, deployment};
+use super::world::{CONFIG_MAPS, DEPLOYMENTS, MERGE, PODS, World, config_map, deployment};
 
 fn pod(name: &str) -> Value {
     json!({"metadata": {"name": name}, "spec": {"containers": [{"name": "a", "image": "a:1"}]}})

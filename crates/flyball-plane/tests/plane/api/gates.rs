@@ -7,7 +7,7 @@ use flyball_api::internal::with_sync_period_field;
 use flyball_plane::{Config, Release};
 use serde_json::{Value, json};
 
-use crate::world::{MERGE, STRATEGIC, World};
+use super::world::{MERGE, STRATEGIC, World};
 
 const V1: &str = "/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers";
 const V2: &str = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers";

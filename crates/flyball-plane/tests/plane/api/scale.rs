@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::world::{DEPLOYMENTS, MERGE, World, deployment};
+use super::world::{DEPLOYMENTS, MERGE, World, deployment};
 
 const SCALE: &str = "/apis/apps/v1/namespaces/default/deployments/web/scale";
 

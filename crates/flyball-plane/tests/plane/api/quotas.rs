@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use crate::world::{CONFIG_MAPS, World, config_map};
+use super::world::{CONFIG_MAPS, World, config_map};
 
 #[tokio::test(start_paused = true)]
 async fn a_quota_counts_what_is_there_what_comes_and_what_goes() {
@@ -31,7 +31,7 @@ async fn a_quota_counts_what_is_there_what_comes_and_what_goes() {
     // If an object was counted but then not created, the controller corrects the number.
     let change = json!({"spec": {"hard": {"count/configmaps": "3"}}});
     world
-        .patch(&format!("{quotas}/q"), crate::world::MERGE, &change)
+        .patch(&format!("{quotas}/q"), super::world::MERGE, &change)
         .await
         .ok();
     world.pass(1).await;

@@ -5,9 +5,10 @@
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::world::World;
+use super::world::World;
 
-const REQUESTS: &str = include_str!("../../../../conformance/plane/scripts/applications/web.yaml");
+const REQUESTS: &str =
+    include_str!("../../../../../conformance/plane/scripts/applications/web.yaml");
 const STORED: &str = include_str!("application.json");
 
 #[derive(Deserialize)]

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::world::{
+use super::world::{
     CONFIG_MAPS, DEPLOYMENTS, JSON_PATCH, MERGE, STRATEGIC, World, config_map, deployment, request,
 };
 

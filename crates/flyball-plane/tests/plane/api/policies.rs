@@ -6,7 +6,7 @@ use flyball_api::gates::{Gate, Gates};
 use flyball_plane::Config;
 use serde_json::{Value, json};
 
-use crate::world::{CONFIG_MAPS, DEPLOYMENTS, World, config_map, deployment};
+use super::world::{CONFIG_MAPS, DEPLOYMENTS, World, config_map, deployment};
 
 const GROUP: &str = "/apis/admissionregistration.k8s.io/v1";
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::world::{MERGE, World};
+use super::world::{MERGE, World};
 
 const PATH: &str = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers";
 

@@ -2,11 +2,8 @@
 //! The tests check numbers and reasons, and not the wording of the output.
 #![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
 
-#[path = "answers/advice.rs"]
 mod advice;
-#[path = "answers/scale_down.rs"]
 mod scale_down;
-#[path = "answers/tuning.rs"]
 mod tuning;
 
 use flyball_sim::report::AutoscalerReport;

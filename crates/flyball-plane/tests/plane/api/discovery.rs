@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::world::{World, config_map, request};
+use super::world::{World, config_map, request};
 
 #[tokio::test(start_paused = true)]
 async fn plain_discovery_names_groups_resources_and_subresources() {

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::world::{DEPLOYMENTS, MERGE, PODS, World, deployment};
+use super::world::{DEPLOYMENTS, MERGE, PODS, World, deployment};
 
 async fn ready(world: &World, name: &str) -> i64 {
     world.get(&format!("{DEPLOYMENTS}/{name}")).await.ok()["status"]["readyReplicas"]

@@ -8,7 +8,7 @@ use kube::api::{
 };
 use serde_json::json;
 
-use crate::world::{World, config_map, deployment};
+use super::world::{World, config_map, deployment};
 
 fn client(world: &World) -> Client {
     Client::new(world.plane.service(), "default")

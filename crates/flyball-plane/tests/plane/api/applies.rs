@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::world::{CONFIG_MAPS, DEPLOYMENTS, MERGE, Reply, STRATEGIC, World, deployment};
+use super::world::{CONFIG_MAPS, DEPLOYMENTS, MERGE, Reply, STRATEGIC, World, deployment};
 
 const APPLY: &str = "application/apply-patch+yaml";
 const WEB: &str = "/apis/apps/v1/namespaces/default/deployments/web";

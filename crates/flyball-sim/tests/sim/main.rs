@@ -1,0 +1,4 @@
+//! Tests of the simulator through its public functions.
+
+mod answers;
+mod scenarios;
