@@ -129,7 +129,7 @@ pub const RIGHTS: &[Right] = &[
             "statefulsets/scale",
         ],
         verbs: &["get", "update"],
-        purpose: "Reads and sets the replicas of Kubernetes' own workloads. docs/rights.md explains how to allow other kinds.",
+        purpose: "Reads and sets the replicas of Kubernetes' own workloads. Other kinds need the same verbs on their scale.",
         without: NO_KIND,
         ..ROW
     },

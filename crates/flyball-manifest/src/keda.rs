@@ -290,7 +290,8 @@ fn composite(
         }
         Err(error) => {
             let message = format!("the formula can't be computed here: {error}");
-            let advice = "docs/keda.md lists what a formula may have";
+            let advice =
+                "to simulate it, use only arithmetic, conditions, and min, max or the like";
             remarks.add(Concern::Unknown, &path("formula"), message, advice);
         }
         Ok(_) => {}

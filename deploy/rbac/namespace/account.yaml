@@ -1,4 +1,4 @@
-# Written by `cargo xtask gen`; docs/rights.md says which file is for what.
+# Written by `cargo xtask gen`; docs/permissions.md says which file is for what.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,4 +1,4 @@
-# Written by `cargo xtask gen`; docs/rights.md says which file is for what.
+# Written by `cargo xtask gen`; docs/permissions.md says which file is for what.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -20,7 +20,7 @@ rules:
 - apiGroups: [""]
   resources: [pods]
   verbs: [list, watch]
-# Reads and sets the replicas of Kubernetes' own workloads. docs/rights.md explains how to allow other kinds.
+# Reads and sets the replicas of Kubernetes' own workloads. Other kinds need the same verbs on their scale.
 - apiGroups: [apps]
   resources: [deployments/scale, replicasets/scale, statefulsets/scale]
   verbs: [get]

@@ -123,7 +123,7 @@ def the_manual_leads_back_if_a_managed_scale_down_stops_the_rollback(release: Re
     assert LOSES_WEB in cluster.shell(install_command(WORKERS), succeeds=False)
 
     release.helm("rollback", code=1)
-    assert "A rollback stops" in release.hook_log("flyball-check-back")
+    assert "first roll back to the running revision" in release.hook_log("flyball-check-back")
 
     for revision in (2, 1):
         release.helm("rollback", revision, "--no-hooks")

@@ -23,7 +23,8 @@ fn each_file_gives_the_rights_of_the_table() {
         files.extend(ROLES.map(|role| (reach.path(role.name()), reach.objects(role))));
     }
     for (path, objects) in files {
-        let head = "# Written by `cargo xtask gen`; docs/rights.md says which file is for what.\n";
+        let head =
+            "# Written by `cargo xtask gen`; docs/permissions.md says which file is for what.\n";
         let text = format!("{head}{}", objects.join("---\n"));
 
         expect_test::expect_file![root.join(path)].assert_eq(&text);

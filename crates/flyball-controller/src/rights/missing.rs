@@ -24,6 +24,9 @@ const REMEMBERED_MAX: usize = 200;
 /// is gone. The longest sync period is an hour.
 const FORGOTTEN_AFTER: Duration = Duration::from_hours(2);
 
+const OTHER_KINDS: &str = "Add the kind to the chart's value rbac.scaledRefKinds, or give the \
+                           controller a role with get and update on its scale";
+
 /// Finds missing permissions in the responses to the controller's requests. Cheap to clone; clones
 /// share their state.
 #[derive(Clone, Debug)]
@@ -158,10 +161,8 @@ impl MissingRights {
                 "The ClusterRole system:discovery gives it to everybody who has logged in"
                     .to_owned()
             }
-            (None, _) if right.group == "*" => {
-                "docs/rights.md explains how to allow other kinds".to_owned()
-            }
-            (None, _) => format!("{} docs/rights.md says how to allow that", right.purpose),
+            (None, _) if right.group == "*" => OTHER_KINDS.to_owned(),
+            (None, _) => format!("{} Add the permission to its role", right.purpose),
         };
         format!("The controller has no permission to {missing}. Without it {without}. {advice}")
     }
@@ -308,9 +309,7 @@ mod tests {
         assert_eq!(report(SCALE).as_deref(), Some(expected));
         assert_eq!(report(SCALE), None);
         let rocket = report("/apis/example.com/v1/namespaces/shop/rockets/web/scale");
-        assert!(rocket.is_some_and(|report| {
-            report.ends_with("docs/rights.md explains how to allow other kinds")
-        }));
+        assert!(rocket.is_some_and(|report| report.contains("rbac.scaledRefKinds")));
         let lease =
             report("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/flyball-controller");
         assert!(lease.is_some_and(|report| report.contains("no replica becomes the leader")));

@@ -131,7 +131,8 @@ pub fn findings(user: User, checked: &[(Right, Result<bool, Trouble>)]) -> Vec<F
             "controller-rights",
             "`flyball controller`",
             Some(
-                "`kubectl apply -f deploy/rbac/cluster/native.yaml` creates an account with these permissions; docs/rights.md has other ways.",
+                "`kubectl apply -f deploy/rbac/cluster/native.yaml` creates an account with these \
+                 permissions. So does the Helm chart.",
             ),
         ),
     };

@@ -107,7 +107,8 @@ impl AdapterConfig {
                 .insert(format!("no source was made from {}", unused.join(", ")));
         }
         if self.has_resource_rules {
-            let note = "resourceRules can't be translated, because Flyball does not serve CPU and memory; docs/prometheus-adapter.md says how to move them to metrics-server";
+            let note = "resourceRules can't be translated, because Flyball does not serve CPU and \
+                        memory; install metrics-server before you remove the adapter";
             translation.notes.insert(note.to_owned());
         }
         translation

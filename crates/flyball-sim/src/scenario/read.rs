@@ -222,7 +222,9 @@ impl Document {
             .filter_map(|(index, workload)| {
                 let error = workload.load(0).err()?;
                 let path = format!("workloads[{index}].load.{}", error.field);
-                let advice = "docs/simulator.md lists the possible loads".to_owned();
+                let advice = "a load looks like {cpu: 900m}, or {cpu: {ramp: {from: 1, to: 3, \
+                              start: 1m, end: 6m}}}"
+                    .to_owned();
                 Some(problem(&self.written, &path, error.why, advice))
             });
         loads.collect()
@@ -337,7 +339,8 @@ pub(super) fn problem(written: &Node, path: &str, message: String, advice: Strin
 fn suggestion(why: &str) -> String {
     let mut names = why.split('`').skip(1).step_by(2);
     let Some(wrong) = names.next().filter(|_| why.starts_with("unknown")) else {
-        return "docs/simulator.md describes the fields of a scenario".to_owned();
+        return "a scenario has a duration, and workloads with a load, a deployment and an hpa"
+            .to_owned();
     };
     let near = names.min_by_key(|name| strsim::damerau_levenshtein(wrong, name));
     let near = near.filter(|name| strsim::normalized_damerau_levenshtein(wrong, name) > 0.5);

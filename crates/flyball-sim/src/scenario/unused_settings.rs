@@ -180,7 +180,7 @@ fn scaled_objects(scenario: &Value) -> Vec<Doubt> {
         let managed = Managed::of(&workload["hpa"]).and_then(Result::ok);
         for (field, message, mut advice) in managed.iter().flat_map(Managed::remarks) {
             if advice.is_empty() {
-                advice.push_str("docs/keda.md lists what is not simulated");
+                advice.push_str("check in your cluster what this changes");
             }
             doubts.push((format!("workloads[{index}].hpa.{field}"), message, advice));
         }

@@ -53,8 +53,8 @@ pub(crate) struct Args {
 }
 
 /// Helm takes a stopped rollback for the current revision, so the next command would leave the running one's objects behind.
-const AFTER_ROLLBACK: &str =
-    "If this is a rollback, follow \"A rollback stops\" in docs/upgrade.md";
+const AFTER_ROLLBACK: &str = "If this is a rollback, first roll back to the running revision with \
+                              --no-hooks, and then to the one that you want";
 
 #[derive(Debug, Error)]
 enum Needed {

@@ -21,10 +21,12 @@ use crate::words::ago;
 
 const ID: Id = Id::OtherWriter;
 const FIELD: &str = "the target's spec.replicas";
-const STOP_APPLYING: &str = "Remove spec.replicas from the manifest as docs/migrate.md shows; \
-                             otherwise pods can be gone for a moment.";
+const STOP_APPLYING: &str = "Remove spec.replicas from the manifest. So that this doesn't set 1 \
+                             replica, first pause any sync and delete it with `kubectl apply \
+                             edit-last-applied`. With server-side apply, first apply it under \
+                             another --field-manager.";
 const LAST_FALL: &str =
-    "The deploy that removes the field can set 1 replica once; see docs/migrate.md.";
+    "The deploy that removes the field can set 1 replica once, so do it at a quiet time.";
 
 /// A change of the replica count in the last hour that was not the autoscaler's.
 struct Reset {
