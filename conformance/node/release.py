@@ -33,9 +33,9 @@ def helm(command: str, succeeds: bool = True) -> str:
     return shell(f"{command} --timeout={PATIENCE}s", succeeds)
 
 
-def install(goal: str, flags: str = "") -> None:
-    """Runs the Helm command below a heading of docs/install.md."""
-    helm(f"{documented(goal, 'helm upgrade')} {flags}")
+def install(heading: str, flags: str = "", page: str = "install.md") -> None:
+    """Runs the Helm command below a heading of a page in `docs`."""
+    helm(f"{documented(heading, 'helm upgrade', page)} {flags}")
 
 
 def pods() -> list[Any]:

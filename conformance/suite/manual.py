@@ -5,7 +5,7 @@ from pathlib import Path
 
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 
-# The headings of the goals in install.md.
+# The goals of install.md.
 COMPARE = "Compare only"
 WAKE = "Kubernetes 1.37 and later"
 MANAGE = "Kubernetes 1.31 to 1.36"
@@ -13,6 +13,19 @@ WORKERS = "Keep busy workers"
 SERVE = "Replace the adapter"
 AS_TWINS = "Scale some HPAs as twins"
 REPLACE = "Replace the built-in controller"
+
+GUIDES = {
+    COMPARE: ("install.md", COMPARE),
+    WAKE: ("assist.md", "On Kubernetes 1.37 and later"),
+    MANAGE: ("assist.md", "1. Install assist mode"),
+    WORKERS: ("queue-workers.md", "2. Install"),
+    SERVE: ("prometheus-adapter.md", "1. Install Flyball with your rules"),
+    AS_TWINS: ("twin.md", "Install twin mode"),
+    REPLACE: ("install.md", REPLACE),
+}
+"""The page and the heading that have each goal's Helm command."""
+
+OWN_RULES = "--set-file podMetrics.rules=adapter.yaml"
 
 
 def block(page: str, heading: str, language: str = "sh") -> str:
@@ -30,5 +43,15 @@ def blocks(page: str, heading: str, language: str = "sh") -> list[str]:
 
 
 def install_command(goal: str) -> str:
-    """The Helm command below a heading of docs/install.md, in one line."""
-    return block("install.md", goal).replace("\\\n", "").splitlines()[0]
+    """The Helm command of a goal, in one line. It has the default rules of prometheus-adapter instead of a user's file."""
+    lines = block(*GUIDES[goal]).replace("\\\n", "").splitlines()
+    [command] = [line for line in lines if line.startswith("helm upgrade")]
+    return command.replace(OWN_RULES, "")
+
+
+def react_sooner(goal: str) -> str:
+    """All commands that give the plain HPA `mail` a period of 3 seconds. `goal` is `MANAGE` or `WAKE`."""
+    if goal == WAKE:
+        return "".join(blocks(*GUIDES[WAKE])).replace("scaledobject mail", "hpa mail")
+
+    return block(*GUIDES[MANAGE]) + block("assist.md", "Sync a plain HPA every 3 seconds")

@@ -1,4 +1,4 @@
-# The permissions that `flyball metrics-server` needs in a cluster; see docs/metrics-server.md.
+# The permissions that `flyball metrics-server` needs in a cluster; see docs/test-cluster.md.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,4 +1,4 @@
-# Searches for better settings with four pods in parallel; docs/tuning.md describes how to start it and read the result.
+# Searches for better settings with four pods in parallel; docs/reference/advice.md describes how to start it and read the result.
 apiVersion: batch/v1
 kind: Job
 metadata:

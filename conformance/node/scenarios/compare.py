@@ -23,10 +23,11 @@ def run() -> None:
 
 
 def check_report() -> None:
-    with subprocess.Popen(documented(GOAL, "kubectl port-forward").split(), stdout=subprocess.PIPE) as forward:
+    forward_port = documented("Compare", "kubectl port-forward", "shadow.md")
+    with subprocess.Popen(forward_port.split(), stdout=subprocess.PIPE) as forward:
         try:
             assert forward.stdout and forward.stdout.readline(), "kubectl port-forward has ended"
-            text = shell(documented(GOAL, "flyball shadow report"))
+            text = shell("flyball shadow report")
             report = shell("flyball shadow report -o json")
         finally:
             forward.terminate()

@@ -13,7 +13,9 @@ def run() -> None:
 
 
 def a_release_that_would_serve_registers_no_api() -> None:
-    fail_to_pull(documented("Replace the adapter", "helm upgrade"), "missing-server")
+    command = documented("1. Install Flyball with your rules", "helm upgrade", "prometheus-adapter.md")
+    with_default_rules = command.replace("--set-file podMetrics.rules=adapter.yaml", "")
+    fail_to_pull(with_default_rules, "missing-server")
 
     apis = get("apis/apiregistration.k8s.io/v1/apiservices")["items"]
     served = [api["metadata"]["name"] for api in apis if api["spec"].get("service")]

@@ -5,15 +5,16 @@ import release
 from admin import FLYBALL, get, shell, wait
 from manual import documented
 
-GOAL = "Kubernetes 1.31 to 1.36"
+PAGE = "assist.md"
+PLAIN_HPA = "Sync a plain HPA every 3 seconds"
 EVENTS = "api/v1/namespaces/default/events?fieldSelector=reason=Assisted"
 
 
 def run() -> None:
     with mail.workers_with_adapter() as queue:
-        release.install(GOAL, release.ONE_REPLICA)
-        shell(documented(GOAL, "kubectl annotate"))
-        disable_scale_down = documented(GOAL, "kubectl patch")
+        release.install("1. Install assist mode", release.ONE_REPLICA, PAGE)
+        shell(documented(PLAIN_HPA, "kubectl annotate", PAGE))
+        disable_scale_down = documented(PLAIN_HPA, "kubectl patch", PAGE)
         shell(disable_scale_down)
 
         # Otherwise chance would decide which controller reads the burst first.

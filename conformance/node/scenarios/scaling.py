@@ -8,7 +8,7 @@ from admin import FLYBALL, HERE, get, scaled_only_by, shell, wait
 def twin() -> None:
     """The shop is handed over, and the uninstall returns it."""
     release.install("Compare only")
-    release.install("Scale some HPAs as twins")
+    release.install("Install twin mode", page="twin.md")
     release.await_leader()
 
     with shop.under_load() as load:

@@ -10,7 +10,7 @@ RELEASED_CHART = RUN.parent / "released-chart"
 
 def run() -> None:
     with mail.workers_with_adapter() as queue:
-        install = f"{documented('Scale some HPAs as twins', 'helm upgrade')} {release.ONE_REPLICA}"
+        install = f"{documented('Install twin mode', 'helm upgrade', 'twin.md')} {release.ONE_REPLICA}"
         release.helm(install.replace("deploy/chart", f"{RELEASED_CHART}/"))
         old = leading_version()
         shell("flyball adopt hpa/mail")

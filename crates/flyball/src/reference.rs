@@ -42,7 +42,7 @@ const OWN_REASONS: &str = "\
 | `ScaleDownManaged` | Normal | the last decision about a [managed scale-down](modes.md#managed-scale-down) |
 | `ScaleDownNotManaged` | Warning | why Flyball can't make one |
 | `FailedMarkIdlePods` | Warning | idle pods could not be marked; without `busy-above`, scaling goes on |
-| `FailedRestoreHistory` | Warning | the [stored history](../high-availability.md#keeping-the-history) can't be used |
+| `FailedRestoreHistory` | Warning | the [stored history](../operations.md#keeping-the-history) can't be used |
 | `FailedStoreHistory` | Warning | it can't be written; scaling goes on |
 | `OtherControllerActive` | Warning | [another controller](../install.md#replace-the-built-in-controller) still writes the status, so Flyball leaves the autoscaler alone |
 

@@ -16,7 +16,7 @@ usage: cargo xtask bench cluster --flyball FILE [OPTIONS] [-- FLAGS]
   --hpas N        number of autoscalers (default: 1000, and 10000 for large)
   --windows N     turns of each controller, with one window each (default: 3)
   --seconds N     length of a window, best a multiple of 15 (default: 60, and 45 for large)
-  --only NAME,... configurations, such as steady,moving; docs/benchmarks.md lists them (default: realistic,external)
+  --only NAME,... configurations, such as steady,moving; xtask/BENCHMARKS.md lists them (default: realistic,external)
   FLAGS           further flags of `flyball controller`";
 
 /// What to measure.

@@ -1,4 +1,4 @@
-"""The two recipes of "React sooner" in docs/install.md, each after the goal "Compare only"."""
+"""The two recipes for a plain HPA in docs/assist.md, each after the goal "Compare only"."""
 
 import json
 from dataclasses import dataclass
@@ -7,7 +7,7 @@ from suite.case import Setup, Subjects, case
 from suite.chart import Release
 from suite.cluster import Cluster
 from suite.kubelet import Kubelet
-from suite.manual import block, install_command
+from suite.manual import COMPARE, MANAGE, WAKE, install_command, react_sooner
 from suite.metrics import Queues
 from suite.timing import until
 from suite.workloads.plain import Workload
@@ -39,7 +39,7 @@ class Reader:
 def prepare(cluster: Cluster) -> Subjects[Reader]:
     release = Release(cluster)
     Kubelet(cluster).run(release.run_pod, release.namespace)
-    cluster.shell(install_command("Compare only"))
+    cluster.shell(install_command(COMPARE))
 
     reader = Reader(cluster, Queues(cluster))
     yield lambda: reader
@@ -60,7 +60,7 @@ def before_1_37(reader: Reader) -> None:
     partial = reader.autoscale("partial")
     sync_once(cluster, mail, partial)
 
-    cluster.shell(block("install.md", "Kubernetes 1.31 to 1.36"))
+    cluster.shell(react_sooner(MANAGE))
     reader.await_early_scale_up(mail)
 
     cluster.shell("kubectl annotate hpa partial autoscaling.flyball.dev/sync-period-seconds=3")
@@ -87,6 +87,6 @@ def from_1_37_on(reader: Reader) -> None:
     reader.cluster.start_built_in("1h")
     until("the first sync", lambda: "ValidMetricFound" in json.dumps(mail.hpa()))
 
-    reader.cluster.shell(block("install.md", "Kubernetes 1.37 and later"))
+    reader.cluster.shell(react_sooner(WAKE))
     reader.await_early_scale_up(mail)
     reader.queues.await_period("mail")

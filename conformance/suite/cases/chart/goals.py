@@ -4,7 +4,7 @@ from suite.case import Setup, Subjects, case
 from suite.chart import LONG_LEASE, Release
 from suite.cluster import Cluster
 from suite.kubelet import Kubelet
-from suite.manual import AS_TWINS, COMPARE, REPLACE, SERVE, WAKE, WORKERS, blocks
+from suite.manual import AS_TWINS, COMPARE, REPLACE, SERVE, WAKE, WORKERS, block, blocks, install_command, react_sooner
 from suite.objects import DEPLOYMENTS
 from suite.port_forward import forward_port
 
@@ -32,6 +32,18 @@ def flags(release: Release) -> list[str]:
     return list(release.deployment()["spec"]["template"]["spec"]["containers"][0]["args"])
 
 
+def scale_a_twin(release: Release) -> None:
+    """The workload has one pod, and its autoscaler a minimum of two."""
+    shell = release.cluster.shell
+    shell(install_command(AS_TWINS))
+
+    shell("kubectl create deployment web --image=web; kubectl autoscale deployment web --min=2 --max=5 --cpu=80%")
+    shell("flyball adopt hpa/web; kubectl wait deployment/web --for=jsonpath='{.spec.replicas}'=2")
+    shell("kubectl get fhpa web")
+
+    shell("flyball adopt --to native -A; kubectl delete deployment,hpa web")
+
+
 def remove(release: Release) -> None:
     """The manual's uninstall must leave no role behind."""
     follow(release, "Remove")
@@ -42,8 +54,8 @@ def remove(release: Release) -> None:
 
 @case(GOALS, "long")
 def a_shadow_is_upgraded_scales_twins_replaces_the_controller_and_is_removed(release: Release) -> None:
-    first, report = blocks("install.md", COMPARE)
-    install, _ = first.split("kubectl port-forward")
+    install = block("install.md", COMPARE)
+    report = "flyball shadow report"
     release.cluster.shell(install)
     assert "--mode=shadow" in flags(release)
 
@@ -55,7 +67,7 @@ def a_shadow_is_upgraded_scales_twins_replaces_the_controller_and_is_removed(rel
     release.cluster.shell(install + report)
     follow(release, "Upgrade", "upgrade.md")
 
-    follow(release, AS_TWINS)
+    scale_a_twin(release)
     follow(release, REPLACE)
     assert "--feature-gates=HPAConfigurableSyncPeriod=true" in flags(release)
 
@@ -66,7 +78,7 @@ def a_shadow_is_upgraded_scales_twins_replaces_the_controller_and_is_removed(rel
 def reacting_sooner_wakes_the_built_in_controller(release: Release) -> None:
     """`assist/recipes` checks the scale-up, which needs Kubernetes 1.37."""
     release.cluster.shell("kubectl create deployment mail --image=mail; kubectl autoscale deployment mail --max=5")
-    follow(release, WAKE)
+    release.cluster.shell(react_sooner(WAKE))
     assert "--assist=wake" in flags(release)
 
     release.cluster.shell("kubectl delete deployment,hpa mail")
@@ -75,7 +87,7 @@ def reacting_sooner_wakes_the_built_in_controller(release: Release) -> None:
 
 @case(GOALS, "long")
 def keeping_busy_workers_manages_scale_down_and_reads_the_pods(release: Release) -> None:
-    follow(release, WORKERS)
+    release.cluster.shell(install_command(WORKERS))
     assert {"--manage-scale-down", "--pod-metrics"} <= set(flags(release))
 
     remove(release)
@@ -83,7 +95,7 @@ def keeping_busy_workers_manages_scale_down_and_reads_the_pods(release: Release)
 
 @case(GOALS, "long")
 def replacing_the_adapter_begins_with_a_preview(release: Release) -> None:
-    follow(release, SERVE)
+    release.cluster.shell(install_command(SERVE))
     assert "--mode=metrics" in flags(release)
     release.cluster.shell("kubectl get apiservice v1beta2.custom.metrics.flyball.dev")
 

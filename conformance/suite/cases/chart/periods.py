@@ -1,4 +1,4 @@
-"""A short and a long sync period after each recipe of docs/install.md. The reads of the metric show the real period."""
+"""A short and a long sync period after each recipe of the manual. The reads of the metric show the real period."""
 
 import json
 from dataclasses import dataclass
@@ -7,13 +7,12 @@ from suite.case import Setup, case
 from suite.chart import LONG_LEASE, Release
 from suite.cluster import Cluster
 from suite.kubelet import Kubelet
-from suite.manual import block, install_command
+from suite.manual import MANAGE, install_command, react_sooner
 from suite.metrics import Queues
 from suite.timing import until
 from suite.workloads.plain import Workload
 
 GLOBAL_SECONDS = 15
-REACT_SOONER = "Kubernetes 1.31 to 1.36"
 REPLACE = install_command("Replace the built-in controller")
 OWN_GATE = "HPAScaleToZero=false"
 
@@ -48,7 +47,7 @@ APPLIED = [
 ]
 RECIPES = {
     "assist": Recipe(
-        block("install.md", REACT_SOONER),
+        react_sooner(MANAGE),
         [
             Row("mail", 3, "3 s while Flyball assists"),
             ignored("batch", 60, "AssistLimited", "a longer one needs a twin"),

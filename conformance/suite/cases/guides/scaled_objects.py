@@ -8,7 +8,7 @@ from suite.case import Setup, case
 from suite.chart import Release
 from suite.cluster import Cluster
 from suite.kubelet import Kubelet
-from suite.manual import block
+from suite.manual import block, blocks
 from suite.neighbours.keda import KEDA
 from suite.neighbours.redis import REDIS, REDIS_ADDRESS, fill
 from suite.objects import HPAS
@@ -62,11 +62,12 @@ def a_scaled_object_scales_up_early_before_1_37(cluster: Cluster) -> None:
     until("scale-down to be enabled", lambda: '"Disabled"' not in hpa())
 
     # `assist/recipes` checks what these settings do.
-    cluster.shell(block("assist.md", "On Kubernetes 1.37 and later"))
-    cluster.shell("kubectl create deployment web --image=web; kubectl autoscale deployment web --max=2")
+    _, annotate = blocks("assist.md", "On Kubernetes 1.37 and later")
+    cluster.shell(annotate)
+    cluster.shell("kubectl create deployment web --image=web; kubectl autoscale deployment web --name=mail --max=2")
     cluster.shell(block("assist.md", "Sync a plain HPA every 3 seconds"))
     cluster.shell(block("assist.md", "For a plain HPA"))
-    assert not re.search("Disabled|flyball.dev", cluster.shell("kubectl get hpa web -o yaml"))
+    assert not re.search("Disabled|flyball.dev", cluster.shell("kubectl get hpa mail -o yaml"))
 
 
 @case(WITH_KEDA, "long")

@@ -5,7 +5,7 @@ import re
 
 from suite.case import Setup, case
 from suite.chart import Release, prepare_release
-from suite.manual import REPLACE, block, install_command
+from suite.manual import COMPARE, REPLACE, block, install_command
 from suite.metrics import Queues
 from suite.timing import until
 from suite.workloads.plain import Workload
@@ -25,13 +25,13 @@ def a_shadow_is_monitored_restricted_and_upgraded(release: Release) -> None:
         cluster.define("monitoring.coreos.com", kind, "v1")
 
     add_values(release, "operations.md", "Set up monitoring")
-    cluster.shell(block("operations.md", "Set up monitoring", "text"))
+    cluster.shell(install_command(COMPARE))
     cluster.shell("kubectl get -n flyball servicemonitor/flyball prometheusrule/flyball configmap/flyball-dashboard")
 
     add_values(release, "operations.md", "Restrict its network access")
     add_values(release, "operations.md", "Set the request limits")
     add_values(release, "kubernetes-upgrades.md", "Which release a command follows")
-    cluster.shell(block("upgrade.md", "Upgrade", "text"))
+    cluster.shell(install_command(COMPARE))
 
     arguments = release.deployment()["spec"]["template"]["spec"]["containers"][0]["args"]
     assert {"--adapter-qps=40", "--profile=cluster"} <= set(arguments), arguments

@@ -57,9 +57,9 @@ fn pages() -> Vec<PathBuf> {
     pages
 }
 
-/// The file `web.yaml` of First steps, which other pages use, too.
+/// The file `web.yaml` of the page about tuning, which other pages use, too.
 fn first_manifests() -> String {
-    let page = fs::read_to_string(workspace().join("docs/first-steps.md")).unwrap();
+    let page = fs::read_to_string(workspace().join("docs/tuning.md")).unwrap();
     let mut all = blocks(&page, "console").flat_map(commands);
     let (_, manifests) = all.find(|(line, _)| *line == "cat web.yaml").unwrap();
     manifests.to_owned()

@@ -49,14 +49,7 @@ fn the_readme_works_without_a_cluster() {
 
 #[test]
 fn the_pages_about_the_controller_work_on_a_plane() {
-    for page in [
-        "high-availability",
-        "operations",
-        "options",
-        "shadow",
-        "reference/chart",
-        "twin",
-    ] {
+    for page in ["operations", "options", "shadow", "reference/chart", "twin"] {
         on_a_plane().follow(&format!("docs/{page}.md"));
     }
 }
@@ -127,14 +120,14 @@ fn the_controller_takes_over_without_a_pod() {
     on_a_plane().enter_all(block);
 }
 
-/// The file `web.yaml` of First steps.
+/// The file `web.yaml` of the page about tuning.
 fn first_manifests() -> String {
-    let mut commands = blocks("docs/first-steps.md").concat().into_iter();
+    let mut commands = blocks("docs/tuning.md").concat().into_iter();
     commands.find(|(line, _)| line == "cat web.yaml").unwrap().1
 }
 
 #[test]
-fn first_steps_need_no_export_and_the_patch_changes_only_the_maximum() {
+fn the_page_about_tuning_needs_no_export_and_the_patch_changes_only_the_maximum() {
     let mut reader = Reader::new(Cluster::autoscaled());
     reader.write("web.yaml", &first_manifests());
     reader.enter(
@@ -142,7 +135,7 @@ fn first_steps_need_no_export_and_the_patch_changes_only_the_maximum() {
         "",
     );
 
-    reader.follow("docs/first-steps.md");
+    reader.follow("docs/tuning.md");
 
     assert_eq!(reader.cluster.object("hpa/web")["spec"]["maxReplicas"], 6);
     reader.enter(
@@ -159,11 +152,10 @@ fn the_page_about_the_simulator_works_with_plain_manifests() {
 }
 
 #[test]
-fn the_page_about_tuning_works_in_parts() {
+fn the_reference_of_tuning_works_in_parts() {
     let mut reader = on_a_plane();
     reader.link("day.yaml", "scenarios/article-spike.yaml");
     reader.write("web.yaml", &first_manifests());
-    reader.follow("docs/tuning.md");
     reader.follow("docs/reference/advice.md");
 }
 
@@ -183,9 +175,8 @@ fn the_page_about_the_metrics_server_serves_all_three_apis() {
     let namespace = reader.cluster.genuine_namespace().unwrap().to_owned();
     reader.enter(&format!("{WEB} && cp $KUBECONFIG admin.kubeconfig"), "");
 
-    // The page links to the test cluster's command that sets the load.
-    let mut all = blocks("docs/test-cluster.md").pop().unwrap();
-    all.extend(blocks("docs/metrics-server.md").concat());
+    // The first block is Kubernetes' walkthrough, which has its own test.
+    let mut all = blocks("docs/test-cluster.md")[1..].concat();
     for (line, _) in &mut all {
         *line = line
             .replace("/default/", &format!("/{namespace}/"))

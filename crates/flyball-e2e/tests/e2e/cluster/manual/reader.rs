@@ -16,7 +16,7 @@ use crate::kubectl::Cluster;
 const SOON: Duration = Duration::from_mins(2);
 
 /// Parts of the commands that are left out.
-const LEFT_OUT: [&str; 10] = [
+const LEFT_OUT: [&str; 11] = [
     // Builds take minutes; `cargo xtask conform install-source` installs the program.
     "cargo ",
     // The shell has these variables already.
@@ -25,6 +25,7 @@ const LEFT_OUT: [&str; 10] = [
     // The suite's case `guides/access` has a Prometheus.
     "prometheus.example.com",
     // These need a kubelet, kind or Argo CD.
+    "helm upgrade --install flyball",
     "kubectl port-forward",
     "job/flyball-tune",
     "job-name=flyball-tune",

@@ -1,4 +1,4 @@
-//! How the commands of the README and First steps look in a terminal. `script` gives them a pseudo-terminal, and an emulator shows
+//! How the commands of the README and the page about tuning look in a terminal. `script` gives them a pseudo-terminal, and an emulator shows
 //! what stays on it.
 
 use std::fs;
@@ -130,7 +130,7 @@ fn commands(page: &str) -> Vec<String> {
         .collect()
 }
 
-/// The workload of First steps, at its maximum.
+/// The workload of the page about tuning, at its maximum.
 fn overloaded() -> Reader {
     let mut reader = Reader::new(Cluster::autoscaled());
     reader.write(
@@ -149,7 +149,9 @@ fn overloaded() -> Reader {
 #[test]
 fn no_word_is_split_and_no_progress_is_left() {
     let reader = overloaded();
-    let lines = ["README.md", "docs/first-steps.md"].map(commands).concat();
+    let mut lines = ["README.md", "docs/tuning.md"].map(commands).concat();
+    // Each width must see the same file.
+    lines.retain(|line| !line.ends_with("--write"));
     assert!(lines.len() > 10, "{lines:?}");
 
     for columns in WIDTHS {
