@@ -1,9 +1,11 @@
 //! Writes `docs/reference` from the program itself. `cargo xtask gen` runs it, and a test fails if
 //! the files are out of date.
 
+mod commands;
+
 use std::path::Path;
 
-use clap::{Arg, Command, CommandFactory as _};
+use clap::CommandFactory as _;
 use flyball_api::gates::{Gate, Gates, KNOWN, Stage};
 use flyball_client::api_client::ClientMetrics;
 use flyball_clock::Clock;
@@ -17,10 +19,8 @@ use flyball_core::step::Hold;
 use prometheus::Registry;
 use prometheus::core::Collector;
 
-use crate::{Cli, exit};
+use crate::Cli;
 
-/// What holds for all commands.
-const HABITS: &str = include_str!("reference/habits.md");
 /// The reasons that the decision core doesn't know.
 const OWN_REASONS: &str = "\
 ## Events of Flyball's own features
@@ -53,7 +53,7 @@ Options also [set conditions](../options.md#what-an-option-has-done), and so doe
 fn each_page_is_what_the_program_says() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference");
     for (name, text) in [
-        ("commands.md", page(&commands())),
+        ("commands.md", page(&commands::text())),
         ("feature-gates.md", page(&gates())),
         ("controller-metrics.md", page(&metrics())),
         ("reasons.md", page(&reasons())),
@@ -88,55 +88,6 @@ fn table<const N: usize>(head: [&str; N], rows: impl Iterator<Item = [String; N]
         rows.map(|row| line(&row.map(|cell| cell.trim_end_matches('.').replace('|', "\\|"))));
     let lines: String = lines.collect();
     line(&head.map(str::to_owned)) + &"|---".repeat(N) + "|\n" + &lines
-}
-
-fn commands() -> String {
-    let mut program = Cli::command();
-    program.build();
-    let commands = program
-        .get_subcommands()
-        .filter(|command| command.get_name() != "help" && !command.is_hide_set());
-    let sections: String = commands.map(section).collect();
-    let codes = exit::CODES.iter().enumerate();
-    let codes = codes.map(|(code, meaning)| [code.to_string(), (*meaning).to_owned()]);
-    let codes = table(["code", "meaning"], codes);
-    format!("# Commands\n\n{HABITS}\n{sections}## Exit codes\n\n{codes}")
-}
-
-fn section(command: &Command) -> String {
-    let about = command.get_about().map(ToString::to_string);
-    let flags = command
-        .get_arguments()
-        .filter(|arg| arg.get_id() != "help" && !arg.is_hide_set());
-    let rows = flags.map(|flag| [spelled(flag), default(flag), described(flag)]);
-    let name = command.get_name();
-    let about = about.unwrap_or_default();
-    let flags = table(["flag", "default", "what"], rows);
-    format!("## flyball {name}\n\n{about}\n\n{flags}\n")
-}
-
-fn spelled(flag: &Arg) -> String {
-    let short = flag.get_short().map(|short| format!("-{short}, "));
-    format!("`{}{flag}`", short.unwrap_or_default())
-}
-
-/// The help of a flag, with the values that it allows.
-fn described(flag: &Arg) -> String {
-    let help = flag.get_help().map(ToString::to_string).unwrap_or_default();
-    let values = flag.get_possible_values();
-    if values.is_empty() {
-        return help;
-    }
-    let values = values.iter().filter(|value| !value.is_hide_set());
-    let values = values.map(|value| format!("`{}`", value.get_name()));
-    let values: Vec<_> = values.collect();
-    format!("{help}. Values: {}", values.join(", "))
-}
-
-fn default(flag: &Arg) -> String {
-    let has_default = flag.get_action().takes_values() && !flag.is_hide_default_value_set();
-    let value = flag.get_default_values().first().filter(|_| has_default);
-    value.map_or_else(String::new, |value| format!("`{}`", value.display()))
 }
 
 fn gates() -> String {
