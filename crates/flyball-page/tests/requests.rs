@@ -204,15 +204,18 @@ fn the_slider_of_a_target_does_not_move_the_capacity() {
     );
 }
 
+/// A scenario that has these manifests as they are written.
+fn scenario_of(manifests: &str, load: u32) -> String {
+    let indented = manifests.replace('\n', "\n    ").replace("  ---", "hpa:");
+    format!(
+        "duration: 5m\nworkloads:\n- load: {{external: {{s0-prometheus: {load}}}}}\n  deployment:{indented}"
+    )
+}
+
 #[test]
 fn a_backlog_gets_no_advice_also_from_a_link_without_its_query() {
-    let indented = WORKER
-        .replace("sum(secret)", "sum(secret_backlog)")
-        .replace('\n', "\n    ");
-    let manifests = indented.replace("  ---", "hpa:");
-    let link = linked(&format!(
-        "duration: 5m\nworkloads:\n- load: {{external: {{s0-prometheus: 9000}}}}\n  deployment:{manifests}"
-    ));
+    let backlog = WORKER.replace("sum(secret)", "sum(secret_backlog)");
+    let link = linked(&scenario_of(&backlog, 9000));
     assert!(!link.contains("secret"), "{link}");
 
     let found = &ask("better", json!({"text": link}))["found"];
@@ -220,25 +223,42 @@ fn a_backlog_gets_no_advice_also_from_a_link_without_its_query() {
     assert!(found["advised"].is_null());
 }
 
+/// The patch for a target of 80 and a minimum of 3.
+fn patch_of(text: &str) -> String {
+    let tuned =
+        json!({"spec.metrics[0].external.target.averageValue": "80", "spec.minReplicas": 3});
+    let changes = json!({"tuned": tuned, "duration": 300});
+
+    let response = ask("better", json!({"text": text, "changes": changes}));
+    let patch = response["found"]["today"]["patch"].as_str();
+    patch.unwrap_or_else(|| panic!("{response}")).to_owned()
+}
+
+fn changes_nothing(patch: &str) -> bool {
+    patch.lines().all(|line| line.starts_with('#'))
+}
+
 #[test]
 fn the_patch_for_a_link_does_not_replace_the_triggers() {
-    let patch = |text: &str| {
-        let changes = json!({"externalTarget": 80, "duration": 300});
-        let found = &ask("better", json!({"text": text, "changes": changes}))["found"];
-        found["today"]["patch"].as_str().unwrap().to_owned()
-    };
+    let scenario = scenario_of(WORKER, 90);
+    let whole = patch_of(&scenario);
+    assert!(whole.contains("serverAddress"), "{whole}");
 
-    assert!(patch(WORKER).contains("serverAddress"));
+    let patch = patch_of(&linked(&scenario));
+    assert!(changes_nothing(&patch), "{patch}");
+    assert!(
+        patch.contains("spec.triggers[0].metadata.threshold: \"80\""),
+        "{patch}"
+    );
+}
 
-    let of_link = patch(&linked(WORKER));
-    assert!(
-        of_link.lines().all(|line| line.starts_with('#')),
-        "{of_link}"
-    );
-    assert!(
-        of_link.contains("spec.triggers[0].metadata.threshold: \"80\""),
-        "{of_link}"
-    );
+#[test]
+fn a_pasted_scaled_object_gets_no_patch_for_an_hpa() {
+    let patch = patch_of(WORKER);
+
+    assert!(changes_nothing(&patch), "{patch}");
+    assert!(patch.contains("spec.minReplicaCount: 3"), "{patch}");
+    assert!(patch.contains("the target of the trigger"), "{patch}");
 }
 
 #[test]

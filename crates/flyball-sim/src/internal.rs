@@ -24,7 +24,7 @@ pub use crate::output::text::grid::brief::note_on_timing;
 pub use crate::scenario::assist::assist;
 pub use crate::scenario::assumptions::Assumption;
 pub use crate::scenario::fit::{RecordingFit, is_near};
-pub use crate::scenario::keda::{add_operator, has_one_reader};
+pub use crate::scenario::keda::{add_operator, has_one_reader, is_of_scaled_object};
 pub use crate::scenario::load_argument::arrivals::QueueArgument;
 pub use crate::scenario::load_argument::doubts::{LoadDoubts, UnitDoubt};
 pub use crate::scenario::measured_cpu::MeasuredCpu;

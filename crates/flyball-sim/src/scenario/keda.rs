@@ -44,7 +44,7 @@ impl Scenario {
     /// autoscaler runs, without KEDA.
     pub fn has_scaled_object(&self) -> bool {
         let mut workloads = self.workloads.iter();
-        workloads.any(|workload| Setup::of_manifest(&workload.hpa).keda.is_some())
+        workloads.any(|workload| is_of_scaled_object(&workload.hpa))
     }
 
     /// Replaces each ScaledObject with its autoscaler. One that can't be simulated stays.
@@ -55,6 +55,11 @@ impl Scenario {
             }
         }
     }
+}
+
+/// Whether this HPA of a scenario stands for a ScaledObject.
+pub fn is_of_scaled_object(hpa: &Value) -> bool {
+    Setup::of_manifest(hpa).keda.is_some()
 }
 
 /// If KEDA has created this HPA, takes its new `minReplicas` as `minReplicaCount`. Otherwise KEDA's operator would keep the old minimum.
