@@ -38,12 +38,8 @@ use clap::{Parser, Subcommand};
 
 use crate::exit::{CommandError, Exit};
 
-/// With the allocators of glibc and musl, an overview spends a third of its time there. The image's static binary keeps that of glibc,
-/// with which the controller's memory was measured.
-#[cfg(any(
-    target_env = "musl",
-    all(target_os = "linux", not(target_feature = "crt-static"))
-))]
+/// With the allocators of glibc and musl, an overview spends a third of its time there, and the controller a fifth.
+#[cfg(target_os = "linux")]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

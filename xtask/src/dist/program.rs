@@ -11,7 +11,7 @@ use super::compiler::Compiler;
 use crate::project;
 
 /// **Bound:** the program, in bytes: an image is pulled by every node that runs it. The image's binary for amd64 has
-/// 33.6 MB, and less optimization would slow it down. This leaves a tenth for growth.
+/// 35.2 MB, and less optimization would slow it down.
 const PROGRAM_MAX: u64 = 37_000_000;
 
 /// Where Debian, Alpine and Arch, Fedora, and SUSE keep their certificate authorities.
