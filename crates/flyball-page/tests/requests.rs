@@ -230,8 +230,10 @@ fn patch_of(text: &str) -> String {
     let changes = json!({"tuned": tuned, "duration": 300});
 
     let response = ask("better", json!({"text": text, "changes": changes}));
-    let patch = response["found"]["today"]["patch"].as_str();
-    patch.unwrap_or_else(|| panic!("{response}")).to_owned()
+    let patch = &response["found"]["today"]["patch"];
+    assert!(patch.is_string(), "{response}");
+
+    patch.as_str().unwrap().to_owned()
 }
 
 fn changes_nothing(patch: &str) -> bool {
