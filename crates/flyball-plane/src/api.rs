@@ -5,10 +5,10 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 
+use crate::past_loads::PastLoads;
 use crate::registry::Registry;
 use crate::telemetry::Telemetry;
 use crate::verbs::Frames;
-use crate::workload::load::ledger::Ledger;
 
 /// Requests at the same time, without watches; more get 429. Upstream: `--max-requests-inflight` 400 and
 /// `--max-mutating-requests-inflight` 200, here in one.
@@ -20,8 +20,8 @@ pub(crate) const WATCHES_MAX: usize = 1024;
 #[derive(Debug)]
 pub(crate) struct Api {
     pub(crate) registry: Registry,
-    /// Past values of the loads, written by the task that runs the controllers. Locked after the store, never across an await.
-    pub(crate) ledger: Mutex<Ledger>,
+    /// Locked after the store, never across an await.
+    past_loads: Mutex<PastLoads>,
     pub(crate) telemetry: Arc<Telemetry>,
     pub(crate) requests: Semaphore,
     pub(crate) watches: Arc<Semaphore>,
@@ -36,7 +36,7 @@ impl Api {
         Arc::new(Self {
             telemetry: Telemetry::new(registry.clock.clone()),
             registry,
-            ledger: Mutex::default(),
+            past_loads: Mutex::default(),
             requests: Semaphore::new(REQUESTS_MAX),
             watches: Arc::new(Semaphore::new(WATCHES_MAX)),
             frames: Frames::default(),
@@ -44,7 +44,9 @@ impl Api {
         })
     }
 
-    pub(crate) fn ledger(&self) -> MutexGuard<'_, Ledger> {
-        self.ledger.lock().expect("no holder of this lock panics")
+    pub(crate) fn past_loads(&self) -> MutexGuard<'_, PastLoads> {
+        self.past_loads
+            .lock()
+            .expect("no holder of this lock panics")
     }
 }

@@ -198,11 +198,14 @@ impl Service {
                 kinds: &served.kinds,
             };
             let now_ms = registry.clock.now_ms();
-            let mut ledger = self.api.ledger();
+
+            let mut past_loads = self.api.past_loads();
+            let ledger = past_loads.update(&view, now_ms);
             ledger.count(now_ms);
+
             let world = World {
                 view: &view,
-                ledger: &ledger,
+                ledger,
                 now_ms,
             };
             metrics_api::answer(world, path, &head.query)

@@ -10,18 +10,16 @@ use http::StatusCode;
 use serde_json::Value;
 
 use crate::api::Api;
+use crate::changes::Cursor;
 use crate::refusal::Refusal;
 use crate::registry::{Asked, By, DeleteOptions, Part, Place, Propagation, Registry};
 use crate::snapshot::Snapshot;
-use crate::store::{Event, Revision};
 use crate::workload::agenda::Agenda;
 use crate::workload::event;
 use crate::workload::react::{self, Controller, Task};
 use crate::workload::replica_set::{self, Cause};
-use crate::workload::view::{self, Change, ObjectKey, View, Write};
+use crate::workload::view::{self, ObjectKey, View, Write};
 
-/// The most changes that are read from the history at once.
-const READ_MAX: usize = 256;
 /// The first wait after a write that was refused; it doubles with every further refusal of the same task.
 const BACKOFF_FIRST_MS: UnixMs = 100;
 /// The longest such wait.
@@ -35,7 +33,7 @@ const EVENT_SWEEP_MS: UnixMs = 60_000;
 struct Driver {
     api: Arc<Api>,
     agenda: Agenda,
-    cursor: Revision,
+    cursor: Cursor,
     refusals: BTreeMap<Task, u32>,
     next_sweep_ms: UnixMs,
     pods: Pods,
@@ -64,13 +62,12 @@ pub(crate) async fn run(api: Arc<Api>, pods: Pods) {
     let mut changed = api.registry.store.subscribe_all();
     let mut driver = Driver {
         agenda: Agenda::default(),
-        cursor: 0,
+        cursor: Cursor::default(),
         refusals: BTreeMap::new(),
         next_sweep_ms: api.registry.clock.now_ms().saturating_add(EVENT_SWEEP_MS),
         api,
         pods,
     };
-    driver.begin();
 
     loop {
         changed.mark_unchanged();
@@ -108,54 +105,27 @@ impl Driver {
         self.registry().clock.now_ms()
     }
 
-    /// Takes every object as new.
-    fn begin(&mut self) {
-        let api = Arc::clone(&self.api);
-        let now_ms = self.now_ms();
-        let served = api.registry.served();
-        let state = api.registry.store.read();
-        let view = Snapshot {
-            state: &state,
-            kinds: &served.kinds,
-        };
-        for (_, entry) in state.iter() {
-            let change = Change {
-                old: None,
-                new: Some(Arc::clone(&entry.object)),
-            };
-            self.agenda.observe(&view, &change, now_ms);
-            api.ledger().observe(&view, &change, now_ms);
-        }
-        self.cursor = state.revision();
-    }
-
     /// Reads the changes since the last time.
     fn observe(&mut self) {
-        let api = Arc::clone(&self.api);
         let now_ms = self.now_ms();
         loop {
-            let served = api.registry.served();
-            let state = api.registry.store.read();
-            let Ok(events) = state.all_events_after(self.cursor, READ_MAX) else {
-                // The history does not go back that far, so everything may have changed.
-                drop(state);
-                return self.begin();
-            };
+            let served = self.api.registry.served();
+            let state = self.api.registry.store.read();
+            let changes = self.cursor.read(&state);
+            if changes.is_empty() {
+                return;
+            }
 
             let view = Snapshot {
                 state: &state,
                 kinds: &served.kinds,
             };
-            for event in &events {
-                self.cursor = event.revision;
-                let change = change(event);
-                self.agenda.observe(&view, &change, now_ms);
-                api.ledger().observe(&view, &change, now_ms);
+            for change in &changes {
+                self.agenda.observe(&view, change, now_ms);
             }
 
-            if events.len() < READ_MAX {
-                return;
-            }
+            // A change needs its own time, even if nobody asks for metrics until much later.
+            self.api.past_loads().update(&view, now_ms);
         }
     }
 
@@ -378,13 +348,4 @@ fn last_seen_ms(event: &Value) -> UnixMs {
         .into_iter()
         .filter_map(|field| event.pointer(field)?.as_str());
     times.filter_map(crate::time::parse).max().unwrap_or(0)
-}
-
-fn change(event: &Event) -> Change {
-    let old = event
-        .previous
-        .as_ref()
-        .map(|previous| Arc::clone(&previous.object));
-    let new = (event.action == crate::store::Action::Put).then(|| Arc::clone(&event.object));
-    Change { old, new }
 }

@@ -12,11 +12,12 @@ use flyball_clock::Clock;
 use serde_json::Value;
 
 use super::kept::kept;
+use crate::changes;
 use crate::metrics_api::World;
 use crate::object::{name, namespace};
-use crate::store::{self, Action, Event, Key, ResourceName, State, Storage, Store};
+use crate::store::{self, Action, Key, ResourceName, State, Storage, Store};
 use crate::workload::load::ledger::Ledger;
-use crate::workload::view::{Change, Kind, View};
+use crate::workload::view::{Kind, View};
 
 /// A collection of the cluster that is mirrored.
 #[derive(Debug)]
@@ -206,28 +207,16 @@ impl Contents {
         if self.awaited.is_empty() {
             let state = self.store.read();
             self.ledger
-                .observe(&Objects(&state), &observed(&event), now_ms);
+                .observe(&Objects(&state), &changes::of_event(&event), now_ms);
         }
     }
 
     /// Takes every object as new.
     fn begin(&mut self, now_ms: i64) {
         let state = self.store.read();
-        for (_, entry) in state.iter() {
-            let change = Change {
-                old: None,
-                new: Some(Arc::clone(&entry.object)),
-            };
+        for change in changes::all_as_new(&state) {
             self.ledger.observe(&Objects(&state), &change, now_ms);
         }
-    }
-}
-
-fn observed(event: &Event) -> Change {
-    let old = event.previous.as_ref();
-    Change {
-        old: old.map(|previous| Arc::clone(&previous.object)),
-        new: (event.action == Action::Put).then(|| Arc::clone(&event.object)),
     }
 }
 

@@ -10,6 +10,18 @@ async fn ready(world: &World, name: &str) -> i64 {
         .unwrap_or(0)
 }
 
+async fn millicores(world: &World) -> Vec<i64> {
+    let path = "/apis/metrics.k8s.io/v1beta1/namespaces/default/pods";
+    let metrics = world.get(path).await.ok();
+
+    let of_pod = |pod: &Value| {
+        let cpu = pod["containers"][0]["usage"]["cpu"].as_str().unwrap();
+        cpu.parse::<flyball_api::Quantity>().unwrap().milli_value()
+    };
+    let pods = metrics["items"].as_array().unwrap();
+    pods.iter().map(of_pod).collect()
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_deployment_becomes_ready_follows_its_scale_and_rolls() {
     let world = World::new().await;
@@ -85,21 +97,34 @@ async fn a_load_is_seen_through_the_metrics_api() {
         json!({"requests": {"cpu": "500m"}});
     world.post(DEPLOYMENTS, &object).await.ok();
     world.pass(180).await;
-    let metrics = world
-        .get("/apis/metrics.k8s.io/v1beta1/namespaces/default/pods")
-        .await
-        .ok();
-    let usage: Vec<&Value> = metrics["items"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|p| &p["containers"][0]["usage"]["cpu"])
-        .collect();
-    assert_eq!(usage.len(), 2, "{metrics}");
-    for cpu in usage {
-        let quantity: flyball_api::Quantity = cpu.as_str().unwrap().parse().unwrap();
-        assert_eq!(quantity.milli_value(), 300);
+
+    assert_eq!(millicores(&world).await, [300, 300]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_pod_that_has_just_become_ready_does_not_add_to_the_load() {
+    let world = World::new().await;
+    let mut object = deployment("web", 2);
+    object["metadata"]["annotations"] = json!({"flyball.dev/load": "{\"cpu\": \"600m\"}"});
+    world.post(DEPLOYMENTS, &object).await.ok();
+    world.pass(60).await;
+
+    let scale = format!("{DEPLOYMENTS}/web/scale");
+    let more = json!({"spec": {"replicas": 3}});
+    world.patch(&scale, MERGE, &more).await.ok();
+    world.pass(2).await;
+
+    // The controllers make one step in each turn, so a request comes between any two steps.
+    let mut seen = Vec::new();
+    for _ in 0..20 {
+        let mut usage = millicores(&world).await;
+        usage.sort_unstable();
+        seen.push(usage);
+        tokio::task::yield_now().await;
     }
+
+    seen.dedup();
+    assert_eq!(seen, [[1, 300, 300], [200, 200, 200]]);
 }
 
 #[tokio::test(start_paused = true)]
