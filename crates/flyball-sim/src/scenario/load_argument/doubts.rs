@@ -7,10 +7,9 @@ use flyball_manifest::keda::SCALED_OBJECT;
 use serde_json::Value;
 
 use super::{Wish, curves};
-use crate::engine::setup::Setup;
 use crate::measured::UnitCertainty;
 use crate::number::{float, integer};
-use crate::scenario::keda::loaded;
+use crate::scenario::keda::{is_of_scaled_object, loaded};
 use crate::scenario::metric::{Metric, milli};
 
 /// A load is absurd if its peak needs this many times `maxReplicas`.
@@ -148,7 +147,7 @@ fn doubt(
     let size = if is_large {
         let pods = grouped(integer(peak.ceil()));
         let hpa = &workload["hpa"];
-        let is_of_keda = hpa["kind"] == SCALED_OBJECT || Setup::of_manifest(hpa).keda.is_some();
+        let is_of_keda = hpa["kind"] == SCALED_OBJECT || is_of_scaled_object(hpa);
         let field = if is_of_keda {
             "maxReplicaCount"
         } else {
