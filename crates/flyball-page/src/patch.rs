@@ -2,10 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use flyball_manifest::keda::field_of_scaled_object;
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_explain::internal::field_behind_keda_hpa;
 use flyball_manifest::yaml;
 use flyball_sim::internal::is_of_scaled_object;
 use flyball_sim::tune::merge_patch;
+use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 const FOR_KEDA: &str = "# KEDA overwrites its HPA. Set these fields in your ScaledObject:\n";
@@ -18,7 +20,7 @@ const FOR_A_LINK: &str = "# A link lacks parts of the triggers, and a patch woul
 pub(crate) fn text(old: &Value, new: &Value, is_from_link: bool) -> String {
     let changed = changed_fields("spec", &old["spec"], &new["spec"]).into_iter();
     if is_of_scaled_object(old) {
-        let renamed = changed.map(|(path, value)| (name_in_scaled_object(path), value));
+        let renamed = changed.map(|(path, value)| (name_in_scaled_object(old, path), value));
         return comments(FOR_KEDA, renamed);
     }
 
@@ -35,12 +37,10 @@ fn comments<'v>(heading: &str, fields: impl Iterator<Item = (String, &'v Value)>
     [heading.to_owned()].into_iter().chain(lines).collect()
 }
 
-fn name_in_scaled_object(path: String) -> String {
-    if path.starts_with("spec.metrics") {
-        return format!("the target of the trigger behind {path}");
-    }
-
-    field_of_scaled_object(&path).unwrap_or(path)
+fn name_in_scaled_object(hpa: &Value, path: String) -> String {
+    let hpa = HorizontalPodAutoscaler::deserialize(hpa).ok();
+    let field = hpa.and_then(|hpa| field_behind_keda_hpa(&hpa, &Value::Null, &path));
+    field.unwrap_or(path)
 }
 
 /// The path and the new value of each field that differs.

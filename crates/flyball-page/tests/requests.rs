@@ -260,7 +260,18 @@ fn a_pasted_scaled_object_gets_no_patch_for_an_hpa() {
 
     assert!(changes_nothing(&patch), "{patch}");
     assert!(patch.contains("spec.minReplicaCount: 3"), "{patch}");
-    assert!(patch.contains("the target of the trigger"), "{patch}");
+}
+
+#[test]
+fn the_target_of_a_pasted_scaled_object_is_named_by_its_trigger() {
+    // KEDA sorts the metrics, so the first metric is that of the second trigger.
+    let cpu = "  triggers:\n  - {type: cpu, metricType: Utilization, metadata: {value: '70'}}\n";
+    let patch = patch_of(&WORKER.replace("  triggers:\n", cpu));
+
+    assert!(
+        patch.contains("spec.triggers[1].metadata.<threshold>: \"80\""),
+        "{patch}"
+    );
 }
 
 #[test]

@@ -12,7 +12,7 @@ pub(crate) fn owner(hpa: &HorizontalPodAutoscaler) -> Option<&str> {
 }
 
 /// The field of the ScaledObject from which KEDA makes this field of the autoscaler. `scaled` is null if it was not read.
-pub(crate) fn field(hpa: &HorizontalPodAutoscaler, scaled: &Value, field: &str) -> Option<String> {
+pub fn field(hpa: &HorizontalPodAutoscaler, scaled: &Value, field: &str) -> Option<String> {
     let of_trigger = || Some(trigger(hpa, scaled, field.strip_prefix("spec.metrics")?));
     field_of_scaled_object(field).or_else(of_trigger)
 }

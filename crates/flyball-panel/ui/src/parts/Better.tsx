@@ -97,17 +97,7 @@ function Result({ result }: { result: Found }) {
           </Table>
         </details>
       )}
-      {chosen && (
-        <div class="patch">
-          <div class="heading">
-            <p class="why">
-              Merge this into your manifest, or give it to <code>kubectl patch --type merge --patch-file</code>.
-            </p>
-            <Copy text={chosen.patch} label="Copy the patch" />
-          </div>
-          <pre>{chosen.patch}</pre>
-        </div>
-      )}
+      {chosen && <Patch text={chosen.patch} />}
       {levers.length > 0 && (
         <Table label="Beyond the autoscaler’s settings">
           {levers.map(([what, usage]) => (
@@ -125,6 +115,29 @@ function Result({ result }: { result: Found }) {
         </p>
       ))}
     </>
+  )
+}
+
+/** If a patch would do harm, the text has only comments, which say what to set by hand. */
+function Patch({ text }: { text: string }) {
+  if (text.startsWith('#')) {
+    return (
+      <div class="patch">
+        <pre>{text}</pre>
+      </div>
+    )
+  }
+
+  return (
+    <div class="patch">
+      <div class="heading">
+        <p class="why">
+          Merge this into your manifest, or give it to <code>kubectl patch --type merge --patch-file</code>.
+        </p>
+        <Copy text={text} label="Copy the patch" />
+      </div>
+      <pre>{text}</pre>
+    </div>
   )
 }
 
