@@ -1,5 +1,6 @@
 //! The controllers over the store, in virtual time.
 
+use flyball_api::Quantity;
 use serde_json::{Value, json};
 
 use super::world::{DEPLOYMENTS, MERGE, PODS, World, deployment};
@@ -15,10 +16,11 @@ async fn millicores(world: &World) -> Vec<i64> {
     let metrics = world.get(path).await.ok();
 
     let of_pod = |pod: &Value| {
-        let cpu = pod["containers"][0]["usage"]["cpu"].as_str().unwrap();
-        cpu.parse::<flyball_api::Quantity>().unwrap().milli_value()
+        let cpu = pod["containers"][0]["usage"]["cpu"].clone();
+        let cpu: Quantity = serde_json::from_value(cpu).expect("a quantity");
+        cpu.milli_value()
     };
-    let pods = metrics["items"].as_array().unwrap();
+    let pods = metrics["items"].as_array().expect("a list");
     pods.iter().map(of_pod).collect()
 }
 
