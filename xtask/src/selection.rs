@@ -35,7 +35,7 @@ pub(crate) fn tests(programs: &[&str], arguments: &[&str]) -> Result<Command> {
 
 /// A crate without test programs, whose dependencies have the features of the whole workspace. Selected alone, most other crates would
 /// choose other features, and compile many dependencies again.
-pub(crate) const ALL_FEATURES: &str = "--package=flyball-released";
+pub(crate) const ALL_FEATURES: &str = "--package=flyball-features";
 
 /// The command that builds and runs only the tests of one crate, except those in its documentation.
 pub(crate) fn of_crate(name: &str) -> Result<Command> {

@@ -3,7 +3,7 @@
 pub mod annotations;
 pub mod v1;
 pub mod v2;
-pub(crate) mod zero;
+pub mod zero;
 
 use serde::Deserialize as _;
 use serde_json::Value;

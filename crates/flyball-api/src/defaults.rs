@@ -158,7 +158,7 @@ mod tests {
         let given = HpaScalingRules {
             select_policy: Some("Disabled".to_owned()),
             policies: Some(Vec::new()),
-            tolerance: Some(crate::Quantity::from_milli(
+            tolerance: Some(crate::quantity::Quantity::from_milli(
                 50,
                 crate::quantity::Format::DecimalSI,
             )),

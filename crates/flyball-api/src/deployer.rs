@@ -17,7 +17,6 @@ const INSTANCE: &str = "app.kubernetes.io/instance";
 
 /// A tool that applies manifests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Tool {
     /// An application of Argo CD.
     ArgoCd,
@@ -31,7 +30,6 @@ pub enum Tool {
 
 /// What applies an object. It prints as `the Helm release shop`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Deployer<'m> {
     /// The tool.
     pub tool: Tool,

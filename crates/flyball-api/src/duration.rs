@@ -1,7 +1,7 @@
 //! Durations as Go writes them, such as `1m30s`. Flags and configuration use them; here they are
 //! milliseconds.
 
-pub(crate) mod written;
+pub mod written;
 
 use thiserror::Error;
 

@@ -4,7 +4,7 @@
 //! Source: pkg/features/kube_features.go, component-base featuregate/feature_gate.go, v1.37.2.
 //! `HPAConfigurableSyncPeriod` comes from KEP-6003.
 
-pub(crate) mod proposed;
+pub mod proposed;
 
 use std::str::FromStr;
 
@@ -105,7 +105,6 @@ pub enum GateError {
 
 /// What the API server of an older release lacks, apart from feature gates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Lack {
     /// `tolerance` in `spec.behavior` is an unknown field.
     ToleranceField,

@@ -1,6 +1,6 @@
 //! Whether a HorizontalPodAutoscaler belongs to a KEDA ScaledObject. How KEDA builds it is in `flyball-manifest`.
 
-pub(crate) mod pauses;
+pub mod pauses;
 
 use serde_json::Value;
 

@@ -44,8 +44,8 @@
 )]
 
 pub mod autoscaling;
-mod command_line;
-mod days;
+pub mod command_line;
+pub mod days;
 pub mod defaults;
 pub mod deployer;
 pub mod duration;
@@ -55,12 +55,10 @@ pub mod gates;
 mod go_json;
 pub mod go_text;
 mod input_error;
-#[doc(hidden)]
-pub mod internal;
-mod json;
+pub mod json;
 pub mod keda;
 pub mod list;
-mod measure;
+pub mod measure;
 pub mod meta;
 pub mod name;
 pub mod object;
@@ -70,9 +68,9 @@ pub mod printing;
 pub mod protobuf;
 pub mod quantity;
 pub mod scale;
-mod screen;
+pub mod screen;
 pub mod selector;
-mod simulation;
+pub mod simulation;
 pub mod strategy;
 pub mod target;
 pub mod time;
@@ -82,4 +80,3 @@ pub mod wire;
 pub mod words;
 
 pub use input_error::InputError;
-pub use quantity::Quantity;

@@ -1,8 +1,8 @@
 //! What a metric measures, as far as its name or its query says. `explain`, `lint` and the simulator all ask here.
 
-pub(crate) mod jobs;
-pub(crate) mod kind;
-pub(crate) mod scalers;
+pub mod jobs;
+pub mod kind;
+pub mod scalers;
 
 use serde_json::Value;
 

@@ -9,8 +9,8 @@ mod annotated;
 mod doubts;
 pub mod names;
 mod problem;
-pub(crate) mod scale_down;
-pub(crate) mod schedule;
+pub mod scale_down;
+pub mod schedule;
 
 use std::ops::RangeInclusive;
 
@@ -18,7 +18,6 @@ use crate::autoscaling::v2::HorizontalPodAutoscaler;
 
 pub use annotated::{Annotated, BusyPods, Fallback, LeastLoaded, Pause};
 pub use problem::Problem;
-pub use schedule::{Open, Schedule};
 
 /// The start of the name of every annotation that sets an option.
 pub const PREFIX: &str = "autoscaling.flyball.dev/";
@@ -31,7 +30,6 @@ pub const SYNC_PERIOD_SECONDS: RangeInclusive<i32> = 3..=3600;
 
 /// The options of one autoscaler. Whether a controller obeys them depends on its feature gates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Options<'h> {
     /// Its own sync period in seconds, above zero. The field takes precedence over the annotation.
     pub sync_period_seconds: Option<i32>,

@@ -1,19 +1,19 @@
 //! The fields of a v1 Pod that an autoscaler reads. All others are dropped while decoding, so never
 //! write this type back to the API server.
 
-pub(crate) mod admitted;
-pub(crate) mod availability;
-pub(crate) mod limit_range;
+pub mod admitted;
+pub mod availability;
+pub mod limit_range;
 mod protobuf;
-pub(crate) mod quota;
-pub(crate) mod running;
+pub mod quota;
+pub mod running;
 
 use std::collections::BTreeMap;
 
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize, Serializer};
 
-use crate::Quantity;
+use crate::quantity::Quantity;
 use crate::time::Time;
 use crate::wire::nullable;
 

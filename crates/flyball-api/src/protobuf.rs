@@ -5,7 +5,7 @@
 
 use thiserror::Error;
 
-use crate::Quantity;
+use crate::quantity::Quantity;
 use crate::time::Time;
 
 /// The media type.

@@ -1,8 +1,8 @@
 //! Fits text to the place where it is shown: a terminal of some width, or a pipe. All commands wrap and colour their text here.
 
-pub(crate) mod bar_chart;
+pub mod bar_chart;
 mod commands;
-pub(crate) mod duration;
+pub mod duration;
 
 use textwrap::core::display_width;
 use textwrap::{Options, WordSeparator, WordSplitter};

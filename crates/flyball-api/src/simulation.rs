@@ -1,6 +1,6 @@
 //! What a simulation reads besides an autoscaler and its workload. Bundles, links, `backtest`, `lint` and the reference all use
 //! these lists.
 
-pub(crate) mod annotations;
-pub(crate) mod kinds;
-pub(crate) mod values;
+pub mod annotations;
+pub mod kinds;
+pub mod values;

@@ -4,7 +4,6 @@ use serde_json::Value;
 
 /// A reference to a workload in the namespace of the object that has it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Reference<'a> {
     /// Such as `apps/v1`; empty if it is missing.
     pub api_version: &'a str,

@@ -2,7 +2,7 @@
 //!
 //! The caller checks that both have the same target.
 
-pub(crate) mod policy;
+pub mod policy;
 
 use serde_json::Value;
 

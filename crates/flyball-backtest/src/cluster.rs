@@ -3,21 +3,23 @@
 
 use std::time::Duration;
 
-use flyball_api::internal::SIMULATED_KINDS;
 use flyball_api::selector::LabelSelector;
+use flyball_api::simulation::kinds::SIMULATED_KINDS;
 use flyball_client::path::{collection, segment, with_query};
 use flyball_clock::Clock;
-use flyball_cluster::internal::{QuotaPods, note_zones, resource_of};
+use flyball_cluster::client::{Cluster, ClusterError};
 use flyball_cluster::list::{self, Resource};
-use flyball_cluster::{Cluster, ClusterError};
-use flyball_controller::promql::{Prometheus, QueryError};
+use flyball_cluster::quota_pods::QuotaPods;
+use flyball_cluster::zones::note_zones;
+use flyball_controller::metrics::prometheus::{Prometheus, QueryError};
 use flyball_world::object::{created_ms, items, ready_since, text};
 use futures::{StreamExt as _, stream};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
+use crate::BacktestError;
 use crate::read::query::DESIRED;
-use crate::{BacktestError, Subject};
+use crate::subject::Subject;
 
 /// The workloads that autoscalers usually scale.
 const WORKLOADS: [Resource; 3] = [list::DEPLOYMENTS, list::STATEFUL_SETS, list::ROLLOUTS];
@@ -44,7 +46,7 @@ pub async fn objects(
     mut skipped: impl FnMut(&str, ClusterError),
 ) -> Result<Vec<Value>, ClusterError> {
     let settings = SIMULATED_KINDS.iter().filter(|kind| !kind.is_recorded);
-    let resources: Vec<_> = settings.map(resource_of).chain(WORKLOADS).collect();
+    let resources: Vec<_> = settings.map(Resource::of).chain(WORKLOADS).collect();
 
     let mut objects = Vec::new();
     let mut pods = QuotaPods::default();

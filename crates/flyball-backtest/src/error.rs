@@ -1,12 +1,11 @@
 //! Why a whole backtest fails. What only concerns one autoscaler is in its row.
 
-use flyball_cluster::ClusterError;
-use flyball_controller::promql::QueryError;
+use flyball_cluster::client::ClusterError;
+use flyball_controller::metrics::prometheus::QueryError;
 use thiserror::Error;
 
 /// Why there is no report.
 #[derive(Debug, Error)]
-#[non_exhaustive]
 pub enum BacktestError {
     /// Prometheus does not answer.
     #[error(transparent)]

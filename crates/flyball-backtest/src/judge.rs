@@ -1,17 +1,23 @@
 //! Makes the row of an autoscaler from its past: first the replay, and only if that agrees with the record, advice or the verdict on
 //! a proposal. It reads nothing.
 
-use flyball_api::internal::{AdmittedPod, ResourceBound, duration_in_words};
 use flyball_api::options::names::SCHEDULE;
-use flyball_manifest::internal::Change;
-use flyball_sim::World;
-use flyball_sim::figures::{Basis, Capacity, Usage};
-use flyball_sim::internal::{
-    PodSize, QueueSummary, assumed_count, assumed_kind, search_for_first_screen, set_manifest,
-    start_at_target, waits, warning_on_minimum, without_queues,
-};
-use flyball_sim::run::Replay;
-use flyball_sim::tune::{Goal, Rule, Study, Verdict};
+use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
+use flyball_api::screen::duration::duration_in_words;
+use flyball_manifest::change::Change;
+use flyball_sim::engine::figures::capacity::{Basis, Capacity, without_queues};
+use flyball_sim::engine::figures::cost::PodSize;
+use flyball_sim::engine::figures::usage::{Usage, waits};
+use flyball_sim::engine::queue::assumed_count;
+use flyball_sim::engine::run::Replay;
+use flyball_sim::engine::start::start_at_target;
+use flyball_sim::engine::world::World;
+use flyball_sim::tune::Rule;
+use flyball_sim::tune::study::backlog::assumed_kind;
+use flyball_sim::tune::study::minimum::warning_on_minimum;
+use flyball_sim::tune::study::queue::QueueSummary;
+use flyball_sim::tune::study::verdict::{Verdict, search_for_first_screen};
+use flyball_sim::tune::study::{Goal, Study, set_manifest};
 
 use crate::cause::{Causes, Reach};
 use crate::chart::Chart;
@@ -20,12 +26,13 @@ use crate::metric::{Aim, Metric, MetricType};
 use crate::model::{self, Model};
 use crate::past::{IDLE_PERCENT, Past, Throttling};
 use crate::queue::jobs::Jobs;
-use crate::queue::judge::{self as queue, misses_wait, refuse_backlog};
-use crate::queue::{Queue, QueueMetrics};
+use crate::queue::judge::{misses_wait, refuse_backlog};
+use crate::queue::{Queue, QueueMetrics, judge as queue};
 use crate::read::missing;
 use crate::read::query::{CpuRate, PERIODS, THROTTLED};
 use crate::row::{Figures, Judged, Surge};
-use crate::{Options, Outcome, Row, Subject};
+use crate::subject::Subject;
+use crate::{Options, Outcome, Row};
 
 /// The candidates that each autoscaler gets.
 const QUICK: usize = 9;

@@ -4,25 +4,29 @@
 
 use std::sync::Arc;
 
-use flyball_api::internal::AdmittedPod;
+use flyball_api::pod::admitted::AdmittedPod;
+use flyball_api::simulation::annotations::{ACCEPTABLE_WAIT, START_TIME};
 use flyball_api::{autoscaling, time};
-use flyball_sim::World;
-use flyball_sim::internal::{
-    ACCEPTABLE_WAIT, RESOLUTION_FIELDS, START_TIME, add_operator, apply_metric_age, set_arrivals,
-};
-use flyball_sim::run::Edit;
-use flyball_sim::scenario::{Document, of_manifests};
-use flyball_sim::table::Table;
+use flyball_sim::engine::queue::set_arrivals;
+use flyball_sim::engine::run::Edit;
+use flyball_sim::engine::table::Table;
+use flyball_sim::engine::world::World;
+use flyball_sim::scenario::keda::add_operator;
+use flyball_sim::scenario::of_manifests;
+use flyball_sim::scenario::of_manifests::age::apply_metric_age;
+use flyball_sim::scenario::read::Document;
+use flyball_sim::scenario::resolution::RESOLUTION_FIELDS;
 use flyball_world::load::curve::{Nano, UNIT, amount};
 use flyball_world::pod_life::probes;
 use serde_json::{Value, json};
 
+use crate::Options;
 use crate::metric::{Aim, Metric, MetricType};
 use crate::past::Past;
 use crate::pod::Amount;
 use crate::queue::QueueMetrics;
 use crate::queue::jobs::Jobs;
-use crate::{Options, Subject};
+use crate::subject::Subject;
 
 /// The seconds before the start that samples look back at most.
 const BEFORE: i32 = 60;

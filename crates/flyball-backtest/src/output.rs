@@ -2,9 +2,10 @@
 
 mod html;
 mod svg;
-pub(crate) mod terminal;
+pub mod terminal;
 
-use flyball_api::internal::{Screen, duration_in_words};
+use flyball_api::screen::Screen;
+use flyball_api::screen::duration::duration_in_words;
 use flyball_api::words::{grouped, harmless};
 use flyball_sim::tune::Surge;
 
@@ -289,7 +290,7 @@ fn cells(row: &Row) -> [String; 6] {
 
 fn cost(figures: &Figures) -> String {
     let hours = match figures.waits {
-        Some(_) => flyball_sim::text::amount(figures.pod_hours),
+        Some(_) => flyball_sim::output::text::amount(figures.pod_hours),
         None => grouped(figures.pod_hours.round()),
     };
     match figures.cost {

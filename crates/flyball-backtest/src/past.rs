@@ -1,8 +1,8 @@
 //! The record of an autoscaler as the steps that can be replayed: those in which the workload had pods, and size and loads are known.
 //! They follow each other without the times between them. It simulates nothing.
 
-use flyball_api::internal::AdmittedPod;
-use flyball_sim::run::Replay;
+use flyball_api::pod::admitted::AdmittedPod;
+use flyball_sim::engine::run::Replay;
 
 use crate::metric::{Metric, MetricType};
 use crate::pod::Amount;

@@ -1,6 +1,6 @@
 //! The requests and limits of a pod that Prometheus records, in cores and bytes.
 
-use flyball_api::internal::{AdmittedPod, ResourceBound};
+use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
 
 /// What a container asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

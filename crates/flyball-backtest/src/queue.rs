@@ -2,20 +2,26 @@
 //! `judge` has the parts of a row that differ for a queue.
 
 pub(crate) mod jobs;
-pub(crate) mod judge;
+pub mod judge;
 
-pub(crate) use flyball_api::internal::FINISHED_JOBS;
-use flyball_api::internal::{CountedJobs, MetricKind, QueueObstacle};
+use flyball_api::measure::jobs::{CountedJobs, QueueObstacle};
+use flyball_api::measure::kind::MetricKind;
+use flyball_api::simulation::annotations::ACCEPTABLE_WAIT;
+pub(crate) use flyball_api::simulation::annotations::FINISHED_JOBS;
 use flyball_api::words::harmless;
 use flyball_manifest::keda::{COMPOSITE_METRIC, SCALED_OBJECT, ScaledObject};
 use flyball_sim::Second;
-use flyball_sim::internal::{ACCEPTABLE_WAIT, GivenWorkers, given_wait, is_sum, queue_metric};
+use flyball_sim::engine::figures::capacity::given_wait;
+use flyball_sim::engine::keda::plan::is_sum;
+use flyball_sim::scenario::queues::queue_metric;
+use flyball_sim::scenario::workers::GivenWorkers;
 use flyball_world::object::items;
 use serde_json::Value;
 
+use crate::Options;
 use crate::metric::Metric;
 use crate::read::jobs::{Counter, Scope};
-use crate::{Options, Subject};
+use crate::subject::Subject;
 
 /// What the flags say about the jobs of all queues. It replaces their annotations.
 #[derive(Clone, Debug, Default)]

@@ -2,9 +2,9 @@
 
 mod clusters;
 mod copies;
-pub(crate) mod events;
+pub mod events;
 pub(crate) mod inventory;
-pub(crate) mod jobs;
+pub mod jobs;
 pub(crate) mod missing;
 mod names;
 mod place;
@@ -12,16 +12,16 @@ mod probe;
 pub(crate) mod query;
 pub(crate) mod range;
 mod replicas;
-pub(crate) mod same_cluster;
+pub mod same_cluster;
 mod samples;
-pub(crate) mod scrapes;
+pub mod scrapes;
 mod topics;
 
 use std::collections::BTreeMap;
 
-use flyball_api::internal::{AdmittedPod, ResourceBound};
-use flyball_controller::promql::QueryError;
-use flyball_sim::internal::ALMOST_A_DAY;
+use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
+use flyball_controller::metrics::prometheus::QueryError;
+use flyball_sim::tune::study::trials::ALMOST_A_DAY;
 
 use crate::metric::{Aim, Metric, MetricType};
 use crate::pod::Amount;

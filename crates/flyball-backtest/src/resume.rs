@@ -9,7 +9,8 @@ use std::path::{Path, PathBuf};
 
 use siphasher::sip::SipHasher13;
 
-use crate::{Row, Subject};
+use crate::Row;
+use crate::subject::Subject;
 
 /// A run that ends at the present goes on with its old time for so many seconds.
 const KEPT: i64 = 86_400;

@@ -2,19 +2,23 @@
 
 use std::cmp::Ordering;
 
-use flyball_sim::figures::{Line, Usage};
-use flyball_sim::internal::{Requested, Suggestion, Waits, waits};
+use flyball_sim::engine::figures::capacity::Line;
+use flyball_sim::engine::figures::cost::Requested;
+use flyball_sim::engine::figures::usage::{Usage, waits};
+use flyball_sim::engine::figures::waits::Waits;
+use flyball_sim::tune::study::suggestion::Suggestion;
 use flyball_world::object::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::Missing;
 use crate::chart::Chart;
 use crate::fit::{Fit, tenths};
 use crate::queue::jobs::JobsSummary;
 use crate::read::range::Grid;
+use crate::subject::Subject;
 use crate::suggestion::Suggested;
 use crate::total::Total;
-use crate::{Missing, Subject};
 
 /// The results for all autoscalers.
 #[derive(Clone, Debug, Serialize)]
@@ -36,7 +40,6 @@ pub struct Report {
 /// What a backtest says about an autoscaler.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Outcome {
     /// The proposed manifests are worse than today's.
     Worse,

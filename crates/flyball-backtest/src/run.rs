@@ -9,9 +9,9 @@ use std::time::Duration;
 
 use flyball_api::time;
 use flyball_clock::Clock;
-use flyball_cluster::Cluster;
-use flyball_controller::promql::{Prometheus, QueryError};
-use flyball_sim::figures::Yardstick;
+use flyball_cluster::client::Cluster;
+use flyball_controller::metrics::prometheus::{Prometheus, QueryError};
+use flyball_sim::engine::figures::capacity::Yardstick;
 use flyball_sim::scenario::Controller;
 use flyball_sim::scenario::unit::Seconds;
 use futures::{StreamExt as _, stream};
@@ -28,12 +28,12 @@ use crate::read::query::{CPU, CpuRate, Queries};
 use crate::read::range::{Grid, Ranges};
 use crate::read::{Reader, Unread};
 use crate::resume::Finished;
+use crate::subject::Subject;
 use crate::total::Total;
-use crate::{BacktestError, Outcome, Report, Row, Subject, cluster};
+use crate::{BacktestError, Outcome, Report, Row, cluster};
 
 /// What a backtest is asked.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Options {
     /// The end of the time, in Unix seconds.
     pub until: i64,

@@ -3,15 +3,18 @@
 use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::{self, TWIN};
-use flyball_api::internal::AdmittedPod;
-use flyball_api::internal::{
-    Availability, MANAGE_SCALE_DOWN, METRIC_KIND, MetricKind, Purpose, QuotaRoom, annotations_for,
-};
-use flyball_manifest::internal::ControllingOwner;
+use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
+use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
+use flyball_api::pod::admitted::AdmittedPod;
+use flyball_api::pod::availability::Availability;
+use flyball_api::pod::quota::QuotaRoom;
+use flyball_api::simulation::annotations::{Purpose, annotations_for};
+use flyball_manifest::change::owner::ControllingOwner;
 use flyball_manifest::keda::{Operator, SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::AUTOSCALER;
 use flyball_manifest::resolve::{Entry, Resolved};
-use flyball_sim::internal::{REQUEST_POLICIES, has_one_reader};
+use flyball_sim::scenario::keda::has_one_reader;
+use flyball_sim::tune::request::REQUEST_POLICIES;
 use flyball_world::object::text;
 use serde::Serialize;
 use serde_json::{Value, json};

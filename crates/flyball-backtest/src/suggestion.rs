@@ -1,9 +1,13 @@
 //! Suggests a lower minimum or another CPU request, with what the record adds to the manifests: sidecars, how pods have started, and
 //! earlier minimums.
 
-use flyball_manifest::internal::Change;
-use flyball_sim::internal::{CpuRecord, CpuRequest, PodSize, SuggestedChange, Suggestion, suggest};
-use flyball_sim::tune::{Study, Verdict};
+use flyball_manifest::change::Change;
+use flyball_sim::engine::figures::cost::PodSize;
+use flyball_sim::tune::request::CpuRequest;
+use flyball_sim::tune::study::Study;
+use flyball_sim::tune::study::minimum::record::CpuRecord;
+use flyball_sim::tune::study::suggestion::{SuggestedChange, Suggestion, suggest};
+use flyball_sim::tune::study::verdict::Verdict;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

@@ -3,10 +3,10 @@
 //! Nothing here reads or writes a cluster.
 
 pub mod mark;
-pub(crate) mod period;
-pub(crate) mod scale_down;
-pub(crate) mod scale_up;
-pub(crate) mod triggers;
+pub mod period;
+pub mod scale_down;
+pub mod scale_up;
+pub mod triggers;
 
 use std::fmt;
 use std::str::FromStr;
@@ -14,10 +14,10 @@ use std::str::FromStr;
 use flyball_api::InputError;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_core::behavior::rate::Rate;
-use flyball_core::policy::{Behavior, Rules, SelectPolicy};
+use flyball_core::history::History;
+use flyball_core::policy::{Behavior, Policy, Rules, SelectPolicy};
 use flyball_core::release::{Change, Release};
 use flyball_core::time::{Instant, Span};
-use flyball_core::{History, Policy};
 use serde::{Deserialize, Serialize};
 
 use crate::period_events::NO_WAKE;
@@ -35,7 +35,6 @@ const SIZES_MAX: usize = 1000;
 /// What Flyball does when a scale-up is due.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Way {
     /// It makes the built-in controller sync at once. This needs Kubernetes 1.37.
     #[default]
@@ -59,7 +58,6 @@ impl FromStr for Way {
 /// Why a short sync period alongside the built-in controller brings an autoscaler nothing, or little. It prints as one sentence
 /// without its full stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Limit {
     /// Its period is not shorter than that of the built-in controller, which is this.
     NotShorter(Span),

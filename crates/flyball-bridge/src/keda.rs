@@ -3,13 +3,13 @@
 //! KEDA copies annotations to the autoscaler only when the spec changes, so those of the ScaledObject count. How KEDA builds the
 //! autoscaler is in `flyball-manifest`.
 
-pub(crate) mod period;
+pub mod period;
 mod problems;
 
 use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::KedaPauses;
+use flyball_api::keda::pauses::KedaPauses;
 use flyball_api::options::names::is_for_flyball;
 use flyball_api::wire::nullable;
 use serde::Deserialize;
@@ -49,7 +49,6 @@ fn options(annotations: &BTreeMap<String, String>) -> impl Iterator<Item = (&Str
 /// The few facts of a ScaledObject that matter beside its autoscaler. It is deserialized from the whole object.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(from = "Written")]
-#[non_exhaustive]
 pub struct Owner {
     /// Its namespace.
     pub namespace: String,
@@ -65,7 +64,8 @@ pub struct Owner {
     pub scales_to_zero: bool,
     /// Set if any trigger has `excludePersistentLag`.
     pub(crate) persistent_lag: Option<PersistentLag>,
-    pub(crate) pauses: KedaPauses,
+    /// The pauses in its annotations.
+    pub pauses: KedaPauses,
 }
 
 /// How a Kafka trigger with `excludePersistentLag` is read. It reports no lag for a partition whose offset is that of the previous

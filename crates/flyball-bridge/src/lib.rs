@@ -5,22 +5,20 @@
 //! depends on.
 
 pub mod assist;
-mod heartbeat;
+pub mod heartbeat;
 pub mod idle;
-#[doc(hidden)]
-pub mod internal;
 pub mod keda;
-mod late_syncs;
+pub mod late_syncs;
 pub mod lower;
 pub mod metrics_list;
 pub mod options;
-mod period_events;
+pub mod period_events;
 pub mod pod;
-mod pod_load;
+pub mod pod_load;
 pub mod raise;
 pub mod reading;
 pub mod release;
-mod rescale;
+pub mod rescale;
 pub mod settings;
-mod write_record;
-mod writer;
+pub mod write_record;
+pub mod writer;

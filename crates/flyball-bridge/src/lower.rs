@@ -9,11 +9,10 @@ use flyball_api::autoscaling::v2::{
     MetricTarget,
 };
 use flyball_api::selector::describe;
-use flyball_core::Policy;
 use flyball_core::condition::{Condition, ConditionKind, ConditionState, Phrase};
 use flyball_core::metric::{Metric, Source, Target, TargetKind};
 use flyball_core::policy::{
-    Behavior, PolicyKind, Rules, ScalingPolicy, SelectPolicy, Settings, TargetRef, Text,
+    Behavior, Policy, PolicyKind, Rules, ScalingPolicy, SelectPolicy, Settings, TargetRef, Text,
 };
 use flyball_core::snapshot::Previous;
 use flyball_core::time::{Instant, Span};
@@ -129,11 +128,11 @@ fn target(target: &MetricTarget) -> Target {
         value: target
             .value
             .as_ref()
-            .map(flyball_api::Quantity::milli_value),
+            .map(flyball_api::quantity::Quantity::milli_value),
         average_value: target
             .average_value
             .as_ref()
-            .map(flyball_api::Quantity::milli_value),
+            .map(flyball_api::quantity::Quantity::milli_value),
         average_utilization: target.average_utilization,
     }
 }
@@ -168,7 +167,7 @@ fn rules(rules: Option<&HpaScalingRules>, default: fn() -> Rules) -> Rules {
         tolerance: rules
             .tolerance
             .as_ref()
-            .map(flyball_api::Quantity::approximate_f64),
+            .map(flyball_api::quantity::Quantity::approximate_f64),
     }
 }
 

@@ -9,9 +9,11 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
+use flyball_api::duration;
 use flyball_api::protobuf::{self, Malformed};
+use flyball_api::quantity::Quantity;
+use flyball_api::time::Time;
 use flyball_api::wire::nullable;
-use flyball_api::{Quantity, duration, time::Time};
 use flyball_core::pod::Sample;
 use flyball_core::time::{Instant, Span};
 use serde::de::{MapAccess, Visitor};
@@ -274,7 +276,8 @@ impl MetricList {
         }
     }
 
-    pub(crate) fn quantities(&self) -> impl Iterator<Item = &Quantity> {
+    /// The values as they were served. The controller reads other numbers if they are too large.
+    pub fn quantities(&self) -> impl Iterator<Item = &Quantity> {
         self.items.iter().map(|item| &item.value)
     }
 

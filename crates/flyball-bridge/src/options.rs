@@ -3,7 +3,8 @@
 
 use flyball_api::options::Annotated;
 use flyball_api::time;
-use flyball_core::options::{Busy, Fallback, InForce, Minimum, Pause};
+use flyball_core::options::busy::Busy;
+use flyball_core::options::{Fallback, InForce, Minimum, Pause};
 use flyball_core::policy::Settings;
 use flyball_core::safer::{SaferRule, SaferRules};
 use flyball_core::time::{Instant, Span};

@@ -4,8 +4,8 @@ mod allocated;
 
 use std::sync::Arc;
 
-use flyball_api::Quantity;
 use flyball_api::pod::{Pod, PodContainer, PodStatus, ResourceList};
+use flyball_api::quantity::Quantity;
 use flyball_core::pod::{Phase, PodFacts, Readiness, ReadyState};
 use flyball_core::policy::{TargetRef, Text};
 use flyball_core::request::{Container, InitContainer, PodRequests, Resources};

@@ -1,13 +1,12 @@
 //! Turns the core's outcome into the status to write. Messages and quantities become text here and
 //! nowhere earlier.
 
-use flyball_api::Quantity;
 use flyball_api::autoscaling::v2::{
     ContainerResourceMetricStatus, ExternalMetricStatus, HorizontalPodAutoscalerCondition,
     HorizontalPodAutoscalerSpec, HorizontalPodAutoscalerStatus, MetricSpec, MetricStatus,
     MetricValueStatus, ObjectMetricStatus, PodsMetricStatus, ResourceMetricStatus,
 };
-use flyball_api::quantity::Format;
+use flyball_api::quantity::{Format, Quantity};
 use flyball_api::time::Time;
 use flyball_core::condition::Condition;
 use flyball_core::outcome::{Metrics, Slot, Status};

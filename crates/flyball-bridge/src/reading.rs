@@ -62,10 +62,10 @@ pub fn groups<'a>(
     let release = policy.settings.release();
     if policy.settings.options.safer.is_empty() {
         let pods = pods.into_iter().map(|(facts, _)| facts);
-        return Groups::fold_in(release, rule, pods, samples, now);
+        return Groups::fold(release, rule, pods, samples, now);
     }
     let (pods, samples) = apply_safer_rules(metric, policy, pods, samples);
-    Groups::fold_in(release, rule, &pods, &samples, now)
+    Groups::fold(release, rule, &pods, &samples, now)
 }
 
 /// The pods and samples that remain after the safer rules are applied.

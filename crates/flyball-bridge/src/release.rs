@@ -52,7 +52,6 @@ pub(crate) fn of_twin(gates: policy::Gates) -> policy::Gates {
 
 /// A field of a manifest that a release drops or refuses.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Unsupported {
     /// The path of the field.
     pub field: String,
@@ -101,7 +100,8 @@ fn tolerances(hpa: &HorizontalPodAutoscaler) -> impl Iterator<Item = &'static st
 
 #[cfg(test)]
 mod tests {
-    use flyball_core::{Needs, ScaleView, needs};
+    use flyball_core::needs::{Needs, needs};
+    use flyball_core::snapshot::ScaleView;
     use serde_json::json;
 
     use super::*;

@@ -1,9 +1,8 @@
 //! What has become of Flyball's changes of one replica count: whether another client has reset one, and for how long assist mode
 //! then holds back. The controller and the simulator both use these rules.
 
-use flyball_core::Policy;
 use flyball_core::behavior::stabilize::Windows;
-use flyball_core::policy::SelectPolicy;
+use flyball_core::policy::{Policy, SelectPolicy};
 use flyball_core::time::{Instant, Span};
 
 use crate::assist::Way;

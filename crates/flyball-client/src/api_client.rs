@@ -1,26 +1,23 @@
 //! Sends requests to an API server, with a rate limit and metrics. Returns bytes or a typed error,
 //! and repeats a request where that is safe.
 
-mod compat;
-pub(crate) mod extension;
 mod retry;
 
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
 use flyball_clock::Clock;
 use http::{HeaderValue, Method, Request, Response, header};
 use http_body_util::{BodyExt, Full};
-use prometheus::{HistogramOpts, HistogramVec, IntCounterVec, Opts, Registry, core::Collector};
+use prometheus::core::Collector;
+use prometheus::{HistogramOpts, HistogramVec, IntCounterVec, Opts, Registry};
 use tower::BoxError;
 
 use crate::api_error::{ApiError, Asked, failure};
 use crate::failures::Failures;
 use crate::token_bucket::TokenBucket;
-use crate::transport::extension::TransportExt as _;
 use crate::transport::{Body, CredentialsRenewed, Transport};
-use extension::ApiClientExt as _;
 use retry::{Cause, Repeats};
 
 /// The time limit of one attempt; the API server itself gives up after 60 s.
@@ -38,7 +35,8 @@ pub const FIELD_MANAGER: &str = "flyball";
 pub struct ClientMetrics {
     results: IntCounterVec,
     seconds: HistogramVec,
-    pub(crate) failures: Failures,
+    /// The requests whose last attempt has failed.
+    pub failures: Failures,
 }
 
 impl ClientMetrics {
@@ -280,6 +278,62 @@ impl ApiClient {
             .seconds
             .with_label_values(&[method.as_str(), self.host.as_ref()])
             .observe(now.saturating_sub(started).as_secs_f64());
+    }
+
+    /// The same client, which prefers protobuf to JSON. Callers must be able to read both.
+    #[must_use]
+    pub fn with_protobuf(&self) -> Self {
+        Self {
+            accept: "application/vnd.kubernetes.protobuf,application/json",
+            ..self.clone()
+        }
+    }
+
+    /// The same client, to which `/api` and `/apis` return all resources.
+    #[must_use]
+    pub fn with_aggregated_discovery(&self) -> Self {
+        Self {
+            accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList",
+            ..self.clone()
+        }
+    }
+
+    /// Sends a request that can become wrong while it waits to be sent, or sent again. Returns
+    /// `None` as soon as `is_wanted` is false before an attempt.
+    pub async fn call_while(
+        &self,
+        call: Call<'_>,
+        is_wanted: impl Fn() -> bool,
+    ) -> Result<Option<Bytes>, ApiError> {
+        self.wait_for_token().await;
+        let mut tries = Tries::new(&self.clock);
+        while is_wanted() {
+            let left = self
+                .left(&tries)
+                .map_or(TRY_LIMIT, |left| left.min(TRY_LIMIT));
+            let whole = async {
+                let body = self.answer(&call).await?.into_body();
+                read(&call, body).await
+            };
+            match self.limit(&call, Some(left), whole).await {
+                Ok(body) => return Ok(Some(body)),
+                Err(failure) => self.wait_for_next(&mut tries, &call, failure).await?,
+            }
+        }
+        Ok(None)
+    }
+
+    /// Waits until the rate limit allows a request.
+    pub async fn wait_for_token(&self) {
+        let now_ms = self.clock.now_ms();
+        let wait = self
+            .bucket
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .reserve(now_ms);
+        if !wait.is_zero() {
+            self.clock.sleep(wait).await;
+        }
     }
 }
 

@@ -8,17 +8,13 @@
 
 pub mod api_client;
 pub mod api_error;
-mod causes;
-mod discovery;
-mod failures;
-#[doc(hidden)]
-pub mod internal;
+pub mod causes;
+pub mod discovery;
+pub mod failures;
 pub mod path;
 pub mod rest_mapper;
 #[cfg(any(test, feature = "testing"))]
-mod scripted;
-mod status;
+pub mod scripted;
+pub mod status;
 pub mod token_bucket;
 pub mod transport;
-
-pub use transport::direct::{Endpoint, SetupError};

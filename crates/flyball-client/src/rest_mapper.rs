@@ -104,7 +104,7 @@ impl RestMapper {
     }
 
     /// Whether discovery has shown a scale for a resource such as `deployments`.
-    pub(crate) fn has_scale(&self, resource: &str) -> bool {
+    pub fn has_scale(&self, resource: &str) -> bool {
         self.scalable().contains(resource)
     }
 
@@ -195,10 +195,11 @@ struct Resource {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::scripted::Scripted;
     use flyball_clock::Clock;
     use serde_json::json;
+
+    use super::*;
+    use crate::scripted::Scripted;
 
     fn cluster() -> (Scripted, RestMapper) {
         let server = Scripted::default();

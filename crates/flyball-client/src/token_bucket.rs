@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 /// A bucket that starts full.
 #[derive(Clone, Debug)]
@@ -50,7 +50,7 @@ impl TokenBucket {
     }
 
     /// When there will be a token.
-    pub(crate) fn next_ms(&self) -> UnixMs {
+    pub fn next_ms(&self) -> UnixMs {
         let wait_ms = ((1.0 - self.tokens) / self.tokens_per_ms).ceil();
         self.last_ms.saturating_add(wait_ms as i64)
     }

@@ -1,17 +1,16 @@
 //! The connection to an API server, as one service that can be cloned. Each call of
 //! [`Transport::send`] is one attempt; [`crate::api_client`] repeats them.
 
-pub(crate) mod amazon;
-pub(crate) mod choice;
+pub mod amazon;
+pub mod choice;
 mod connection;
 mod credentials;
-pub(crate) mod direct;
+pub mod direct;
 pub mod environment;
-pub(crate) mod extension;
-pub(crate) mod failure;
-pub(crate) mod gateway;
-pub(crate) mod gzip;
-pub(crate) mod kubeconfig;
+pub mod failure;
+pub mod gateway;
+pub mod gzip;
+pub mod kubeconfig;
 mod plugin;
 mod proxy;
 mod server;
@@ -21,8 +20,10 @@ mod tls;
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
+use flyball_clock::Clock;
 use http::{Request, Response};
 use http_body_util::combinators::UnsyncBoxBody;
 use http_body_util::{BodyExt, Full};
@@ -30,12 +31,15 @@ use thiserror::Error;
 use tower::util::BoxCloneSyncService;
 use tower::{BoxError, Service, ServiceExt, service_fn};
 
-pub use kubeconfig::KubeconfigError;
+use kubeconfig::KubeconfigError;
 pub(crate) use server::CredentialsRenewed;
 pub use server::ServerError;
 
 use choice::{ClusterChoice, Session};
 use environment::Environment;
+use failure::ConnectionError;
+use kubeconfig::Namespace;
+use terminal::Terminal;
 
 /// A response body, streamed.
 pub type Body = UnsyncBoxBody<Bytes, BoxError>;
@@ -154,6 +158,69 @@ impl Transport {
     pub async fn send(&self, request: Request<Full<Bytes>>) -> Result<Response<Body>, BoxError> {
         self.service.clone().oneshot(request).await
     }
+
+    /// The context and the address, for messages; `None` unless a user's command has made it from a kubeconfig.
+    pub fn cluster_name(&self) -> Option<String> {
+        Some(self.session.as_ref()?.access.name())
+    }
+
+    /// Whether its namespace is that of the pod in which a user's command runs.
+    pub fn has_namespace_of_pod(&self) -> bool {
+        let namespace = self.session.as_ref().map(|it| &it.access.namespace);
+        matches!(namespace, Some(Some(Namespace::OfPod(_))))
+    }
+
+    /// Whether a credential plugin has the user's terminal at the moment.
+    pub fn is_logging_in(&self) -> bool {
+        terminal(self).is_some_and(Terminal::is_lent)
+    }
+
+    /// Waits until a request's time is over. The time that a user needs to log in doesn't count.
+    pub async fn time_limit(&self, clock: &Clock, limit: Duration) {
+        match terminal(self) {
+            // The box keeps the requests of a controller small.
+            Some(terminal) => Box::pin(terminal.sleep_outside_logins(clock, limit)).await,
+            None => clock.sleep(limit).await,
+        }
+    }
+
+    /// The same server and login, with connections that no other requests can fill.
+    pub fn with_own_connections(&self) -> Result<Transport, ConnectionError> {
+        match &self.session {
+            Some(session) => {
+                Session::open(session.access.clone(), session.server.credentials.clone())
+            }
+            None => Ok(self.clone()),
+        }
+    }
+
+    /// Makes later requests use new connections. A silent one would otherwise stay in use until a ping fails.
+    pub fn drop_connections(&self) {
+        if let Some(session) = &self.session {
+            session.server.connections.drop_all();
+        }
+    }
+
+    /// The same transport, whose requests go through `send`. That gets the original one.
+    pub fn wrapped<F>(
+        self,
+        send: impl Fn(Transport, Request<Full<Bytes>>) -> F + Clone + Send + Sync + 'static,
+    ) -> Transport
+    where
+        F: Future<Output = Result<Response<Body>, BoxError>> + Send + 'static,
+    {
+        let inner = self.clone();
+        let service = service_fn(move |request| send(inner.clone(), request));
+
+        Self {
+            service: BoxCloneSyncService::new(service),
+            ..self
+        }
+    }
+}
+
+fn terminal(transport: &Transport) -> Option<&Terminal> {
+    transport.session.as_ref()?.server.credentials.terminal()
 }
 
 impl fmt::Debug for Transport {
@@ -183,9 +250,10 @@ where
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::TcpListener;
+
+    use super::*;
 
     /// Accepts one connection, returns `answer`, and returns the request.
     async fn serve_once(listener: TcpListener, answer: &str) -> String {

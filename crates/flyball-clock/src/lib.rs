@@ -7,7 +7,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use flyball_api::time::UnixMs;
+use flyball_api::time::UnixMs;
 
 /// The time of one process or of one simulation. Cheap to clone.
 ///

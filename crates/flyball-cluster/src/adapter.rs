@@ -7,15 +7,15 @@
 pub(crate) mod api_services;
 mod comparison;
 pub(crate) mod health;
-pub(crate) mod readers;
+pub mod readers;
 mod removal;
-pub(crate) mod switch;
+pub mod switch;
 
 use flyball_api::keda;
 use flyball_explain::doctor::Finding;
 use serde_json::Value;
 
-use crate::Cluster;
+use crate::client::Cluster;
 use api_services::{ApiServices, CUSTOM, EXTERNAL};
 
 /// For `doctor`: the state of Flyball's server. Alongside an adapter, also both values of each metric, and what would go with that.

@@ -10,14 +10,14 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::reports_scaling_disabled;
-use flyball_bridge::internal::period_source;
+use flyball_api::autoscaling::zero::reports_scaling_disabled;
+use flyball_api::gates::{Gate, Gates};
+use flyball_bridge::keda::period::period_source;
 use flyball_bridge::keda::{self, Owner};
 use flyball_controller::config::Kind;
-use flyball_controller::gates::{Gate, Gates};
-use flyball_controller::hpa_cache::kind_of;
-use flyball_controller::period;
-use flyball_explain::{Bundle, BundleError};
+use flyball_controller::key::kind_of;
+use flyball_controller::schedule::period;
+use flyball_explain::input::bundle::{Bundle, BundleError};
 use serde::Deserialize as _;
 use serde_json::Value;
 
@@ -133,8 +133,9 @@ fn requests_of(
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     const PERIOD: Duration = Duration::from_secs(15);
 

@@ -1,8 +1,8 @@
 //! The connection to a cluster, and single requests for objects as JSON. It leaves repetitions to
 //! [`ApiClient`].
 
-pub(crate) mod connect;
-pub(crate) mod waits;
+pub mod connect;
+pub mod waits;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,10 +10,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use flyball_client::api_client::{ApiClient, Call, ClientMetrics, Rate};
 use flyball_client::api_error::{ApiError, Asked};
-use flyball_client::internal::{ConnectionError, TransportExt as _, compressed};
-use flyball_client::internal::{is_gateway_page, marking_gateway_pages};
 use flyball_client::path::{collection, segment, with_query};
 use flyball_client::rest_mapper::{MapError, Mapping, RestMapper};
+use flyball_client::transport::failure::ConnectionError;
+use flyball_client::transport::gateway::{is_gateway_page, marking_gateway_pages};
+use flyball_client::transport::gzip::compressed;
 use flyball_client::transport::{Body, Transport};
 use flyball_clock::Clock;
 use flyball_controller::config::Kind;
@@ -43,7 +44,6 @@ const UNLIMITED: Rate = Rate {
 
 /// Why a request failed.
 #[derive(Debug, Error)]
-#[non_exhaustive]
 pub enum ClusterError {
     /// No response, or not one of an API server.
     #[error("the request got no response from the API server")]

@@ -3,19 +3,19 @@
 //!
 //! Start reading at `reader.rs` and `collected.rs`.
 
-pub(crate) mod all_autoscalers;
-pub(crate) mod collected;
+pub mod all_autoscalers;
+pub mod collected;
 pub(crate) mod failure;
 mod kind;
 mod list;
 mod metric_servers;
 pub(crate) mod metrics;
 mod pods;
-pub(crate) mod reader;
+pub mod reader;
 mod related;
 mod requests;
 mod revisions;
-pub(crate) mod scaled_objects;
+pub mod scaled_objects;
 mod selectors;
 pub(crate) mod sources;
 mod targets;
@@ -26,10 +26,8 @@ use flyball_api::object;
 use flyball_api::selector::Selector;
 use serde_json::Value;
 
-use crate::{Cluster, ClusterError};
-pub use all_autoscalers::autoscalers;
+use crate::client::{Cluster, ClusterError};
 use reader::Reader;
-pub use scaled_objects::without_autoscaler;
 use trimmed::Trimming;
 
 /// Everything that decides an autoscaler, beginning with itself.

@@ -2,17 +2,17 @@
 //! `NAMESPACE/NAME`. `home` is the namespace of the release.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::MANAGE_SCALE_DOWN;
 use flyball_api::keda;
-use flyball_series::internal::Request;
+use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
+use flyball_series::source::request::Request;
 use flyball_series::source::{API_VERSION, KIND, MetricSource, PLURAL, serving};
 use serde::Deserialize as _;
 use serde_json::Value;
 
 use crate::adapter::api_services::{ApiService, ApiServices, group_of};
+use crate::client::{Cluster, ClusterError};
 use crate::helm_release::Arguments;
 use crate::list::{Resource, SCALED_OBJECTS, autoscalers_with};
-use crate::{Cluster, ClusterError};
 
 const SOURCES: Resource = Resource::new(API_VERSION, PLURAL, KIND);
 const SERVES: &str = "--serve-custom-metrics";

@@ -1,8 +1,9 @@
 //! The one way from the objects of a cluster to a report, for `explain`, `doctor` and the web UI.
 
 use flyball_api::object;
-use flyball_explain::internal::{add_activity, is_overdue};
-use flyball_explain::{Bundle, BundleError, Options, Report};
+use flyball_explain::input::bundle::{Bundle, BundleError};
+use flyball_explain::report::activity::{add_activity, is_overdue};
+use flyball_explain::report::{Options, Report};
 use serde_json::Value;
 
 use crate::collect::collected::Collected;

@@ -1,16 +1,13 @@
 //! Reads what the checks of `flyball doctor` need, and changes nothing.
 
-pub(crate) mod examination;
+pub mod examination;
 mod metrics_apis;
-pub(crate) mod requests;
+pub mod requests;
 
 use flyball_core::release::Release;
 use flyball_explain::doctor::Report;
 
-use crate::Cluster;
-
-#[allow(deprecated)]
-pub use crate::compat::examine;
+use crate::client::Cluster;
 
 /// Runs every check for the autoscalers of `namespace`; only the first one if the server can't be reached. With `as_controller`,
 /// it also checks the permissions that a controller needs in that namespace. An empty name means all namespaces.

@@ -4,7 +4,7 @@
 //! handover can end at any request, and the next one goes on from there.
 
 mod copy;
-pub(crate) mod release;
+pub mod release;
 #[cfg(test)]
 mod tests;
 mod warnings;
@@ -12,8 +12,8 @@ mod warnings;
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec};
-use flyball_api::internal::ManagedScaleDown;
 use flyball_api::options::names::OPTIONS;
+use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_client::api_client::FIELD_MANAGER;
 use flyball_client::path::{collection, segment};
 use flyball_controller::config::Kind;
@@ -22,7 +22,7 @@ use serde::Deserialize as _;
 use serde_json::{Value, json};
 use thiserror::Error;
 
-use crate::{Cluster, ClusterError};
+use crate::client::{Cluster, ClusterError};
 
 const RESOURCE: &str = "horizontalpodautoscalers";
 /// How long a controller may take to try the new autoscaler. It begins at once.
@@ -34,7 +34,6 @@ const ATTEMPTS: u32 = 5;
 
 /// Why a handover did not succeed.
 #[derive(Debug, Error)]
-#[non_exhaustive]
 pub enum HandoverError {
     /// It exists in neither kind.
     #[error("{0} does not exist")]
@@ -90,7 +89,6 @@ pub enum HandoverError {
 
 /// The result of a handover, for the user.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Done {
     /// What has happened, in one line.
     pub line: String,
@@ -400,7 +398,6 @@ impl<'a> Handover<'a> {
             _ if self.to == Kind::Native && has("AbleToScale", "False") => None,
             Failure::Metric(why) => reads_metrics.then_some(why),
             Failure::Scale(why) => Some(why),
-            other => Some(format!("{other:?}")),
         }
     }
 
@@ -498,7 +495,7 @@ impl<'a> Handover<'a> {
 
 fn is_outdated(autoscaler: &Value) -> bool {
     HorizontalPodAutoscaler::deserialize(autoscaler)
-        .is_ok_and(|twin| flyball_controller::internal::is_outdated(&twin))
+        .is_ok_and(|twin| flyball_controller::sync::twin_conflict::outdated::is_outdated(&twin))
 }
 
 fn owners(object: &Value) -> impl Iterator<Item = &Value> {

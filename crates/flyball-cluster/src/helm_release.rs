@@ -4,7 +4,7 @@
 use flyball_client::path::{collection, with_query};
 use serde_json::Value;
 
-use crate::{Cluster, ClusterError};
+use crate::client::{Cluster, ClusterError};
 
 /// The arguments of a controller, split at each flag's `=`.
 pub(crate) struct Arguments(Vec<String>);

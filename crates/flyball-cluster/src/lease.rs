@@ -10,7 +10,7 @@ use flyball_client::path::collection;
 use serde_json::json;
 use tokio_util::task::AbortOnDropHandle;
 
-use crate::{Cluster, ClusterError};
+use crate::client::{Cluster, ClusterError};
 
 /// The defaults of kube-controller-manager.
 const RENEW_EVERY: Duration = Duration::from_secs(2);

@@ -4,13 +4,12 @@
 use std::fmt::Write as _;
 
 use flyball_client::path::{collection, with_query};
-use flyball_explain::internal::has_period_annotation;
+use flyball_explain::evidence::period::unused::has_period_annotation;
 use serde_json::Value;
 
-use crate::internal::{LIMIT_RANGES, RESOURCE_QUOTAS, VERTICAL_AUTOSCALERS};
-use crate::list::{self, Resource};
+use crate::client::{Cluster, ClusterError};
+use crate::list::{self, LIMIT_RANGES, RESOURCE_QUOTAS, Resource, VERTICAL_AUTOSCALERS};
 use crate::quota_pods::QuotaPods;
-use crate::{Cluster, ClusterError};
 
 /// What is read besides the autoscalers.
 const RESOURCES: [Resource; 12] = [

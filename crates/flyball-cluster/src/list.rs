@@ -1,10 +1,11 @@
 //! Lists the autoscalers of a cluster, and the objects around them, in pages. Every command does that here.
 
+use flyball_api::simulation::kinds::SimulatedKind;
 use flyball_client::path::collection;
 use serde_json::Value;
 
+use crate::client::{Cluster, ClusterError};
 use crate::unchecked::has_scaled_jobs;
-use crate::{Cluster, ClusterError};
 
 /// A collection of the API.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,8 +31,23 @@ pub const DEPLOYMENTS: Resource = Resource::new("apps/v1", "deployments", "Deplo
 pub const STATEFUL_SETS: Resource = Resource::new("apps/v1", "statefulsets", "StatefulSet");
 /// Argo's Rollouts.
 pub const ROLLOUTS: Resource = Resource::new("argoproj.io/v1alpha1", "rollouts", "Rollout");
+/// LimitRanges.
+pub(crate) const LIMIT_RANGES: Resource = Resource::new("v1", "limitranges", "LimitRange");
+/// ResourceQuotas.
+pub(crate) const RESOURCE_QUOTAS: Resource = Resource::new("v1", "resourcequotas", "ResourceQuota");
+/// VerticalPodAutoscalers.
+pub(crate) const VERTICAL_AUTOSCALERS: Resource = Resource::new(
+    "autoscaling.k8s.io/v1",
+    "verticalpodautoscalers",
+    "VerticalPodAutoscaler",
+);
 
 impl Resource {
+    /// The collection of a kind that a simulation reads.
+    pub const fn of(kind: &SimulatedKind) -> Self {
+        Self::new(kind.api_version, kind.plural, kind.kind)
+    }
+
     pub(crate) const fn new(
         api_version: &'static str,
         name: &'static str,

@@ -1,11 +1,11 @@
 //! Finds the workloads that a pod belongs to.
 
-use flyball_api::internal::{items, text};
+use flyball_api::json::{items, text};
 use flyball_api::object;
 use flyball_client::path::{collection, segment, with_query};
 use serde_json::Value;
 
-use crate::{Cluster, ClusterError};
+use crate::client::{Cluster, ClusterError};
 
 /// An object that owns a pod, directly or through a ReplicaSet.
 #[derive(Debug)]

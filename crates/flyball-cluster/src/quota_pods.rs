@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_api::object;
 use flyball_client::path::collection;
-use flyball_explain::internal::shared_pod;
+use flyball_explain::input::share::parse::shared_pod;
 use serde_json::Value;
 
-use crate::{Cluster, ClusterError};
+use crate::client::{Cluster, ClusterError};
 
 /// With more namespaces, one list of all pods needs fewer requests.
 const NAMESPACES_MAX: usize = 16;

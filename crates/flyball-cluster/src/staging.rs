@@ -7,7 +7,7 @@ use flyball_api::time::Time;
 use flyball_sim::scenario::{Placed, Scenario};
 use serde_json::{Value, json};
 
-use crate::{Cluster, ClusterError};
+use crate::client::{Cluster, ClusterError};
 
 /// Most pods need about two seconds; if some take much longer, the scenario starts without them.
 const READY_WITHIN: Duration = Duration::from_secs(10);
@@ -122,7 +122,7 @@ mod tests {
     use flyball_client::transport::Transport;
     use flyball_clock::Clock;
     use flyball_plane::{Config, Plane};
-    use flyball_sim::scenario::Document;
+    use flyball_sim::scenario::read::Document;
 
     use super::*;
 

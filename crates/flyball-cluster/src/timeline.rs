@@ -4,7 +4,7 @@ use flyball_api::object;
 use flyball_client::path::{collection, with_query};
 use serde_json::Value;
 
-use crate::{Cluster, ClusterError};
+use crate::client::{Cluster, ClusterError};
 
 /// Returns all events about objects with the namespace and name of this autoscaler.
 pub async fn events_of_autoscaler(

@@ -1,10 +1,10 @@
 //! What a command can't check in a cluster: KEDA's ScaledJobs, and the kinds that it could not list.
 
 use flyball_client::path::collection;
-use flyball_explain::internal::{NotRead, SCALED_JOB, WhyNotRead};
+use flyball_explain::input::unread::{NotRead, SCALED_JOB, WhyNotRead};
 use serde_json::Value;
 
-use crate::{Cluster, ClusterError};
+use crate::client::{Cluster, ClusterError};
 
 const KEDA: &str = "keda.sh";
 const SCALED_JOBS: &str = "scaledjobs";

@@ -1,15 +1,15 @@
 //! Finds out how the pods of workloads are spread over zones.
 
-use flyball_api::internal::{
-    LARGEST_ZONE, annotate, is_spread_by_zone, items, largest_zone, zone_of,
-};
+use flyball_api::json::{annotate, items};
 use flyball_api::object;
+use flyball_api::pod::availability::{is_spread_by_zone, largest_zone, zone_of};
 use flyball_api::selector::LabelSelector;
+use flyball_api::simulation::annotations::LARGEST_ZONE;
 use flyball_client::path::{collection, with_query};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
-use crate::Cluster;
+use crate::client::Cluster;
 
 /// **Bound:** the pods of a workload that are read. They show the shares well enough.
 const PODS_MAX: &str = "500";

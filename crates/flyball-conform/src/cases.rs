@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 use flyball_api::gates::{Gate, Gates};
-use flyball_plane::manifest::{Checker, Fault, Problem};
+use flyball_manifest::{Checker, Fault, Problem};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

@@ -18,7 +18,7 @@ mod user;
 use std::io::Write;
 
 use anyhow::Result;
-use flyball_controller::gates::{Gate, Gates};
+use flyball_api::gates::{Gate, Gates};
 use rayon::prelude::*;
 
 use crate::report::{Tally, Verdict};

@@ -14,7 +14,7 @@ use std::io::Write;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
-use flyball_explain::Inputs;
+use flyball_explain::input::inputs::Inputs;
 use serde_json::Value;
 
 use crate::cases::{folders, read};

@@ -16,11 +16,10 @@ use flyball_core::outcome::Action;
 use flyball_core::pod::{Phase, ReadyState};
 use flyball_core::step::Silent;
 use flyball_core::time::Instant;
-use flyball_sim::World;
-use flyball_sim::run::{Sync, Watcher, run as simulate};
+use flyball_sim::engine::run::{Sync, Watcher, run as simulate};
+use flyball_sim::engine::seen::{Seen, SeenPod};
+use flyball_sim::engine::world::{Autoscaler, START, World};
 use flyball_sim::scenario::{MissingPods, Profile, Scenario};
-use flyball_sim::seen::{Seen, SeenPod};
-use flyball_sim::world::{Autoscaler, START};
 use rayon::prelude::*;
 use serde_json::{Value, json};
 

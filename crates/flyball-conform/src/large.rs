@@ -9,11 +9,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use anyhow::Result;
-use flyball_clock::{Clock, UnixMs};
+use flyball_api::gates::Gate;
+use flyball_api::time::UnixMs;
+use flyball_clock::Clock;
 use flyball_controller::config::Config;
-use flyball_controller::gates::Gate;
-use flyball_controller::report::{Observer, SyncReport};
 use flyball_controller::run::{Controller, Surroundings};
+use flyball_controller::sync::report::{Observer, SyncReport};
 use prometheus::Registry;
 
 use server::Server;

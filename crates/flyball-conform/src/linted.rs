@@ -5,7 +5,8 @@ use std::io::Write;
 use std::path::Path;
 
 use anyhow::Result;
-use flyball_lint::{Config, Controller, Finding, Severity, lint};
+use flyball_lint::config::{Config, Controller};
+use flyball_lint::{Finding, Severity, lint};
 use serde::Deserialize;
 
 use crate::cases::{folders, read};

@@ -6,9 +6,10 @@ use std::io::Write;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
-use flyball_sim::Recording;
-use flyball_sim::report::{AutoscalerReport, FiguresReport, Report, SyncReport};
-use flyball_sim::scenario::{Document, Scenario};
+use flyball_sim::engine::recording::Recording;
+use flyball_sim::output::report::{AutoscalerReport, FiguresReport, Report, SyncReport};
+use flyball_sim::scenario::Scenario;
+use flyball_sim::scenario::read::Document;
 use serde_json::{Map, Value, json};
 
 use crate::report::{Tally, Verdict};
@@ -316,7 +317,7 @@ fn sync(syncs: &[SyncReport], at: i32) -> &SyncReport {
 }
 
 /// A ratio as the article prints it.
-fn ratio(ratio: Option<flyball_trace::Real>) -> Value {
+fn ratio(ratio: Option<flyball_trace::real::Real>) -> Value {
     json!(ratio.map(|ratio| (ratio.0 * 1000.0).round() / 1000.0))
 }
 

@@ -10,10 +10,13 @@ use std::path::{Path, PathBuf};
 use std::{fmt, fs};
 
 use anyhow::{Context as _, Result};
-use flyball_sim::Recording;
+use flyball_sim::engine::recording::Recording;
+use flyball_sim::scenario::Scenario;
+use flyball_sim::scenario::read::Document;
 use flyball_sim::scenario::unit::Seconds;
-use flyball_sim::scenario::{Document, Scenario};
-use flyball_trace::{DecisionRecord, Step, text};
+use flyball_trace::record::DecisionRecord;
+use flyball_trace::step::Step;
+use flyball_trace::text;
 use rayon::prelude::*;
 use serde_json::json;
 

@@ -3,8 +3,8 @@
 use std::ops::Range;
 use std::time::Duration;
 
+use flyball_client::api_client::Rate;
 use flyball_conform::large::{Cluster, Population, Window};
-use flyball_controller::api_client::Rate;
 use flyball_controller::config::Config;
 
 fn population(hpas: usize) -> Population {

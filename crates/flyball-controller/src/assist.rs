@@ -28,10 +28,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::ManagedScaleDown;
 use flyball_api::options::names::is_for_flyball;
+use flyball_api::options::scale_down::ManagedScaleDown;
+use flyball_bridge::assist::period::assisted_period;
 use flyball_bridge::assist::{Way, mark};
-use flyball_bridge::internal::assisted_period;
 use flyball_bridge::settings::Controller;
 use flyball_client::api_client::ApiClient;
 use flyball_clock::Clock;

@@ -7,7 +7,7 @@ pub(crate) mod feed;
 pub mod hpa_cache;
 pub mod labelled;
 pub mod pod_index;
-pub(crate) mod pod_watch;
+pub mod pod_watch;
 pub(crate) mod scaled_objects;
 pub(crate) mod scrape_target;
 pub mod selector_store;

@@ -9,6 +9,7 @@ pub mod trial;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use flyball_api::gates::Gates;
 use flyball_bridge::settings::{self, Controller};
 use flyball_client::api_client::Rate;
 use flyball_core::policy::{Options, Profile, Settings};
@@ -16,7 +17,6 @@ use flyball_core::release::Release;
 use flyball_core::time::Span;
 
 use self::spread::Spread;
-use crate::gates::Gates;
 
 /// Whether decisions are carried out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -234,10 +234,10 @@ fn span(duration: Duration) -> Span {
 
 #[cfg(test)]
 mod tests {
+    use flyball_api::gates::Gate;
     use flyball_core::policy;
 
     use super::*;
-    use crate::gates::Gate;
 
     #[test]
     fn the_defaults_decide_as_the_core_does_by_default() {

@@ -3,5 +3,5 @@
 //! A replica must stop writing before it releases the Lease, and as soon as it can't be sure that it still holds it.
 
 pub mod lease;
-pub(crate) mod lifecycle;
+pub mod lifecycle;
 pub mod term;

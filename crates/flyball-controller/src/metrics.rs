@@ -4,5 +4,5 @@
 
 pub mod apis;
 pub mod prometheus;
-pub(crate) mod rules;
+pub mod rules;
 pub mod sources;

@@ -4,13 +4,16 @@
 use std::hint::black_box;
 use std::sync::Arc;
 
+use flyball_core::conclude::conclude;
+use flyball_core::decide::{Decider, decide_with};
 use flyball_core::groups::{Class, GroupRule, Groups, Member};
+use flyball_core::history::History;
 use flyball_core::metric::{Metric, Source, Target, TargetKind};
+use flyball_core::outcome::WriteResult;
 use flyball_core::policy::{Behavior, Policy, Rules, Settings, TargetRef};
-use flyball_core::snapshot::{Previous, Reading};
+use flyball_core::snapshot::{Previous, Reading, ScaleView, Snapshot};
 use flyball_core::step::Silent;
 use flyball_core::time::Instant;
-use flyball_core::{Decider, History, ScaleView, Snapshot, WriteResult, conclude, decide_with};
 
 /// Syncs in one run: so many that starting the process hardly counts.
 const SYNCS: i64 = 20_000;

@@ -8,8 +8,9 @@ use crate::decide::Pass;
 use crate::failure::{ComputeError, Failure, MetricFailure};
 use crate::groups::Groups;
 use crate::message::{Event, Message, Reason};
+use crate::metric::aggregate::{Aggregate, Origin};
 use crate::metric::per_pod::{PerPod, Proposal};
-use crate::metric::{Aim, Metric, Source, aggregate, aggregate::Aggregate, aggregate::Origin};
+use crate::metric::{Aim, Metric, Source, aggregate};
 use crate::outcome::{Action, Computation, Fault, Metrics, Slot};
 use crate::policy::Text;
 use crate::ratio::Band;
@@ -125,7 +126,7 @@ impl<R: Recorder> Pass<'_, R> {
                     band,
                     missing,
                 }
-                .propose_in(release, scale.spec, self.recorder)
+                .propose(release, scale.spec, self.recorder)
             }
             (Some(Reading::Object { value, groups }), _) => {
                 let total = self.total(index, Origin::Object, *value, aim);
@@ -195,8 +196,8 @@ impl<R: Recorder> Pass<'_, R> {
     ) -> Result<Proposal, Failure> {
         let release = self.policy.settings.release();
         match aim {
-            Aim::AverageValue(_) => Ok(total.propose_average_in(release, scale, self.recorder)),
-            _ => total.propose_value_in(release, scale, groups, self.recorder),
+            Aim::AverageValue(_) => Ok(total.propose_average(release, scale, self.recorder)),
+            _ => total.propose_value(release, scale, groups, self.recorder),
         }
     }
 

@@ -60,20 +60,16 @@ impl FinalReason {
     }
 }
 
-/// A sync in one of its forms.
-pub trait HasFinalReason {
+impl Decision {
     /// The reason for its result; `None` if it scales, and no option chose the replica count.
-    fn final_reason(&self) -> Option<FinalReason>;
-}
-
-impl HasFinalReason for Decision {
-    fn final_reason(&self) -> Option<FinalReason> {
+    pub fn final_reason(&self) -> Option<FinalReason> {
         FinalReason::of(self.hold, &self.status.conditions)
     }
 }
 
-impl HasFinalReason for Outcome {
-    fn final_reason(&self) -> Option<FinalReason> {
+impl Outcome {
+    /// The reason for its result; `None` if it scales, and no option chose the replica count.
+    pub fn final_reason(&self) -> Option<FinalReason> {
         FinalReason::of(self.hold, &self.status.conditions)
     }
 }

@@ -114,7 +114,7 @@ impl Groups {
 
     /// Sorts and sums all pods with their samples. A sample whose pod doesn't exist is counted
     /// apart.
-    pub fn fold_in<'a>(
+    pub fn fold<'a>(
         release: Release,
         rule: GroupRule,
         pods: impl IntoIterator<Item = &'a PodFacts>,
@@ -134,7 +134,7 @@ impl Groups {
                 samples.get(&pod.name)
             });
 
-            let member = Member::new_in(release, &groups.rule, pod, sample, now);
+            let member = Member::new(release, &groups.rule, pod, sample, now);
             groups.note_changes(release, pod, &member);
             groups.add(&member);
             if member.class == Class::Counted {

@@ -20,7 +20,11 @@
 //! A Deployment has 12 replicas, and `maxReplicas` is 10. This decision needs no metrics.
 //!
 //! ```
-//! use flyball_core::{History, ScaleView, Snapshot, WriteResult, conclude, decide};
+//! use flyball_core::history::History;
+//! use flyball_core::snapshot::{ScaleView, Snapshot};
+//! use flyball_core::outcome::WriteResult;
+//! use flyball_core::conclude::conclude;
+//! use flyball_core::decide::decide;
 //! use flyball_core::{policy, snapshot::Previous, time::Instant};
 //!
 //! let target = policy::TargetRef {
@@ -72,18 +76,15 @@
 )]
 
 pub mod behavior;
-mod compat;
 mod compute;
 pub mod conclude;
 pub mod condition;
 pub mod decide;
 pub mod failure;
-mod final_reason;
+pub mod final_reason;
 pub mod go_amd64;
 pub mod groups;
 pub mod history;
-#[doc(hidden)]
-pub mod internal;
 pub mod message;
 pub mod metric;
 pub mod needs;
@@ -98,11 +99,3 @@ pub mod safer;
 pub mod snapshot;
 pub mod step;
 pub mod time;
-
-pub use conclude::conclude;
-pub use decide::{Decider, Decision, decide, decide_with};
-pub use history::History;
-pub use needs::{Needs, needs};
-pub use outcome::{Outcome, WriteResult};
-pub use policy::Policy;
-pub use snapshot::{ScaleView, Snapshot};

@@ -12,10 +12,10 @@
 //! **Invariant:** no option writes a replica count outside `minReplicas` and `maxReplicas`, or
 //! changes a target that a user has set to zero.
 
-pub(crate) mod busy;
+pub mod busy;
 mod conditions;
 mod fallback;
-pub(crate) mod messages;
+pub mod messages;
 mod minimum;
 mod pause;
 
@@ -29,8 +29,7 @@ use crate::safer::SaferRules;
 use crate::snapshot::{ScaleView, Snapshot};
 use crate::step::Silent;
 use crate::time::Instant;
-
-pub use busy::Busy;
+use busy::Busy;
 pub use conditions::{
     METRICS_FAILING, OVERRIDDEN, Override, PODS_BUSY, SAFER_RULES, is_memory, overridden,
 };
@@ -40,7 +39,6 @@ pub use pause::Pause;
 
 /// The options of an autoscaler at the time of one sync. The default has none.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct InForce {
     /// The autoscaler's own safer rules, for its status. They act through the settings of the
     /// policy.
@@ -169,10 +167,10 @@ fn resized(
     pass.decision
 }
 
-/// [`crate::conclude()`] for the result of [`apply`]. The event about a new replica count names the
+/// [`crate::conclude::conclude()`] for the result of [`apply`]. The event about a new replica count names the
 /// option that chose it.
 pub fn conclude(decision: Decision, write: &WriteResult, now: Instant) -> Outcome {
-    let mut outcome = crate::conclude(decision, write, now);
+    let mut outcome = crate::conclude::conclude(decision, write, now);
     let Some((_, why)) = overridden(&outcome.status.conditions) else {
         return outcome;
     };

@@ -14,7 +14,6 @@ macro_rules! changes {
     ($(#[doc = $text:literal] $change:ident: $since:literal, $function:literal;)*) => {
         /// Something that the autoscaler does since a release.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        #[non_exhaustive]
         pub enum Change {
             $(#[doc = $text] $change,)*
         }

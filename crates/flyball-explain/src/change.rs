@@ -26,8 +26,6 @@ use crate::words::{in_prose, span};
 pub use next::Next;
 pub(crate) use next::Purpose;
 
-pub use crate::sentences::failure::is_similar;
-
 /// Something that gives another size.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Change {

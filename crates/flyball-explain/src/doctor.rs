@@ -4,7 +4,7 @@
 pub mod apis;
 pub mod assist;
 pub mod autoscalers;
-pub(crate) mod diagnosis;
+pub mod diagnosis;
 pub mod late;
 pub mod rights;
 pub mod scalers;
@@ -13,13 +13,12 @@ pub mod sources;
 
 use std::fmt::{self, Write as _};
 
-use flyball_api::internal::Screen;
+use flyball_api::screen::Screen;
 use flyball_api::words::harmless;
 use serde::Serialize;
 
 use crate::change::Next;
 use crate::statement::Id;
-use crate::style::Style;
 
 /// Version of the JSON form. Fields may be added to a version, nothing else changes.
 const SCHEMA: u32 = 1;
@@ -187,11 +186,6 @@ impl Report {
         }
     }
 
-    /// The report for a terminal, ending with a newline.
-    pub fn text(&self, style: Style) -> String {
-        self.on_screen(style.screen())
-    }
-
     fn on_screen(&self, screen: Screen) -> String {
         let mut out = String::new();
         for title in SECTIONS {
@@ -228,7 +222,7 @@ mod tests {
             Finding::fine("c", "C is there."),
         ]);
         assert_eq!(
-            report.text(Style::Plain),
+            report.on_screen(Screen::PIPE),
             "Problems\n  - B is missing.\n    Next: Install B.\n\nChecked\n  - A is there.\n  - C is there.\n"
         );
         assert_eq!(report.problems, 1);

@@ -2,7 +2,7 @@
 //!
 //! Everything arrives as values. Nothing here reads a file or sends a request.
 
-pub(crate) mod api_service;
+pub mod api_service;
 pub mod bundle;
 pub mod describe;
 pub(crate) mod edit;
@@ -17,9 +17,9 @@ pub mod served;
 pub mod share;
 pub mod situation;
 pub(crate) mod sources;
-pub(crate) mod trigger;
-pub(crate) mod unanswered;
-pub(crate) mod unread;
+pub mod trigger;
+pub mod unanswered;
+pub mod unread;
 
 /// The annotation with the number of a ReplicaSet's revision. A Deployment has that of its newest one.
 pub(crate) const REVISION: &str = "deployment.kubernetes.io/revision";

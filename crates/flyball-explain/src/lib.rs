@@ -11,38 +11,21 @@
 //! to a cluster are in the module `collect` of `flyball-cluster`.
 
 pub mod change;
-mod compat;
 pub mod doctor;
-mod evidence;
+pub mod evidence;
 mod fit;
-mod input;
-#[doc(hidden)]
-pub mod internal;
+pub mod input;
 
-mod print;
+pub mod print;
 pub mod replay;
-mod report;
-mod sentences;
+pub mod report;
+pub mod sentences;
 pub mod startup;
 pub mod state;
 pub mod statement;
-mod style;
 mod view;
 mod words;
 
-// The folders are private. Their public modules keep the paths under which they were released.
-pub use change::safer;
-pub use input::{bundle, describe, files, inputs, paste, question, served, share, situation};
-pub use print::{overview, text};
-pub use report::{explanation, pods, upgrade};
-pub use sentences::{steps, syncs};
-
 pub use evidence::last_sync::{Cause, LastSync};
 pub use evidence::next_sync::NextSync;
-pub use explanation::Explanation;
-pub use input::bundle::{Bundle, BundleError};
-pub use input::inputs::{Inputs, Verdict};
-pub use input::situation::{Controller, Memory, Situation};
-pub use report::{LintFinding, Options, Report};
-pub use state::State;
-pub use statement::Statement;
+pub use report::LintFinding;

@@ -2,10 +2,10 @@
 //!
 //! It only arranges sentences, so that text and JSON say the same.
 
-pub(crate) mod brief;
+pub mod brief;
 mod opening;
 pub mod overview;
-pub(crate) mod scope;
-pub(crate) mod summary;
-pub(crate) mod table;
+pub mod scope;
+pub mod summary;
+pub mod table;
 pub mod text;

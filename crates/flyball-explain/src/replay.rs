@@ -2,7 +2,7 @@
 //!
 //! It uses only what a record contains, and never the present state of a cluster.
 
-pub(crate) mod compare;
+pub mod compare;
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec};
 use flyball_api::options::Annotated;
@@ -10,21 +10,21 @@ use flyball_bridge::lower;
 use flyball_bridge::options::{in_force, with_safe_replicas};
 use flyball_bridge::reading::Gathered;
 use flyball_core::groups::{GroupRule, Groups, Sums};
-use flyball_core::internal::with_unknown_pods;
+use flyball_core::history::History;
 use flyball_core::metric::{Metric, Named};
 use flyball_core::options::PODS_BUSY;
+use flyball_core::options::busy::with_unknown_pods;
 use flyball_core::outcome::WriteResult;
+use flyball_core::policy::Policy;
 use flyball_core::snapshot::Previous;
 use flyball_core::step::Steps;
 use flyball_core::time::Instant;
-use flyball_core::{History, Policy};
+use flyball_trace::convert;
 use flyball_trace::inputs::Summed;
-use flyball_trace::internal::unknown_pods;
-use flyball_trace::{DecisionRecord, convert};
+use flyball_trace::record::DecisionRecord;
 use serde::Deserialize as _;
 use thiserror::Error;
 
-pub use self::compare::differences;
 use crate::input::inputs::{Inputs, Verdict};
 
 /// Why a decision can't be computed again.
@@ -144,7 +144,7 @@ fn verdict(
     // The settings of a record have the autoscaler's safer rules already.
     let options = in_force(&Annotated::of(autoscaler), inputs.now, then.busy_pods());
     let options = with_safe_replicas(options, then.safe_replicas());
-    let options = with_unknown_pods(options, unknown_pods(then));
+    let options = with_unknown_pods(options, then.unknown_pods());
     let verdict = inputs.verdict(Some(&options), &written, then.written_at);
     Ok((inputs, verdict))
 }

@@ -3,44 +3,44 @@
 //! It decides which evidence an answer is made of. A decision is only shown if it gives the observed status, or if it is
 //! about the next sync.
 
-pub(crate) mod activity;
+pub mod activity;
 pub(crate) mod cluster_cause;
 pub mod explanation;
-pub(crate) mod facts;
-pub(crate) mod group;
+pub mod facts;
+pub mod group;
 pub(crate) mod impact;
 mod open;
 mod options;
-pub(crate) mod past;
+pub mod past;
 pub mod pods;
 mod recorded;
 pub(crate) mod routine;
-pub(crate) mod scaled_object;
+pub mod scaled_object;
 pub(crate) mod short;
 pub(crate) mod symptoms;
-pub(crate) mod trouble;
+pub mod trouble;
 mod unchecked;
 pub mod upgrade;
-pub(crate) mod verdict;
+pub mod verdict;
 
+use flyball_bridge::settings::Controller;
 use flyball_core::release::Release;
 use flyball_core::step::Hold;
 use flyball_core::time::Instant;
-use flyball_trace::DecisionRecord;
+use flyball_trace::record::DecisionRecord;
 use serde::Serialize;
 
 use crate::change::Next;
-use crate::evidence::keda;
 use crate::evidence::last_sync::{Cause, LastSync};
 use crate::evidence::next_sync::{NextSync, predict};
 use crate::evidence::period::SyncPeriod;
 use crate::evidence::status::{End, Status};
-use crate::evidence::witness;
+use crate::evidence::{keda, witness};
 use crate::input::bundle::{Bundle, BundleError};
 use crate::input::gaps::Gap;
 use crate::input::inputs::{Inputs, Verdict};
 use crate::input::served::{Absent, Answer};
-use crate::input::situation::{Controller, Memory, Situation, is_of_flyball};
+use crate::input::situation::{Memory, Situation, is_of_flyball};
 use crate::input::unread::NotRead;
 use crate::input::{edit, sources, unanswered};
 use crate::report::activity::ControllerActivity;
@@ -56,7 +56,6 @@ pub use trouble::lint::LintFinding;
 
 /// What is known beside the objects, and what to show.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Options {
     /// The flags of the controller. Those that have their default value count as assumed.
     pub controller: Controller,
@@ -145,7 +144,6 @@ impl Options {
 /// An explanation with its evidence. As JSON it is a stable interface, with the fields of the explanation at the top.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Report {
     /// The sentences. Its sizes are those of the next sync if the values are newer than the status, else those of the last.
     #[serde(flatten)]

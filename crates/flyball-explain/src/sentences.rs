@@ -3,7 +3,7 @@
 //! The numbers come from the status, or from the steps that the core has recorded. Nothing here computes a size.
 
 pub(crate) mod answer;
-pub(crate) mod failure;
+pub mod failure;
 pub(crate) mod limits;
 mod manifest;
 pub(crate) mod observed;

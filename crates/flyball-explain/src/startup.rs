@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use flyball_api::duration::{format_millis, parse_millis};
-use flyball_api::internal::Screen;
+use flyball_api::screen::Screen;
 use flyball_api::time;
 use flyball_core::time::{Instant, Span};
 use serde::Serialize;
@@ -310,8 +310,9 @@ pub(crate) fn section(out: &mut String, dead: Option<&DeadTime>, screen: Screen)
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     /// A time some seconds after noon.
     fn at(seconds: i64) -> String {

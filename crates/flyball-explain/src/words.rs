@@ -1,8 +1,7 @@
 //! How figures, times and names are written in sentences.
 
-use flyball_api::Quantity;
-use flyball_api::internal::duration_in_words;
-use flyball_api::quantity::Format;
+use flyball_api::quantity::{Format, Quantity};
+use flyball_api::screen::duration::duration_in_words;
 use flyball_core::time::Span;
 
 /// How many names a sentence lists before it only counts them.

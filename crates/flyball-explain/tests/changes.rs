@@ -3,10 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use flyball_core::History;
+use flyball_bridge::settings::Controller;
+use flyball_core::history::History;
 use flyball_core::time::Instant;
 use flyball_explain::change::{Change, Kind};
-use flyball_explain::{Bundle, Controller, Explanation, Inputs, Memory, Situation};
+use flyball_explain::input::bundle::Bundle;
+use flyball_explain::input::inputs::Inputs;
+use flyball_explain::input::situation::{Memory, Situation};
+use flyball_explain::report::explanation::Explanation;
 use flyball_testkit::cases;
 use serde_json::{Value, json};
 

@@ -3,15 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_api::keda;
-use flyball_explain::internal::UnusedPeriods;
-use flyball_explain::{Bundle, LintFinding};
+use flyball_explain::LintFinding;
+use flyball_explain::evidence::period::unused::UnusedPeriods;
+use flyball_explain::input::bundle::Bundle;
 use flyball_manifest::objects::Object;
 use serde_json::Value;
 
-use crate::config::STORED;
+use crate::config::{Config, STORED};
 use crate::repository::{Item, Repository, Scope};
 use crate::suppress::effect::Suppressions;
-use crate::{Config, Report, Severity};
+use crate::{Report, Severity};
 
 /// Rules that judge by a workload's manifest. In a cluster, `explain` reads the pods, the metrics and the field managers, which show more.
 const OF_MANIFESTS: [&str; 4] = [
@@ -23,7 +24,7 @@ const OF_MANIFESTS: [&str; 4] = [
 
 /// Adds the errors and warnings of the rules to the reports about the autoscalers of a bundle. A finding that depends on something that
 /// the input doesn't show is left out.
-pub fn add_findings(bundle: &Bundle, reports: &mut [flyball_explain::Report]) {
+pub fn add_findings(bundle: &Bundle, reports: &mut [flyball_explain::report::Report]) {
     let release = reports.first().and_then(|report| report.cluster);
     let config = Config::default().in_release(release);
     let unused = UnusedPeriods::of_bundle(bundle);

@@ -2,7 +2,7 @@
 //! which changes are safe; nothing here writes a file.
 
 mod overlay;
-pub(crate) mod plan;
+pub mod plan;
 mod valid;
 
 use std::cmp::Reverse;
@@ -15,7 +15,6 @@ use serde_json::{Value, json};
 use crate::finding::{Edit, Finding};
 
 pub use overlay::Overlay;
-pub use plan::{Files, Plan, Texts};
 
 /// The text with the fixes of all findings, which must be of this file. An object that gets another `apiVersion` also gets
 /// the fields that this version needs. One with misspelled fields gets no other fixes yet. Whether the result is valid is not

@@ -4,51 +4,43 @@
 //! [`lint`] reads files through a function, so there is no I/O here. Each rule is a file in `rules`. `repository` keeps the
 //! objects of all files, `subject` is one autoscaler as rules see it, and `decision` answers questions with arithmetic.
 
-mod compat;
-mod config;
+pub mod config;
 mod decision;
-mod diff;
+pub mod diff;
 #[cfg(test)]
 mod example;
 mod explain;
 mod finding;
 pub mod fix;
-#[doc(hidden)]
-pub mod internal;
 pub mod output;
 #[cfg(test)]
 mod reference;
 mod repository;
 mod rule;
-mod rules;
+pub mod rules;
 mod subject;
 mod suppress;
-mod unchecked;
+pub mod unchecked;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 
-use flyball_explain::internal::NotRead;
+use flyball_explain::input::unread::NotRead;
 use flyball_manifest::Fault;
 use flyball_manifest::objects::{Contents, NO_KIND, NO_KIND_HELP, Object};
 use rayon::prelude::*;
 
+use config::Config;
+pub use explain::add_findings;
 use finding::Violation;
+pub use finding::{Edit, Finding, Severity};
 use repository::{FileContents, Item, Repository, Scope};
 use rule::Check;
+pub use rule::Rule;
 use subject::Subject;
 use suppress::Comment;
 use suppress::effect::{Placed, Suppressions};
-
-pub use config::{Config, ConfigError, Controller, FILE as CONFIG_FILE};
-pub use explain::add_findings;
-pub use finding::{Edit, Finding, Severity};
-pub use rule::Rule;
-pub use rules::ALL as RULES;
-
-#[expect(deprecated, reason = "the released path stays")]
-pub use compat::lint_groups;
 
 /// The name of a file that isn't one: the objects of a cluster. Its findings have no lines.
 pub const CLUSTER: &str = "cluster";

@@ -1,18 +1,16 @@
 //! Findings for people and for programs.
 
 mod github;
-mod json;
+pub mod json;
 mod junit;
 mod sarif;
-pub(crate) mod text;
+pub mod text;
 
 use crate::Finding;
 
 pub use github::github;
-pub use json::json;
 pub use junit::junit;
 pub use sarif::sarif;
-pub use text::text;
 
 /// Text of a file without control characters, which could change a terminal.
 fn harmless(text: &str) -> String {

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::RULES;
+use crate::rules::ALL as RULES;
 
 /// The page in Markdown.
 fn page() -> String {

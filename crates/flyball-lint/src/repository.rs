@@ -9,12 +9,13 @@ mod unscaled;
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
-use flyball_api::internal::{AdmittedPod, RunningPods};
-use flyball_explain::internal::{UnusedPeriod, UnusedPeriods};
-use flyball_explain::share::COLLECTED;
-use flyball_manifest::internal::ControllingOwner;
-use flyball_manifest::internal::nested;
+use flyball_api::pod::admitted::AdmittedPod;
+use flyball_api::pod::running::RunningPods;
+use flyball_explain::evidence::period::unused::{UnusedPeriod, UnusedPeriods};
+use flyball_explain::input::share::COLLECTED;
+use flyball_manifest::change::owner::ControllingOwner;
 use flyball_manifest::keda::{self, Concern, Remark, SCALED_OBJECT, ScaledObject};
+use flyball_manifest::nested::nested;
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::target::SimilarNames;
 use flyball_manifest::{Checker, Problem, Target, partial, source, yaml};

@@ -11,7 +11,7 @@ mod duplicate_field;
 mod duplicate_metric;
 mod duplicate_policy;
 mod field_needs_newer_release;
-pub(crate) mod folder_not_checked;
+pub mod folder_not_checked;
 mod keda_field_removed;
 mod keda_hpa_edited;
 mod keda_paused;
@@ -83,7 +83,7 @@ mod window_shorter_than_period;
 mod wrong_type;
 mod zero_minimum_needs_object_or_external;
 
-use flyball_api::Quantity;
+use flyball_api::quantity::Quantity;
 use flyball_manifest::{Fault, Problem};
 
 use crate::decision;

@@ -2,23 +2,23 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::Quantity;
 use flyball_api::autoscaling::v1;
 use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscaler, HpaScalingRules, MetricSpec, MetricTarget,
 };
 use flyball_api::defaults;
-use flyball_api::internal::AdmittedPod;
 use flyball_api::options::Options;
 use flyball_api::pod::PodContainer;
+use flyball_api::pod::admitted::AdmittedPod;
+use flyball_api::quantity::Quantity;
 use flyball_bridge::assist::{Way, mark};
 use flyball_bridge::keda::Owner;
 use flyball_bridge::{release, settings};
 use flyball_core::release::Release;
-use flyball_explain::internal::UnusedPeriod;
-use flyball_manifest::Fault;
+use flyball_explain::evidence::period::unused::UnusedPeriod;
 use flyball_manifest::keda::{Concern, SCALED_OBJECT, ScaledObject, field_of_scaled_object};
-use flyball_manifest::source::{self, MetricSource};
+use flyball_manifest::{Fault, source};
+use flyball_series::source::MetricSource;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
@@ -169,7 +169,7 @@ impl<'r> Subject<'r> {
         let can_use = self
             .metrics()
             .any(|metric| matches!(&*metric.spec.r#type, "Pods" | "Object" | "External"));
-        let key = Key::Kind(source::KIND.to_owned());
+        let key = Key::Kind(flyball_series::source::KIND.to_owned());
         let found = can_use.then(|| self.repository.beside(self.item, &key));
         let found = found.into_iter().flatten();
         found.filter(|item| !item.is_unknown && source::is_source(&item.api_version, &item.kind))

@@ -4,11 +4,11 @@ pub(crate) mod effect;
 
 use std::sync::Arc;
 
+use flyball_manifest::nested::nested;
 use serde_json::Value;
 
 use crate::repository::Item;
 use crate::rule::Rule;
-use flyball_manifest::internal::nested;
 
 /// What a comment begins with: `# flyball-lint: ignore RULE: REASON`.
 const COMMENT: &str = "flyball-lint: ignore ";

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use flyball_explain::internal::{NotRead, SCALED_JOB, WhyNotRead};
+use flyball_explain::input::unread::{NotRead, SCALED_JOB, WhyNotRead};
 
 use crate::finding::Violation;
 use crate::repository::Repository;

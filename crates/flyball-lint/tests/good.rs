@@ -5,7 +5,8 @@
 use std::fs;
 use std::path::Path;
 
-use flyball_lint::{Config, Finding, Severity, lint};
+use flyball_lint::config::Config;
+use flyball_lint::{Finding, Severity, lint};
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../fixtures/lint/good");
 

@@ -7,23 +7,23 @@
 //! file ─► rule: naming (which series), labels (which objects), template ─► query ─► catalog, convert
 //! ```
 
-pub(crate) mod catalog;
+pub mod catalog;
 mod chart_values;
-pub(crate) mod convert;
+pub mod convert;
 mod file;
-pub(crate) mod kinds;
+pub mod kinds;
 mod labels;
 mod naming;
 mod query;
 mod rule;
-pub(crate) mod selectors;
+pub mod selectors;
 mod template;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use flyball_api::InputError;
-use flyball_series::internal::Subject;
+use flyball_series::source::request::Subject;
 use serde::Deserialize;
 use serde_json::Value;
 

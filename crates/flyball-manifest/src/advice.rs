@@ -1,10 +1,10 @@
 //! The advice for each problem: one sentence, without a full stop.
 
-use flyball_api::Quantity;
 use flyball_api::field::{FieldError, FieldErrorKind as Kind};
+use flyball_api::quantity::Quantity;
 use serde_json::Value;
 
-use crate::schema::{Node, Shape};
+use crate::schema::node::{Node, Shape};
 
 pub(super) const TWICE: &str = "remove one of them; only the last one is used";
 pub(super) const SYNTAX: &str = "correct the syntax here";

@@ -7,8 +7,9 @@ use serde_json::Value;
 use super::node::{Node, Place};
 use super::{Fault, KIND, Problem, REMOVED, TWIN, advice, first_beta};
 use crate::kind::Kind;
+use crate::schema::Gvk;
 use crate::schema::decode::{Finding, Survey, strict_error};
-use crate::schema::{Gvk, Node as Type};
+use crate::schema::node::Node as Type;
 use crate::{field, metadata, object};
 
 /// An autoscaler in a document.

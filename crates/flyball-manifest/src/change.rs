@@ -3,18 +3,18 @@
 //!
 //! Nothing else in the object may change, and no field may be left out silently.
 
-pub(crate) mod keda;
+pub mod keda;
 mod old_version;
-pub(crate) mod owner;
-pub(crate) mod patch;
+pub mod owner;
+pub mod patch;
 
 use std::collections::BTreeMap;
 
-use flyball_api::InputError;
 use flyball_api::autoscaling::{self, TWIN};
-use flyball_api::internal::{CommandLine, annotate, patch_argument, text};
-use flyball_api::object;
+use flyball_api::command_line::{CommandLine, patch_argument};
+use flyball_api::json::{annotate, text};
 use flyball_api::options::{SYNC_PERIOD, sync_period_path};
+use flyball_api::{InputError, object};
 use serde_json::{Value, json};
 
 use crate::field::pointer;
@@ -215,7 +215,7 @@ pub fn target_paths(manifest: &Value) -> Vec<String> {
     };
 
     let metrics = json!(keda::metrics_of(manifest));
-    flyball_api::internal::items(&metrics)
+    flyball_api::json::items(&metrics)
         .enumerate()
         .filter_map(path)
         .collect()

@@ -4,12 +4,12 @@
 
 use std::sync::LazyLock;
 
+use flyball_api::field::FieldError;
 use flyball_api::object;
 use serde_json::Value;
 
 use super::autoscaler::{AutoscalerNode, RULES_MAX, follows};
 use super::{Fault, KIND, Problem, TWIN, advice};
-use crate::field::FieldError;
 use crate::structural::schema::Schema;
 use crate::structural::{self, list_type, validate};
 use crate::yaml;

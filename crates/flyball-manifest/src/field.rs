@@ -1,12 +1,9 @@
 //! Makes errors about fields of JSON objects: like the constructors of [`flyball_api::field`], but
 //! with paths as text and values as JSON.
 
-pub use flyball_api::field::FieldError;
-use flyball_api::field::{BadValue, FieldPath};
+use flyball_api::field::{BadValue, FieldError, FieldPath};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-
-pub use crate::advice::spellings;
 
 fn shown(value: Value) -> BadValue {
     match value {

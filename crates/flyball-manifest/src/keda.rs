@@ -10,9 +10,9 @@ mod cron;
 mod fields;
 mod formula;
 pub mod http;
-pub(crate) mod ineffective;
+pub mod ineffective;
 mod operator;
-pub(crate) mod scalers;
+pub mod scalers;
 mod trigger;
 
 use flyball_api::object;
@@ -26,11 +26,7 @@ pub use cron::{Schedule, Timetable};
 pub use fields::{fields, problems};
 pub use formula::Formula;
 pub use operator::{Composite, Fallback, FallbackBehavior, Operator, Pause, Trigger};
-pub use scalers::target_fields;
 pub use trigger::is_capped_by_partitions;
-
-#[expect(deprecated, reason = "the released path stays")]
-pub use crate::compat::autoscaler;
 
 /// The kind that KEDA reads.
 pub const SCALED_OBJECT: &str = flyball_api::keda::SCALED_OBJECT;
@@ -45,7 +41,6 @@ const MODIFIERS: &str = "spec.advanced.scalingModifiers";
 
 /// What KEDA makes of a ScaledObject.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ScaledObject {
     /// The autoscaler, without the effects of annotations. Its minimum is at least 1, because the operator scales to zero.
     pub unpaused: Value,
@@ -59,7 +54,6 @@ pub struct ScaledObject {
 
 /// Something that is wrong with a ScaledObject, or that is not known about it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Remark {
     /// What follows from it.
     pub concern: Concern,
@@ -73,7 +67,6 @@ pub struct Remark {
 
 /// The types of remarks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Concern {
     /// KEDA creates no autoscaler.
     Refused,

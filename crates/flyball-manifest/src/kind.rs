@@ -11,13 +11,14 @@ use std::fmt;
 use std::sync::Arc;
 
 use flyball_api::InputError;
-pub use flyball_api::validation::metadata::Scope;
+use flyball_api::field::FieldError;
+use flyball_api::validation::metadata::Scope;
 use serde_json::{Value, json};
 
-use crate::field::FieldError;
 use crate::object;
+use crate::schema::node::Node;
 use crate::schema::zero::{self, Zeros};
-use crate::schema::{Gvk, Node, Schema, published};
+use crate::schema::{Gvk, Schema, published};
 
 pub use listing::Kinds;
 pub use strategy::{Columns, DeletionStart, MetadataRules, Strategy};

@@ -5,24 +5,20 @@
 //! `stream` splits a file into documents, `node` parses one, and `objects` lists what they contain. No other crate may
 //! split or parse manifests itself. The caller reads the files.
 
-mod adapter;
-mod advice;
+pub mod adapter;
+pub mod advice;
 mod autoscaler;
-mod change;
-mod compat;
+pub mod change;
 mod convert;
 mod definition;
 mod edit;
 pub mod field;
 mod first_beta;
-#[doc(hidden)]
-pub mod internal;
 pub mod keda;
 pub mod kind;
 pub mod kinds;
-pub mod limit_range;
 pub mod metadata;
-mod nested;
+pub mod nested;
 mod node;
 pub mod objects;
 pub mod old_deployment;
@@ -35,7 +31,6 @@ pub mod structural;
 pub mod target;
 pub mod text;
 mod version;
-#[doc(hidden)]
 pub mod yaml;
 
 use std::fmt;

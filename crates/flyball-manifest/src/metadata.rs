@@ -2,14 +2,13 @@
 //! registry/rest/{create,update,meta}.go. The rules themselves are in
 //! [`flyball_api::validation::metadata`].
 
-use flyball_api::field::FieldPath;
+use flyball_api::field::{FieldError, FieldPath};
 use flyball_api::meta::ObjectMeta;
 use flyball_api::validation::metadata as rules;
 use serde_json::{Map, Value};
 
-use crate::field::{self, FieldError};
 use crate::kind::{Kind, MetadataRules};
-use crate::object;
+use crate::{field, object};
 
 /// Lists and maps in the metadata that upstream leaves out if they are empty.
 const COLLECTIONS: [&str; 4] = ["labels", "annotations", "finalizers", "ownerReferences"];

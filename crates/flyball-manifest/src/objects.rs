@@ -4,7 +4,7 @@
 //!
 //! It checks no object, and the caller reads the files.
 
-pub(crate) mod origin;
+pub mod origin;
 
 use std::sync::Arc;
 
@@ -18,9 +18,7 @@ use crate::{
     Fault, KIND, Node, NotRead, Place, Problem, documents, field, is_empty, read_document,
     unreadable,
 };
-
-use origin::Origin;
-pub use origin::Source;
+use origin::{Origin, Source};
 
 /// The kind of an autoscaler.
 pub const AUTOSCALER: &str = KIND;

@@ -1,7 +1,7 @@
 //! Recognizes objects that are not yet what a server would get: patches, and objects with variables that Flux, `envsubst` or
 //! a pipeline fills in. It only looks at the object itself.
 
-use flyball_api::internal::text;
+use flyball_api::json::text;
 use serde_json::Value;
 
 use crate::keda::SCALED_OBJECT;

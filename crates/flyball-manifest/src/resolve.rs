@@ -95,7 +95,6 @@ impl<'o> Entry<'o> {
 
 /// An HPA, or a ScaledObject together with its HPA. Numbers are positions among the objects.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Scaler {
     /// What the user edits: the HPA or the ScaledObject.
     pub manifest: usize,
@@ -119,7 +118,6 @@ impl Scaler {
 
 /// What some objects mean.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Resolved {
     /// In the order of the objects.
     pub scalers: Vec<Scaler>,

@@ -16,7 +16,7 @@ pub mod published;
 pub mod zero;
 
 use definition::Definition;
-pub use node::{Node, Shape, Strategy};
+use node::Node;
 
 /// Generated from upstream's published OpenAPI v3 documents by `tools/gen-schema.py`.
 #[cfg(not(target_family = "wasm"))]

@@ -4,9 +4,8 @@ use std::sync::LazyLock;
 
 use flyball_api::field::FieldError;
 use flyball_api::object;
-use flyball_series::internal::query_errors;
-pub use flyball_series::source::{API_VERSION, Asked, KIND, Metric, MetricSource, serving};
-use flyball_series::source::{DEFINITION, GROUP};
+use flyball_series::source::validation::query_errors;
+use flyball_series::source::{API_VERSION, DEFINITION, GROUP, KIND, MetricSource};
 use serde::Deserialize as _;
 use serde_json::Value;
 

@@ -1,8 +1,5 @@
 //! Which workload a reference probably means if none has its name. [`crate::resolve`] finds those that exist.
 
-#[expect(deprecated, reason = "the released path stays")]
-pub use crate::compat::{keep_one, share_namespaces};
-
 /// How many letters two names differ in, apart from a kind at their ends, which people often forget in a reference.
 pub fn distance(one: &str, other: &str) -> usize {
     strsim::osa_distance(stem(one), stem(other)).min(strsim::osa_distance(one, other))

@@ -6,12 +6,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_manifest::yaml;
-use flyball_sim::figures::{Capacity, Usage, Yardstick};
-use flyball_sim::internal::{FixedBacklog, overload_words, stays_overloaded, waits};
-use flyball_sim::report::SyncReport;
-use flyball_sim::roll::{self, Alike};
-use flyball_sim::run::Replay;
-use flyball_sim::{Recording, Report, World};
+use flyball_sim::engine::figures::capacity::{Capacity, Yardstick, overload_words};
+use flyball_sim::engine::figures::usage::{Usage, stays_overloaded, waits};
+use flyball_sim::engine::recording::Recording;
+use flyball_sim::engine::run::Replay;
+use flyball_sim::engine::world::World;
+use flyball_sim::output::pod_details;
+use flyball_sim::output::pod_details::Alike;
+use flyball_sim::output::report::{Report, SyncReport};
+use flyball_sim::tune::study::backlog::FixedBacklog;
 use flyball_trace::text;
 use serde::{Deserialize, Serialize};
 
@@ -316,7 +319,7 @@ pub(crate) fn explain(question: &DecisionQuestion) -> Option<Explained> {
     let syncs = recording.syncs.get(question.autoscaler)?;
     let decided = syncs.iter().find(|decided| decided.at == question.at)?;
     Some(Explained {
-        pods: roll::call(&world, &recording, question.autoscaler, question.at),
+        pods: pod_details::call(&world, &recording, question.autoscaler, question.at),
         ..Explained::of(&decided.record)
     })
 }
@@ -341,7 +344,7 @@ pub(crate) fn autoscalers(question: &Question) -> Option<String> {
 
 impl Explained {
     /// The record as text.
-    pub fn of(record: &flyball_trace::DecisionRecord) -> Self {
+    pub fn of(record: &flyball_trace::record::DecisionRecord) -> Self {
         let steps = text::steps(record).to_string();
         Self {
             line: text::line(record).to_string(),

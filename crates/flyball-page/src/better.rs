@@ -3,11 +3,15 @@
 
 use std::collections::BTreeMap;
 
-use flyball_manifest::internal::Change;
-use flyball_sim::InputError;
-use flyball_sim::figures::Usage;
-use flyball_sim::internal::{CpuRecord, FixedBacklog, full_name, set_manifest, suggest};
-use flyball_sim::tune::{self, Goal, Rule, Study, Surge};
+use flyball_api::InputError;
+use flyball_manifest::change::Change;
+use flyball_sim::engine::figures::usage::Usage;
+use flyball_sim::tune::selection::full_name;
+use flyball_sim::tune::study::backlog::FixedBacklog;
+use flyball_sim::tune::study::minimum::record::CpuRecord;
+use flyball_sim::tune::study::suggestion::suggest;
+use flyball_sim::tune::study::{Goal, Study, set_manifest};
+use flyball_sim::tune::{Rule, Surge};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -108,7 +112,7 @@ fn found(question: &Question) -> Result<Found, InputError> {
     let setting = |fields: &BTreeMap<String, Value>, usage: &Usage| {
         let change = Change {
             old: written.clone(),
-            new: tune::patched(today, fields)?,
+            new: flyball_manifest::change::patched(today, fields)?,
         };
         Ok::<_, InputError>(Setting {
             changes: control::tuned(&question.changes, fields),
@@ -166,7 +170,7 @@ fn found(question: &Question) -> Result<Found, InputError> {
         advised: advised.transpose()?,
         minimum: minimum.transpose()?,
         others: others.collect::<Result<_, _>>()?,
-        levers_note: flyball_sim::internal::note_on_levers(&levers),
+        levers_note: flyball_sim::tune::study::levers::note_on_levers(&levers),
         levers: levers
             .into_iter()
             .map(|it| (it.what, Figures::of(it.usage)))

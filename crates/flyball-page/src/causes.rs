@@ -4,12 +4,14 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use flyball_core::internal::FinalReason;
+use flyball_core::final_reason::FinalReason;
 use flyball_core::step::Hold;
-use flyball_sim::figures::above_target;
-use flyball_sim::report::SyncReport;
-use flyball_sim::run::Pods;
-use flyball_sim::{Recording, Report, Second, World};
+use flyball_sim::Second;
+use flyball_sim::engine::figures::usage::above_target;
+use flyball_sim::engine::recording::Recording;
+use flyball_sim::engine::run::Pods;
+use flyball_sim::engine::world::World;
+use flyball_sim::output::report::{Report, SyncReport};
 use flyball_trace::step::Limit;
 use serde::Serialize;
 
@@ -185,7 +187,7 @@ fn of_sync(sync: &SyncReport, is_current: bool, line: f64) -> Cause {
     };
 
     let saw_it = sync.ratio.is_some_and(|ratio| ratio.0 >= line);
-    let is_inside = |band: [flyball_trace::Real; 2]| {
+    let is_inside = |band: [flyball_trace::real::Real; 2]| {
         let ratio = sync.ratio.map_or(f64::INFINITY, |ratio| ratio.0);
         ratio <= band[1].0
     };
@@ -204,7 +206,7 @@ fn of_sync(sync: &SyncReport, is_current: bool, line: f64) -> Cause {
 
 #[cfg(test)]
 mod tests {
-    use flyball_sim::scenario::Document;
+    use flyball_sim::scenario::read::Document;
     use serde_json::{Value, json};
 
     use super::*;

@@ -3,12 +3,11 @@
 
 use std::collections::BTreeMap;
 
+use flyball_api::InputError;
 use flyball_manifest::keda;
-use flyball_sim::InputError;
-use flyball_sim::scenario::Document;
+use flyball_sim::scenario::read::Document;
 use flyball_sim::scenario::scaled::{scaled, written};
 use flyball_sim::scenario::unit::Seconds;
-use flyball_sim::tune;
 use flyball_world::load::curve::amount;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -237,7 +236,8 @@ pub(crate) struct Setting {
 pub(crate) fn apply(document: &mut Document, changes: &Changes) -> Result<(), InputError> {
     if let Some(fields) = changes.get(TUNED) {
         let fields = serde_json::from_value(fields.clone()).map_err(InputError::new)?;
-        let patched = tune::patched(&document.value()["workloads"][0]["hpa"], &fields)?;
+        let patched =
+            flyball_manifest::change::patched(&document.value()["workloads"][0]["hpa"], &fields)?;
         document.try_set("hpa", patched)?;
     }
 

@@ -14,16 +14,13 @@
 mod answer;
 mod better;
 mod causes;
-mod compat;
 mod control;
 mod curves;
 mod difference;
 mod file;
-#[doc(hidden)]
-pub mod internal;
 mod link;
 mod means;
-mod otherwise;
+pub mod otherwise;
 mod overload;
 mod paste;
 mod patch;

@@ -4,9 +4,11 @@
 use std::collections::BTreeSet;
 
 use flyball_api::autoscaling::annotations;
-use flyball_api::internal::{METRIC_KIND, MetricKind, Purpose, SimulationAnnotation, annotate};
+use flyball_api::json::annotate;
+use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
+use flyball_api::simulation::annotations::{Purpose, SimulationAnnotation};
 use flyball_manifest::{keda, yaml};
-use flyball_sim::scenario::Document;
+use flyball_sim::scenario::read::Document;
 use serde_json::{Value, json};
 
 use crate::answer::Question;

@@ -1,8 +1,9 @@
 //! The results that compare two sync periods. One run can't do that, because a change of the load may fall on a sync by luck.
 
-use flyball_sim::World;
-use flyball_sim::figures::Capacity;
-use flyball_sim::internal::{TIMINGS, have_different_periods, mean_usage, needs_timings};
+use flyball_sim::engine::figures::capacity::Capacity;
+use flyball_sim::engine::figures::usage::mean::mean_usage;
+use flyball_sim::engine::timing::{TIMINGS, have_different_periods, needs_timings};
+use flyball_sim::engine::world::World;
 use serde::Serialize;
 
 use crate::answer::Figures;

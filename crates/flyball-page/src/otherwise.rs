@@ -2,11 +2,10 @@
 
 use std::ops::RangeInclusive;
 
-use flyball_core::internal::FinalReason;
+use flyball_core::final_reason::FinalReason;
 use flyball_core::step::Hold;
-use flyball_sim::report::SyncReport;
-use flyball_trace::DecisionRecord;
-use flyball_trace::internal::final_reason;
+use flyball_sim::output::report::SyncReport;
+use flyball_trace::record::DecisionRecord;
 use flyball_trace::step::{Limit, Step};
 use serde::Serialize;
 
@@ -77,7 +76,7 @@ impl Otherwise {
         record: &DecisionRecord,
         bounds: RangeInclusive<i32>,
     ) -> Option<Self> {
-        let hold = match final_reason(record) {
+        let hold = match record.final_reason() {
             None => None,
             Some(FinalReason::Hold(hold)) => Some(hold),
             Some(
@@ -176,7 +175,7 @@ fn replicas_without_options(record: &DecisionRecord) -> Option<i32> {
 
 #[cfg(test)]
 mod tests {
-    use flyball_sim::scenario::Document;
+    use flyball_sim::scenario::read::Document;
     use serde_json::{Value, json};
 
     use crate::{respond, scenario_data, scenarios};

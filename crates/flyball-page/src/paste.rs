@@ -1,9 +1,15 @@
 //! Answers what kubectl printed, as `flyball explain -f` does. All sentences are those of
 //! `flyball-explain`.
 
-use flyball_api::internal::Screen;
-use flyball_explain::internal::{Fact, Group, brief_text, report_of_scaled_object, shown_facts};
-use flyball_explain::{Bundle, BundleError, Controller, Options, Report, files};
+use flyball_api::screen::Screen;
+use flyball_bridge::settings::Controller;
+use flyball_explain::input::bundle::{Bundle, BundleError};
+use flyball_explain::input::files;
+use flyball_explain::print::brief::{brief_text, shown_facts};
+use flyball_explain::report::facts::Fact;
+use flyball_explain::report::group::Group;
+use flyball_explain::report::scaled_object::report_of_scaled_object;
+use flyball_explain::report::{Options, Report};
 use flyball_manifest::resolve::read::FileOrigin;
 use serde::{Deserialize, Serialize};
 

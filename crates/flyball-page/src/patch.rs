@@ -1,8 +1,9 @@
 //! The patch that "Better settings" shows for the user's manifest.
 
-use flyball_manifest::internal::{Change, KedaMetrics};
+use flyball_manifest::change::Change;
+use flyball_manifest::change::keda::KedaMetrics;
 use flyball_manifest::yaml;
-use flyball_sim::internal::is_of_scaled_object;
+use flyball_sim::scenario::keda::is_of_scaled_object;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 

@@ -1,12 +1,15 @@
 //! Makes a scenario that can be run from a text and the changes of the controls, or finds its
 //! problems with their places. It refuses what is too large for a page.
 
+use flyball_api::InputError;
 use flyball_manifest::objects::Contents;
 use flyball_manifest::{Problem, yaml};
-use flyball_sim::internal::OldTargets;
+use flyball_sim::engine::figures::old_targets::OldTargets;
+use flyball_sim::engine::world::World;
+use flyball_sim::scenario::Scenario;
+use flyball_sim::scenario::load_argument::Wish;
 use flyball_sim::scenario::of_manifests::{self, Missing};
-use flyball_sim::scenario::{Document, Scenario, Wish};
-use flyball_sim::{InputError, World};
+use flyball_sim::scenario::read::Document;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -138,14 +141,14 @@ fn small_world(scenario: &Scenario) -> Result<World, InputError> {
         .into());
     }
     let world = scenario.world().map_err(InputError::new)?;
-    Ok(flyball_sim::internal::without_means(world))
+    Ok(flyball_sim::engine::timing::without_means(world))
 }
 
 /// The world of a scenario, or its problems.
 pub(crate) fn world(document: &Document) -> Result<World, Vec<Trouble>> {
     let scenario = document.scenario().map_err(|refused| troubles(refused.0))?;
     let world = small_world(&scenario).map_err(|why| vec![Trouble::whole(why.0)])?;
-    let syncs = |autoscaler: &flyball_sim::world::Autoscaler| {
+    let syncs = |autoscaler: &flyball_sim::engine::world::Autoscaler| {
         i64::from(world.end) / i64::from(autoscaler.period.max(1))
     };
     if world.autoscalers.iter().map(syncs).sum::<i64>() > SYNCS_MAX {

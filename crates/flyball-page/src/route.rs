@@ -5,11 +5,10 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use thiserror::Error;
 
-use crate::{answer, better, compat, curves, link, paste, preset, service};
+use crate::{answer, better, curves, link, paste, preset, service};
 
 /// The answer to a request.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Response {
     /// Its media type.
     pub kind: &'static str,
@@ -19,7 +18,6 @@ pub struct Response {
 
 /// Why a request has no answer. Problems of a user's input are part of an answer instead.
 #[derive(Debug, Error)]
-#[non_exhaustive]
 pub enum Refusal {
     /// There is no such route, or the scenario doesn't have what was asked for.
     #[error("the scenario has problems, or does not have what was asked for")]
@@ -40,7 +38,6 @@ pub fn respond(route: &str, request: Value) -> Result<Response, Refusal> {
         "explain" => json(&paste::explain(&read(request)?)),
         "service" => json(&service::read(&read(request)?)),
         "better" => json(&better::search(&read(request)?)),
-        "tune" => json(&compat::search(&read(request)?)),
         "export/csv" => text("text/csv; charset=utf-8", answer::csv(&read(request)?)),
         "export/hpa" => text(YAML, answer::autoscalers(&read(request)?)),
         "export/link" => text(YAML, link::scenario(&read(request)?)),

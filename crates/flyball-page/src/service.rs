@@ -4,22 +4,27 @@
 use std::io;
 
 use flyball_api::InputError;
-use flyball_api::internal::MetricKind;
-use flyball_explain::internal::manifests_of_bundle;
-use flyball_manifest::internal::copy_owner;
+use flyball_api::measure::kind::MetricKind;
+use flyball_api::simulation::annotations::ACCEPTABLE_WAIT;
+use flyball_api::simulation::values::{parse_job_time, parse_jobs_per_pod, parse_wait};
+use flyball_explain::input::share::manifests::manifests_of_bundle;
+use flyball_manifest::change::owner::copy_owner;
 use flyball_manifest::objects::Object;
-use flyball_manifest::resolve::Resolved;
-use flyball_manifest::resolve::read::{self as reader, FileOrigin};
+use flyball_manifest::resolve::read::FileOrigin;
+use flyball_manifest::resolve::{Resolved, read as reader};
 use flyball_manifest::yaml;
-use flyball_sim::internal::{
-    ACCEPTABLE_WAIT, Assumption, GivenWorkers, LoadDoubts, MeasuredCpu, QueueArgument,
-    RecordingFit, parse_job_time, parse_jobs_per_pod, parse_wait, recorded_pods,
-};
 use flyball_sim::measured::Reading;
-use flyball_sim::scenario::load_argument::Wishes;
+use flyball_sim::scenario::assumptions::Assumption;
+use flyball_sim::scenario::fit::RecordingFit;
+use flyball_sim::scenario::load_argument::arrivals::QueueArgument;
+use flyball_sim::scenario::load_argument::doubts::LoadDoubts;
+use flyball_sim::scenario::load_argument::{Wish, Wishes};
+use flyball_sim::scenario::measured_cpu::MeasuredCpu;
 use flyball_sim::scenario::of_manifests::{self, Missing};
+use flyball_sim::scenario::read::{Document, Refused};
+use flyball_sim::scenario::recorded::recorded_pods;
 use flyball_sim::scenario::unit::Seconds;
-use flyball_sim::scenario::{Document, Refused, Wish};
+use flyball_sim::scenario::workers::GivenWorkers;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -155,8 +160,8 @@ impl Question {
             return Value::Null;
         }
         let read = |name: &str| self.open(name).map(Vec::from).map_err(io::Error::other);
-        let report = flyball_lint::lint(&names, &read, &flyball_lint::Config::default());
-        flyball_lint::output::json(&report)
+        let report = flyball_lint::lint(&names, &read, &flyball_lint::config::Config::default());
+        flyball_lint::output::json::json(&report)
     }
 }
 

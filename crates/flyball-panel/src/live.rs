@@ -13,12 +13,13 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
 use axum::http::HeaderMap;
-use flyball_explain::Report;
-use flyball_explain::internal::{Group, WebRow as Row, headline};
+use flyball_api::InputError;
+use flyball_explain::print::summary::{WebRow as Row, headline};
+use flyball_explain::report::Report;
+use flyball_explain::report::group::Group;
 use flyball_page::Explained;
 use flyball_plane::Token;
-use flyball_sim::InputError;
-use flyball_trace::DecisionRecord;
+use flyball_trace::record::DecisionRecord;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::sync::{Notify, watch};
@@ -191,13 +192,38 @@ impl Live {
         *self.diagnoses() = Arc::new(Diagnoses { by_name });
     }
 
+    /// Names the cluster of the live view. From now on, its table comes only from [`Self::show_reports`].
+    pub fn show_cluster(&self, name: String) {
+        self.change_reading(|reading| reading.cluster = name);
+    }
+
+    /// Makes these reports the table of the live view. They are those of all autoscalers.
+    pub fn show_reports(&self, reports: &[Report], now_ms: i64) {
+        self.set_troubles(reports);
+
+        self.change_reading(|reading| {
+            reading.read_ms = Some(now_ms);
+            reading.failing_since_ms = None;
+            reading.error = None;
+        });
+    }
+
+    /// Keeps the table, and says why it is old, until there is a new one.
+    pub fn show_failure(&self, why: String, now_ms: i64) {
+        self.change_reading(|reading| {
+            reading.failing_since_ms.get_or_insert(now_ms);
+            reading.error = Some(why);
+        });
+    }
+
     /// Tells the pages how the reader is doing.
-    pub(crate) fn change_reading(&self, change: impl FnOnce(&mut Reading)) {
+    fn change_reading(&self, change: impl FnOnce(&mut Reading)) {
         change(self.reading().get_or_insert_default());
         self.0.count.send_modify(|count| *count += 1);
     }
 
-    pub(crate) fn set_first(&self, autoscaler: String) {
+    /// Lets the live view open with this autoscaler, which is `namespace/name`. Only the first call has an effect.
+    pub fn show_first(&self, autoscaler: String) {
         self.0.first.get_or_init(|| autoscaler);
     }
 

@@ -46,16 +46,15 @@ pub struct Sights {
 
 /// What else the page needs to know.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Options {
     /// Where the static page is hosted. Links that the page makes lead there.
     pub page_url: Option<String>,
     /// Whether the load of [`Sights::own`] is the recorded cpu of pods, which can't exceed their limits.
     pub is_recorded: bool,
     /// Whether [`Sights::own`] was made of the user's manifests.
-    pub(crate) is_service: bool,
+    pub is_service: bool,
     /// With it, only requests that show it get the whole manifests of [`Sights::own`].
-    pub(crate) token: Option<Token>,
+    pub token: Option<Token>,
 }
 
 /// The state that all requests share.
@@ -87,11 +86,7 @@ struct Turns(Arc<Semaphore>);
 ///
 /// # Errors
 /// The socket fails.
-pub async fn serve_with(
-    listener: TcpListener,
-    sights: Sights,
-    options: &Options,
-) -> io::Result<()> {
+pub async fn serve(listener: TcpListener, sights: Sights, options: &Options) -> io::Result<()> {
     axum::serve(listener, router(sights, options)).await
 }
 
@@ -172,7 +167,7 @@ fn reduced(own: &Preset) -> Option<Preset> {
 async fn ask(State(panel): State<Panel>, uri: Uri, Json(request): Json<Value>) -> Response {
     let route = uri.path().trim_start_matches("/api/").to_owned();
     let turns = match route.as_str() {
-        "tune" | "better" => &panel.searches,
+        "better" => &panel.searches,
         "curves" => &panel.curves,
         _ => &panel.runs,
     };

@@ -21,7 +21,7 @@
 
 mod access;
 mod apis;
-pub(crate) mod extension;
+pub mod extension;
 mod front_proxy;
 mod service;
 
@@ -31,7 +31,8 @@ use std::{fmt, io, net};
 
 use flyball_api::InputError;
 use flyball_api::selector::Selector;
-use flyball_clock::{Clock, UnixMs};
+use flyball_api::time::UnixMs;
+use flyball_clock::Clock;
 use futures::future::BoxFuture;
 use serde_json::Value;
 use tokio::net::TcpListener;
@@ -74,7 +75,6 @@ pub trait Reviewer: Send + Sync + 'static {
 
 /// The metric that a request names.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Metric<'a> {
     /// The namespace of the request.
     pub namespace: &'a str,
@@ -132,7 +132,6 @@ impl fmt::Debug for Credentials {
 
 /// An adapter cannot serve with new credentials.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum AdapterError {
     /// Its own certificate or key.
     #[error(transparent)]

@@ -11,10 +11,10 @@ mod policies;
 mod policy;
 mod quota;
 
+use flyball_api::object;
+use flyball_manifest::kind::Kind;
 use serde_json::{Value, json};
 
-use crate::kind::Kind;
-use crate::object;
 use crate::refusal::Refusal;
 use crate::registry::{Asked, By, Registry};
 

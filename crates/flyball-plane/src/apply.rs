@@ -15,13 +15,11 @@ pub(crate) mod scale;
 mod schema;
 mod versions;
 
-use flyball_api::go_text;
-use flyball_api::time::Time;
-use flyball_clock::UnixMs;
+use flyball_api::time::{Time, UnixMs};
+use flyball_api::{go_text, object};
+use flyball_manifest::kind::Kind;
 use serde_json::{Value, json};
 
-use crate::kind::Kind;
-use crate::object;
 use crate::refusal::Refusal;
 use compare::{Difference, fields_of};
 use conflict::Conflict;

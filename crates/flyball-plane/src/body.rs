@@ -2,19 +2,19 @@
 //! the expected type. Source: apiserver endpoints/handlers/{create,update,rest}.go.
 
 use bytes::Bytes;
+use flyball_api::field::FieldError;
 use flyball_api::go_text::quote;
+use flyball_api::object;
+use flyball_manifest::kind::{Kind, Version};
+use flyball_manifest::schema::decode::{DecodeError, Decoded, Origin, strict_error, unreadable};
+use flyball_manifest::schema::{Gvk, Schema};
 use http_body_util::{BodyExt as _, LengthLimitError, Limited};
 use serde_json::{Map, Value};
 
-use crate::field::FieldError;
-use crate::kind::{Kind, Version};
-use crate::object;
 use crate::protobuf;
 use crate::refusal::Refusal;
 use crate::request::Query;
 use crate::respond::BoxError;
-use crate::schema::decode::{DecodeError, Decoded, Origin, strict_error, unreadable};
-use crate::schema::{Gvk, Schema};
 use type_meta::{Missing, Said, TypeMeta};
 
 mod type_meta;
@@ -45,7 +45,7 @@ impl Strictness {
             Some("Strict") => Ok(Self::Strict),
             Some(other) => {
                 let supported = ["", "Ignore", "Strict", "Warn"];
-                Err(crate::field::not_supported(
+                Err(flyball_manifest::field::not_supported(
                     "fieldValidation",
                     other,
                     &supported,
@@ -106,7 +106,7 @@ impl Patched {
     /// 422 for the reason `why`.
     pub(crate) fn refusal(&self, why: &str) -> Refusal {
         let shown = self.shown.as_ref().unwrap_or(&self.text);
-        let error = crate::field::invalid("patch", shown.clone(), why);
+        let error = flyball_manifest::field::invalid("patch", shown.clone(), why);
         let nothing = crate::refusal::Subject {
             group: "",
             resource: "",

@@ -1,12 +1,11 @@
 //! The embedded API server's certificates: a certificate authority and a server certificate for loopback. They
 //! are created once and stored beside the objects, so that an old kubeconfig still works.
 
-use std::fs;
-use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::path::Path;
+use std::{fs, io};
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use rcgen::{

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use flyball_world::view::Change;
+
 use crate::store::{Action, Event, Revision, State};
-use crate::workload::view::Change;
 
 /// The most changes that are read from the history at once.
 const READ_MAX: usize = 256;

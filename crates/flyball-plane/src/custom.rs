@@ -1,5 +1,5 @@
 //! Custom resources: kinds that CustomResourceDefinitions define. A definition is compiled into one
-//! [`crate::kind::Kind`] with the rules of its schemas. The kind CustomResourceDefinition itself is
+//! [`flyball_manifest::kind::Kind`] with the rules of its schemas. The kind CustomResourceDefinition itself is
 //! in `kinds`; `definitions` makes definitions take effect.
 
 pub(crate) mod compile;

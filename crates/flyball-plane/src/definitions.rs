@@ -6,18 +6,17 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use flyball_api::{object, time};
+use flyball_manifest::kind::Kind;
 use serde_json::{Value, json};
 use tokio::sync::watch;
 
 use crate::api::Api;
 use crate::custom::compile::{compile, is_true};
-use crate::kind::Kind;
-use crate::object;
 use crate::refusal::Refusal;
 use crate::registry::{Asked, By, DeleteOptions, Part, Place, Registry};
 use crate::serving::DEFINITIONS;
 use crate::store::{ResourceName, Revision};
-use crate::time;
 
 /// The finalizer that keeps a definition until its objects are deleted.
 pub(crate) const FINALIZER: &str = "customresourcecleanup.apiextensions.k8s.io";

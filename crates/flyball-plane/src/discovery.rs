@@ -3,17 +3,18 @@
 
 use std::collections::BTreeMap;
 
+use flyball_api::validation::metadata::Scope;
+use flyball_manifest::kind::{Kind, Kinds};
+use flyball_manifest::schema::{Gvk, Schema};
 use http::{HeaderMap, Response, StatusCode};
 use serde_json::{Map, Value, json};
 
-use crate::kind::{Kind, Kinds, Scope};
 use crate::metrics_api;
 use crate::negotiation::{Form, Shape, Streams};
 use crate::openapi::{self, Access, Documents, Reach, Subresource};
 use crate::refusal::Refusal;
 use crate::request::Route;
 use crate::respond::{self, Body};
-use crate::schema::{Gvk, Schema};
 
 /// The verbs of every kind in the store, in upstream's order.
 const VERBS: [&str; 8] = [

@@ -29,13 +29,12 @@ mod validating_admission_policy;
 mod validating_admission_policy_binding;
 
 use flyball_api::gates::Gates;
+use flyball_manifest::kind::{Kind, Kinds};
+use flyball_manifest::kinds::horizontal_pod_autoscaler::Release;
 use flyball_manifest::kinds::{
     deployment, horizontal_pod_autoscaler, pod_spec, pod_template, reading, workload,
     workload_status,
 };
-
-use crate::Release;
-use crate::kind::{Kind, Kinds};
 
 /// All built-in kinds of a release. `gates` determines which optional fields they have.
 pub(crate) fn builtin(gates: Gates, release: Release) -> Kinds {

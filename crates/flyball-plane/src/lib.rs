@@ -93,8 +93,6 @@ mod custom;
 mod definitions;
 mod discovery;
 mod entropy;
-#[doc(hidden)]
-pub mod internal;
 mod kinds;
 mod kubeconfig;
 mod listen;
@@ -121,13 +119,7 @@ mod telemetry;
 mod verbs;
 mod workloads;
 
-use flyball_api::{object, time};
-use flyball_manifest::{field, kind, schema};
-
 pub use auth::Token;
-pub use flyball_manifest as manifest;
-pub use flyball_manifest::kinds::horizontal_pod_autoscaler::Release;
-pub use flyball_world as workload;
 pub use listen::ListenError;
 pub use plane::{Config, Controllers, Exposure, Plane, PlaneError};
 pub use service::Service;

@@ -1,14 +1,13 @@
 //! Processes the metadata of every object before it is stored. Source: apiserver
 //! registry/rest/{create,update,meta}.go. The validation rules are in `flyball_manifest::metadata`.
 
-use flyball_api::time::Time;
-use flyball_clock::UnixMs;
+use flyball_api::object;
+use flyball_api::time::{Time, UnixMs};
+use flyball_manifest::kind::Kind;
 pub(crate) use flyball_manifest::metadata::{normalize, validate_new, validate_update};
 use serde_json::Value;
 
 use crate::entropy::Entropy;
-use crate::kind::Kind;
-use crate::object;
 use crate::refusal::Refusal;
 
 /// Checks the object's namespace against that of the request, and sets it if it is missing.

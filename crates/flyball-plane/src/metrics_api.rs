@@ -8,7 +8,10 @@ pub(crate) mod quantity;
 mod resource;
 mod uneven;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_world::load::LoadError;
+use flyball_world::load::ledger::Ledger;
+use flyball_world::view::View;
 use http::{HeaderMap, Response, StatusCode};
 use serde_json::Value;
 
@@ -16,9 +19,6 @@ use crate::negotiation::Form;
 use crate::refusal::Refusal;
 use crate::request::{GroupVersion, Query, ResourcePath};
 use crate::respond::{self, Body};
-use crate::workload::load::LoadError;
-use crate::workload::load::ledger::Ledger;
-use crate::workload::view::View;
 
 /// The groups with their versions, the preferred one first.
 pub(crate) const GROUPS: [(&str, &[&str]); 3] = [

@@ -23,11 +23,10 @@ mod kept;
 pub mod mirror;
 mod service;
 
-use std::fs;
-use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::{fs, io};
 
 use flyball_clock::Clock;
 use tokio::net::TcpListener;
@@ -35,8 +34,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::certs::{Certs, CertsError, Named};
 use crate::listen::{self, Authority, Front, Gate, ListenError};
-
-pub use mirror::{COLLECTIONS, Collection, Mirror};
+use mirror::Mirror;
 pub(crate) use service::MetricsService;
 
 /// The served groups with their versions, the preferred one first.

@@ -6,9 +6,8 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use flyball_manifest::schema::{Gvk, Schema};
 use serde_json::{Map, Value, json};
-
-use crate::schema::{Gvk, Schema};
 
 mod operation;
 mod reach;

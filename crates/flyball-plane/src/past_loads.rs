@@ -1,10 +1,10 @@
 //! Keeps the past values of the loads in step with the store.
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_world::load::ledger::Ledger;
 
 use crate::changes::Cursor;
 use crate::snapshot::Snapshot;
-use crate::workload::load::ledger::Ledger;
 
 #[derive(Debug, Default)]
 pub(crate) struct PastLoads {

@@ -7,11 +7,13 @@ use std::{fs, io};
 
 use flyball_api::gates::Gates;
 use flyball_clock::Clock;
+use flyball_manifest::kinds::horizontal_pod_autoscaler::Release;
+use flyball_world::namespace;
+use flyball_world::pod_life::NODE;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
 use tokio_util::task::TaskTracker;
 
-use crate::Release;
 use crate::admission::Policies;
 use crate::api::Api;
 use crate::auth::Token;
@@ -22,7 +24,6 @@ use crate::registry::{Asked, By, Registry};
 use crate::service::Service;
 use crate::serving::Serving;
 use crate::store::{self, OpenError, Storage, Store};
-use crate::workload::{namespace, pod_life::NODE};
 use crate::workloads::Pods;
 use crate::{definitions, kinds, kubeconfig, secret, workloads};
 

@@ -467,8 +467,8 @@ mod tests {
     #[test]
     fn an_invalid_object_lists_every_problem_once_in_the_message_and_as_a_cause() {
         let errors = [
-            crate::field::required("a", ""),
-            crate::field::required("b", "x"),
+            flyball_manifest::field::required("a", ""),
+            flyball_manifest::field::required("b", "x"),
         ];
         let kind = Subject {
             group: "apps",

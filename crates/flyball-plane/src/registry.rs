@@ -8,14 +8,14 @@ mod update;
 
 use std::sync::Arc;
 
+use flyball_api::object;
 use flyball_clock::Clock;
+use flyball_manifest::kind::Kind;
 use serde_json::Value;
 
 use crate::admission::Policies;
 use crate::apply::{self, Write};
 use crate::entropy::Entropy;
-use crate::kind::Kind;
-use crate::object;
 use crate::refusal::Refusal;
 use crate::serving::{Served, Serving};
 use crate::store::{CommitError, Entry, Key, Revision, Store};

@@ -5,11 +5,11 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock};
 
+use flyball_manifest::kind::{Kind, Kinds};
 use tokio::sync::watch;
 
 use crate::custom::compile;
 use crate::discovery::{self, Discovery};
-use crate::kind::{Kind, Kinds};
 use crate::openapi::Documents;
 use crate::store::{ResourceName, Revision, Store};
 

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
+use flyball_manifest::kind::Kinds;
+use flyball_world::view;
+use flyball_world::view::View;
 use serde_json::Value;
 
-use crate::kind::Kinds;
 use crate::store::{Key, ResourceName, State};
-use crate::workload::view::{self, View};
 
 /// The objects for the controllers. It keeps the store locked.
 pub(crate) struct Snapshot<'a> {

@@ -1,11 +1,10 @@
 //! Server-side printing: the Table that `kubectl get` shows, with upstream's columns and cells
 //! (`pkg/printers/internalversion/printers.go`).
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_manifest::kind::Columns;
+use flyball_manifest::schema::{Gvk, Schema};
 use serde_json::{Value, json};
-
-use crate::kind::Columns;
-use crate::schema::{Gvk, Schema};
 
 mod admission;
 mod age;

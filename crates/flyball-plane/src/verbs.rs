@@ -16,13 +16,14 @@ pub(crate) use frames::Frames;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use flyball_api::field::FieldError;
+use flyball_manifest::field;
+use flyball_manifest::kind::{Kind, Version};
 use http::{HeaderMap, Method, Response, StatusCode, header};
 use serde_json::Value;
 
 use crate::api::Api;
 use crate::body::Strictness;
-use crate::field::{self, FieldError};
-use crate::kind::{Kind, Version};
 use crate::negotiation::{Encoding, Form, Shape, Streams};
 use crate::refusal::Refusal;
 use crate::registry::{Asked, By, Mode, Part, Place};

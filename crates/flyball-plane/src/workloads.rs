@@ -5,7 +5,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_world::agenda::Agenda;
+use flyball_world::react::{Controller, Task};
+use flyball_world::replica_set::Cause;
+use flyball_world::view::{ObjectKey, View, Write};
+use flyball_world::{event, react, replica_set, view};
 use http::StatusCode;
 use serde_json::Value;
 
@@ -14,11 +19,6 @@ use crate::changes::Cursor;
 use crate::refusal::Refusal;
 use crate::registry::{Asked, By, DeleteOptions, Part, Place, Propagation, Registry};
 use crate::snapshot::Snapshot;
-use crate::workload::agenda::Agenda;
-use crate::workload::event;
-use crate::workload::react::{self, Controller, Task};
-use crate::workload::replica_set::{self, Cause};
-use crate::workload::view::{self, ObjectKey, View, Write};
 
 /// The first wait after a write that was refused; it doubles with every further refusal of the same task.
 const BACKOFF_FIRST_MS: UnixMs = 100;
@@ -280,7 +280,7 @@ impl Driver {
         }
     }
 
-    fn kind(&self, key: &ObjectKey) -> Result<Arc<crate::kind::Kind>, Refusal> {
+    fn kind(&self, key: &ObjectKey) -> Result<Arc<flyball_manifest::kind::Kind>, Refusal> {
         let served = self.registry().served();
         let found = served
             .kinds
@@ -303,7 +303,7 @@ impl Driver {
         });
         for event in old {
             let options = DeleteOptions {
-                uid: Some(crate::object::uid(&event).to_owned()),
+                uid: Some(flyball_api::object::uid(&event).to_owned()),
                 ..DeleteOptions::default()
             };
             if let Err(refusal) = self.delete(&ObjectKey::of(&event), &options).await {
@@ -347,5 +347,8 @@ fn last_seen_ms(event: &Value) -> UnixMs {
     let times = fields
         .into_iter()
         .filter_map(|field| event.pointer(field)?.as_str());
-    times.filter_map(crate::time::parse).max().unwrap_or(0)
+    times
+        .filter_map(flyball_api::time::parse)
+        .max()
+        .unwrap_or(0)
 }

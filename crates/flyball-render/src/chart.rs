@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::{fs, io};
 
 use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::resolve::read::mentions_autoscaler;
 use serde_json::Value;
 
 use crate::options::{NAMESPACE, RELEASE};
@@ -14,7 +15,7 @@ use crate::private_folder::PrivateFolder;
 use crate::release::Release;
 use crate::tool::Tool;
 use crate::tree::{self, CHART, Tree};
-use crate::{NotRendered, Options, mentions_autoscaler};
+use crate::{NotRendered, Options};
 
 /// The APIs that charts ask for, with their kinds. Without a cluster, Helm knows no kinds and no extensions.
 const APIS: [(&str, &[&str]); 10] = [

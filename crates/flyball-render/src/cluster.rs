@@ -19,7 +19,6 @@ const DROPPED: [&str; 3] = ["ConfigMap", "Secret", "CustomResourceDefinition"];
 
 /// What one overlay or chart deploys.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Cluster {
     /// Its folder, as the user would write it.
     pub name: String,

@@ -4,7 +4,6 @@ use thiserror::Error;
 
 /// Why a kustomization or chart was not rendered, and what to do.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum NotRendered {
     /// The user does not want it.
     #[error("--no-render was given")]

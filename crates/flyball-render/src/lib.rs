@@ -8,23 +8,21 @@
 mod application;
 mod argo;
 mod chart;
-mod cluster;
+pub mod cluster;
 mod error;
 mod gitops;
-#[doc(hidden)]
-pub mod internal;
 mod kustomization;
 mod options;
 mod overlay;
 mod patched;
-mod private_folder;
+pub mod private_folder;
 mod programs;
 mod release;
-mod sharing;
+pub mod sharing;
 mod survey;
 mod tool;
 mod tree;
-mod unchecked;
+pub mod unchecked;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -33,20 +31,17 @@ use std::slice;
 use rayon::prelude::*;
 use serde_json::Value;
 
+use cluster::Cluster;
+pub use error::NotRendered;
 use kustomization::Role;
+pub use options::Options;
 use survey::Survey;
+pub use tree::files;
 use tree::{CHART, KUSTOMIZATIONS, Tree};
 use unchecked::{Cause, Unchecked};
 
-pub use cluster::{Cluster, is_autoscaler};
-pub use error::NotRendered;
-pub use flyball_manifest::resolve::read::mentions_autoscaler;
-pub use options::Options;
-pub use tree::files;
-
 /// What some paths would deploy.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Reading {
     /// Files that belong to no overlay or chart, and paths that are no folders. They have not been checked in any way.
     pub files: Vec<PathBuf>,
@@ -152,7 +147,6 @@ fn tree_of(path: &Path, options: &Options) -> Option<Tree> {
 
 /// What an overlay deploys before and after a change of files.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Comparison {
     /// The folder of the overlay.
     pub overlay: String,

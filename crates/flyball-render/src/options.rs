@@ -19,7 +19,6 @@ const KUBE_VERSION: &str = "1.37.2";
 
 /// How repositories are read. By default, no tool is found.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Options {
     /// Files for Helm's `--values`.
     pub values: Vec<PathBuf>,

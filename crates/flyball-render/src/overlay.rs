@@ -3,19 +3,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::resolve::read::mentions_autoscaler;
 use serde_json::{Value, json};
 
+use crate::cluster::is_autoscaler;
 use crate::kustomization::{Kustomization, Role};
 use crate::patched::Patched;
 use crate::private_folder::PrivateFolder;
 use crate::tool::Tool;
 use crate::tree::{self, Tree};
-use crate::{NotRendered, Options, is_autoscaler, mentions_autoscaler};
+use crate::{NotRendered, Options};
 
 /// The annotation in which kustomize names the file of an object.
 const ORIGIN: &str = "config.kubernetes.io/origin";

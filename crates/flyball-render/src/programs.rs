@@ -2,9 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use flyball_manifest::resolve::read::mentions_autoscaler;
+
+use crate::Options;
 use crate::tree::{self, Tree};
 use crate::unchecked::{Cause, Unchecked};
-use crate::{Options, mentions_autoscaler};
 
 const IN_CLUSTER: &str = "after deploying them, run `flyball lint -A`";
 const CODE: &[&str] = &["ts", "js", "py", "go", "java", "cs"];

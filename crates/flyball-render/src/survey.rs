@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::slice;
 
+use flyball_manifest::resolve::read::mentions_autoscaler;
 use rayon::prelude::*;
 
 use crate::chart::{self, Chart};
@@ -14,7 +15,7 @@ use crate::overlay::{Kustomizations, Overlay};
 use crate::patched::Patched;
 use crate::tree::{self, CHART, KUSTOMIZATIONS, Tree};
 use crate::unchecked::Cause;
-use crate::{Options, Reading, mentions_autoscaler};
+use crate::{Options, Reading};
 
 /// The files of a folder, by their real paths.
 pub(crate) struct Survey<'s> {

@@ -4,8 +4,8 @@
 //! windows are much shorter here, so errors that vanish in those of Prometheus would decide. `counter` handles them.
 
 mod counter;
-pub(crate) mod events;
-pub(crate) mod pauses;
+pub mod events;
+pub mod pauses;
 mod rate;
 mod steps;
 

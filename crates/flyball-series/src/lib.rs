@@ -8,19 +8,15 @@
 //!
 //! After you change how a value is computed, run `cargo xtask conform scraping`.
 
-mod confine;
+pub mod confine;
 mod functions;
-mod history;
-#[doc(hidden)]
-pub mod internal;
+pub mod history;
 mod measurement;
-mod plan;
+pub mod plan;
 mod scrape;
 mod selector;
 pub mod source;
 pub mod text;
 
-pub use history::History;
 pub use measurement::{Caveat, Measurement, NoValue};
-pub use plan::Plan;
 pub use scrape::{Format, SERIES_MAX, Samples, Scrape, ScrapeError};

@@ -7,7 +7,6 @@ use crate::text::Malformed;
 
 /// Why a response gives no value for a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
-#[non_exhaustive]
 pub enum NoValue {
     /// The response has no sign of the metric, so the application may not have answered.
     #[error(
@@ -86,7 +85,6 @@ pub enum NoValue {
 
 /// Why a value does not cover exactly the window of its metric, or may be wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Caveat {
     /// The samples cover only a part of the window.
     FirstWindow,
@@ -107,7 +105,6 @@ pub enum Caveat {
 
 /// The value of a metric in one pod.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Measurement {
     /// A finite number.
     pub value: f64,

@@ -19,7 +19,6 @@ const LINE_MAX: usize = 64 * 1024;
 
 /// The format of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Format {
     /// The Prometheus text format.
     Text,
@@ -40,7 +39,6 @@ impl Format {
 
 /// Why a response cannot be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
-#[non_exhaustive]
 pub enum ScrapeError {
     /// The first line that is no comment is no sample either.
     #[error("the response is not in the Prometheus text format: line {0}: {1}")]
@@ -92,7 +90,7 @@ impl Signs {
     }
 }
 
-/// The samples of a whole response, for [`History::measure`](crate::History::measure).
+/// The samples of a whole response, for [`History::measure`](crate::history::History::measure).
 #[derive(Clone, Debug)]
 pub struct Samples {
     /// Ordered by their series.

@@ -4,9 +4,9 @@
 //! A new field needs its rule in `source/validation.rs` and `source/definition.yaml`, and a case in `tests/specs.json`. Then run
 //! `cargo xtask chart`.
 
-pub(crate) mod request;
+pub mod request;
 mod status;
-pub(crate) mod validation;
+pub mod validation;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -40,7 +40,6 @@ const PERIOD_SECONDS_MAX: u32 = 3600;
 /// Metrics of one namespace, from its pods or from queries.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct MetricSource {
     /// Name and namespace.
     #[serde(deserialize_with = "nullable")]
@@ -56,7 +55,6 @@ pub struct MetricSource {
 /// What a source reads. It has either `pods` or `prometheus`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Spec {
     /// The pods to scrape.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -81,7 +79,6 @@ pub struct Spec {
 /// Which pods to scrape, and where.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Pods {
     /// Selects pods of the source's namespace.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -104,7 +101,6 @@ impl Pods {
 /// A port of a pod.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(untagged)]
-#[non_exhaustive]
 pub enum Port {
     /// Any port, even if no container declares it.
     Number(i64),
@@ -124,7 +120,6 @@ impl fmt::Display for Port {
 /// One metric. It has exactly one of `gauge`, `rate`, `histogram` and `query`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Metric {
     /// The name that autoscalers use.
     pub name: String,
@@ -169,7 +164,6 @@ pub struct Metric {
 /// The objects that a metric describes, in the namespace of its source. It has `label`, `name` or both.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct DescribedObjects {
     /// The resource with its API group, such as `services` or `ingresses.networking.k8s.io`.
     pub resource: String,
@@ -183,7 +177,6 @@ pub struct DescribedObjects {
 
 /// The type of an autoscaler's metric, if a source can serve it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Asked<'a> {
     /// A value for each pod.
     Pods,

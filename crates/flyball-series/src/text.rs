@@ -15,7 +15,6 @@ pub struct Malformed(&'static str);
 
 /// A line such as `requests_total{code="200"} 1027 1797897600000`.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Line<'a> {
     /// The name with the labels, as they are written.
     pub series: &'a str,

@@ -2,7 +2,8 @@
 
 use std::alloc::System;
 
-use flyball_series::{Format, Plan, Scrape};
+use flyball_series::plan::Plan;
+use flyball_series::{Format, Scrape};
 use serde_json::{from_value, json};
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 

@@ -4,8 +4,8 @@
 use std::hint::black_box;
 
 use flyball_core::step::Steps;
-use flyball_sim::run::{Nobody, Sync, Watcher, run};
-use flyball_sim::scenario::Document;
+use flyball_sim::engine::run::{Nobody, Sync, Watcher, run};
+use flyball_sim::scenario::read::Document;
 use flyball_sim::sweep::scalar;
 
 /// Keeps the steps of every decision.

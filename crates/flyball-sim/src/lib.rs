@@ -19,8 +19,8 @@
 //! The pods use three cores together. Each requests one core, and the target is 50%.
 //!
 //! ```
-//! use flyball_sim::Report;
-//! use flyball_sim::scenario::Document;
+//! use flyball_sim::output::report::Report;
+//! use flyball_sim::scenario::read::Document;
 //!
 //! let text = "
 //! duration: 5m
@@ -68,31 +68,15 @@
     )
 )]
 
-mod compat;
-mod engine;
-#[doc(hidden)]
-pub mod internal;
-#[doc(hidden)]
-pub mod manifests;
+pub mod engine;
 pub mod measured;
 pub mod merge;
 mod number;
-mod output;
+pub mod output;
 pub mod part;
 pub mod scenario;
 pub mod sweep;
 pub mod tune;
-
-// The folders are private. Their public modules keep the paths under which they were released.
-pub use engine::{carry, figures, recording, run, seen, table, world};
-pub use output::{budget, pod_details as roll, report, text};
-
-pub use engine::figures::Figures;
-pub use engine::recording::Recording;
-pub use engine::world::World;
-pub use flyball_api::InputError;
-pub use output::report::Report;
-pub use scenario::Scenario;
 
 /// Seconds since the scenario's start; negative before it.
 pub type Second = i32;

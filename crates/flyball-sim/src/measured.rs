@@ -29,13 +29,13 @@ mod json;
 mod name;
 mod number;
 mod per_pod;
-pub(crate) mod replicas;
+pub mod replicas;
 mod requests;
 mod table;
 mod time;
 mod unit;
 
-use flyball_api::internal::CommandLine;
+use flyball_api::command_line::CommandLine;
 use flyball_world::load::curve::Nano;
 use serde_json::{Value, json};
 use thiserror::Error;
@@ -107,7 +107,6 @@ pub struct Sample {
 
 /// What the user says about a file. By default, everything is detected.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Reading {
     /// The columns or series to add up, by heading, name or label; `*` stands for any text.
     pub columns: Vec<String>,

@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 
 use serde::Deserialize;
 
-pub use crate::part::MergeError;
-use crate::part::{Part, WHOLE};
+use crate::part::{MergeError, Part, WHOLE};
 use crate::tune::Found;
 
 #[derive(Deserialize)]

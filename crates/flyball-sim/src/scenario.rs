@@ -7,42 +7,38 @@
 //! Nothing here runs a simulation or opens a file: the caller passes a function that reads measured loads.
 
 mod annotate;
-pub(crate) mod assist;
-pub(crate) mod assumptions;
+pub mod assist;
+pub mod assumptions;
 mod build;
 pub mod csv;
-pub(crate) mod fit;
-pub(crate) mod keda;
+pub mod fit;
+pub mod keda;
 pub mod load_argument;
-pub(crate) mod measured_cpu;
+pub mod measured_cpu;
 mod metric;
 mod model;
 pub mod of_manifests;
 mod place;
-pub(crate) mod queues;
-pub(crate) mod read;
-pub(crate) mod recorded;
+pub mod queues;
+pub mod read;
+pub mod recorded;
 mod release;
-pub(crate) mod resolution;
-pub(crate) mod same_load;
+pub mod resolution;
+pub mod same_load;
 pub mod scaled;
 mod size;
 mod split;
 mod target_types;
 pub mod unit;
 mod unused_settings;
-pub(crate) mod workers;
+pub mod workers;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 pub use self::build::BuildError;
-#[doc(hidden)]
-pub use self::load_argument as wish;
-pub use self::load_argument::Wish;
 pub use self::place::Placed;
-pub use self::read::{Document, Refused};
 use self::unit::{Seconds, Wait};
 
 /// A complete simulation: workloads, loads and settings.

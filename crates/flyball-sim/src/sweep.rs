@@ -3,7 +3,7 @@
 //!
 //! The results must not depend on the number of threads.
 
-pub(crate) mod variants;
+pub mod variants;
 
 use std::ops::Range;
 
@@ -19,8 +19,9 @@ use crate::engine::timing::is_period;
 use crate::engine::world::World;
 use crate::number::{integer, integer32};
 use crate::part::Part;
+use crate::scenario::read::{Document, Refused};
 use crate::scenario::unit::Seconds;
-use crate::scenario::{BuildError, Document, Refused, Scenario};
+use crate::scenario::{BuildError, Scenario};
 use variants::Variants;
 
 /// One field and its values.

@@ -26,36 +26,23 @@
 //! | island | a part of the search with one value of the target |
 
 mod ceiling;
-pub(crate) mod cells;
-mod compat;
+pub mod cells;
 mod days;
 mod found;
 mod front;
 mod knob;
-pub(crate) mod problem;
-pub(crate) mod request;
+pub mod problem;
+pub mod request;
 mod score;
 mod search;
-pub(crate) mod selection;
-pub(crate) mod study;
+pub mod selection;
+pub mod study;
 
-pub use cells::brief;
-/// The name of [`brief`] in earlier versions, for programs that use it.
-pub use cells::brief as told;
-pub use compat::advice::{Advice, Change};
-pub use compat::alone::{Alone, Group};
-#[doc(inline)]
-pub use flyball_manifest::internal::{merge_patch, patched};
 pub use found::{Found, Header, Point};
 pub use knob::{Knob, Setting};
-pub use problem::{Options, Problem, TuneError};
 pub use score::{Pain, Score};
 pub use search::search;
-pub use selection::is_named;
-pub use study::{
-    Alternative, Changed, Fields, Goal, Judged, Lever, Reaction, Rule, Study, StudyError, Surge,
-    Tradeoff, Verdict,
-};
+pub use study::{Alternative, Reaction, Rule, Surge, Tradeoff};
 
 #[cfg(test)]
 mod tests;

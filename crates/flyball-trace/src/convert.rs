@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use flyball_core::behavior::{bounds, stabilize};
-use flyball_core::internal::{FinalReason, HasFinalReason as _};
+use flyball_core::final_reason::FinalReason;
 use flyball_core::outcome::{self, Effect, Outcome};
 use flyball_core::policy::Policy;
 use flyball_core::time::Instant;

@@ -2,10 +2,10 @@
 
 use flyball_core::failure::{ComputeError, ScaleProblem};
 use flyball_core::groups::Sums;
+use flyball_core::history::History;
 use flyball_core::policy::{Settings, Text};
-use flyball_core::snapshot::{Reading, Snapshot};
+use flyball_core::snapshot::{Reading, ScaleView, Snapshot};
 use flyball_core::time::Instant;
-use flyball_core::{History, ScaleView};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
@@ -13,6 +13,8 @@ use serde_json::Value;
 const BUSY_PODS: &str = "busyPods";
 /// The key there for the replica count that keeps them.
 const SAFE_REPLICAS: &str = "safeReplicas";
+/// The same for [`Inputs::unknown_pods`].
+const UNKNOWN_PODS: &str = "unknownPods";
 
 /// What a decision was based on, and what became of its write.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -96,7 +98,19 @@ impl Inputs {
         self.with_count(SAFE_REPLICAS, replicas)
     }
 
-    pub(crate) fn with_count(mut self, key: &str, count: Option<i32>) -> Self {
+    /// How many of [`Self::busy_pods`] were kept only because their load was unknown.
+    pub fn unknown_pods(&self) -> i32 {
+        let count = self.hpa[UNKNOWN_PODS].as_i64().unwrap_or(0);
+        count.try_into().unwrap_or(0)
+    }
+
+    /// The same inputs with [`Self::unknown_pods`].
+    #[must_use]
+    pub fn with_unknown_pods(self, count: i32) -> Self {
+        self.with_count(UNKNOWN_PODS, (count > 0).then_some(count))
+    }
+
+    fn with_count(mut self, key: &str, count: Option<i32>) -> Self {
         if let Some((hpa, count)) = self.hpa.as_object_mut().zip(count) {
             hpa.insert(key.to_owned(), count.into());
         }

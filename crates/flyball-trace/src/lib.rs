@@ -5,17 +5,10 @@
 //! The printing functions compute nothing: every number they print is in the record.
 
 pub mod convert;
-mod hold;
+pub mod hold;
 pub mod inputs;
-#[doc(hidden)]
-pub mod internal;
 pub mod journal;
 pub mod real;
 pub mod record;
 pub mod step;
 pub mod text;
-
-pub use inputs::Inputs;
-pub use real::Real;
-pub use record::{DecisionRecord, ReadError, SCHEMA};
-pub use step::Step;

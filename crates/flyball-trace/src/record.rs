@@ -1,6 +1,7 @@
 //! The record of one decision, its schema version, and its line of JSON.
 
-use flyball_core::options::OVERRIDDEN;
+use flyball_core::final_reason::FinalReason;
+use flyball_core::options::{OVERRIDDEN, Override};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -178,6 +179,17 @@ pub enum ReadError {
 }
 
 impl DecisionRecord {
+    /// The option that chose the replica count of this sync, or else why it did not scale.
+    /// `None` if it scaled without an option, or if this version doesn't know the reason.
+    pub fn final_reason(&self) -> Option<FinalReason> {
+        if let Some(id) = &self.hold {
+            return FinalReason::of_id(id);
+        }
+
+        let condition = self.conditions.iter().find(|one| one.kind == OVERRIDDEN)?;
+        Override::of_reason(&condition.reason).map(FinalReason::of_option)
+    }
+
     /// What the options of the autoscaler ask for, if they have changed the size that the steps end
     /// with.
     pub fn overridden(&self) -> Option<&str> {

@@ -28,7 +28,12 @@ pub fn line(record: &DecisionRecord) -> impl fmt::Display + '_ {
     fmt::from_fn(move |f| write_line(f, record, min_replicas))
 }
 
-pub(crate) fn write_line(
+/// [`line()`] for a record without inputs, whose `minReplicas` the caller knows.
+pub fn line_with_minimum(record: &DecisionRecord, min_replicas: i32) -> String {
+    fmt::from_fn(|f| write_line(f, record, Some(min_replicas))).to_string()
+}
+
+fn write_line(
     f: &mut fmt::Formatter<'_>,
     record: &DecisionRecord,
     min_replicas: Option<i32>,

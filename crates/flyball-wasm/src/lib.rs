@@ -4,9 +4,10 @@
 
 use std::cell::RefCell;
 
-use flyball_sim::InputError;
-use flyball_sim::scenario::Document;
-use flyball_sim::{Recording, Report};
+use flyball_api::InputError;
+use flyball_sim::engine::recording::Recording;
+use flyball_sim::output::report::Report;
+use flyball_sim::scenario::read::Document;
 use serde_json::json;
 
 thread_local! {
@@ -68,7 +69,7 @@ pub fn answer(scenario: &[u8]) -> String {
 
 fn report(scenario: &[u8]) -> Result<Report, InputError> {
     let open = |name: &str| Err(format!("{name} cannot be opened in a browser"));
-    let refused = |refused: flyball_sim::scenario::Refused| {
+    let refused = |refused: flyball_sim::scenario::read::Refused| {
         let problems = refused.0.iter().map(|problem| {
             let line = problem.line;
             let column = problem.column;

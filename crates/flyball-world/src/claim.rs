@@ -4,11 +4,10 @@
 
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, name, namespace, uid};
 use serde_json::{Value, json};
 
-use super::object::{
-    controller_reference, is_being_deleted, is_controlled_by, name, namespace, owners, put, uid,
-};
+use super::object::{controller_reference, is_controlled_by, owners, put};
 use super::selector::selects;
 use super::view::{Kind, View, Write};
 

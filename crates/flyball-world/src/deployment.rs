@@ -11,6 +11,7 @@ mod status;
 #[cfg(test)]
 mod tests;
 
+use flyball_api::object::{is_being_deleted, name};
 use flyball_api::time::{self, UnixMs};
 use serde_json::{Value, json};
 
@@ -18,7 +19,7 @@ use self::rollout::Rollout;
 use self::sets::Sets;
 use super::claim::{Rule, claim};
 use super::event::Reason;
-use super::object::{int, is_being_deleted, is_set, name, put, text};
+use super::object::{int, is_set, put, text};
 use super::replica_set::{Cause, Refusal};
 use super::view::{EventRecord, Kind, ObjectKey, Severity, Step, View, Write};
 

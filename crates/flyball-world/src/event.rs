@@ -20,7 +20,7 @@ impl EventRecord {
     ) -> Self {
         Self {
             regarding: ObjectKey::of(object),
-            uid: super::object::uid(object).to_owned(),
+            uid: flyball_api::object::uid(object).to_owned(),
             api_version: text(object, "/apiVersion").to_owned(),
             severity,
             reason: reason.0,

@@ -4,9 +4,10 @@
 
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, name, namespace, uid};
 use serde_json::{Value, json};
 
-use super::object::{is_being_deleted, is_set, items, name, namespace, owners, put, text, uid};
+use super::object::{is_set, items, owners, put, text};
 use super::view::{Kind, ObjectKey, Propagation, Step, View, Write};
 
 /// The finalizer of an owner that is only removed after its dependents are deleted.

@@ -5,13 +5,10 @@
 
 pub mod agenda;
 pub(crate) mod claim;
-mod compat;
 pub mod deployment;
 pub mod draw;
 pub mod event;
 pub(crate) mod garbage;
-#[doc(hidden)]
-pub mod internal;
 pub mod load;
 pub mod namespace;
 pub mod object;

@@ -45,7 +45,7 @@
 
 pub mod curve;
 pub mod feedback;
-pub(crate) mod jobs;
+pub mod jobs;
 pub mod ledger;
 pub mod sample;
 
@@ -53,20 +53,16 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_api::InputError;
+use flyball_api::object::{is_being_deleted, name, namespace, uid};
 use flyball_api::time::{self, UnixMs};
 use serde_json::{Map, Value};
 
 use self::curve::{Curve, Nano, UNIT, amount};
 use self::feedback::{Queue, Retries, Rules};
 use self::jobs::JobQueue;
-use super::object::{
-    annotation, created_ms, is_being_deleted, is_ready, name, namespace, put, text, uid,
-};
+use super::object::{annotation, created_ms, is_ready, put, text};
 use super::owner::workloads_of;
 use super::view::{Kind, ObjectKey, View};
-
-#[allow(deprecated)]
-pub use crate::compat::with_constant;
 
 /// The annotation with the load.
 pub const LOAD: &str = "flyball.dev/load";
@@ -359,9 +355,6 @@ pub fn loaded_by(view: &dyn View, pod: &Arc<Value>) -> Option<Arc<Value>> {
 pub fn shares_load(pod: &Value) -> bool {
     is_ready(pod) && !is_being_deleted(pod) && text(pod, "/status/phase") == "Running"
 }
-
-/// The former name of [`shares_load`].
-pub use self::shares_load as bears_load;
 
 /// The pods of a workload, including those of its ReplicaSets; for a bare pod, the pod itself.
 pub fn pods_of(view: &dyn View, workload: &Arc<Value>) -> Vec<Arc<Value>> {

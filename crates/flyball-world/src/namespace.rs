@@ -5,10 +5,11 @@ mod status;
 
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, name, uid};
 use flyball_api::time::UnixMs;
 use serde_json::{Value, json};
 
-use super::object::{is_being_deleted, items, name, uid};
+use super::object::items;
 use super::view::{Kind, ObjectKey, Propagation, Step, View, Write};
 
 /// The finalizer in `spec.finalizers` that keeps a namespace until it is empty.

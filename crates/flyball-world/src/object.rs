@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, name, namespace, uid};
 use flyball_api::time::{self, UnixMs};
 use serde_json::{Map, Value, json};
 
 use super::view::{Kind, ObjectKey};
-pub use flyball_api::object::{is_being_deleted, label, name, namespace, uid};
 
 /// The value at a JSON pointer. `Value::pointer` allocates twice for each step, for escapes that hardly any pointer has.
 fn at<'a>(object: &'a Value, pointer: &str) -> Option<&'a Value> {

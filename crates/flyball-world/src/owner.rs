@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
+use flyball_api::object::uid;
 use serde_json::Value;
 
-use super::object::{controller_of, uid};
+use super::object::controller_of;
 use super::view::View;
 
 /// The maximum length of the chain, in case owners form a cycle: pod, ReplicaSet, Deployment and

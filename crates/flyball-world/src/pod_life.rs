@@ -41,6 +41,7 @@ mod times;
 
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, name, namespace, uid};
 use flyball_api::time::UnixMs;
 use serde_json::{Value, json};
 
@@ -48,10 +49,7 @@ use self::number::number_of;
 use self::pace::Pace;
 use self::status::status;
 use self::times::{Stage, Times, milliseconds};
-use super::object::{
-    annotation, condition, count, int, is_being_deleted, is_ready, name, namespace, put, text,
-    time_at, uid,
-};
+use super::object::{annotation, condition, count, int, is_ready, put, text, time_at};
 use super::owner::workloads_of;
 use super::view::{Kind, ObjectKey, Propagation, Step, View, Write};
 

@@ -1,8 +1,9 @@
 //! Creates a pod from a template (upstream controller.GetPodFromTemplate).
 
+use flyball_api::object::{name, namespace};
 use serde_json::{Value, json};
 
-use super::object::{controller_reference, name, namespace, put};
+use super::object::{controller_reference, put};
 
 /// A pod of `template` controlled by `owner`, named `pod_name`.
 pub(crate) fn pod_of(template: &Value, owner: &Value, pod_name: &str) -> Value {

@@ -5,11 +5,10 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use flyball_api::object::name;
 use serde_json::Value;
 
-use super::object::{
-    annotation, count, created_ms, is_active, is_ready, items, name, ready_since, text,
-};
+use super::object::{annotation, count, created_ms, is_active, is_ready, items, ready_since, text};
 use super::pod_life::number::number_of;
 
 /// The annotation for the deletion cost of a pod: pods with a higher cost are deleted later.

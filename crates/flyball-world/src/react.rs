@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, namespace, uid};
 use flyball_api::time::UnixMs;
 use serde_json::Value;
 
 use super::load::pods_of;
-use super::object::{annotation, controller_of, is_being_deleted, namespace, owners, text, uid};
+use super::object::{annotation, controller_of, owners, text};
 use super::odd::ODD_PODS;
 use super::pod_life::number::{number_of, siblings};
 use super::replica_set::{self, REPLICA_SET, Refusal};
@@ -287,9 +288,9 @@ fn wake_quotas(view: &dyn View, change: &Change, tasks: &mut Vec<Task>) {
 
 #[cfg(test)]
 mod tests {
+    use flyball_api::object::name;
     use serde_json::json;
 
-    use super::super::object::name;
     use super::super::testing::{World, workload};
     use super::*;
 

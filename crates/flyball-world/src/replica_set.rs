@@ -4,14 +4,15 @@
 
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, name, namespace, uid};
 use flyball_api::time::{self, UnixMs};
 use serde_json::{Map, Value, json};
 
 use super::claim::{Claim, Rule, claim};
 use super::event::Reason;
 use super::object::{
-    available_at, condition, controller_of, count, int, is_active, is_being_deleted,
-    is_controlled_by, is_ready, items, name, namespace, put, text, uid,
+    available_at, condition, controller_of, count, int, is_active, is_controlled_by, is_ready,
+    items, put, text,
 };
 use super::pod_template::{pod_of, prefix, template_of};
 use super::ranking::by_deletion_preference;
@@ -354,7 +355,8 @@ fn next_available(set: &Value, pods: &[Arc<Value>], now_ms: UnixMs) -> Option<Un
 
 #[cfg(test)]
 mod tests {
-    use super::super::object::label;
+    use flyball_api::object::label;
+
     use super::super::testing::{World, workload};
     use super::*;
 

@@ -3,10 +3,10 @@
 //! not the resource requests of pods. Objects beyond the limit are refused on admission
 //! (`admission::quota`).
 
+use flyball_api::object::is_being_deleted;
 use flyball_api::time::UnixMs;
 use serde_json::{Map, Value, json};
 
-use super::object::is_being_deleted;
 use super::view::{Kind, ObjectKey, Step, View, Write};
 
 /// How often all objects are counted again. Until then, objects that were admitted but then not

@@ -11,6 +11,7 @@ mod tests;
 
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, name};
 use flyball_api::time::UnixMs;
 use serde_json::{Map, Value, json};
 
@@ -18,7 +19,7 @@ use self::members::Members;
 use self::revisions::Revisions;
 use super::claim::{Claim, Rule, claim};
 use super::event::Reason;
-use super::object::{available_at, count, int, is_being_deleted, is_ready, items, name, put, text};
+use super::object::{available_at, count, int, is_ready, items, put, text};
 use super::replica_set::{Cause, Refusal, put_count, wanted};
 use super::view::{EventRecord, Kind, ObjectKey, Severity, Step, View, Write};
 

@@ -10,17 +10,15 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, name, namespace, uid};
 use flyball_api::time::{self, UnixMs};
 use serde_json::{Value, json};
 
 use super::agenda::Agenda;
-use super::event;
 use super::load::ledger::Ledger;
-use super::object::{
-    controller_of, count, is_being_deleted, items, name, namespace, owners, put, text, uid,
-};
-use super::react;
+use super::object::{controller_of, count, items, owners, put, text};
 use super::view::{Change, Kind, ObjectKey, Propagation, View, Write};
+use super::{event, react};
 
 /// 2026-01-01T00:00:00Z.
 pub const START: UnixMs = 1_767_225_600_000;

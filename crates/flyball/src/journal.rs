@@ -9,9 +9,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, SyncSender, TrySendError, sync_channel};
 
-use flyball_controller::admin::client::PageError;
-use flyball_trace::DecisionRecord;
+use flyball_controller::telemetry::admin::client::PageError;
 use flyball_trace::journal::Writer;
+use flyball_trace::record::DecisionRecord;
 use thiserror::Error;
 
 /// **Bound:** records that wait for the disk. More are dropped, because a decision must not wait.

@@ -11,10 +11,11 @@ use flyball_client::api_client::{ApiClient, ClientMetrics, Rate};
 use flyball_client::path::collection;
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
-use flyball_cluster::{Cluster, lease};
-use flyball_controller::lease::{Candidate, LeaseSettings};
-use flyball_controller::run::HistoryPlace;
-use flyball_controller::term::Term;
+use flyball_cluster::client::Cluster;
+use flyball_cluster::lease;
+use flyball_controller::leader::lease::{Candidate, LeaseSettings};
+use flyball_controller::leader::term::Term;
+use flyball_controller::sync::history::HistoryPlace;
 use prometheus::Registry;
 use thiserror::Error;
 

@@ -6,10 +6,8 @@ mod troubles;
 use std::io;
 use std::path::Path;
 
-use flyball_client::internal::TransportExt as _;
-use flyball_cluster::{Cluster, ClusterError};
-use flyball_explain::Controller;
-use flyball_panel::internal::show_cluster;
+use flyball_bridge::settings::Controller;
+use flyball_cluster::client::{Cluster, ClusterError};
 use flyball_panel::{Live, Manifests, Options, Sights};
 use flyball_plane::Token;
 use serde_json::json;
@@ -70,10 +68,7 @@ impl LivePanel {
         let live = Live::new(token.clone(), now_ms, Box::new(read));
 
         let name = cluster.transport().cluster_name();
-        show_cluster(
-            &live,
-            name.unwrap_or_else(|| "the test cluster of flyball up".to_owned()),
-        );
+        live.show_cluster(name.unwrap_or_else(|| "the test cluster of flyball up".to_owned()));
 
         Self {
             listener,
@@ -94,7 +89,7 @@ impl LivePanel {
             cluster: self.cluster.clone(),
             reader: None,
             live: self.live(),
-            options: flyball_explain::Options::new(controller),
+            options: flyball_explain::report::Options::new(controller),
             namespace,
         }
     }
@@ -114,7 +109,7 @@ impl LivePanel {
         };
         let mut options = Options::default();
         options.page_url = page_url;
-        flyball_panel::serve_with(self.listener, sights, &options).await
+        flyball_panel::serve(self.listener, sights, &options).await
     }
 }
 

@@ -5,13 +5,16 @@ mod overview;
 use std::ops::Range;
 
 use flyball_api::autoscaling::{self, TWIN};
-use flyball_backtest::internal::{ScrapeReader, read_events};
-use flyball_backtest::{BacktestError, Subject};
+use flyball_backtest::BacktestError;
+use flyball_backtest::read::events::read_events;
+use flyball_backtest::read::scrapes::ScrapeReader;
+use flyball_backtest::subject::Subject;
+use flyball_bridge::settings::Controller;
 use flyball_clock::Clock;
-use flyball_cluster::Cluster;
-use flyball_cluster::internal::server_time;
-use flyball_explain::Controller;
-use flyball_explain::internal::{PastQuestion, Timeline};
+use flyball_cluster::client::Cluster;
+use flyball_cluster::client::connect::server_time;
+use flyball_explain::report::past::PastQuestion;
+use flyball_explain::report::past::timeline::Timeline;
 use serde_json::Value;
 use tokio::runtime::Handle;
 

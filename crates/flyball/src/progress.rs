@@ -6,8 +6,8 @@ use std::thread;
 use std::time::Duration;
 
 use flyball_clock::Clock;
-use flyball_cluster::Cluster;
-use flyball_cluster::internal::awaited;
+use flyball_cluster::client::Cluster;
+use flyball_cluster::client::waits::awaited;
 use indicatif::{ProgressBar, ProgressStyle};
 
 /// How often the line is updated.

@@ -7,15 +7,15 @@ use std::path::Path;
 
 use clap::CommandFactory as _;
 use flyball_api::gates::{Gate, Gates, KNOWN, Stage};
-use flyball_api::internal::SIMULATION_ANNOTATIONS;
 use flyball_api::options::names::short;
+use flyball_api::simulation::annotations::SIMULATION_ANNOTATIONS;
 use flyball_client::api_client::ClientMetrics;
 use flyball_clock::Clock;
 use flyball_controller::AssistMetrics;
-use flyball_controller::lease::ElectionMetrics;
-use flyball_controller::monitor::Monitor;
-use flyball_controller::queue_metrics::QueueMetrics;
+use flyball_controller::leader::lease::ElectionMetrics;
 use flyball_controller::rights::{MissingRights, Reach, Role};
+use flyball_controller::schedule::queue_metrics::QueueMetrics;
+use flyball_controller::telemetry::monitor::Monitor;
 use flyball_core::message::Reason;
 use flyball_core::step::Hold;
 use prometheus::Registry;
@@ -100,7 +100,7 @@ fn page(text: &str) -> String {
 
 /// The JSON schema of scenarios, for editors.
 fn scenarios() -> String {
-    let schema = schemars::schema_for!(flyball_sim::Scenario);
+    let schema = schemars::schema_for!(flyball_sim::scenario::Scenario);
     format!("{:#}\n", schema.to_value())
 }
 
@@ -151,7 +151,7 @@ fn metrics() -> String {
         crate::cmd::controller::RuleProblemsGauge::new(None).unwrap(),
     ));
     collectors.push(Box::new(
-        flyball_controller::internal::not_ready_gauge().unwrap(),
+        flyball_controller::metrics::sources::not_ready_gauge().unwrap(),
     ));
     let mut rows: Vec<_> = collectors
         .iter()

@@ -1,8 +1,8 @@
 //! Which release of Kubernetes a command follows: that of `--profile`, else that of `--kube-version`, else that of the cluster or
 //! the bundle. Without any of them it follows the default release.
 
-use flyball_cluster::Cluster;
-use flyball_cluster::internal::server_info;
+use flyball_cluster::client::Cluster;
+use flyball_cluster::client::connect::server_info;
 use flyball_core::policy::Profile;
 use flyball_core::release::{self, Release};
 

@@ -2,8 +2,9 @@
 
 use flyball_api::time::Time;
 use flyball_clock::Clock;
-use flyball_cluster::{Cluster, ClusterError, staging};
-use flyball_plane::workload::load::LOAD;
+use flyball_cluster::client::{Cluster, ClusterError};
+use flyball_cluster::staging;
+use flyball_world::load::LOAD;
 use serde_json::{Value, json};
 
 /// The description of the sample.
@@ -105,8 +106,8 @@ mod tests {
 
     use flyball_client::transport::Transport;
     use flyball_controller::config::Config;
-    use flyball_controller::report::{Observer, SyncReport};
     use flyball_controller::run::{Controller, Surroundings};
+    use flyball_controller::sync::report::{Observer, SyncReport};
     use flyball_plane::Plane;
 
     use super::*;

@@ -9,7 +9,7 @@ mod windows;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, LazyLock, Once};
 
-use flyball_render::internal::remove_all_before_exit;
+use flyball_render::private_folder::remove_all_before_exit;
 use tokio_util::sync::CancellationToken;
 
 #[cfg(unix)]

@@ -1,7 +1,7 @@
 //! Times on the command line: whole ones, times of day, and times before now.
 
+use flyball_api::days::parse_days;
 use flyball_api::duration;
-use flyball_api::internal::parse_days;
 use flyball_api::time::Time;
 use flyball_clock::Clock;
 use flyball_core::time::Instant;

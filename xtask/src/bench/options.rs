@@ -78,16 +78,6 @@ pub(super) fn number(flag: &str, value: &str) -> Result<u32> {
 }
 
 fn configuration(name: &str) -> Result<&'static Configuration> {
-    // Scripts may use the letters of version 0.1.0.
-    let name = match name {
-        "c" => "steady",
-        "h" => "moving",
-        "s" => "fewer-writes",
-        "i" => "one-namespace",
-        "b" => "limited",
-        "m" => "limited-moving",
-        name => name,
-    };
     let found = CONFIGURATIONS.iter().find(|one| one.name == name);
     found.with_context(|| format!("there is no configuration {name}\n{USAGE}"))
 }

@@ -156,6 +156,7 @@ const RULES: &[Rule] = &[
     Rule {
         name: "flyball-lint",
         may: &[
+            "flyball-series",
             "flyball-core",
             "flyball-api",
             "flyball-bridge",
@@ -184,6 +185,7 @@ const RULES: &[Rule] = &[
     Rule {
         name: "flyball-page",
         may: &[
+            "flyball-bridge",
             "flyball-core",
             "flyball-api",
             "flyball-trace",
@@ -212,12 +214,13 @@ const RULES: &[Rule] = &[
     },
     Rule {
         name: "flyball-wasm",
-        may: &["flyball-sim", "flyball-page"],
+        may: &["flyball-api", "flyball-sim", "flyball-page"],
         never: NO_SERVER,
     },
     Rule {
         name: "flyball-panel",
         may: &[
+            "flyball-api",
             "flyball-core",
             "flyball-trace",
             "flyball-manifest",
@@ -241,6 +244,7 @@ const RULES: &[Rule] = &[
     Rule {
         name: "flyball-conform",
         may: &[
+            "flyball-manifest",
             "flyball-core",
             "flyball-api",
             "flyball-bridge",
@@ -264,7 +268,7 @@ const RULES: &[Rule] = &[
         never: &[],
     },
     Rule {
-        name: "flyball-released",
+        name: "flyball-features",
         may: &[],
         never: &[],
     },
@@ -392,8 +396,9 @@ fn text(value: &Value) -> Result<&str> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     /// Findings for a workspace of the given crates and edges `(from, to, kind)`.
     fn findings(members: &[&str], edges: &[(&str, &str, Option<&str>)]) -> Vec<String> {

@@ -37,7 +37,7 @@ fn features_for_one_crate(of_workspace: &BTreeSet<String>) -> Result<BTreeSet<St
         findings.extend(chosen.difference(of_workspace).map(|package| {
             format!(
                 "{package}: the tests of a single crate enable fewer features, so it is compiled \
-                 twice; add the crate that enables them to the dependencies of flyball-released"
+                 twice; add the crate that enables them to the dependencies of flyball-features"
             )
         }));
     }

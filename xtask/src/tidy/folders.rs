@@ -11,8 +11,6 @@ const CRATES: [&str; 3] = [
     "crates/flyball-sim/src",
 ];
 const TOP_FILES_MAX: usize = 16;
-/// These modules only export or wrap what is in other files, so neither rule applies to them.
-const FACADES: [&str; 2] = ["internal", "compat"];
 
 /// For each module at the top of a crate, the others that it uses.
 type Uses<'t> = BTreeMap<&'t str, BTreeSet<&'t str>>;
@@ -30,16 +28,14 @@ fn check_crate(files: &Files, source: &str) -> Vec<String> {
         all.filter_map(|(path, text)| Some((path.strip_prefix(source).ok()?, text)))
     };
     let mut findings = Vec::new();
-    let top = own()
-        .filter(|(path, _)| path.iter().count() == 1 && !is_facade(path))
-        .count();
+    let top = own().filter(|(path, _)| path.iter().count() == 1).count();
     if top > TOP_FILES_MAX {
         findings.push(format!(
             "{source}: {top} files at the top, more than {TOP_FILES_MAX}"
         ));
     }
     let mut uses = Uses::new();
-    for (path, text) in own().filter(|(path, _)| !is_test(path) && !is_facade(path)) {
+    for (path, text) in own().filter(|(path, _)| !is_test(path)) {
         let module = path.iter().next().and_then(|first| first.to_str());
         let module = module.unwrap_or_default().trim_end_matches(".rs");
         let others = used(text).filter(|other| *other != module);
@@ -52,11 +48,6 @@ fn check_crate(files: &Files, source: &str) -> Vec<String> {
         ));
     }
     findings
-}
-
-fn is_facade(path: &Path) -> bool {
-    let module = path.with_extension("");
-    FACADES.iter().any(|name| module.starts_with(name))
 }
 
 fn is_test(path: &Path) -> bool {
@@ -122,11 +113,7 @@ mod tests {
     #[test]
     fn too_many_files_at_the_top_are_found() {
         let names: Vec<_> = (0..=TOP_FILES_MAX).map(|n| format!("m{n}.rs")).collect();
-        let names = names
-            .iter()
-            .map(String::as_str)
-            .chain(["internal.rs", "compat.rs"]);
-        let files: Vec<_> = names.map(|name| (name, "")).collect();
+        let files: Vec<_> = names.iter().map(|name| (name.as_str(), "")).collect();
 
         assert_eq!(findings(&files), ["src: 17 files at the top, more than 16"]);
         assert!(findings(&files[1..]).is_empty());

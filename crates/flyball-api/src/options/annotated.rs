@@ -12,8 +12,9 @@ use super::problem::Problem;
 use super::scale_down::{self, MANAGE_SCALE_DOWN, ManagedScaleDown, disables_scale_down};
 use super::schedule::{Schedule, WINDOWS_MAX, Window};
 use crate::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec};
+use crate::duration;
+use crate::quantity::Quantity;
 use crate::time::{self, UnixMs};
-use crate::{Quantity, duration};
 
 const FALLBACK_AFTER_DEFAULT_MS: i64 = 3 * 60_000;
 const BUSY_TIMEOUT_DEFAULT_MS: i64 = 60 * 60_000;
@@ -24,7 +25,6 @@ const QUOTED_MAX: usize = 80;
 
 /// The options that the annotations of an autoscaler set.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Annotated {
     /// Names of safer rules, from [`RULES`].
     pub safer_rules: Vec<&'static str>,
@@ -44,7 +44,6 @@ pub struct Annotated {
 
 /// The size for metrics that fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Fallback {
     /// The least size; above zero.
     pub replicas: i32,
@@ -54,7 +53,6 @@ pub struct Fallback {
 
 /// A pause of one direction, or of both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Pause {
     /// Whether scaling up is paused.
     pub up: bool,
@@ -66,7 +64,6 @@ pub struct Pause {
 
 /// How the pods with the least load are found.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LeastLoaded {
     /// `cpu`, `memory` or a custom metric of pods; `None` for the autoscaler's first metric of pods, which then exists.
     pub metric: Option<String>,
@@ -76,7 +73,6 @@ pub struct LeastLoaded {
 
 /// When a scale-down waits for a pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BusyPods {
     /// A pod with a higher load is busy; in thousandths.
     pub above_milli: i64,

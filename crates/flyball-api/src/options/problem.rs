@@ -7,7 +7,6 @@ use super::names::{self, short};
 
 /// An annotation that has no effect, or not its whole effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Problem {
     /// The name of the annotation.
     pub annotation: String,

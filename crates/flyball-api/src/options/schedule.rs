@@ -24,7 +24,6 @@ pub struct Schedule {
 
 /// A window that is open.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Open {
     /// The least size.
     pub replicas: i32,

@@ -8,8 +8,8 @@ use serde::Deserialize as _;
 use serde_json::Value;
 
 use super::{PodContainer, PodResources, PodSpec, ResourceList, limit_range};
-use crate::quantity::Format;
-use crate::{Quantity, object};
+use crate::object;
+use crate::quantity::{Format, Quantity};
 
 /// The resources that a pod can have as a whole, and that an autoscaler can measure.
 const RESOURCES: [&str; 2] = ["cpu", "memory"];

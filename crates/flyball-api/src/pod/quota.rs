@@ -15,8 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use crate::Quantity;
-use crate::quantity::Format;
+use crate::quantity::{Format, Quantity};
 use new_pod::NewPod;
 use refusal::Refusal;
 use surge::Strategy;

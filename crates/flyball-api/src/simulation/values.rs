@@ -4,8 +4,9 @@ use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 
+use crate::InputError;
 use crate::duration::written::parse_duration;
-use crate::{InputError, Quantity};
+use crate::quantity::Quantity;
 
 /// **Bound:** a time of a job or a wait, in milliseconds.
 const TIME_MAX: i64 = 86_400_000;

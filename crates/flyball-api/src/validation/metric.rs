@@ -6,7 +6,6 @@ use serde_json::Value;
 
 use super::reference::{self, ReferenceOptions};
 use super::resource_name;
-use crate::Quantity;
 use crate::autoscaling::v2::{
     ContainerResourceMetricSource, ExternalMetricSource, HorizontalPodAutoscalerSpec,
     MetricIdentifier, MetricSpec, MetricTarget, ObjectMetricSource, PodsMetricSource,
@@ -14,6 +13,7 @@ use crate::autoscaling::v2::{
 };
 use crate::field::{FieldError, FieldPath};
 use crate::name;
+use crate::quantity::Quantity;
 
 /// Types of metrics, sorted as messages list them.
 const TYPES: [&str; 5] = [

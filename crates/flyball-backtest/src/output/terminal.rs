@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::internal::Screen;
+use flyball_api::screen::Screen;
 use flyball_api::words::harmless;
 use flyball_manifest::yaml;
 

@@ -5,9 +5,10 @@
 
 use std::sync::Arc;
 
-use flyball_api::internal::{CountedJobs, duration_in_words};
+use flyball_api::measure::jobs::CountedJobs;
+use flyball_api::screen::duration::duration_in_words;
 use flyball_api::words::{grouped, harmless};
-use flyball_sim::internal::shutdown_seconds;
+use flyball_sim::scenario::queues::shutdown_seconds;
 use flyball_world::draw::{Purpose, draw};
 use flyball_world::load::curve::UNIT;
 use serde::{Deserialize, Serialize};
@@ -178,7 +179,7 @@ impl Jobs {
     pub(crate) fn notes(&self) -> Vec<String> {
         let summary = &self.summary;
         let time = match summary.job_seconds {
-            seconds @ ..60.0 => format!("{} s", flyball_sim::text::amount(seconds)),
+            seconds @ ..60.0 => format!("{} s", flyball_sim::output::text::amount(seconds)),
             seconds => duration_in_words(seconds.round() as i64),
         };
         let basis = if self.queue.job_ms.is_some() {
@@ -364,7 +365,7 @@ impl<'r> Record<'r> {
 
 #[cfg(test)]
 mod tests {
-    use flyball_sim::internal::GivenWorkers;
+    use flyball_sim::scenario::workers::GivenWorkers;
 
     use super::*;
     use crate::metric::Metric;

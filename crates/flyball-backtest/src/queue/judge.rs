@@ -1,16 +1,17 @@
 //! The parts of a row that differ for a queue: whether its model fits the record, the verdict on a proposal, and what to do without a
 //! counter of finished jobs.
 
-use flyball_api::internal::CommandLine;
-use flyball_sim::World;
-use flyball_sim::figures::Usage;
-use flyball_sim::internal::{FixedBacklog, waits};
+use flyball_api::command_line::CommandLine;
+use flyball_sim::engine::figures::usage::{Usage, waits};
+use flyball_sim::engine::world::World;
+use flyball_sim::tune::study::backlog::FixedBacklog;
 
 use super::jobs::Jobs;
 use super::{FINISHED_JOBS, QueueMetrics};
 use crate::fit::{Comparison, Fit, RECORDED_MIN, tenths};
 use crate::judge::sentence;
-use crate::{Report, Row, Subject};
+use crate::subject::Subject;
+use crate::{Report, Row};
 
 /// The replicas of a queue depend on the luck of single jobs, so their means over this many seconds are compared...
 const COMPARED_SECONDS: i64 = 3600;

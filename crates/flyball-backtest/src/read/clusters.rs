@@ -4,9 +4,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_api::internal::CommandLine;
+use flyball_api::command_line::CommandLine;
 use flyball_api::words::harmless;
-use flyball_controller::promql::QueryError;
+use flyball_controller::metrics::prometheus::QueryError;
 
 use super::place::Place;
 use super::query::{DESIRED, STATEFUL_SET_READY};

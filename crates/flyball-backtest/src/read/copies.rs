@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_explain::internal::{Scrape, Scrapes};
+use flyball_explain::report::past::scrape::{Scrape, Scrapes};
 
 use super::samples::{Labels, Samples};
 

@@ -1,7 +1,7 @@
 //! Chooses the events of a timeline: those of the autoscaler, and the warnings about its ScaledObject, its workload and its pods.
 
-use flyball_cluster::internal::{events_of_autoscaler, warnings_of_namespace};
-use flyball_cluster::{Cluster, ClusterError};
+use flyball_cluster::client::{Cluster, ClusterError};
+use flyball_cluster::timeline::{events_of_autoscaler, warnings_of_namespace};
 use flyball_manifest::keda::SCALED_OBJECT;
 use flyball_manifest::objects::AUTOSCALER;
 use flyball_world::object::text;
@@ -9,7 +9,7 @@ use regex::Regex;
 use serde_json::Value;
 
 use super::names;
-use crate::Subject;
+use crate::subject::Subject;
 
 /// `hpa` is the subject's HPA as the cluster has it.
 pub async fn read_events(

@@ -4,14 +4,14 @@ use std::fmt;
 use std::str::FromStr;
 
 use flyball_api::InputError;
-use flyball_api::internal::parse_counter;
-use flyball_controller::promql::QueryError;
+use flyball_api::simulation::values::parse_counter;
+use flyball_controller::metrics::prometheus::QueryError;
 use regex::Regex;
 
 use super::query::quoted;
 use super::range::Column;
 use super::{Reader, Unread, is_empty, names};
-use crate::Subject;
+use crate::subject::Subject;
 
 /// The seconds in which the samples of the counter are counted.
 const COUNTED: i64 = 600;

@@ -6,8 +6,8 @@ use super::inventory::Inventory;
 use super::query::{
     CPU, CREATED, MAX, MEMORY, MIN, POD_READY, READY, READY_TIME, REQUESTS, STATUS, TARGET,
 };
-use crate::Subject;
 use crate::metric::{Metric, MetricType};
+use crate::subject::Subject;
 
 const NO_STARTUP: &str = "start-up times are those of the present pods, or follow from the probes";
 
@@ -28,7 +28,6 @@ const OPTIONAL: [(&str, &str); 11] = [
 
 /// A series that Prometheus does not have.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Missing {
     /// Its name.
     pub series: &'static str,

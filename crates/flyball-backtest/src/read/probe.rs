@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use flyball_api::words::harmless;
-use flyball_controller::promql::{Prometheus, Series};
+use flyball_controller::metrics::prometheus::{Prometheus, Series};
 
 use super::place::Place;
 use super::query::{CURRENT, DESIRED};

@@ -5,8 +5,8 @@
 
 use super::names;
 use super::place::Place;
-use crate::Subject;
 use crate::metric::{Aim, Metric, MetricType};
+use crate::subject::Subject;
 
 pub(crate) const DESIRED: &str = "kube_horizontalpodautoscaler_status_desired_replicas";
 pub(crate) const CURRENT: &str = "kube_horizontalpodautoscaler_status_current_replicas";

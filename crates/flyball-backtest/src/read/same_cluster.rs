@@ -10,10 +10,10 @@ use std::fmt;
 
 use flyball_api::autoscaling::{self, TWIN};
 use flyball_api::words::harmless;
-use flyball_cluster::Cluster;
-use flyball_cluster::internal::server_time;
+use flyball_cluster::client::Cluster;
+use flyball_cluster::client::connect::server_time;
 use flyball_controller::config::Kind;
-use flyball_controller::promql::{Prometheus, Series};
+use flyball_controller::metrics::prometheus::{Prometheus, Series};
 use futures::future::join_all;
 
 use self::verdict::{Agreement, NewestSamples, is_other_cluster};
@@ -22,7 +22,8 @@ use super::place::Place;
 use super::query::{DESIRED, MAX, MIN, quoted};
 use super::range::unless_refused;
 use super::samples::label;
-use crate::{BacktestError, Subject};
+use crate::BacktestError;
+use crate::subject::Subject;
 
 /// Only recent releases of kube-state-metrics have it.
 const HPA_CREATED: &str = "kube_horizontalpodautoscaler_created";

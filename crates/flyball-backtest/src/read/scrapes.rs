@@ -8,8 +8,10 @@ mod nodes;
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use flyball_controller::promql::{Prometheus, QueryError};
-use flyball_explain::internal::{PastQuestion, Scrapes, Topic};
+use flyball_controller::metrics::prometheus::{Prometheus, QueryError};
+use flyball_explain::report::past::PastQuestion;
+use flyball_explain::report::past::scrape::Scrapes;
+use flyball_explain::report::past::topic::Topic;
 
 use super::inventory::Inventory;
 use super::query::{
@@ -19,7 +21,8 @@ use super::query::{
 use super::range::{Grid, Ranges, unless_refused};
 use super::samples::{SampleReader, Samples, label};
 use super::topics::{ROWS_MAX, TopicReader};
-use crate::{BacktestError, Subject};
+use crate::BacktestError;
+use crate::subject::Subject;
 
 const OF_HPA: [&str; 9] = [
     CURRENT,

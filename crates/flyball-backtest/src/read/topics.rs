@@ -7,8 +7,10 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use flyball_controller::promql::QueryError;
-use flyball_explain::internal::{PastQuestion, Scrape, Scrapes, Topic, TopicSeries};
+use flyball_controller::metrics::prometheus::QueryError;
+use flyball_explain::report::past::PastQuestion;
+use flyball_explain::report::past::scrape::{Scrape, Scrapes};
+use flyball_explain::report::past::topic::{Topic, TopicSeries};
 
 use super::query::Queries;
 use super::range::{Column, Grid, unless_refused};

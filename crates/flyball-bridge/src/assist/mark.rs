@@ -6,8 +6,8 @@
 
 pub mod tolerance;
 
-use flyball_api::Quantity;
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, MetricSpec};
+use flyball_api::quantity::Quantity;
 
 /// The number. People do set these fields by mistake, so it is one that nobody would write.
 pub const NUMBER: i32 = 6003;

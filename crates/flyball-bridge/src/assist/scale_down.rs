@@ -1,13 +1,12 @@
 //! The rules by which assist mode manages scale-down, while the built-in controller scales up.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::{MANAGE_SCALE_DOWN, ManagedScaleDown, disables_scale_down};
+use flyball_api::options::scale_down::{MANAGE_SCALE_DOWN, ManagedScaleDown, disables_scale_down};
 use flyball_core::behavior::stabilize::Windows;
-use flyball_core::history::Recommendation;
-use flyball_core::policy::SelectPolicy;
+use flyball_core::history::{History, Recommendation};
+use flyball_core::policy::{Policy, SelectPolicy};
 use flyball_core::safer::SaferRules;
 use flyball_core::time::{Instant, Span};
-use flyball_core::{History, Policy};
 
 /// The reason of the event that has Flyball's last decision. It is renewed every two minutes.
 pub const SCALE_DOWN_MANAGED: &str = "ScaleDownManaged";

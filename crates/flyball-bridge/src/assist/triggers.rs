@@ -1,6 +1,6 @@
 //! What the triggers of a ScaledObject mean for a second reader of their metrics.
 
-use flyball_core::Policy;
+use flyball_core::policy::Policy;
 use flyball_core::time::Span;
 
 use super::Limit;

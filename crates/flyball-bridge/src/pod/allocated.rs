@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_api::Quantity;
 use flyball_api::pod::{PodStatus, ResourceList};
+use flyball_api::quantity::Quantity;
 use flyball_core::release::request::allocated;
 use flyball_core::request::PodRequests;
 

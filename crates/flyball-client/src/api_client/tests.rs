@@ -1,8 +1,9 @@
 //! The client with a scripted server: which errors it returns, and what it repeats.
 
+use serde_json::json;
+
 use super::*;
 use crate::scripted::{Answer, Scripted};
-use serde_json::json;
 
 const NOTHING: Asked<'_> = Asked {
     resource: "",
@@ -171,30 +172,4 @@ async fn a_watch_is_opened_again_after_a_lost_connection_and_takes_no_token() {
         3_000,
         "two of three tokens were taken, for repetitions"
     );
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_client_of_kube_gets_the_same_answers_refusals_and_repetitions() {
-    let server = Scripted::default();
-    let clock = Clock::starting_at(0);
-    let kube = server.client(&clock).to_kube();
-    server.serve("PATCH /x", json!({"a": 1}));
-    server.first("PATCH /x", [Answer::Later(429, "2")]);
-    let patch = || {
-        let request = Request::patch("/x").header("content-type", "application/json");
-        request.body(b"{}".to_vec()).expect("a request")
-    };
-    let answer: serde_json::Value = kube.request(patch()).await.expect("an answer");
-    assert_eq!((answer, clock.now_ms()), (json!({"a": 1}), 2_000));
-    assert_eq!(server.bodies(), [json!({}), json!({})]);
-    server.answer(
-        "PATCH /x",
-        409,
-        crate::scripted::failure(409, "Conflict", "no"),
-    );
-    let refused = kube.request::<serde_json::Value>(patch()).await;
-    let Err(kube::Error::Api(status)) = refused else {
-        panic!("{refused:?}");
-    };
-    assert_eq!((status.code, status.reason.as_str()), (409, "Conflict"));
 }

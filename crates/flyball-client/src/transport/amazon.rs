@@ -1,6 +1,6 @@
 //! Signs requests for Amazon Managed Service for Prometheus, and knows the hosts of its workspaces.
 
-pub(crate) mod credentials;
+pub mod credentials;
 mod signature;
 
 use std::sync::Arc;
@@ -13,7 +13,6 @@ use http_body_util::{BodyExt as _, Full};
 use self::credentials::AwsCredentials;
 use self::signature::Scope;
 use super::Transport;
-use super::extension::TransportExt as _;
 
 const SERVICE: &str = "aps";
 const HOST_NAMES: [&str; 2] = ["aps-workspaces", "aps-workspaces-fips"];

@@ -11,7 +11,6 @@ use thiserror::Error;
 
 use super::credentials::Login;
 use super::environment::Environment;
-use super::extension::TransportExt as _;
 use super::kubeconfig::Access;
 use super::proxy::{self, Proxy};
 use super::tls::{Pem, Sources};
@@ -20,7 +19,6 @@ use crate::path::with_query;
 
 /// The address of a server, and the credentials for it. Files are read again when they change.
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct Endpoint {
     /// An http or https URL. It may have a path, `user:password@` for basic authentication, and OpenShift's `?namespace=NAME`.
     pub url: String,
@@ -38,7 +36,6 @@ pub struct Endpoint {
 
 /// Why no client for an [`Endpoint`] can be made. The messages have no passwords or tokens.
 #[derive(Debug, Error)]
-#[non_exhaustive]
 pub enum SetupError {
     /// The URL is not valid.
     #[error(

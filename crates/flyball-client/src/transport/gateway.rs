@@ -6,7 +6,6 @@ use http_body_util::{BodyExt as _, Full};
 use serde_json::json;
 use tower::BoxError;
 
-use super::extension::TransportExt as _;
 use super::{Body, Transport, boxed};
 use crate::api_error::ApiError;
 use crate::status::WireStatus;

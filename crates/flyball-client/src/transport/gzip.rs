@@ -10,7 +10,6 @@ use http_body::Frame;
 use http_body_util::{BodyExt as _, Full, StreamBody};
 use tower::BoxError;
 
-use super::extension::TransportExt as _;
 use super::{Body, Transport};
 
 const GZIP: &str = "gzip";

@@ -1,11 +1,12 @@
 //! The APIServices of a cluster: which Service is behind each metrics API.
 
 use flyball_api::time::Time;
-use flyball_explain::internal::{is_of_flyball, is_unavailable};
-use flyball_series::internal::Subject;
+use flyball_explain::input::api_service::is_of_flyball;
+use flyball_explain::input::unanswered::is_unavailable;
+use flyball_series::source::request::Subject;
 use serde_json::Value;
 
-use crate::{Cluster, ClusterError};
+use crate::client::{Cluster, ClusterError};
 
 pub(crate) const PATH: &str = "/apis/apiregistration.k8s.io/v1/apiservices";
 pub(super) const CUSTOM: &str = "custom.metrics.k8s.io";

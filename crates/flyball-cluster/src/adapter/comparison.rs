@@ -3,17 +3,18 @@
 use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::{Quantity, keda};
+use flyball_api::keda;
+use flyball_api::quantity::Quantity;
 use flyball_client::path::{segment, with_query};
 use flyball_explain::doctor::Finding;
-use flyball_series::internal::{NAMESPACES, Request, Subject};
+use flyball_series::source::request::{NAMESPACES, Request, Subject};
 use futures::stream::{self, StreamExt as _};
 use serde::Deserialize as _;
 use serde_json::Value;
 
 use super::api_services::{ApiService, ApiServices, group_of};
 use super::readers;
-use crate::{Cluster, ClusterError};
+use crate::client::{Cluster, ClusterError};
 
 const ID: &str = "adapter-comparison";
 /// Metrics that are compared at the same time.

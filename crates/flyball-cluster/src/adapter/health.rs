@@ -3,12 +3,12 @@
 use flyball_api::object;
 use flyball_client::path::collection;
 use flyball_explain::doctor::{Finding, Trouble};
-use flyball_explain::internal::{api_service_advice, serving_advice};
-use flyball_manifest::internal::AdapterConfig;
+use flyball_explain::input::api_service::{api_service_advice, serving_advice};
+use flyball_manifest::adapter::AdapterConfig;
 use serde_json::Value;
 
 use super::api_services::{ApiService, ApiServices, CUSTOM, EXTERNAL};
-use crate::Cluster;
+use crate::client::Cluster;
 
 const PREVIEW: &str = "/apis/custom.metrics.flyball.dev/v1beta2";
 /// The annotation of a pod in which the chart keeps the rules.

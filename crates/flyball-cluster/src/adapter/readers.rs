@@ -4,19 +4,19 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::object;
 use flyball_api::target::{group, serving_group};
 use flyball_client::path::{collection, segment, with_query};
-use flyball_controller::internal::read_kinds;
-use flyball_manifest::internal::Kinds;
+use flyball_controller::metrics::rules::kinds::read_kinds;
+use flyball_manifest::adapter::kinds::Kinds;
 use serde_json::Value;
 
+use crate::client::{Cluster, ClusterError};
 use crate::collect::{self, sources};
-use crate::{Cluster, ClusterError};
 
 /// The autoscalers and the MetricSources of one namespace, or of all.
 pub async fn autoscalers_and_sources(
     cluster: &Cluster,
     namespace: Option<&str>,
 ) -> Result<Vec<Value>, ClusterError> {
-    let mut objects = collect::autoscalers(cluster, namespace).await?;
+    let mut objects = collect::all_autoscalers::autoscalers(cluster, namespace).await?;
     let are_wanted = objects.iter().any(sources::can_serve);
 
     objects.extend(sources::of_namespace(cluster, namespace.unwrap_or_default(), are_wanted).await);

@@ -1,6 +1,6 @@
 //! Points the APIServices of an adapter at Flyball, or back. They keep their names and versions, so autoscalers notice nothing.
 
-use flyball_api::internal::CommandLine;
+use flyball_api::command_line::CommandLine;
 use flyball_api::keda;
 use flyball_client::path::{collection, segment};
 use serde_json::{Value, json};
@@ -10,7 +10,8 @@ use super::api_services::{
     ApiService, ApiServices, CUSTOM, DEFAULT_PORT, EXTERNAL, PATH, SWITCH_BACK,
 };
 use super::comparison::{self, Outcome};
-use crate::{Cluster, ClusterError, collect};
+use crate::client::{Cluster, ClusterError};
+use crate::collect;
 
 /// With these annotations, a controller overwrites `spec.caBundle`. So they move with it.
 const CA_INJECTIONS: [&str; 3] = [
@@ -102,7 +103,7 @@ async fn check(
         return Err(SwitchError::NoPreview);
     }
 
-    let autoscalers = collect::autoscalers(cluster, None).await?;
+    let autoscalers = collect::all_autoscalers::autoscalers(cluster, None).await?;
     let reads_keda = |hpa: &Value| {
         let mut metrics = hpa["spec"]["metrics"].as_array().into_iter().flatten();
         keda::owner_of_object(hpa).is_some() && metrics.any(|metric| metric["type"] == "External")

@@ -4,16 +4,17 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use flyball_client::api_error::ApiError;
-use flyball_client::internal::{ConnectionError, TransportExt as _, is_gateway_page};
 use flyball_client::path::collection;
 use flyball_client::transport::Transport;
+use flyball_client::transport::failure::ConnectionError;
+use flyball_client::transport::gateway::is_gateway_page;
 use flyball_clock::Clock;
 use flyball_core::release::minor_of;
 use flyball_core::time::{Instant, Span};
 use flyball_explain::doctor::server;
 use http::{Method, header};
 
-use crate::Cluster;
+use crate::client::Cluster;
 
 const VERSION: &str = "/version";
 /// A small response that shows whether the server only refuses [`VERSION`].

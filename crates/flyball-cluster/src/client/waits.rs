@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
-use crate::Cluster;
+use crate::client::Cluster;
 
 /// Each name counts until its request ends or is dropped. Clones share the names.
 #[derive(Clone, Debug, Default)]

@@ -1,11 +1,11 @@
 //! Collects all autoscalers, without the objects that they scale.
 
 use flyball_api::keda;
-use flyball_bridge::internal::fields_of_period;
+use flyball_bridge::keda::period::fields_of_period;
 use serde_json::Value;
 
+use crate::client::{Cluster, ClusterError};
 use crate::list::{Resource, SCALED_OBJECTS, autoscalers_with};
-use crate::{Cluster, ClusterError};
 
 /// All autoscalers, of one namespace or of the cluster.
 ///

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_api::{keda, object};
 use flyball_core::time::Instant;
-use flyball_explain::internal::Scope;
+use flyball_explain::print::scope::Scope;
 use futures::future::join_all;
 use rayon::prelude::*;
 use serde_json::Value;
@@ -17,10 +17,9 @@ use super::metrics::usage::Usage;
 use super::pods::{Pods, TargetPods};
 use super::related::Related;
 use super::requests::Requests;
-use super::revisions;
 use super::scaled_objects::{Owner, ScaledObjects};
-use super::sources;
 use super::targets::{self, Reference, Targets};
+use super::{revisions, sources};
 
 /// **Bound:** the scales of custom resources that are only read to see whether they select the same pods.
 const OTHER_SCALES_MAX: usize = 50;

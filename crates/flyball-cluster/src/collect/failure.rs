@@ -1,12 +1,12 @@
 //! Why something was not read, in a form that many autoscalers can share.
 
 use flyball_client::api_error::ApiError;
-use flyball_client::internal::TransportExt as _;
-use flyball_explain::internal::{OWN_TIMEOUT, is_timeout, unread_resource};
+use flyball_explain::input::unanswered::{OWN_TIMEOUT, is_timeout};
+use flyball_explain::input::unread::unread_resource;
 use serde_json::Value;
 
 use super::kind::Kind;
-use crate::Cluster;
+use crate::client::Cluster;
 
 /// A request that has failed.
 #[derive(Clone, Debug)]

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use flyball_api::wire::nullable;
 use flyball_client::api_error::ApiError;
 use flyball_client::path::with_query;
-use flyball_controller::labelled::Labels;
+use flyball_controller::cache::labelled::Labels;
 use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -16,7 +16,7 @@ use tokio_util::task::AbortOnDropHandle;
 use super::failure::Failure;
 use super::kind::Kind;
 use super::trimmed::Trim;
-use crate::Cluster;
+use crate::client::Cluster;
 
 /// The number of objects in a page, as in kubectl.
 const PAGE: usize = 500;

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use flyball_api::selector::Selector;
 use flyball_explain::doctor::apis::Api;
-use flyball_explain::internal::{api_of_answer, is_of_flyball};
+use flyball_explain::input::api_service::is_of_flyball;
+use flyball_explain::input::unanswered::api_of_answer;
 use serde_json::Value;
 
 use super::kind::API_SERVICES;

@@ -7,18 +7,18 @@ pub(crate) mod usage;
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::reports_scaling_disabled;
+use flyball_api::autoscaling::zero::reports_scaling_disabled;
 use flyball_core::time::Instant;
 use flyball_explain::doctor::apis::Api;
-use flyball_explain::internal::{OWN_TIMEOUT, has_working_metrics};
-use flyball_explain::question::Question;
+use flyball_explain::input::question::Question;
+use flyball_explain::input::unanswered::{OWN_TIMEOUT, has_working_metrics};
 use serde::Deserialize as _;
 use serde_json::Value;
 
 use super::failure::Failure;
 use super::pods::{Pods, TargetPods};
 use super::targets::Reference;
-use crate::Cluster;
+use crate::client::Cluster;
 use crate::client::connect::server_time;
 use usage::Usage;
 

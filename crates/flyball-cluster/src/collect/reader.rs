@@ -5,18 +5,18 @@ use std::sync::Arc;
 
 use flyball_api::object;
 use flyball_api::selector::Selector;
-use flyball_client::internal::ConnectionError;
+use flyball_client::transport::failure::ConnectionError;
 use futures::future::{join_all, try_join};
 use serde_json::Value;
 
-use super::autoscalers;
 use super::collected::Collected;
 use super::requests::Requests;
 use super::scaled_objects::ScaledObjects;
 use super::trimmed::Trimming;
 use super::watch::WatchedList;
 use crate::client::connect::{connect, while_connected};
-use crate::{Cluster, ClusterError};
+use crate::client::{Cluster, ClusterError};
+use crate::collect::all_autoscalers::autoscalers;
 
 /// Reads what decides autoscalers, once or again and again.
 pub struct Reader {

@@ -14,7 +14,7 @@ use super::failure::{Failure, in_time};
 use super::kind::{Kind, PODS};
 use super::list::{Filter, List, Object};
 use super::watch::WatchedList;
-use crate::Cluster;
+use crate::client::Cluster;
 
 /// **Bound:** requests at the same time. Up to this many autoscalers, each gets its own requests.
 const AT_ONCE: usize = 16;

@@ -5,16 +5,19 @@ use std::sync::Arc;
 
 use flyball_api::keda::owner_of_object as owner;
 use flyball_api::object;
-use flyball_explain::Bundle;
-use flyball_explain::internal::{NotRead, Scope, trigger_with_query};
+use flyball_explain::input::bundle::Bundle;
+use flyball_explain::input::trigger::trigger_with_query;
+use flyball_explain::input::unread::NotRead;
+use flyball_explain::print::scope::Scope;
 use serde_json::Value;
 
+use super::Reader;
 use super::failure::Failure;
 use super::kind::SCALED_OBJECTS;
 use super::list::{List, Object};
 use super::requests::Requests;
-use super::{Reader, autoscalers};
-use crate::Cluster;
+use crate::client::Cluster;
+use crate::collect::all_autoscalers::autoscalers;
 use crate::unchecked::scaled_jobs;
 
 /// The ScaledObjects of a namespace, or of the cluster, that have no autoscaler. KEDA deletes it during a pause. Without KEDA,

@@ -1,12 +1,12 @@
 //! Reads the MetricSources of a namespace, if one of its autoscalers can use them.
 
 use flyball_client::path::collection;
-use flyball_explain::Bundle;
 use flyball_explain::doctor::apis::Api;
+use flyball_explain::input::bundle::Bundle;
 use flyball_series::source::{GROUP, PLURAL, VERSION};
 use serde_json::Value;
 
-use crate::Cluster;
+use crate::client::Cluster;
 
 /// Without their definition, or without the permission, there are none.
 pub(crate) async fn of_namespace(

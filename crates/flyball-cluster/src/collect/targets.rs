@@ -6,8 +6,10 @@ use std::sync::Arc;
 use flyball_api::object;
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_api::target::{group, is_kind};
-use flyball_explain::change::is_similar;
-use flyball_explain::internal::{flagger_primary_name, meant_kind, unread_resource};
+use flyball_explain::input::unread::unread_resource;
+use flyball_explain::report::trouble::flagger::flagger_primary_name;
+use flyball_explain::report::trouble::target::meant_kind;
+use flyball_explain::sentences::failure::is_similar;
 use futures::future::join_all;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
@@ -16,7 +18,7 @@ use super::failure::Failure;
 use super::kind::{Kind, PLAIN_TARGETS, PODS};
 use super::list::{Metadata, Object};
 use super::requests::Requests;
-use crate::Cluster;
+use crate::client::Cluster;
 
 /// The names of other workloads that are kept for a target that doesn't exist.
 const SIMILAR_MAX: usize = 5;

@@ -11,8 +11,9 @@ mod workloads;
 
 use flyball_api::object;
 use flyball_api::selector::Selector;
-use flyball_explain::Report;
-use flyball_explain::internal::{Group, doctor_options};
+use flyball_explain::doctor::diagnosis::doctor_options;
+use flyball_explain::report::Report;
+use flyball_explain::report::group::Group;
 
 use super::Reader;
 use super::collected::Collected;

@@ -12,7 +12,7 @@ use tokio::time::timeout;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::list::{List, Metadata};
-use crate::Cluster;
+use crate::client::Cluster;
 
 /// The server ends each watch after this time. That shows that the connection still works.
 const SECONDS: &str = "60";

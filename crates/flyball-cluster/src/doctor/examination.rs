@@ -9,14 +9,20 @@ use flyball_controller::rights::{RIGHTS, Source};
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
 use flyball_explain::doctor::apis::{self, Api};
+use flyball_explain::doctor::diagnosis::{
+    Examination, assisted_periods, doctor_options, doctor_release, shared_targets,
+};
 use flyball_explain::doctor::rights::{self, Right, User};
+use flyball_explain::doctor::scalers::argo_cd::argo_cd_advice;
 use flyball_explain::doctor::sources::Sources;
 use flyball_explain::doctor::{Finding, Trouble, late, scalers, server};
-use flyball_explain::internal::{
-    Examination, Group, NotRead, Scope, argo_cd_advice, assisted_periods, doctor_options,
-    doctor_release, only_for_rows, report_without_hpa, row_of_report, shared_targets,
-};
-use flyball_explain::overview::Row;
+use flyball_explain::input::unread::NotRead;
+use flyball_explain::print::overview::Row;
+use flyball_explain::print::scope::Scope;
+use flyball_explain::print::summary::row_of_report;
+use flyball_explain::report::group::Group;
+use flyball_explain::report::only_for_rows;
+use flyball_explain::report::scaled_object::report_without_hpa;
 use futures::stream::{self, StreamExt as _};
 use serde_json::{Value, json};
 
@@ -25,12 +31,12 @@ use super::requests::{may_be_own, trouble, without_connection};
 use crate::adapter::api_services::ApiServices;
 use crate::adapter::{self, health};
 use crate::client::connect::{connect, server_info, server_time};
+use crate::client::{Cluster, ClusterError};
 use crate::collect::all_autoscalers::drop_field_lists;
 use crate::collect::collected::Collected;
 use crate::collect::reader::Reader;
 use crate::collect::sources::uses_flyball;
 use crate::diagnosis::{compare_statuses, diagnose};
-use crate::{Cluster, ClusterError};
 
 /// Requests that are sent at the same time.
 const AT_ONCE: usize = 16;

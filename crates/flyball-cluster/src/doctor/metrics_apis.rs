@@ -3,15 +3,15 @@
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_explain::doctor::apis::{Api, Asked};
 use flyball_explain::doctor::{Finding, Trouble};
-use flyball_explain::internal::{
+use flyball_explain::input::unanswered::{
     api_of_answer, is_about_metric, is_timeout, lacks_value, reports_outage,
 };
 use serde::Deserialize as _;
 use serde_json::Value;
 
 use super::requests::may_be_own;
-use crate::Cluster;
 use crate::adapter::api_services::ApiServices;
+use crate::client::Cluster;
 use crate::collect::collected::Collected;
 use crate::collect::failure::{Failure, in_time};
 use crate::collect::metrics::usage::Usage;

@@ -3,9 +3,9 @@
 use std::error::Error;
 
 use flyball_client::api_error::ApiError;
-use flyball_client::internal::ConnectionError;
+use flyball_client::transport::failure::ConnectionError;
+use flyball_explain::doctor::diagnosis::Examination;
 use flyball_explain::doctor::{Finding, Trouble};
-use flyball_explain::internal::Examination;
 
 /// The result of `doctor` if it can't connect.
 pub fn without_connection(error: &ConnectionError) -> Examination {

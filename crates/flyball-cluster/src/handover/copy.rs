@@ -1,7 +1,7 @@
 //! The new autoscaler of a handover, made from the old one. It sends no request.
 
+use flyball_api::options::SYNC_PERIOD;
 use flyball_controller::config::{Kind, trial};
-use flyball_controller::period::ANNOTATION;
 use serde_json::{Value, json};
 
 const PERIOD: &str = "syncPeriodSeconds";
@@ -15,9 +15,9 @@ pub(super) fn copy(source: &Value, to: Kind) -> Value {
     match to {
         Kind::Twin => {
             // If it is not a number, keep the annotation, so that the twin reports it, too.
-            let annotated = source["metadata"]["annotations"][ANNOTATION].as_str();
+            let annotated = source["metadata"]["annotations"][SYNC_PERIOD].as_str();
             if let Some(seconds) = annotated.and_then(|text| text.parse::<i32>().ok()) {
-                remove(&mut new["metadata"]["annotations"], ANNOTATION);
+                remove(&mut new["metadata"]["annotations"], SYNC_PERIOD);
                 if !has_period_field(source) {
                     new["spec"][PERIOD] = seconds.into();
                 }
@@ -25,7 +25,7 @@ pub(super) fn copy(source: &Value, to: Kind) -> Value {
         }
         Kind::Native => {
             if let Some(period) = remove(&mut new["spec"], PERIOD) {
-                new["metadata"]["annotations"][ANNOTATION] = period.to_string().into();
+                new["metadata"]["annotations"][SYNC_PERIOD] = period.to_string().into();
             }
         }
     }
@@ -95,7 +95,7 @@ mod tests {
         );
         let annotation = object(
             json!({"maxReplicas": 3}),
-            json!({"a": "b", ANNOTATION: "5"}),
+            json!({"a": "b", SYNC_PERIOD: "5"}),
         );
         for (source, to, expected) in [
             (&annotation, Kind::Twin, &field),

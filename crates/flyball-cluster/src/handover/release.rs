@@ -3,8 +3,8 @@
 use flyball_controller::config::Kind;
 
 use super::every;
+use crate::client::{Cluster, ClusterError};
 use crate::helm_release::Arguments;
-use crate::{Cluster, ClusterError};
 
 /// Namespace and name of each twin that the controller of `release` scales, except those in the namespaces `kept`. `home` is the
 /// namespace of the release.

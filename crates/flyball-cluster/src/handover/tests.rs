@@ -8,8 +8,8 @@ use flyball_api::gates::{Gate, Gates};
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_controller::config::Config;
-use flyball_controller::report::{Observer, SyncReport};
 use flyball_controller::run::{Controller, Surroundings};
+use flyball_controller::sync::report::{Observer, SyncReport};
 use flyball_plane::Plane;
 use prometheus::Registry;
 
@@ -223,8 +223,7 @@ async fn the_status_that_a_controller_has_left_behind_proves_nothing() {
 #[tokio::test(start_paused = true)]
 async fn a_twin_with_a_long_period_is_tried_at_once() {
     let scene = Scene::new().await;
-    let period =
-        json!({"metadata": {"annotations": {flyball_controller::period::ANNOTATION: "3600"}}});
+    let period = json!({"metadata": {"annotations": {flyball_api::options::SYNC_PERIOD: "3600"}}});
     scene.change(Kind::Native, period).await;
     let twin = copy::copy(&scene.get(Kind::Native).await.unwrap(), Kind::Twin);
     scene.create(&all(Kind::Twin), &twin).await;
@@ -386,7 +385,7 @@ async fn the_period_stays_a_field_on_the_way_back_only_if_the_server_stores_it()
             is_stored
         );
         let hpa = scene.get(Kind::Native).await.unwrap();
-        let annotation = &hpa["metadata"]["annotations"][flyball_controller::period::ANNOTATION];
+        let annotation = &hpa["metadata"]["annotations"][flyball_api::options::SYNC_PERIOD];
         assert_eq!(hpa["spec"]["syncPeriodSeconds"] == 5, is_stored);
         assert_eq!(annotation == "5", !is_stored);
 
@@ -402,7 +401,7 @@ async fn the_period_stays_a_field_on_the_way_back_only_if_the_server_stores_it()
 async fn an_hpa_that_leaves_scale_down_to_assist_mode_does_not_become_a_twin() {
     let scene = Scene::new().await;
     let lines = json!({
-        "metadata": {"annotations": {flyball_api::internal::MANAGE_SCALE_DOWN: "true"}},
+        "metadata": {"annotations": {flyball_api::options::scale_down::MANAGE_SCALE_DOWN: "true"}},
         "spec": {"behavior": {"scaleDown": {"selectPolicy": "Disabled"}}},
     });
     scene.change(Kind::Native, lines).await;

@@ -5,7 +5,7 @@ use flyball_api::deployer::Deployer;
 use flyball_api::options::names::{is_option, short};
 use flyball_client::path::{collection, segment};
 use flyball_controller::config::Kind;
-use flyball_explain::internal::argo_cd_advice;
+use flyball_explain::doctor::scalers::argo_cd::argo_cd_advice;
 use serde::Deserialize as _;
 use serde_json::Value;
 

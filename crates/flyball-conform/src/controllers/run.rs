@@ -10,15 +10,15 @@ use std::io::Write;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use flyball_clock::{Clock, UnixMs};
+use flyball_api::time::UnixMs;
+use flyball_clock::Clock;
 use futures::stream::{self, StreamExt as _};
 use serde_json::{Value, json};
 
-use super::kubelet;
 use super::mirror::{Mirror, Space};
-use super::random;
 use super::script::{Act, Kubelet, Placed, Script, Step, Until};
 use super::state::{State, holds, state};
+use super::{kubelet, random};
 use crate::plane::run::Side;
 use crate::plane::script::Step as Request;
 use crate::plane::server::Server;

@@ -26,7 +26,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use serde_json::{Map, Value, json};
 
 use super::mirror::Space;

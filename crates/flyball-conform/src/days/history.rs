@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
-use flyball_controller::report::{Observer, SyncReport};
-use flyball_controller::transport::Transport;
+use flyball_client::transport::Transport;
+use flyball_controller::sync::report::{Observer, SyncReport};
 use http::{Method, Request, Response};
 use http_body_util::{BodyExt as _, Full};
 use serde_json::{Value, json};

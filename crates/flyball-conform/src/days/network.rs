@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
-use flyball_controller::transport::{Body, Transport};
+use flyball_client::transport::{Body, Transport};
 use flyball_testkit::Dice;
 use futures::stream;
 use http::{Request, Response, StatusCode, header, response};

@@ -4,13 +4,14 @@ use std::sync::Arc;
 
 use anyhow::Result;
 use bytes::Bytes;
-use flyball_controller::api_client::{ApiClient, ClientMetrics, Rate};
+use flyball_client::api_client::{ApiClient, ClientMetrics, Rate};
+use flyball_client::transport::Transport;
 use flyball_controller::config::Config;
-use flyball_controller::internal::{self, run_replica};
-use flyball_controller::lease::{Candidate, Ended, LeaseSettings};
-use flyball_controller::run::{Controller, HistoryPlace, Surroundings};
-use flyball_controller::term::Term;
-use flyball_controller::transport::Transport;
+use flyball_controller::leader::lease::{Candidate, Ended, LeaseSettings};
+use flyball_controller::leader::lifecycle::run_replica;
+use flyball_controller::leader::term::Term;
+use flyball_controller::run::{Controller, Surroundings};
+use flyball_controller::sync::history::HistoryPlace;
 use futures::FutureExt as _;
 use http::{Method, Request};
 use http_body_util::{BodyExt as _, Full};
@@ -126,12 +127,12 @@ async fn run(
         return Ok(Ended::Lost);
     }
 
-    let controller = internal::Setup {
+    let controller = flyball_controller::run::setup::Setup {
         config,
         history: setup
             .keeps_history
             .then(|| HistoryPlace::beside_lease(namespace, name)),
-        ..internal::Setup::default()
+        ..flyball_controller::run::setup::Setup::default()
     };
     Ok(run_replica(controller, surroundings, Some(candidate), stop, drop).await?)
 }

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use flyball_core::time::{Instant, Span};
-use flyball_explain::{Explanation, Statement};
+use flyball_explain::report::explanation::Explanation;
+use flyball_explain::statement::Statement;
 use serde_json::Value;
 
 use super::case::{Advice, Case};
@@ -144,8 +145,9 @@ fn numbers(text: &str) -> impl Iterator<Item = f64> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn figures_are_found_in_sentences() {

@@ -2,11 +2,14 @@
 
 use anyhow::{Context as _, Result};
 use flyball_api::time::Time;
-use flyball_core::History;
-use flyball_core::history::{Recommendation, ScaleEvent};
+use flyball_bridge::settings::Controller;
+use flyball_core::history::{History, Recommendation, ScaleEvent};
 use flyball_core::policy::{Gate, Settings};
 use flyball_core::time::{Instant, Span};
-use flyball_explain::{Bundle, Controller, Explanation, Memory, Options, Report, Situation};
+use flyball_explain::input::bundle::Bundle;
+use flyball_explain::input::situation::{Memory, Situation};
+use flyball_explain::report::explanation::Explanation;
+use flyball_explain::report::{Options, Report};
 use serde::Deserialize;
 use serde_json::Value;
 

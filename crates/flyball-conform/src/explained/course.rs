@@ -3,12 +3,14 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context as _, Result};
-use flyball_api::Quantity;
+use flyball_api::quantity::Quantity;
 use flyball_api::time::Time;
-use flyball_core::History;
+use flyball_core::history::History;
 use flyball_core::step::Step;
 use flyball_core::time::{Instant, Span};
-use flyball_explain::{Explanation, Inputs, Memory, Verdict};
+use flyball_explain::input::inputs::{Inputs, Verdict};
+use flyball_explain::input::situation::Memory;
+use flyball_explain::report::explanation::Explanation;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 

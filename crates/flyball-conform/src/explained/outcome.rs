@@ -7,7 +7,8 @@ use flyball_core::message::Message;
 use flyball_core::metric::{Aim, Named};
 use flyball_core::outcome::{Effect, Slot};
 use flyball_core::step::Step;
-use flyball_explain::{Inputs, Memory, Situation, Verdict};
+use flyball_explain::input::inputs::{Inputs, Verdict};
+use flyball_explain::input::situation::{Memory, Situation};
 use serde_json::{Map, Value, json};
 
 /// Pods are named up to this many.

@@ -3,7 +3,8 @@
 use anyhow::{Context as _, Result};
 use flyball_api::defaults;
 use flyball_core::safer::{SaferRule, SaferRules};
-use flyball_explain::{Inputs, Situation};
+use flyball_explain::input::inputs::Inputs;
+use flyball_explain::input::situation::Situation;
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use flyball_controller::queue::Queue;
+use flyball_controller::schedule::queue::Queue;
 use flyball_core::time::Span;
-use flyball_explain::Statement;
-use flyball_explain::syncs::{Cause, syncs};
+use flyball_explain::sentences::syncs::{Cause, syncs};
+use flyball_explain::statement::Statement;
 use serde_json::{Value, json};
 
 use super::differ;

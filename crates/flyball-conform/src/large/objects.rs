@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::ops::Range;
 
 use flyball_api::time;
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use serde_json::{Value, json};
 
 use super::Population;

@@ -1,10 +1,9 @@
 //! `behavior`: stabilization windows, rate policies, bounds, and the recorded changes, each by itself.
 
-use flyball_core::History;
 use flyball_core::behavior::bounds::{self, GrowthLimit, Limited, Range};
 use flyball_core::behavior::rate::Rate;
 use flyball_core::behavior::stabilize::{self, Sizes, Windows};
-use flyball_core::history::{Recommendation, ScaleEvent, change_within, store_event};
+use flyball_core::history::{History, Recommendation, ScaleEvent, change_within, store_event};
 use flyball_core::policy::{Behavior, Policy, Rules, Settings, TargetRef};
 use serde::Deserialize;
 use serde_json::{Value, json};

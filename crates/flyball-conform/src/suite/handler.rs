@@ -4,12 +4,12 @@
 use std::sync::{Arc, Mutex};
 
 use flyball_clock::Clock;
+use flyball_controller::cache::hpa_cache::{HpaCache, HpaHandler, Records};
+use flyball_controller::cache::selector_store::{Search, SelectorStore};
 use flyball_controller::config::{Config, Kind};
-use flyball_controller::hpa_cache::{HpaCache, HpaHandler, Records};
-use flyball_controller::monitor::Monitor;
-use flyball_controller::queue_metrics::QueueMetrics;
-use flyball_controller::selector_store::{Search, SelectorStore};
-use flyball_controller::workqueue::WorkQueue;
+use flyball_controller::schedule::queue_metrics::QueueMetrics;
+use flyball_controller::schedule::workqueue::WorkQueue;
+use flyball_controller::telemetry::monitor::Monitor;
 use prometheus::Registry;
 
 /// A handler that has seen no HPA yet.

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use flyball_controller::key::ObjectKey;
-use flyball_controller::monitor::{Action, Fault, Monitor};
+use flyball_controller::telemetry::monitor::Monitor;
+use flyball_core::outcome::{Action, Fault};
 use prometheus::Registry;
 use prometheus::proto::{Metric, MetricFamily, MetricType};
 use serde::Deserialize;

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_controller::metrics_client::{FetchError, MetricsError};
+use flyball_controller::metrics::apis::{FetchError, MetricsError};
 use flyball_core::failure::{Failure, MetricFailure};
 use flyball_core::groups::{Class, GroupRule, Groups};
 use flyball_core::metric::aggregate::{Aggregate, Origin, sum_for_average, sum_for_value};
@@ -13,6 +13,7 @@ use flyball_core::metric::{Aim, Metric, Source, Target, TargetKind};
 use flyball_core::outcome::Slot;
 use flyball_core::policy::{MissingPods, Profile, Settings};
 use flyball_core::ratio::Band;
+use flyball_core::release::Release;
 use flyball_core::request::{PodLevel, PodRequestProblem};
 use flyball_core::snapshot::ScaleView;
 use flyball_core::step::Silent;
@@ -210,7 +211,13 @@ impl CountCase {
             .collect();
         let container = metric.container().map(|name| &**name);
         let samples = samples(&self.samples, container);
-        let groups = Groups::fold(GroupRule::new(metric, settings), &facts, &samples, NOW);
+        let groups = Groups::fold(
+            Release::DEFAULT,
+            GroupRule::new(metric, settings),
+            &facts,
+            &samples,
+            NOW,
+        );
         let down = self.tolerances.down;
         let up = self.tolerances.up;
         let band = Band {
@@ -249,7 +256,7 @@ impl CountCase {
                 target,
                 band,
             }
-            .propose_value(scale, &groups, &mut Silent),
+            .propose_value(Release::DEFAULT, scale, &groups, &mut Silent),
             (Some((origin, usage)), Aim::AverageValue(target)) => Ok(Aggregate {
                 index: 0,
                 origin,
@@ -257,7 +264,7 @@ impl CountCase {
                 target,
                 band,
             }
-            .propose_average(scale, &mut Silent)),
+            .propose_average(Release::DEFAULT, scale, &mut Silent)),
             _ => PerPod {
                 index: 0,
                 groups: &groups,
@@ -265,7 +272,7 @@ impl CountCase {
                 band,
                 missing: MissingPods::Count,
             }
-            .propose(scale.spec, &mut Silent),
+            .propose(Release::DEFAULT, scale.spec, &mut Silent),
         };
         proposal.map_err(|failure| text(metric, failure))
     }
@@ -462,7 +469,10 @@ fn check_per_pod_usage(_: &Value, case: &Value) -> Outcome {
             spec: 1,
             status: case.status_replicas,
         };
-        let actual = match total.propose_average(scale, &mut Silent).slot {
+        let actual = match total
+            .propose_average(Release::DEFAULT, scale, &mut Silent)
+            .slot
+        {
             Slot::Average(milli) => json!(milli),
             _ => Value::Null,
         };

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_api::selector::Selector;
+use flyball_controller::cache::selector_store::{Search, SelectorStore};
 use flyball_controller::key::ObjectKey;
-use flyball_controller::selector_store::{Search, SelectorStore};
 use serde::Deserialize;
 use serde_json::{Value, json};
 

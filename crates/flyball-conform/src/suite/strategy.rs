@@ -1,8 +1,8 @@
 //! `strategy`: what the API server changes in an object between request and storage.
 
-use flyball_api::Quantity;
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HpaScalingRules};
 use flyball_api::gates::Gates;
+use flyball_api::quantity::Quantity;
 use flyball_api::strategy::{
     prepare_create, prepare_status_update, prepare_update, validation_options,
 };

@@ -12,6 +12,7 @@ use flyball_core::metric::{Aim, Metric, Source, Target, TargetKind};
 use flyball_core::outcome::Slot;
 use flyball_core::policy::{MissingPods, Profile, Settings};
 use flyball_core::ratio::Band;
+use flyball_core::release::Release;
 use flyball_core::step::{Step, Steps};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -122,7 +123,7 @@ impl Ratio<'_> {
             band,
             missing: MissingPods::Count,
         };
-        let proposal = metric.propose(1, &mut steps);
+        let proposal = metric.propose(Release::DEFAULT, 1, &mut steps);
         let failed = proposal.as_ref().err().map(|failure| {
             let failure = failure.clone();
             MetricFailure {

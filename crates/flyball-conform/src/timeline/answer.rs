@@ -3,15 +3,14 @@
 use std::collections::BTreeMap;
 
 use flyball_api::selector::Selector;
-use flyball_explain::question::Question;
+use flyball_explain::input::question::Question;
 use percent_encoding::percent_decode_str;
 use serde_json::{Value, json};
 use tokio::sync::mpsc::UnboundedReceiver;
 
-use super::discovery;
-use super::instant;
 use super::journal::Journal;
 use super::world::{Refusal, State, World};
+use super::{discovery, instant};
 
 /// A response before it is turned into HTTP.
 pub(crate) enum Answer {

@@ -4,15 +4,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use flyball_api::gates::Gates;
+use flyball_client::api_client::Rate;
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
-use flyball_controller::api_client::Rate;
 use flyball_controller::config::{Config, Detail};
-use flyball_controller::gates::Gates;
-use flyball_controller::report::{Course, Observer, SyncReport};
 use flyball_controller::run::{Controller, Surroundings};
-use flyball_controller::transport::Transport;
+use flyball_controller::sync::report::{Course, Observer, SyncReport};
 use flyball_explain::replay;
-use flyball_trace::DecisionRecord;
+use flyball_trace::record::DecisionRecord;
 use prometheus::Registry;
 use serde_json::Value;
 
@@ -197,7 +197,7 @@ impl Observer for Scribe {
 fn difference_of_replay(record: &DecisionRecord) -> anyhow::Result<Option<String>> {
     let read = DecisionRecord::from_json_line(&record.to_json_line())?;
     let again = replay::again(&read)?;
-    let fields = replay::differences(record, &again);
+    let fields = replay::compare::differences(record, &again);
     let is_same = fields.is_empty();
     Ok((!is_same).then(|| format!("the replay has other {fields:?}: {again:?}")))
 }
@@ -208,7 +208,7 @@ fn add_report(sync: &mut Sync, report: &SyncReport) {
     sync.before = sync.before.or(report.replicas_before);
     sync.gone = report.course == Course::Gone;
     sync.proposal = report.proposal();
-    let event = |event: &flyball_controller::event::Event| {
+    let event = |event: &flyball_controller::events::event::Event| {
         let kind = event.event_type.as_str().to_owned();
         [kind, event.reason.clone(), as_in_timelines(&event.message)]
     };

@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use flyball_api::gates::Gate;
 use flyball_controller::config::Config;
-use flyball_controller::gates::Gate;
 use flyball_controller::key::ObjectKey;
 use flyball_core::release::{Change, Release};
 use serde_json::{Value, json};

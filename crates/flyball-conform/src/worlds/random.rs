@@ -2,7 +2,8 @@
 //! allows.
 
 use anyhow::Result;
-use flyball_sim::scenario::{Document, Scenario};
+use flyball_sim::scenario::Scenario;
+use flyball_sim::scenario::read::Document;
 use flyball_testkit::Dice;
 use serde_json::{Value, json};
 

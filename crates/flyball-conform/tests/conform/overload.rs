@@ -4,8 +4,8 @@ mod short_periods;
 
 use std::time::Duration;
 
+use flyball_client::api_client::Rate;
 use flyball_conform::large::{Cluster, Population, Window};
-use flyball_controller::api_client::Rate;
 use flyball_controller::config::Config;
 
 const HPAS: usize = 60;

@@ -9,12 +9,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_controller::config::{Config, Detail, Kind};
-use flyball_controller::internal::Setup;
-use flyball_controller::report::{Observer, SyncReport};
-use flyball_controller::run::{HistoryPlace, Surroundings};
-use flyball_controller::transport::Transport;
+use flyball_controller::run::Surroundings;
+use flyball_controller::run::setup::Setup;
+use flyball_controller::sync::history::HistoryPlace;
+use flyball_controller::sync::report::{Observer, SyncReport};
 use flyball_testkit::Server;
 use prometheus::Registry;
 use stats_alloc::{INSTRUMENTED_SYSTEM, StatsAlloc};

@@ -10,16 +10,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::ManagedScaleDown;
 use flyball_api::options::Annotated;
+use flyball_api::options::scale_down::ManagedScaleDown;
+use flyball_bridge::assist::period::assisted_period;
+use flyball_bridge::assist::triggers::{limit_of_reads, limit_of_values};
 use flyball_bridge::assist::{ASSISTED, FAILED, Limit, Way, mark};
-use flyball_bridge::internal::{
-    ScaleWrite, WriteKind, assisted_period, keda_pauses, limit_of_reads, limit_of_values,
-};
 use flyball_bridge::keda::Owner;
 use flyball_bridge::lower;
+use flyball_bridge::write_record::{ScaleWrite, WriteKind};
 use flyball_client::api_error::ApiError;
-use flyball_core::Policy;
+use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
 use siphasher::sip::SipHasher13;
 use tokio::sync::Notify;
@@ -610,7 +610,7 @@ impl AssistedHpa {
 
 /// The annotation counts at once, before KEDA has set the condition.
 fn pauses_scale_up(owner: &Owner) -> bool {
-    owner.is_paused || keda_pauses(owner).up()
+    owner.is_paused || owner.pauses.up()
 }
 
 fn can_reach_zero(hpa: &HorizontalPodAutoscaler) -> bool {

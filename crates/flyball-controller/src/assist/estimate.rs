@@ -9,15 +9,19 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
-use flyball_bridge::internal::{ScaleUpSeries, due_scale_up, keep_scale_up};
+use flyball_bridge::assist::scale_down::keep_scale_up;
+use flyball_bridge::assist::scale_up::{ScaleUpSeries, due_scale_up};
 use flyball_bridge::lower;
 use flyball_client::api_error::ApiError;
 use flyball_core::behavior::rate::Rate;
-use flyball_core::history::store_event;
+use flyball_core::conclude::conclude;
+use flyball_core::decide::decide;
+use flyball_core::history::{History, store_event};
+use flyball_core::needs::{Needs, needs};
+use flyball_core::outcome::WriteResult;
+use flyball_core::policy::Policy;
+use flyball_core::snapshot::{ScaleView, Snapshot};
 use flyball_core::time::{Instant, Span};
-use flyball_core::{
-    History, Needs, Policy, ScaleView, Snapshot, WriteResult, conclude, decide, needs,
-};
 
 use super::Assistant;
 use crate::scale::client::ScaleTarget;

@@ -8,13 +8,14 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::internal::KedaPauses;
-use flyball_clock::UnixMs;
+use flyball_api::keda::pauses::KedaPauses;
+use flyball_api::time::UnixMs;
 use flyball_core::condition::Condition;
+use flyball_core::history::History;
 use flyball_core::message::Reason;
 use flyball_core::options::is_memory;
+use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
-use flyball_core::{History, Policy};
 
 use super::Assistant;
 use super::backoff::is_working;

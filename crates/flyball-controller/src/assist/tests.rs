@@ -10,7 +10,7 @@ use std::time::Duration;
 use flyball_api::options::SYNC_PERIOD;
 use flyball_bridge::assist::Way;
 use flyball_client::api_client::Rate;
-use flyball_client::internal::scripted::{Answer, Scripted, failure};
+use flyball_client::scripted::{Answer, Scripted, failure};
 use flyball_clock::Clock;
 use prometheus::Registry;
 use serde_json::{Value, json};

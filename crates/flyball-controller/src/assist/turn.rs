@@ -1,7 +1,7 @@
 //! Runs the reads of one turn in the scheduler's lanes, and reports HPAs that can't keep their period.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use flyball_core::time::Span;
 
 use super::Assistant;

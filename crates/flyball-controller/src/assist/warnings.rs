@@ -1,10 +1,10 @@
 //! The options of an HPA that the built-in controller scales, and the warnings about those that have no effect.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::ManagedScaleDown;
+use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::options::{Annotated, Options};
+use flyball_bridge::assist::scale_down::{SCALE_DOWN_CHART_VALUE, missing_for_scale_down};
 use flyball_bridge::assist::{LIMITED, Limit};
-use flyball_bridge::internal::{SCALE_DOWN_CHART_VALUE, missing_for_scale_down};
 use flyball_core::message::Reason;
 
 use super::Assistant;

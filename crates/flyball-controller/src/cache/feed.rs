@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use flyball_client::internal::WireStatus;
+use flyball_client::status::WireStatus;
 use flyball_client::transport::{Body, Transport};
 use flyball_clock::Clock;
 use futures::future::{join_all, select_all};

@@ -8,19 +8,17 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::defaults;
+use flyball_api::gates::{Gate, Gates};
 use flyball_api::selector::Selector;
-use flyball_bridge::internal::fields_of_period;
+use flyball_bridge::keda::period::fields_of_period;
 
 use crate::cache::consistency::ConsistencyStore;
 use crate::cache::scaled_objects::ScaledObjects;
 use crate::cache::selector_store::SelectorStore;
 use crate::cache::watch::{Change, Sink, Watched};
-use crate::config::Kind;
 use crate::config::spread::Spread;
-use crate::config::trial;
-use crate::gates::{Gate, Gates};
-use crate::key::ObjectKey;
-pub use crate::key::kind_of;
+use crate::config::{Kind, trial};
+use crate::key::{ObjectKey, kind_of};
 use crate::schedule::workqueue::WorkQueue;
 use crate::telemetry::monitor::Monitor;
 

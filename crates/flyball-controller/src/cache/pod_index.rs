@@ -8,11 +8,9 @@ use flyball_api::selector::Selector;
 use flyball_bridge::pod::PodDetail;
 use flyball_core::pod::{Phase, PodFacts};
 
-use crate::cache::labelled::Labelled;
+use crate::cache::labelled::{Labelled, Labels};
 use crate::cache::scrape_target::{self, Target};
 use crate::cache::watch::{Change, FromProtobuf, Sink, Watched};
-
-pub use crate::cache::labelled::Labels;
 
 /// One pod.
 #[derive(Clone, Debug, PartialEq)]

@@ -8,7 +8,10 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::internal::{KedaPauses, keda_pauses, limit_of_reads, period_source};
+use flyball_api::gates::Gates;
+use flyball_api::keda::pauses::KedaPauses;
+use flyball_bridge::assist::triggers::limit_of_reads;
+use flyball_bridge::keda::period::period_source;
 use flyball_bridge::keda::{self, Owner};
 use flyball_client::api_client::ApiClient;
 use flyball_client::path;
@@ -17,7 +20,6 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
 use crate::cache::watch::{Change, Sink, Source, Watched};
-use crate::gates::Gates;
 use crate::schedule::period::sync_period;
 
 /// How long a first list usually takes at most. All syncs wait this long, so that they begin with the right period.
@@ -84,7 +86,7 @@ impl ScaledObjects {
     /// KEDA's pauses of `hpa`; `None` if it has a ScaledObject that is unknown.
     pub(crate) fn pauses(&self, hpa: &HorizontalPodAutoscaler) -> Option<KedaPauses> {
         match keda::owner(hpa) {
-            Some(_) => self.owner(hpa).as_deref().map(keda_pauses).cloned(),
+            Some(_) => self.owner(hpa).map(|owner| owner.pauses.clone()),
             None => Some(KedaPauses::default()),
         }
     }
@@ -238,7 +240,7 @@ impl Sink<Owner> for List {
 #[cfg(test)]
 mod tests {
     use flyball_api::options::{Options, SYNC_PERIOD};
-    use flyball_client::internal::scripted::{Scripted, failure};
+    use flyball_client::scripted::{Scripted, failure};
     use serde_json::{Value, json};
 
     use super::*;

@@ -16,7 +16,6 @@ const NO_METRIC: &str = "FailedGetMetric";
 
 /// Why an autoscaler could not do its work.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Failure {
     /// It can't read or change the replica count of its target.
     Scale(String),

@@ -7,11 +7,10 @@
 
 use std::collections::BTreeSet;
 
-use flyball_bridge::internal::{
-    PERIOD_APPLIED, PERIOD_IGNORED, SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED,
-};
+use flyball_api::time::UnixMs;
+use flyball_bridge::assist::scale_down::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
+use flyball_bridge::period_events::{PERIOD_APPLIED, PERIOD_IGNORED};
 use flyball_client::token_bucket::TokenBucket;
-use flyball_clock::UnixMs;
 
 use crate::events::event::{Event, EventType, Regarding, StoredEvent};
 use crate::events::lru::Lru;

@@ -1,7 +1,6 @@
 //! Events about an HPA, and their core/v1 form.
 
-use flyball_api::time::Time;
-use flyball_clock::UnixMs;
+use flyball_api::time::{Time, UnixMs};
 use serde_json::{Value, json};
 
 /// The source component of every event; the same as that of the built-in controller.

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use flyball_api::meta::ObjectMeta;
 use flyball_api::options::Problem;
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 use crate::events::event::{Event, EventType};
 

@@ -9,10 +9,11 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use flyball_api::time::UnixMs;
 use flyball_client::api_client::{ApiClient, Call};
 use flyball_client::api_error::{ApiError, Asked};
 use flyball_client::path;
-use flyball_clock::{Clock, UnixMs};
+use flyball_clock::Clock;
 use futures::StreamExt;
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
@@ -229,11 +230,11 @@ impl Writer {
 
 #[cfg(test)]
 mod tests {
-    use flyball_client::internal::scripted::{Scripted, failure};
+    use flyball_client::scripted::{Scripted, failure};
+    use serde_json::json;
 
     use super::*;
     use crate::events::event::EventType;
-    use serde_json::json;
 
     const ALL: &str = "/api/v1/namespaces/shop/events";
 

@@ -148,10 +148,10 @@ fn is_read(method: &Method) -> bool {
 mod tests {
     use std::sync::atomic::{AtomicU64, Ordering};
 
-    use flyball_client::internal::scripted::Scripted;
+    use flyball_client::scripted::Scripted;
+    use serde_json::json;
 
     use super::*;
-    use serde_json::json;
 
     /// A server, its clock, a term, and a number that sets the term's time forward.
     fn begin() -> (Scripted, Clock, Term, Arc<AtomicU64>) {

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use flyball_clock::Clock;
-use flyball_manifest::internal::SeriesLabels;
+use flyball_manifest::adapter::catalog::SeriesLabels;
 use http::{HeaderMap, HeaderName, HeaderValue, Request, Response, StatusCode, header};
 use http_body_util::{BodyExt, Full};
 use tower::BoxError;
@@ -20,13 +20,14 @@ use tower::BoxError;
 pub(crate) use self::answer::QueryResult;
 use self::answer::{PartialAnswers, ResponseReader, ResultReader};
 pub use self::answer::{QueryError, Series};
-use self::listing::ListingReader;
-use flyball_client::internal::compressed;
-use flyball_client::internal::{connect_to, reasons};
+use flyball_client::causes::reasons;
 use flyball_client::path::with_query;
+use flyball_client::transport::direct::{Endpoint, SetupError, connect_to};
 use flyball_client::transport::environment::Environment;
+use flyball_client::transport::gzip::compressed;
 use flyball_client::transport::{Body, Transport};
-pub use flyball_client::{Endpoint, SetupError};
+
+use self::listing::ListingReader;
 
 /// **Bound:** how often a query is sent again to a server that is busy or starting.
 const REPEATS: u32 = 6;

@@ -9,12 +9,12 @@
 //! | time and size of a result | those of a MetricSource's query | an error |
 //! | listings | one at a time for each `seriesQuery`, of one minute | the last one stays |
 
-pub(crate) mod check;
-pub(crate) mod kinds;
-pub(crate) mod problems;
+pub mod check;
+pub mod kinds;
+pub mod problems;
 mod query;
 mod rule_set;
-pub(crate) mod values;
+pub mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -22,8 +22,10 @@ use std::time::Duration;
 
 use flyball_client::api_client::ApiClient;
 use flyball_clock::Clock;
-use flyball_manifest::internal::{AdapterConfig, Kinds, RuleMatch};
-use flyball_series::internal::{Request, Subject};
+use flyball_manifest::adapter::AdapterConfig;
+use flyball_manifest::adapter::catalog::rule_match::RuleMatch;
+use flyball_manifest::adapter::kinds::Kinds;
+use flyball_series::source::request::{Request, Subject};
 use thiserror::Error;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;

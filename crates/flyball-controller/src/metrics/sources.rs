@@ -16,7 +16,6 @@
 mod by_rule;
 mod catalog;
 mod choice;
-pub(crate) mod extension;
 mod findings;
 mod http;
 mod log;
@@ -35,13 +34,16 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use flyball_api::selector::Selector;
+use flyball_api::time::UnixMs;
+use flyball_bridge::metrics_list::Samples;
 use flyball_client::api_client::{ApiClient, ClientMetrics, Rate};
 use flyball_client::path;
 use flyball_client::transport::Transport;
-use flyball_clock::{Clock, UnixMs};
+use flyball_clock::Clock;
 use flyball_core::pod::Sample;
 use flyball_core::time::{Instant, Span};
-use flyball_series::internal::{Request, Subject};
+use flyball_manifest::adapter::AdapterConfig;
+use flyball_series::source::request::{Request, Subject};
 use flyball_series::source::{GROUP, PLURAL, VERSION};
 use prometheus::IntGauge;
 use thiserror::Error;
@@ -52,12 +54,11 @@ use crate::cache::feed::Feed;
 use crate::cache::pod_index::{PodIndex, PodWithTarget, SharedPodIndex};
 use crate::cache::pod_watch::{PodWatcher, WatchedPods};
 use crate::cache::watch::Source;
-use crate::metrics::apis::Samples;
 use crate::metrics::prometheus::Prometheus;
-use crate::metrics::rules::Rules;
+use crate::metrics::rules::values::RuleValues;
+use crate::metrics::rules::{RuleError, RuleSettings, Rules};
 use crate::schedule::lanes;
 use catalog::{Catalog, CatalogSink, Entry, Offer};
-use extension::{SourcesExt as _, not_ready_gauge};
 
 pub(crate) use pod_loads::{Freshness, LoadValues};
 use trouble::Trouble;
@@ -69,7 +70,6 @@ const WARM_UP_MS: i64 = 60_000;
 
 /// What the operator of the controller allows.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Settings {
     /// The namespaces to read; none means all.
     pub namespaces: BTreeSet<String>,
@@ -135,7 +135,6 @@ impl Default for Settings {
 
 /// The value of a metric.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Value {
     /// The name of the pod; empty for a total.
     pub pod: Arc<str>,
@@ -428,6 +427,75 @@ impl Sources {
             lanes::without_seat(futures::future::join_all(waits)).await;
         }
     }
+
+    /// The value of an `Object` or `External` metric; `None` if no source serves it.
+    pub async fn total(&self, request: &Request<'_>) -> Option<Result<Value, Unavailable>> {
+        self.first_lists(request.namespace).await;
+        let offers = lock(&self.shared.catalog).offers(request, &[]);
+        let offers = choice::for_total(&offers, request);
+        self.freshen(offers).await;
+        choice::total(offers, request, self.shared.clock.now_ms())
+    }
+
+    /// Begins to serve the rules of prometheus-adapter. Only the first call has an effect.
+    pub fn start_rules(&self, config: AdapterConfig, settings: RuleSettings) -> &Rules {
+        let shared = &self.shared;
+        let settings = settings.with_limits(&shared.settings);
+
+        shared.rules.get_or_init(|| {
+            let client = shared.client.clone();
+            Rules::start(
+                config,
+                settings,
+                client,
+                shared.clock.clone(),
+                shared.stop.clone(),
+            )
+        })
+    }
+
+    /// The rules that are served.
+    pub fn rules(&self) -> Option<&Rules> {
+        self.shared.rules.get()
+    }
+
+    /// The values of a metric from those rules; `None` if no rule has it. `pods` selects the pods of a `Pods` metric.
+    pub async fn by_rule(
+        &self,
+        request: &Request<'_>,
+        pods: &Selector,
+    ) -> Result<Option<RuleValues>, RuleError> {
+        by_rule::read(self, request, pods).await
+    }
+
+    /// Why neither a source nor a rule has the metric of a request.
+    pub fn why_missing(&self, request: &Request<'_>) -> String {
+        by_rule::why_missing(self, request)
+    }
+
+    /// False while the first list of a namespace's sources or pods is still missing.
+    pub fn is_listed(&self, namespace: &str) -> bool {
+        let unlisted = self.shared.unlisted.borrow();
+        !unlisted.iter().any(|(_, list)| covers(list, namespace))
+    }
+
+    /// Their pods, for a controller with the same namespaces that stops no later than they do.
+    pub fn watched_pods(&self) -> WatchedPods {
+        self.shared.pods.clone()
+    }
+
+    /// Their [`not_ready_gauge`].
+    pub fn not_ready(&self) -> IntGauge {
+        self.shared.not_ready.clone()
+    }
+}
+
+/// A new gauge for the sources in which a metric has no value.
+pub fn not_ready_gauge() -> prometheus::Result<IntGauge> {
+    IntGauge::new(
+        "flyball_metric_sources_not_ready",
+        "[ALPHA] Number of MetricSources in which a metric has no value, except those without running pods.",
+    )
 }
 
 #[cfg(test)]

@@ -5,8 +5,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
+use flyball_api::time::UnixMs;
 use flyball_client::transport::{Body, Transport};
-use flyball_clock::{Clock, UnixMs};
+use flyball_clock::Clock;
 use http::{Request, Response, StatusCode};
 use http_body_util::{BodyExt, Full};
 use prometheus::core::Collector;
@@ -215,10 +216,10 @@ fn is_missing_permission(body: &[u8]) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use flyball_client::internal::scripted::{Scripted, failure};
+    use flyball_client::scripted::{Scripted, failure};
+    use serde_json::{Value, json};
 
     use super::*;
-    use serde_json::{Value, json};
 
     const SCALE: &str = "/apis/apps/v1/namespaces/shop/deployments/web/scale";
     const DENIED: &str = "deployments.apps \"web\" is forbidden: User \"flyball\" cannot get resource \"deployments/scale\"";

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_client::internal::{FailureStreak, Operation, failures, has_scale};
+use flyball_client::failures::{FailureStreak, Operation};
 use flyball_client::rest_mapper::RestMapper;
 use http::StatusCode;
 
@@ -10,7 +10,7 @@ use super::{Loops, Parts};
 
 impl Parts {
     pub(super) fn report_failing_requests(&self, loops: &Loops) {
-        let failures = failures(&self.client_metrics).clone();
+        let failures = self.client_metrics.failures.clone();
         let monitor = self.handler.monitor.clone();
         let mapper = self.mapper.clone();
         let clock = self.clock.clone();
@@ -43,5 +43,5 @@ impl Parts {
 
 /// Whether a scale can't be read because of a mistake in the HPA. A kind without a scale usually gives 403, as no role names it.
 fn has_wrong_target(streak: &FailureStreak, mapper: &RestMapper) -> bool {
-    streak.status == Some(StatusCode::NOT_FOUND) || !has_scale(mapper, &streak.resource)
+    streak.status == Some(StatusCode::NOT_FOUND) || !mapper.has_scale(&streak.resource)
 }

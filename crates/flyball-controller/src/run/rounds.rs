@@ -9,12 +9,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::gates::Gates;
 use flyball_core::release::Change;
 use futures::future::{join, join_all};
 use prometheus::IntGauge;
 
 use crate::cache::hpa_cache::key_of;
-use crate::gates::Gates;
 use crate::key::ObjectKey;
 use crate::metrics::apis::shared_list::{SharedLists, is_list_cheaper};
 use crate::schedule::workqueue::WorkQueue;

@@ -1,12 +1,13 @@
 //! Everything that a controller is started with. A new flag gets a field here.
 
+use flyball_bridge::assist::Way;
 use flyball_client::api_client::Rate;
 use flyball_client::transport::Transport;
 
-use super::{HistoryPlace, Way};
 use crate::cache::pod_watch::WatchedPods;
 use crate::config::Config;
 use crate::metrics::sources::Sources;
+use crate::sync::history::HistoryPlace;
 
 /// What a controller does. By default, the same as the built-in controller.
 #[derive(Clone, Debug, Default)]

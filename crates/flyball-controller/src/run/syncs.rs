@@ -3,7 +3,7 @@
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use flyball_core::time::{Instant, Span};
 use futures::FutureExt as _;
 

@@ -2,15 +2,15 @@
 
 use std::sync::{Mutex, PoisonError};
 
+use flyball_api::gates::Gates;
 use flyball_client::api_client::Rate;
-use flyball_client::internal::scripted::{Scripted, failure};
+use flyball_client::scripted::{Scripted, failure};
 use flyball_core::message::Reason;
 use serde_json::{Value, json};
 
 use super::*;
+use crate::config::Ownership;
 use crate::config::spread::Spread;
-use crate::gates::Gates;
-use crate::sync::other_controller::Ownership;
 use crate::sync::report::{Course, SyncReport};
 
 mod backends;

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::{MANAGE_SCALE_DOWN, ManagedScaleDown, disables_scale_down};
 use flyball_api::options::names::is_option;
+use flyball_api::options::scale_down::{MANAGE_SCALE_DOWN, ManagedScaleDown, disables_scale_down};
 use flyball_api::options::{Annotated, Problem};
-use flyball_bridge::internal::ONLY_TWINS;
+use flyball_bridge::period_events::ONLY_TWINS;
 use flyball_client::api_client::FIELD_MANAGER;
 
 use super::{Loops, Parts};

@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::internal::Heartbeat;
+use flyball_api::time::UnixMs;
+use flyball_bridge::heartbeat::Heartbeat;
 use flyball_client::api_client::{ApiClient, Call};
 use flyball_client::api_error::{ApiError, Asked};
 use flyball_client::path;
-use flyball_clock::UnixMs;
 use prometheus::IntGauge;
 use serde::Deserialize;
 use serde_json::Value;

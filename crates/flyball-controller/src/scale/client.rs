@@ -7,7 +7,6 @@ mod forms;
 use flyball_api::scale::Scale;
 use flyball_client::api_client::{ApiClient, Call};
 use flyball_client::api_error::{ApiError, Asked};
-use flyball_client::internal::ApiClientExt as _;
 use flyball_client::path;
 use flyball_client::rest_mapper::Mapping;
 use http::Method;
@@ -126,12 +125,12 @@ impl ScaleClient {
 
 #[cfg(test)]
 mod tests {
-    use flyball_client::internal::scripted::{Scripted, failure};
     use flyball_client::rest_mapper::RestMapper;
-
-    use super::*;
+    use flyball_client::scripted::{Scripted, failure};
     use flyball_clock::Clock;
     use serde_json::json;
+
+    use super::*;
 
     #[tokio::test(start_paused = true)]
     async fn a_scale_is_read_and_written_back_with_its_version() {

@@ -17,7 +17,7 @@ use flyball_api::selector::{LabelSelector, Selector};
 use flyball_api::wire::nullable;
 use flyball_client::rest_mapper::Mapping;
 use flyball_clock::Clock;
-use flyball_core::ScaleView;
+use flyball_core::snapshot::ScaleView;
 use serde::Deserialize;
 use tokio_util::task::task_tracker::{TaskTracker, TaskTrackerToken};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use flyball_bridge::internal::{ScaleWrite, WriteRecord};
+use flyball_bridge::write_record::{ScaleWrite, WriteRecord};
 use flyball_core::time::{Instant, Span};
 
 use super::writers::TargetWatch;

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::internal::replicas_entry;
+use flyball_bridge::writer::replicas_entry;
 use flyball_client::api_client::Call;
 use flyball_client::api_error::Asked;
 use flyball_client::path;

@@ -25,7 +25,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::CrossVersionObjectReference;
-use flyball_clock::{Clock, UnixMs};
+use flyball_api::time::UnixMs;
+use flyball_clock::Clock;
 use thiserror::Error;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;

@@ -5,8 +5,8 @@ mod cause;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use flyball_bridge::internal::LateSyncsMessage;
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_bridge::late_syncs::LateSyncsMessage;
 use flyball_core::message::Reason;
 
 use crate::config::Mode;

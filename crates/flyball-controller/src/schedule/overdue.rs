@@ -7,7 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 /// How long a sync lets those with short periods go first, in percent of the global period. Otherwise a burst of syncs would stop all
 /// short periods, and return in each period, because nothing would spread it.

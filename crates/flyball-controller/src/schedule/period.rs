@@ -3,12 +3,11 @@
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::options::Options;
-pub use flyball_api::options::SYNC_PERIOD as ANNOTATION;
+use flyball_api::gates::{Gate, Gates};
+use flyball_api::options::{Options, SYNC_PERIOD as ANNOTATION};
 use flyball_core::message::{Event, Message, Reason};
 
 use crate::config::Kind;
-use crate::gates::{Gate, Gates};
 use crate::key::kind_of;
 
 /// The sync period of an HPA, if it has its own.

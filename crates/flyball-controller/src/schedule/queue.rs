@@ -12,7 +12,7 @@ mod rounds;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 use crate::config::spread::WHOLE_PPM;
 use crate::schedule::overdue::{Due, Overdue};

@@ -6,7 +6,8 @@ use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use flyball_clock::{Clock, UnixMs};
+use flyball_api::time::UnixMs;
+use flyball_clock::Clock;
 use tokio::sync::Notify;
 
 use crate::schedule::overdue::Due;
@@ -304,8 +305,9 @@ fn seconds(millis: i64) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use prometheus::Registry;
+
+    use super::*;
 
     fn queue() -> (WorkQueue<&'static str>, Clock) {
         let clock = Clock::starting_at(0);

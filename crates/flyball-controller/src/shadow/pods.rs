@@ -1,6 +1,6 @@
 //! Takes back what a decision has done to the pods, so that it can be made again with a later sync's view of them.
 
-use flyball_bridge::internal::Rescale;
+use flyball_bridge::rescale::Rescale;
 use flyball_core::groups::{Groups, Tally};
 
 /// The pods without those that `rescale` has added, and with those that it has removed.

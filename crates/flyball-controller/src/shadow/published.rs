@@ -1,11 +1,11 @@
 //! What the status of an HPA shows about the last decision of the acting controller.
 
-use flyball_api::Quantity;
 use flyball_api::autoscaling::is_scaling_disabled;
 use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition, HorizontalPodAutoscalerStatus,
     MetricStatus, MetricValueStatus,
 };
+use flyball_api::quantity::Quantity;
 use flyball_core::options::OVERRIDDEN;
 use flyball_core::outcome::Slot;
 use flyball_core::release::{Change, Release};
@@ -157,8 +157,9 @@ fn value(current: &MetricValueStatus) -> Slot {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn an_average_over_zero_replicas_is_not_a_value() {

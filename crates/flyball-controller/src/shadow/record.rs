@@ -9,9 +9,10 @@ mod skips;
 use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscalerStatus;
-use flyball_core::Policy;
+use flyball_bridge::reading::Gathered;
 use flyball_core::history::History;
 use flyball_core::outcome::Slot;
+use flyball_core::policy::Policy;
 use flyball_core::release::Release;
 use flyball_core::time::{Instant, Span};
 
@@ -21,7 +22,6 @@ use crate::shadow::published::{self, Published};
 use crate::shadow::release;
 use crate::shadow::replay::{Question, Sight};
 use crate::shadow::settings::Evidence;
-use crate::sync::gather::Gathered;
 use skips::SkippedSyncs;
 
 /// **Bound:** by how many seconds a status can be late on a busy cluster.

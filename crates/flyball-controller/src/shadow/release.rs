@@ -1,11 +1,10 @@
 //! Whether the cluster's release of Kubernetes is the cause of a difference, because the shadow decides as another one.
 
-use flyball_bridge::reading::CONTAINER_NOT_IN_METRICS;
-use flyball_core::Policy;
+use flyball_bridge::reading::{CONTAINER_NOT_IN_METRICS, Gathered};
+use flyball_core::policy::Policy;
 use flyball_core::release::{Change, Release};
 
 use crate::shadow::replay::{Question, Sight};
-use crate::sync::gather::Gathered;
 
 /// The policy as a controller of this release applies it.
 pub(super) fn policy_in(release: Release, policy: &Policy) -> Policy {

@@ -3,19 +3,23 @@
 
 use std::sync::Arc;
 
-use flyball_bridge::internal::Rescale;
+use flyball_bridge::reading::Gathered;
+use flyball_bridge::rescale::Rescale;
+use flyball_core::conclude::conclude;
 use flyball_core::condition::{Condition, ConditionKind, ConditionState, Phrase};
+use flyball_core::decide::decide;
 use flyball_core::groups::{Class, GroupRule, Groups, Member, Tally};
+use flyball_core::history::History;
 use flyball_core::message::{Message, Reason};
 use flyball_core::metric::Metric;
-use flyball_core::outcome::Slot;
-use flyball_core::snapshot::{Previous, Reading};
+use flyball_core::outcome::{Slot, WriteResult};
+use flyball_core::policy::Policy;
+use flyball_core::snapshot::{Previous, Reading, ScaleView, Snapshot};
 use flyball_core::time::{Instant, Span};
-use flyball_core::{History, Policy, ScaleView, Snapshot, WriteResult, conclude, decide};
 
 use crate::shadow::pods;
 use crate::shadow::published::{Influence, Published};
-use crate::sync::gather::{Gathered, TimedReading};
+use crate::sync::gather::TimedReading;
 
 /// **Bound:** the number of samples without a pod that are added.
 const STRAYS_MAX: i64 = 100;

@@ -1,6 +1,6 @@
 //! Finds the setting of the other controller that explains its decisions.
 
-use flyball_core::Policy;
+use flyball_core::policy::Policy;
 use flyball_core::time::Span;
 
 use crate::shadow::cause::Cause;

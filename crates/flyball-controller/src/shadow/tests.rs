@@ -4,16 +4,19 @@
 use std::time::Duration;
 
 use flyball_bridge::metrics_list::PodMetricsList;
+use flyball_bridge::reading::Gathered;
 use flyball_bridge::{pod, reading};
+use flyball_core::conclude::conclude;
+use flyball_core::decide::decide;
 use flyball_core::groups::{Class, GroupRule, Groups, Member};
-use flyball_core::policy::Gate;
-use flyball_core::snapshot::{Reading, Snapshot};
-use flyball_core::{Outcome, Policy, ScaleView, WriteResult, conclude, decide};
+use flyball_core::outcome::{Outcome, WriteResult};
+use flyball_core::policy::{Gate, Policy};
+use flyball_core::snapshot::{Reading, ScaleView, Snapshot};
 use serde_json::{Value, json};
 
 use super::cause::Cause;
 use super::*;
-use crate::sync::gather::{Gathered, TimedReading};
+use crate::sync::gather::TimedReading;
 
 /// Time from a sync of the other controller to the next one of the shadow.
 const LATER: Duration = Duration::from_secs(6);

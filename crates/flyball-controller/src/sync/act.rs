@@ -16,10 +16,11 @@ use flyball_clock::Clock;
 use flyball_core::message;
 use flyball_core::outcome::{Effect, OnFailure, Outcome, WriteResult};
 
-use crate::cache::hpa_cache::{Records, kind_of};
+use crate::cache::hpa_cache::Records;
 use crate::config::Mode;
 use crate::events::event::{Event, EventType, Regarding};
 use crate::events::sink::EventRecorder;
+use crate::key::kind_of;
 use crate::scale::client::{ScaleClient, ScaleTarget};
 use crate::schedule::lanes::{self, Backend};
 use crate::sync::gather::FoundScale;

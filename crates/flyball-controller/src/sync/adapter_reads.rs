@@ -1,7 +1,7 @@
 //! What the scheduler has to know about an autoscaler, so that its reads can yield to those of Kubernetes.
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, MetricSpec};
-use flyball_api::internal::reports_scaling_disabled;
+use flyball_api::autoscaling::zero::reports_scaling_disabled;
 use flyball_api::options::Annotated;
 use flyball_core::time::{Instant, Span};
 

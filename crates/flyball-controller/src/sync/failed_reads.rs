@@ -12,7 +12,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use flyball_core::policy::Text;
 
 use crate::schedule::lanes::MetricId;

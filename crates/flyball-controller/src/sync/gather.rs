@@ -10,29 +10,27 @@ use flyball_api::autoscaling::v2::{
 };
 use flyball_api::scale::Scale;
 use flyball_api::selector::{LabelSelector, Selector};
+use flyball_bridge::metrics_list::Samples;
 use flyball_bridge::reading;
+use flyball_bridge::reading::Gathered;
 use flyball_client::rest_mapper::{Mapping, RestMapper};
 use flyball_clock::Clock;
-use flyball_core::Policy;
 use flyball_core::failure::{ComputeError, ScaleProblem};
 use flyball_core::groups::Groups;
 use flyball_core::metric::{Aim, Metric};
-use flyball_core::policy::Text;
+use flyball_core::policy::{Policy, Text};
 use flyball_core::time::Instant;
-use flyball_series::internal::{Request, Subject};
+use flyball_series::source::request::{Request, Subject};
 
 use crate::cache::hpa_cache::{Records, key_of};
 use crate::cache::pod_index::SharedPodIndex;
-use crate::metrics::apis::{Described, MetricsClient, MetricsError, Query, Samples};
+use crate::metrics::apis::{Described, MetricsClient, MetricsError, Query};
 use crate::metrics::rules::values::RuleValues;
 use crate::metrics::sources::Sources;
-use crate::metrics::sources::extension::SourcesExt as _;
 use crate::scale::client::{ScaleClient, ScaleTarget};
 use crate::schedule::lanes::{self, Backend, MetricsApi};
 use crate::sync::adapter_reads::metric_id;
 use crate::sync::all_metrics::read_all;
-
-pub use flyball_bridge::reading::Gathered;
 
 pub(crate) use flyball_bridge::reading::{group_of, needs_pods};
 

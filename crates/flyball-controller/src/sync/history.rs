@@ -19,7 +19,7 @@ use std::time::Duration;
 
 use flyball_client::api_client::ApiClient;
 use flyball_clock::Clock;
-use flyball_core::History;
+use flyball_core::history::History;
 use flyball_core::outcome::Action;
 use flyball_core::time::{Instant, Span};
 use futures::future::join_all;

@@ -6,7 +6,6 @@ use flyball_client::api_client::FIELD_MANAGER;
 use flyball_clock::Clock;
 use thiserror::Error;
 
-pub use crate::config::Ownership;
 use crate::events::event::{Event, EventType};
 
 /// In replace mode, another controller counts as turned off when it has not written for this
@@ -83,8 +82,9 @@ fn other_owners(metadata: &ObjectMeta) -> impl Iterator<Item = &ManagedFieldsEnt
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::{Value, json};
+
+    use super::*;
 
     /// The manager that `foreign_status` returns for these `(manager, subresource)` pairs.
     fn foreign(entries: &[(&str, &str)]) -> Option<String> {

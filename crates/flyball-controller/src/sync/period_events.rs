@@ -1,15 +1,15 @@
 //! Says whether an HPA's own sync period takes effect. KEP-6003 has no such events.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::gates::Gates;
 use flyball_api::options::SYNC_PERIOD;
-use flyball_bridge::internal::{
-    PERIOD_APPLIED, PERIOD_GATE_ADVICE, PERIOD_GATE_IS_OFF, PERIOD_IGNORED, has_period_only_on_hpa,
-    period_source,
+use flyball_bridge::keda::period::{has_period_only_on_hpa, period_source};
+use flyball_bridge::period_events::{
+    PERIOD_APPLIED, PERIOD_GATE_ADVICE, PERIOD_GATE_IS_OFF, PERIOD_IGNORED,
 };
 
 use crate::config::Kind;
 use crate::events::event::{Event, EventType};
-use crate::gates::Gates;
 use crate::key::kind_of;
 use crate::schedule::period::{complaint, is_allowed, sync_period};
 use crate::sync::act::lower_event;

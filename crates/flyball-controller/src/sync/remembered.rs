@@ -5,9 +5,11 @@
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_core::internal::{FinalReason, HasFinalReason as _};
+use flyball_core::decide::Decision;
+use flyball_core::final_reason::FinalReason;
+use flyball_core::history::History;
+use flyball_core::snapshot::Snapshot;
 use flyball_core::step::Hold;
-use flyball_core::{Decision, History, Snapshot};
 
 /// What the last sync has left.
 #[derive(Clone, Debug, Default)]
@@ -98,9 +100,10 @@ impl Gist {
 #[cfg(test)]
 mod tests {
     use flyball_bridge::lower;
+    use flyball_core::decide::decide;
     use flyball_core::options::{InForce, Minimum, apply};
+    use flyball_core::snapshot::ScaleView;
     use flyball_core::time::Instant;
-    use flyball_core::{ScaleView, decide};
 
     use super::*;
     use crate::config::Config;

@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus};
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_core::history::History;
 use flyball_core::outcome::Outcome;
-use flyball_core::{History, ScaleView};
-use flyball_trace::DecisionRecord;
+use flyball_core::snapshot::ScaleView;
+use flyball_trace::record::DecisionRecord;
 
 use crate::cache::watch::Change;
 use crate::events::event::Event;

@@ -10,12 +10,12 @@ use std::time::Duration;
 use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus as Status, MetricStatus,
 };
-use flyball_bridge::internal::Heartbeat;
-use flyball_clock::UnixMs;
+use flyball_api::gates::Gates;
+use flyball_api::time::UnixMs;
+use flyball_bridge::heartbeat::Heartbeat;
 
 use crate::config::Kind;
 use crate::config::spread::{WHOLE_PPM, place_ppm};
-use crate::gates::Gates;
 use crate::key::{ObjectKey, kind_of};
 use crate::schedule::period::sync_period;
 use crate::sync::act::waiting::WaitingStatuses;
@@ -145,8 +145,9 @@ fn identity(metric: &MetricStatus) -> impl PartialEq {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     fn status(usage: i32, replicas: i32) -> Status {
         let cpu = json!({"type": "Resource", "resource": {"name": "cpu", "current": {"averageUtilization": usage}}});

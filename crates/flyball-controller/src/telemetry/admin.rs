@@ -49,7 +49,6 @@ pub trait Probes: Send + Sync + 'static {
 /// Who may read the pages of [`Probes::page`], which have the names, replica counts and loads of
 /// all namespaces. Metrics and probes are for everybody.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Readers {
     /// Everybody who can connect.
     Any,
@@ -206,9 +205,10 @@ fn text(status: StatusCode, body: &str) -> Response<Full<Bytes>> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use http_body_util::BodyExt;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
+
+    use super::*;
 
     struct Fixed(bool);
 

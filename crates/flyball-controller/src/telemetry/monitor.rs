@@ -8,12 +8,12 @@ use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use flyball_core::outcome::{Action, Fault};
+use prometheus::core::Collector;
 use prometheus::{
     HistogramOpts, HistogramVec, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry,
-    core::Collector, exponential_buckets,
+    exponential_buckets,
 };
-
-pub use flyball_core::outcome::{Action, Fault};
 
 use super::scale_downs::ScaleDowns;
 use crate::key::ObjectKey;
@@ -290,8 +290,9 @@ fn histogram(name: &str, help: &str, labels: &[&str]) -> prometheus::Result<Hist
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use prometheus::TextEncoder;
+
+    use super::*;
 
     /// The text of the registry after `observe`.
     fn printed(observe: impl FnOnce(&Monitor)) -> String {

@@ -168,7 +168,7 @@ pub struct Member {
 
 impl Member {
     /// Sorts a pod and keeps what the sums need.
-    pub(crate) fn new_in(
+    pub fn new(
         release: Release,
         rule: &GroupRule,
         pod: &PodFacts,

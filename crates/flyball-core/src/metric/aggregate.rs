@@ -77,7 +77,7 @@ impl Aggregate {
     /// is usage / target.
     ///
     /// Upstream: replica_calculator.go `getUsageRatioReplicaCount`, 1.37.2.
-    pub(crate) fn propose_value_in(
+    pub fn propose_value(
         &self,
         release: Release,
         scale: ScaleView,
@@ -112,7 +112,7 @@ impl Aggregate {
     ///
     /// Upstream: replica_calculator.go `GetObjectPerPodMetricReplicas` and
     /// `GetExternalPerPodMetricReplicas`, 1.37.2.
-    pub(crate) fn propose_average_in(
+    pub fn propose_average(
         &self,
         release: Release,
         scale: ScaleView,

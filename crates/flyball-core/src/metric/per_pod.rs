@@ -64,7 +64,7 @@ impl PerPod<'_> {
     /// The replica count that this metric recommends when the target has `current` replicas.
     ///
     /// Upstream: replica_calculator.go `GetResourceReplicas` and `calcPlainMetricReplicas`, 1.37.2.
-    pub(crate) fn propose_in(
+    pub fn propose(
         &self,
         release: Release,
         current: i32,

@@ -21,7 +21,6 @@ pub const PODS_BUSY: &str = "PodsBusy";
 
 /// An option that can change a replica count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Override {
     /// A window of the schedule.
     Schedule,

@@ -2,15 +2,16 @@
 
 use flyball_core::condition::{Condition, ConditionKind, ConditionState, Phrase};
 use flyball_core::failure::{ComputeError, ScaleProblem};
+use flyball_core::options::busy::Busy;
 use flyball_core::options::{
-    Busy, Fallback, InForce, METRICS_FAILING, Minimum, OVERRIDDEN, Override, Pause, SAFER_RULES,
+    Fallback, InForce, METRICS_FAILING, Minimum, OVERRIDDEN, Override, Pause, SAFER_RULES,
     overridden,
 };
-use flyball_core::outcome::{Action, Effect};
+use flyball_core::outcome::{Action, Effect, Outcome, WriteResult};
 use flyball_core::policy::{Behavior, PolicyKind, Rules, ScalingPolicy};
 use flyball_core::safer::{SaferRule, SaferRules};
+use flyball_core::snapshot::ScaleView;
 use flyball_core::time::Span;
-use flyball_core::{Outcome, ScaleView, WriteResult};
 use proptest::option;
 use proptest::prelude::*;
 

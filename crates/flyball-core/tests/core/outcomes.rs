@@ -3,22 +3,24 @@
 
 use std::collections::BTreeSet;
 
-use crate::support::{
-    Answer, NOW, World, cpu_metric, external, no_target, object, pod, sample, samples,
-};
 use flyball_core::behavior::stabilize::Held;
 use flyball_core::condition::{Condition, ConditionKind, ConditionState, Phrase};
 use flyball_core::failure::{ComputeError, ScaleProblem};
 use flyball_core::history::{Recommendation, ScaleEvent};
 use flyball_core::message::Reason;
 use flyball_core::metric::{Metric, Source, TargetKind};
-use flyball_core::outcome::{Action, Effect, Metrics, Slot};
+use flyball_core::needs::Needs;
+use flyball_core::outcome::{Action, Effect, Metrics, Outcome, Slot, WriteResult};
 use flyball_core::pod::{Phase, ReadyState};
 use flyball_core::policy::{Behavior, Gate, PolicyKind, Rules, SelectPolicy};
 use flyball_core::safer::SaferRule;
+use flyball_core::snapshot::ScaleView;
 use flyball_core::step::{Hold, Step};
 use flyball_core::time::{Instant, Span};
-use flyball_core::{Needs, Outcome, ScaleView, WriteResult};
+
+use crate::support::{
+    Answer, NOW, World, cpu_metric, external, no_target, object, pod, sample, samples,
+};
 
 /// What a row expects: replica count, hold, conditions (`Type=Status Reason`), events (`Reason`).
 type Row = (&'static str, World, Expect);
@@ -655,7 +657,7 @@ fn a_workload_at_zero_without_a_metric_for_that_is_woken_only_by_a_higher_minimu
         });
         let at_zero = ScaleView { spec: 0, status: 0 };
 
-        let needs = flyball_core::needs(&world.policy, &at_zero, &world.previous);
+        let needs = flyball_core::needs::needs(&world.policy, &at_zero, &world.previous);
 
         assert_eq!(needs, expected, "minReplicas {min}");
     }

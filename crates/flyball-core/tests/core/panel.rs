@@ -4,10 +4,10 @@
 
 use std::collections::BTreeMap;
 
-use flyball_core::ScaleView;
 use flyball_core::outcome::Action;
 use flyball_core::pod::{PodFacts, Sample};
 use flyball_core::policy::{MissingPods, Profile, Text};
+use flyball_core::snapshot::ScaleView;
 use flyball_core::step::{Hold, Step};
 use flyball_core::time::{Instant, Span};
 use serde_json::Value;

@@ -6,17 +6,18 @@ use std::sync::Arc;
 
 use flyball_core::failure::{ComputeError, ScaleProblem};
 use flyball_core::groups::{GroupRule, Groups, Member};
-use flyball_core::history::{Recommendation, ScaleEvent};
+use flyball_core::history::{History, Recommendation, ScaleEvent};
 use flyball_core::metric::{Metric, Source, Target, TargetKind};
-use flyball_core::outcome::{Action, Effect};
+use flyball_core::outcome::{Action, Effect, WriteResult};
 use flyball_core::pod::{Phase, PodFacts, Readiness, ReadyState, Sample};
 use flyball_core::policy::{
     Behavior, Gates, MissingPods, Options, PolicyKind, Profile, Rules, ScalingPolicy, SelectPolicy,
     Settings, Text,
 };
+use flyball_core::release::Release;
 use flyball_core::request::{Container, InitContainer, PodRequests};
+use flyball_core::snapshot::ScaleView;
 use flyball_core::time::{Instant, Span};
-use flyball_core::{History, ScaleView, WriteResult};
 use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
@@ -385,7 +386,7 @@ proptest! {
         let rule = GroupRule::new(&metric, &settings);
         let members: Vec<Member> = pods
             .values()
-            .map(|pod| Member::new(&rule, pod, samples.get(&pod.name), now))
+            .map(|pod| Member::new(Release::DEFAULT, &rule, pod, samples.get(&pod.name), now))
             .collect();
         let mut groups = Groups::new(rule.clone());
         for member in &members {
@@ -403,7 +404,7 @@ proptest! {
             .filter(|(name, _)| names.contains(name))
             .map(|(name, sample)| (name.clone(), *sample))
             .collect();
-        let fold = Groups::fold(rule, names.iter().map(|name| &pods[*name]), &own, now);
+        let fold = Groups::fold(Release::DEFAULT, rule, names.iter().map(|name| &pods[*name]), &own, now);
         prop_assert_eq!(groups, fold);
     }
 }

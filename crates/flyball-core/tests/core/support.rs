@@ -3,17 +3,20 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use flyball_core::decide::{Decider, decide_with};
 use flyball_core::failure::{ComputeError, ScaleProblem};
 use flyball_core::groups::{GroupRule, Groups};
+use flyball_core::history::History;
 use flyball_core::metric::{Metric, Source, Target, TargetKind};
 use flyball_core::options::{self, InForce};
+use flyball_core::outcome::{Outcome, WriteResult};
 use flyball_core::pod::{Phase, PodFacts, Readiness, ReadyState, Sample};
 use flyball_core::policy::{Policy, Settings, TargetRef, Text};
+use flyball_core::release::Release;
 use flyball_core::request::{Container, PodRequests};
-use flyball_core::snapshot::{Previous, Reading};
+use flyball_core::snapshot::{Previous, Reading, ScaleView, Snapshot};
 use flyball_core::step::Steps;
 use flyball_core::time::{Instant, Span};
-use flyball_core::{Decider, History, Outcome, ScaleView, Snapshot, WriteResult, decide_with};
 
 /// The instant of every test sync.
 pub(crate) const NOW: Instant = Instant(1_000_000_000);
@@ -109,7 +112,7 @@ impl World {
                 } else {
                     &none
                 };
-                Groups::fold(rule, &self.pods, samples, self.now)
+                Groups::fold(Release::DEFAULT, rule, &self.pods, samples, self.now)
             })
             .collect();
         let readings: Vec<Reading<'_>> = self

@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use flyball_api::internal::SIMULATION_ANNOTATIONS;
 use flyball_api::options::names::{OPTIONS, short};
+use flyball_api::simulation::annotations::SIMULATION_ANNOTATIONS;
 use flyball_e2e::pod_forms::as_list;
 use flyball_e2e::process::workspace;
 use flyball_e2e::project::{printed, typed};

@@ -2,7 +2,8 @@
 
 use std::fmt::Write as _;
 
-use flyball_api::internal::{CommandLine, Screen};
+use flyball_api::command_line::CommandLine;
+use flyball_api::screen::Screen;
 use flyball_api::words::harmless;
 use serde::Serialize;
 
@@ -10,7 +11,6 @@ use crate::statement::{Id, Statement};
 
 /// What to do about one problem.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[non_exhaustive]
 pub struct Next {
     /// The problem, by a name that doesn't change between releases.
     pub id: &'static str,

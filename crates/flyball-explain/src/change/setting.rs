@@ -2,13 +2,12 @@
 
 use std::cmp::Ordering;
 
-use flyball_api::Quantity;
 use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscaler, HorizontalPodAutoscalerBehavior, HpaScalingRules, MetricSpec,
     MetricTarget,
 };
 use flyball_api::defaults;
-use flyball_api::quantity::Format;
+use flyball_api::quantity::{Format, Quantity};
 use flyball_core::behavior::bounds::Limit;
 use flyball_core::behavior::stabilize::Held;
 use flyball_core::metric::Aim;
@@ -17,8 +16,7 @@ use flyball_core::step::Hold;
 
 use super::{Change, Kind, enough, gives, proviso};
 use crate::evidence::doubts::{is_demand_false, is_winner_doubted};
-use crate::evidence::keda;
-use crate::evidence::memory_metric;
+use crate::evidence::{keda, memory_metric};
 use crate::input::inputs::Inputs;
 use crate::sentences::window;
 use crate::statement::{Id, Statement};

@@ -4,14 +4,12 @@ use std::collections::BTreeMap;
 
 use flyball_api::{autoscaling, list};
 use flyball_bridge::keda;
+use flyball_bridge::settings::Controller;
 use serde_json::Value;
 
 use super::Finding;
 use crate::evidence::assist::Assisted;
-use crate::input::situation::Controller;
 use crate::words::count;
-
-pub use crate::compat::assist_findings as findings;
 
 /// Nothing if no autoscaler has such a period. `around` has the lists of ScaledObjects.
 pub(crate) fn needed_flags(autoscalers: &[Value], around: &[Value]) -> Vec<Finding> {

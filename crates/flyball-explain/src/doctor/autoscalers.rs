@@ -6,14 +6,12 @@ use serde_json::Value;
 
 use super::diagnosis::doctor_options;
 use super::{DELAYED, Finding, UNKNOWN, WARNING};
-use crate::overview::Row;
+use crate::input::bundle::Bundle;
+use crate::print::overview::Row;
 use crate::print::summary::{headline, row_of_report};
+use crate::report::Report;
 use crate::report::group::Group;
 use crate::statement::Id;
-use crate::{Bundle, Report};
-
-#[expect(deprecated, reason = "the released path stays")]
-pub use crate::compat::row;
 
 const ID: &str = "autoscalers";
 

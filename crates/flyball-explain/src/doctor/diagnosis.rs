@@ -1,17 +1,18 @@
 //! Joins the diagnosis of the autoscalers with the checks of the cluster, so that the two don't contradict each other.
 
-use flyball_api::internal::Screen;
+use flyball_api::screen::Screen;
+use flyball_bridge::settings::Controller;
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
 use serde_json::Value;
 
 use super::{Finding, PASSED, Report, SCOPE, autoscalers, server};
-use crate::overview::Row;
+use crate::print::overview::Row;
 use crate::print::scope::Scope;
 use crate::print::table::{Listing, Table};
+use crate::report::Options;
 use crate::report::cluster_cause::ClusterCause;
 use crate::words::count;
-use crate::{Controller, Options};
 
 /// The id of a finding about a rule that has no value, but need not be wrong.
 pub const RULE_WARNING: &str = "adapter-rule-warning";

@@ -1,19 +1,17 @@
 //! Which targets have several autoscalers?
 
-pub(crate) mod argo_cd;
+pub mod argo_cd;
 mod twins;
 
-use flyball_api::internal::text;
 use std::collections::{BTreeMap, BTreeSet};
 
+use flyball_api::json::text;
 use flyball_api::keda::{self, SCALED_OBJECT as KEDA};
 use flyball_api::target::Reference;
 use serde_json::Value;
 
 use super::Finding;
 use crate::words::list;
-
-pub use crate::compat::scaler_findings as findings;
 
 const TWIN: &str = "autoscaling.flyball.dev/";
 
@@ -146,8 +144,9 @@ fn items(object: &Value) -> Vec<&Value> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     /// An autoscaler of the Deployment web, which a ScaledObject may own.
     fn hpa(name: &str, version: &str, owner: &str) -> Value {
@@ -201,15 +200,8 @@ mod tests {
                 None,
             ),
         ] {
-            let deployment = json!({
-                "apiVersion": "apps/v1", "kind": "Deployment",
-                "metadata": {"name": "web", "namespace": "shop"}, "spec": {"replicas": 2},
-            });
-            let around = [
-                json!({"kind": "ScaledObjectList", "items": around}),
-                deployment,
-            ];
-            let found = findings(&autoscalers, &around);
+            let around = [json!({"kind": "ScaledObjectList", "items": around})];
+            let found = conflicts(&autoscalers, &around);
             let wanted = scalers.map_or_else(
                 || "No target has two autoscalers.".to_owned(),
                 |scalers| {
@@ -254,7 +246,7 @@ mod tests {
             (None, &keda, "fhpa/a and ScaledObject x have", "pauses"),
         ] {
             let autoscalers: Vec<_> = other.into_iter().chain([twin.clone()]).collect();
-            let found = findings(&autoscalers, around);
+            let found = conflicts(&autoscalers, around);
             assert_eq!(found.len(), 1, "{found:?}");
             assert!(found[0].text.starts_with(begin), "{found:?}");
             assert!(
@@ -262,6 +254,6 @@ mod tests {
                 "{found:?}"
             );
         }
-        assert!(!findings(&[twin], &[])[0].is_problem());
+        assert!(!conflicts(&[twin], &[])[0].is_problem());
     }
 }

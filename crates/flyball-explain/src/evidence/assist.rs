@@ -3,18 +3,18 @@
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::Options;
+use flyball_bridge::assist::scale_down::missing_for_scale_down;
+use flyball_bridge::assist::triggers::{limit_of_reads, limit_of_values};
 use flyball_bridge::assist::{ASSISTED, FAILED, LIMITED, Limit, Way};
-use flyball_bridge::internal::{
-    ONLY_TWINS, PERIOD_IGNORED, limit_of_reads, limit_of_values, missing_for_scale_down,
-    says_no_wake,
-};
 use flyball_bridge::keda::{self, Owner};
 use flyball_bridge::lower;
+use flyball_bridge::period_events::{ONLY_TWINS, PERIOD_IGNORED, says_no_wake};
+use flyball_bridge::settings::Controller;
 use flyball_core::time::Span;
 use serde::Deserialize as _;
 use serde_json::Value;
 
-use crate::input::situation::{Controller, leaves_scale_down, own_period};
+use crate::input::situation::{leaves_scale_down, own_period};
 
 /// What `--assist` can do for an autoscaler.
 pub(crate) struct Assisted {

@@ -1,8 +1,8 @@
 //! An autoscaler that KEDA has made. KEDA undoes changes of it, so advice must name the fields of the ScaledObject.
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, MetricSpec, MetricTarget};
-use flyball_manifest::internal::KedaMetrics;
-pub(crate) use flyball_manifest::internal::trigger_index;
+use flyball_manifest::change::keda::KedaMetrics;
+pub(crate) use flyball_manifest::change::keda::trigger_index;
 use serde_json::Value;
 
 use crate::input::served::identifier;

@@ -3,10 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use flyball_core::Policy;
 use flyball_core::behavior::bounds::Limit;
 use flyball_core::behavior::{Normalized, normalize};
-use flyball_core::policy::{Behavior, Rules};
+use flyball_core::policy::{Behavior, Policy, Rules};
 use flyball_core::ratio::Band;
 use flyball_core::step::Silent;
 use flyball_core::time::{Instant, Span};
@@ -19,7 +18,6 @@ use crate::input::gaps::Gap;
 /// The last sync, as the status of the autoscaler shows it.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct LastSync {
     /// The size before it; `None` if that is not known.
     pub from: Option<i32>,
@@ -37,7 +35,6 @@ pub struct LastSync {
 /// What had a part in the result of a sync.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Cause {
     /// A metric, the selector or the scale could not be read, or the size could not be written.
     Failure,

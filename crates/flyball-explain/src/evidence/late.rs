@@ -1,6 +1,6 @@
 //! Reads the event in which Flyball's controller reports late syncs, for `explain` and `doctor`.
 
-use flyball_bridge::internal::LateSyncsMessage;
+use flyball_bridge::late_syncs::LateSyncsMessage;
 use flyball_core::message::Reason;
 use flyball_core::time::{Instant, Span};
 use serde_json::Value;

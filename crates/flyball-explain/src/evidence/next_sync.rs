@@ -1,9 +1,8 @@
 //! What the next sync will do with the newest values. Without the controller's history that can be a range of sizes.
 
-use flyball_core::History;
 use flyball_core::behavior::bounds::Limit;
 use flyball_core::behavior::stabilize::Held;
-use flyball_core::history::Recommendation;
+use flyball_core::history::{History, Recommendation};
 use flyball_core::step::Hold;
 use flyball_core::time::{Instant, Span};
 use serde::Serialize;
@@ -17,7 +16,6 @@ use crate::input::situation::{Memory, Situation};
 /// The next sync, if pods and metrics stay as they were read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct NextSync {
     /// The size before it.
     pub from: i32,

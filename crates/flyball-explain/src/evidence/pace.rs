@@ -2,11 +2,11 @@
 
 use flyball_bridge::reading::Gathered;
 use flyball_core::groups::{GroupRule, Groups};
-use flyball_core::history::Recommendation;
+use flyball_core::history::{History, Recommendation};
 use flyball_core::metric::{Metric, Source, Target, TargetKind};
 use flyball_core::policy::{Rules, SelectPolicy};
+use flyball_core::snapshot::ScaleView;
 use flyball_core::time::{Instant, Span};
-use flyball_core::{History, ScaleView};
 
 use crate::evidence::witness::{Steps, history};
 use crate::input::inputs::Inputs;

@@ -2,19 +2,22 @@
 //!
 //! The field manager of the status shows which controller syncs it. Only Flyball's events show its mode and its feature gate.
 
-pub(crate) mod unused;
+pub mod unused;
 
 use std::fmt;
 
 use flyball_api::autoscaling::TWIN;
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, KIND};
 use flyball_api::options::{Options, SYNC_PERIOD};
+use flyball_bridge::assist::scale_down::SCALE_DOWN_MANAGED;
 use flyball_bridge::assist::{ASSISTED, Limit};
-use flyball_bridge::internal::{
-    PERIOD_APPLIED, PERIOD_GATE_IS_OFF, PERIOD_IGNORED, SCALE_DOWN_MANAGED, Writer,
+use flyball_bridge::keda::period::{
     has_copied_period, has_period_only_on_hpa, period_source, shows_period_writer,
 };
 use flyball_bridge::keda::{self, Owner};
+use flyball_bridge::period_events::{PERIOD_APPLIED, PERIOD_GATE_IS_OFF, PERIOD_IGNORED};
+use flyball_bridge::settings::Controller;
+use flyball_bridge::writer::Writer;
 use flyball_core::time::{Instant, Span};
 use serde::Deserialize as _;
 use serde_json::Value;
@@ -23,7 +26,7 @@ use crate::evidence::assist::{Assisted, is_about_assist, reports_no_wake};
 use crate::input::bundle::Bundle;
 use crate::input::edit::last_status_write;
 use crate::input::rescales::last_seen;
-use crate::input::situation::{Controller, Situation, own_period, status_manager};
+use crate::input::situation::{Situation, own_period, status_manager};
 use crate::words::span;
 
 /// The periods of one autoscaler. It prints as a fact.

@@ -3,18 +3,17 @@
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-use flyball_api::Quantity;
 use flyball_api::autoscaling::is_scaling_disabled;
 use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition as Condition, MetricStatus,
 };
+use flyball_api::quantity::Quantity;
 use flyball_bridge::lower;
-use flyball_core::Policy;
 use flyball_core::behavior::bounds::Limit;
 use flyball_core::behavior::stabilize::Held;
 use flyball_core::go_amd64;
 use flyball_core::metric::{Aim, Metric};
-use flyball_core::policy::Settings;
+use flyball_core::policy::{Policy, Settings};
 use flyball_core::ratio::Band;
 use flyball_core::release::Change;
 use flyball_core::step::Hold;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use flyball_api::internal::{AdmittedPod, running_containers};
+use flyball_api::pod::admitted::{AdmittedPod, running_containers};
 use flyball_api::pod::{Pod, PodContainer};
 use flyball_bridge::metrics_list::Samples;
 use flyball_core::metric::Aim;

@@ -2,9 +2,8 @@
 //!
 //! The sizes and times in such a history are placeholders. No sentence may show them.
 
-use flyball_bridge::internal::Rescale;
-use flyball_core::History;
-use flyball_core::history::{Recommendation, ScaleEvent};
+use flyball_bridge::rescale::Rescale;
+use flyball_core::history::{History, Recommendation, ScaleEvent};
 use flyball_core::outcome::{Metrics, Slot};
 use flyball_core::time::Instant;
 

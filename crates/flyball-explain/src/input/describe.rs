@@ -1,8 +1,8 @@
 //! What `kubectl describe hpa` prints, read back. Lines are known by their first words and not by their indentation, so any
 //! part of a description can be read. A list counts as complete only if the lines before and after it are there.
 
-use flyball_api::internal::MANAGE_SCALE_DOWN;
 use flyball_api::options::names::{PAUSED, PAUSED_UNTIL};
+use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
 use flyball_core::message::Reason;
 use flyball_core::options::{METRICS_FAILING, OVERRIDDEN, PODS_BUSY, SAFER_RULES};
 use serde_json::{Value, json};
@@ -10,9 +10,6 @@ use serde_json::{Value, json};
 use crate::input::paste::event::Event;
 use crate::input::paste::metric::{Figure, Metric};
 use crate::input::paste::shown::{Form, Shown, is_name, reference, replicas};
-
-#[expect(deprecated, reason = "the released path stays")]
-pub use crate::compat::objects;
 
 /// What a line is, in the order of a description.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -294,7 +291,7 @@ fn rules(lines: &[(Key, &str)]) -> Option<Value> {
             (Key::Window, _) => rules["stabilizationWindowSeconds"] = seconds(text)?.into(),
             (Key::Select, "Max" | "Min" | "Disabled") => rules["selectPolicy"] = (*text).into(),
             (Key::Tolerance, _) => {
-                flyball_api::Quantity::parse(text).ok()?;
+                flyball_api::quantity::Quantity::parse(text).ok()?;
                 rules["tolerance"] = (*text).into();
             }
             (Key::Policies, _) => {}
@@ -400,7 +397,7 @@ Events:           <none>
 "#;
 
     fn objects(text: &str) -> Vec<Value> {
-        crate::files::pasted(text).unwrap_or_default()
+        crate::input::files::pasted(text).unwrap_or_default()
     }
 
     #[test]

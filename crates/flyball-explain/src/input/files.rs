@@ -11,16 +11,12 @@ use flyball_manifest::objects::{AUTOSCALER, Contents, Object};
 use flyball_manifest::resolve::Resolved;
 use flyball_manifest::resolve::read::{self, FileOrigin, Manifests};
 use flyball_manifest::{Checker, Problem, old_deployment, upgrade};
+use read::removed_version;
 use serde_json::Value;
 
 use crate::input::paste;
 use crate::input::share::COLLECTED;
 use crate::input::unread::{NotRead, SCALED_JOB, not_checked};
-
-pub use read::{removed_version, why_incomplete};
-
-#[expect(deprecated, reason = "the released path stays")]
-pub use crate::compat::{Documents, add_autoscalers, check_manifests};
 
 /// The objects in the text of a file, whether that has manifests, a dump or pasted output.
 ///

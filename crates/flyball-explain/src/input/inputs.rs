@@ -4,25 +4,25 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_api::Quantity;
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, MetricValueStatus};
+use flyball_api::quantity::Quantity;
 use flyball_api::selector::Selector;
 use flyball_bridge::pod::PodDetail;
 use flyball_bridge::reading::{self, Gathered};
 use flyball_bridge::{lower, pod};
+use flyball_core::conclude::conclude;
+use flyball_core::decide::{Decider, Decision, decide_with};
 use flyball_core::failure::{ComputeError, ScaleProblem};
 use flyball_core::groups::{Class, GroupRule, Groups, Member};
+use flyball_core::history::History;
 use flyball_core::metric::{Aim, Metric};
 use flyball_core::options::{self, InForce, Override};
 use flyball_core::outcome::{Outcome, WriteResult};
 use flyball_core::pod::PodFacts;
-use flyball_core::policy::Settings;
-use flyball_core::snapshot::Previous;
+use flyball_core::policy::{Policy, Settings};
+use flyball_core::snapshot::{Previous, ScaleView, Snapshot};
 use flyball_core::step::{Recorder, Silent, Step, Steps};
 use flyball_core::time::Instant;
-use flyball_core::{
-    Decider, Decision, History, Policy, ScaleView, Snapshot, conclude, decide_with,
-};
 
 use crate::input::served::{Answer, entry};
 use crate::input::situation::Situation;

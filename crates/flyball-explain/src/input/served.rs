@@ -6,13 +6,12 @@ use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscaler, MetricIdentifier, MetricSpec, MetricStatus, MetricValueStatus,
 };
 use flyball_api::selector::{LabelSelector, Selector};
-use flyball_bridge::internal::served_quantities;
 use flyball_bridge::metrics_list::{ExternalList, MetricList, PodMetricsList, Samples};
 use flyball_bridge::reading::group_of;
 use flyball_core::metric::{Aim, Metric};
 use flyball_core::policy::Text;
 use flyball_core::time::Instant;
-use flyball_series::internal::plural;
+use flyball_series::source::request::plural;
 
 /// The answers, by what was asked for.
 #[derive(Clone, Debug, Default)]
@@ -151,7 +150,7 @@ impl Served {
     /// The largest amount that is served for the metrics with this name, without its sign; 0 if there is none.
     pub(crate) fn largest(&self, name: &str) -> f64 {
         let custom = self.custom.iter().filter(|one| one.metric == name);
-        let custom = custom.flat_map(|one| served_quantities(&one.list));
+        let custom = custom.flat_map(|one| one.list.quantities());
 
         let external = self.external.iter().filter(|one| one.metric == name);
         let external = external.flat_map(|one| one.list.items.iter().map(|item| &item.value));

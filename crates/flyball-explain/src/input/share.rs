@@ -3,14 +3,12 @@
 //! Both work with lists of what may stay. A field or a word that is not listed never does.
 
 mod fields;
-pub(crate) mod manifests;
-pub(crate) mod parse;
+pub mod manifests;
+pub mod parse;
 mod rename;
 mod scaled_object;
 
 use serde_json::Value;
-
-pub use manifests::as_manifests;
 
 /// The kind of the object that names the autoscaler that a file was made for, and when.
 pub const COLLECTED: &str = "CollectedAutoscaler";

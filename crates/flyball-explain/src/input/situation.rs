@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::TWIN;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::ManagedScaleDown;
+use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::options::{Annotated, Options};
 use flyball_api::pod::{Pod, PodSpec};
 use flyball_api::scale::Scale;
-use flyball_bridge::internal::Writer;
-pub use flyball_bridge::settings::Controller;
-use flyball_core::History;
+use flyball_bridge::settings::Controller;
+use flyball_bridge::writer::Writer;
 use flyball_core::failure::ScaleProblem;
+use flyball_core::history::History;
 use flyball_core::time::{Instant, Span};
 
 use crate::input::rescales::Rescales;

@@ -1,7 +1,7 @@
 //! The parts of a KEDA trigger that an explanation reads. The rest of its metadata can have passwords.
 
-use flyball_manifest::internal::is_field_of_spec;
-use flyball_manifest::keda::target_fields;
+use flyball_manifest::keda::ineffective::is_field_of_spec;
+use flyball_manifest::keda::scalers::target_fields;
 use serde_json::{Map, Value, json};
 
 /// Stands for any query that is an average.

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::DISRUPTION_BUDGETS;
 use flyball_api::object;
+use flyball_api::pod::availability::DISRUPTION_BUDGETS;
 use serde_json::{Value, json};
 
 use crate::input::bundle::Bundle;

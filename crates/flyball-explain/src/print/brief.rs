@@ -1,6 +1,6 @@
 //! One autoscaler on one screen: the answer, the facts, and the next step.
 
-use flyball_api::internal::Screen;
+use flyball_api::screen::Screen;
 use flyball_api::words::harmless;
 
 use super::opening::{Opening, with_short_quotes};

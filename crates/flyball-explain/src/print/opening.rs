@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use flyball_api::internal::Screen;
+use flyball_api::screen::Screen;
 
 use crate::words::shortened;
 

@@ -4,7 +4,6 @@ use std::cmp::Reverse;
 
 use flyball_core::time::Span;
 
-use super::table::{Listing, Table};
 use crate::change::Next;
 use crate::evidence::harm::{Course, Harm};
 use crate::fit::shared_row::{OwnRow, Shareable};
@@ -17,7 +16,6 @@ use crate::report::routine::Routine;
 use crate::report::verdict::{Claim, Grounds};
 use crate::state::State;
 use crate::statement::Id;
-use crate::style::Style;
 
 /// One autoscaler of an overview. Rows are sorted by harm, by what is wrong, and then by name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -91,10 +89,6 @@ impl Row {
         }
     }
 
-    pub(crate) fn is_problem(&self) -> bool {
-        self.group.is_problem()
-    }
-
     /// The finding, after the namespace and the name.
     pub(crate) fn line(&self) -> String {
         let (namespace, name) = self.autoscaler.split_once('/').unwrap_or_default();
@@ -141,9 +135,4 @@ impl Shareable for Row {
             nodes: &self.nodes,
         }
     }
-}
-
-/// The table with the answer and the step of each autoscaler, ending with a newline.
-pub fn overview(rows: Vec<Row>, style: Style) -> String {
-    Table::new(rows, None, Listing::Details).text(style.screen())
 }

@@ -1,7 +1,7 @@
 //! Says where a summary looked, and lists once what it could not read.
 
 use super::overview::Row;
-use crate::Bundle;
+use crate::input::bundle::Bundle;
 use crate::input::unread::{NotRead, not_checked};
 
 /// What one run has checked.

@@ -6,13 +6,13 @@ use serde::Serialize;
 
 use super::brief::shown_steps;
 use super::overview::Row;
-use crate::State;
 use crate::evidence::harm::Harm;
 use crate::report::Report;
 use crate::report::facts::Cells;
 use crate::report::group::Group;
 use crate::report::impact::Impact;
 use crate::report::routine::Routine;
+use crate::state::State;
 use crate::words::{count, short_age};
 
 /// What follows the number of healthy autoscalers.

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::internal::{Emphasis, Screen};
+use flyball_api::screen::{Emphasis, Screen};
 use flyball_api::words::{harmless, widths};
 
 use super::overview::Row;
 use super::scope::{self, Scope};
 use super::summary::headline;
-use crate::Bundle;
 use crate::evidence::harm::Harm;
 use crate::fit;
 use crate::fit::shared_row::{self, Shareable as _};
+use crate::input::bundle::Bundle;
 use crate::report::facts::Cells;
 use crate::report::group::Group;
 use crate::words::{count, short_age, shortened};
@@ -278,13 +278,13 @@ fn details(row: &Row, screen: Screen) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::State;
     use crate::change::Next;
     use crate::doctor::Finding;
     use crate::doctor::diagnosis::Examination;
     use crate::input::unread::NotRead;
     use crate::report::cluster_cause::ClusterCause;
     use crate::report::impact::Impact;
+    use crate::state::State;
     use crate::statement::Id;
 
     const FAILING: Group = Group::Problem(State::Failing);

@@ -2,28 +2,19 @@
 
 use std::fmt::Write as _;
 
-use flyball_api::internal::Screen;
+use flyball_api::screen::Screen;
 use flyball_api::words::harmless;
 
 use super::brief::{first_paragraph, with_findings};
 use crate::change::Next;
-pub use crate::compat::text;
 use crate::report::Report;
 use crate::report::explanation::Explanation;
 use crate::report::facts::Fact;
 use crate::startup;
 use crate::statement::{Id, Statement};
-pub use crate::style::Style;
 
 /// The widest name in front of a step; longer ones get a line of their own.
 const NAME_MAX: usize = 14;
-
-impl Report {
-    /// The report, ending with a newline.
-    pub fn text(&self, style: Style) -> String {
-        detailed_text(self, style.screen())
-    }
-}
 
 /// The report with the arithmetic, ending with a newline.
 pub fn detailed_text(report: &Report, screen: Screen) -> String {

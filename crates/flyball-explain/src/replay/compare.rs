@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use flyball_trace::DecisionRecord;
+use flyball_trace::record::DecisionRecord;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 

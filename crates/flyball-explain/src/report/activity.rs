@@ -8,8 +8,9 @@ use flyball_api::time;
 use flyball_core::time::{Instant, Span};
 use serde_json::Value;
 
+use crate::input::bundle::Bundle;
+use crate::report::{Options, Report};
 use crate::statement::Id;
-use crate::{Bundle, Options, Report};
 
 /// A younger status raises no doubt.
 pub(crate) const SILENCE_MIN: Span = Span::seconds(300);

@@ -208,11 +208,13 @@ fn state_with_doubt(doubt: &Statement) -> State {
 
 #[cfg(test)]
 mod tests {
+    use flyball_bridge::settings::Controller;
     use flyball_core::time::Instant;
     use serde_json::json;
 
     use super::*;
-    use crate::{Bundle, Controller, Memory};
+    use crate::input::bundle::Bundle;
+    use crate::input::situation::Memory;
 
     #[test]
     fn a_given_decision_is_explained_instead_of_a_new_one() {

@@ -2,12 +2,14 @@
 
 use std::fmt;
 
-use flyball_core::internal::{FinalReason, HasFinalReason as _};
+use flyball_core::final_reason::FinalReason;
 use flyball_core::step::Hold;
 
+use crate::report::Report;
+use crate::report::explanation::Explanation;
+use crate::state::State;
 use crate::statement::Id;
 use crate::view::View;
-use crate::{Explanation, Report, State};
 
 /// How an autoscaler is doing, the most urgent first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,7 +3,8 @@
 //! Only what could change this answer is listed.
 
 use flyball_api::autoscaling::TWIN;
-use flyball_api::internal::CommandLine;
+use flyball_api::command_line::CommandLine;
+use flyball_bridge::settings::Controller;
 use flyball_core::behavior::stabilize::Held;
 use flyball_core::step::Hold;
 use flyball_core::time::Span;
@@ -13,7 +14,7 @@ use crate::change::{Kind, Next};
 use crate::evidence::status::{End, Status};
 use crate::input::gaps::Gap;
 use crate::input::served::Answer;
-use crate::input::situation::{Controller, Situation, own_period};
+use crate::input::situation::{Situation, own_period};
 use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::number;

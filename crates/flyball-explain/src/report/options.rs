@@ -5,14 +5,13 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use flyball_api::autoscaling::TWIN;
-use flyball_api::autoscaling::is_scaling_disabled;
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition};
+use flyball_api::autoscaling::{TWIN, is_scaling_disabled};
 use flyball_api::options::Annotated;
 use flyball_api::options::names::RULES;
 use flyball_bridge::options::{add_rules, in_force};
 use flyball_core::behavior::bounds::Limit;
-use flyball_core::internal::{replicas_without_options, what_options_require};
+use flyball_core::options::messages::{replicas_without_options, what_options_require};
 use flyball_core::options::{METRICS_FAILING, OVERRIDDEN, Override, SAFER_RULES};
 
 use super::explanation::Explanation;

@@ -18,25 +18,26 @@ mod impact;
 mod line;
 mod metric;
 mod moment;
-pub(crate) mod next_step;
+pub mod next_step;
 mod notes;
 mod observation;
-pub(crate) mod overview;
+pub mod overview;
 mod period;
 mod reason;
-pub(crate) mod scrape;
+pub mod scrape;
 mod sentences;
 mod stretch;
 mod sync;
-pub(crate) mod timeline;
+pub mod timeline;
 mod times;
-pub(crate) mod topic;
+pub mod topic;
 mod writer;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::{PREFIX, SYNC_PERIOD};
+use flyball_bridge::settings::Controller;
 
-use crate::input::situation::{Controller, own_period};
+use crate::input::situation::own_period;
 use period::Period;
 
 /// The autoscaler and the time that a user asks about.

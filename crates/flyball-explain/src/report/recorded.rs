@@ -2,9 +2,10 @@
 
 use flyball_api::scale::{Scale, ScaleSpec, ScaleStatus};
 use flyball_bridge::raise;
+use flyball_bridge::settings::Controller;
 use flyball_core::step::Hold;
 use flyball_core::time::Instant;
-use flyball_trace::DecisionRecord;
+use flyball_trace::record::DecisionRecord;
 
 use super::Report;
 use super::options::Past;
@@ -13,11 +14,12 @@ use crate::evidence::last_sync::{Cause, LastSync};
 use crate::evidence::status::Status;
 use crate::input::inputs::Inputs;
 use crate::input::served::Served;
-use crate::input::situation::{Around, Controller, Memory, Situation};
+use crate::input::situation::{Around, Memory, Situation};
 use crate::replay::{self, ReplayError};
 use crate::report::explanation::Explanation;
 use crate::report::group::is_delayed;
-use crate::sentences::{answer, observed, steps::steps};
+use crate::sentences::steps::steps;
+use crate::sentences::{answer, observed};
 use crate::state::State;
 use crate::statement::Id;
 use crate::view::View;

@@ -1,9 +1,9 @@
 //! The stabilization windows in words: how long they are, which recommendation they hold, and until when.
 
 use flyball_api::time::Time;
-use flyball_core::Policy;
 use flyball_core::behavior::stabilize::{Held, Stabilized, Windows};
 use flyball_core::history::Recommendation;
+use flyball_core::policy::Policy;
 use flyball_core::step::Hold;
 use flyball_core::time::{Instant, Span};
 

@@ -2,16 +2,22 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
 
-use flyball_api::internal::Screen;
-use flyball_core::History;
-use flyball_core::history::Recommendation;
+use flyball_api::screen::Screen;
+use flyball_bridge::settings::Controller;
+use flyball_core::history::{History, Recommendation};
 use flyball_core::policy::Settings;
 use flyball_core::step::Steps;
 use flyball_core::time::Instant;
-use flyball_explain::text::Style;
-use flyball_explain::{Bundle, Cause, Controller, Inputs, Memory, Options, Report, State};
+use flyball_explain::Cause;
+use flyball_explain::input::bundle::Bundle;
+use flyball_explain::input::inputs::Inputs;
+use flyball_explain::input::situation::Memory;
+use flyball_explain::print::text::detailed_text;
+use flyball_explain::report::{Options, Report};
+use flyball_explain::state::State;
+use flyball_trace::convert;
 use flyball_trace::inputs::{self, Summed};
-use flyball_trace::{DecisionRecord, convert};
+use flyball_trace::record::DecisionRecord;
 use serde_json::{Value, json};
 
 /// 2027-01-15T08:00:00Z.
@@ -208,7 +214,7 @@ fn the_status_says_what_happened_and_only_certain_causes_are_named() {
 fn a_healthy_autoscaler_gets_a_short_answer_without_warnings() {
     for percent in [52, 49] {
         let found = report(with_pods(kept(4, 52), 4, percent));
-        let text = flyball_explain::internal::brief_text(&found, Screen::PIPE);
+        let text = flyball_explain::print::brief::brief_text(&found, Screen::PIPE);
         let explanation = &found.explanation;
         assert_eq!(explanation.state, State::Fine);
         assert!(
@@ -275,7 +281,7 @@ fn the_end_of_a_window_is_a_bound_without_the_history_and_has_no_time_without_a_
     let next = found.next_sync.unwrap();
     assert_eq!((next.to, next.at_least, next.at_most), (None, 6, 10));
     let alone = report(vec![held(10, 30)]);
-    assert!(!alone.text(Style::Plain).contains("UTC"));
+    assert!(!detailed_text(&alone, Screen::PIPE).contains("UTC"));
     assert_eq!(json!(alone)["at"], Value::Null);
 }
 
@@ -308,7 +314,7 @@ fn an_autoscaler_that_was_never_synced_is_not_said_to_scale() {
     let mut hpa = kept(0, 0);
     (hpa["status"], hpa["spec"]["minReplicas"]) = (json!({}), json!(2));
     let found = report(with_pods(hpa, 1, 50));
-    let text = found.text(Style::Plain);
+    let text = detailed_text(&found, Screen::PIPE);
     assert!(
         text.starts_with("web has no status yet, and a sync would take it from 1 to 2"),
         "{text}"
@@ -388,7 +394,7 @@ fn pods_that_could_not_be_read_are_not_called_absent() {
     objects.retain(|object| object["kind"] != "Pod");
     assert!(text(&objects).contains("the selector matches none"));
 
-    objects.push(flyball_explain::internal::unread_resource("pods"));
+    objects.push(flyball_explain::input::unread::unread_resource("pods"));
     assert!(
         text(&objects).starts_with("web stays at 4"),
         "{}",

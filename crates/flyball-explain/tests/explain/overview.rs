@@ -10,7 +10,7 @@ mod present;
 mod size;
 mod workload;
 
-use flyball_api::internal::Screen;
+use flyball_api::screen::Screen;
 use flyball_testkit::{Dice, cases};
 
 const SEED: u64 = 1;

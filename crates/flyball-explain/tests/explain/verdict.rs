@@ -4,10 +4,15 @@
 
 mod world;
 
-use flyball_api::internal::Screen;
-use flyball_explain::internal::{Group, Listing, Table, brief_text, row_of_report};
-use flyball_explain::{LintFinding, Report};
+use flyball_api::screen::Screen;
+use flyball_explain::LintFinding;
+use flyball_explain::print::brief::brief_text;
+use flyball_explain::print::summary::row_of_report;
+use flyball_explain::print::table::{Listing, Table};
+use flyball_explain::report::Report;
+use flyball_explain::report::group::Group;
 use flyball_testkit::{Dice, cases};
+
 use world::{Metric, Probe, REQUEST, Rollout, Workload, World};
 
 const SEED: u64 = 1;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use flyball_api::gates::{Gate, Gates};
 use flyball_manifest::Checker;
-use flyball_manifest::internal::merge_patch;
+use flyball_manifest::change::patch::merge_patch;
 use flyball_manifest::objects::Contents;
 use rayon::prelude::*;
 use serde_json::Value;
@@ -33,7 +33,6 @@ pub trait Files {
 
 /// The safe fixes of a report. After them, there are no further ones.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Plan {
     /// The old and the new text of each file that changes.
     pub changed: BTreeMap<String, [String; 2]>,

@@ -2,9 +2,10 @@
 
 use serde_json::{Value, json};
 
+use crate::Report;
 use crate::finding::{Finding, Severity};
+use crate::rules::ALL as RULES;
 use crate::rules::folder_not_checked::is_unchecked_folder;
-use crate::{RULES, Report};
 
 /// The document. `version` is that of this program.
 pub fn sarif(report: &Report, version: &str) -> Value {

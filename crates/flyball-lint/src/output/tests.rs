@@ -1,7 +1,10 @@
 //! One report in each form.
 
-use super::{github, json, junit, sarif, text};
-use crate::{Config, Report, lint};
+use super::{github, junit, sarif};
+use crate::config::Config;
+use crate::output::json::json;
+use crate::output::text::text;
+use crate::{Report, lint};
 
 const FILE: &str = "\
 apiVersion: autoscaling/v2

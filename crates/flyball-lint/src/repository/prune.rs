@@ -2,7 +2,6 @@
 
 use flyball_manifest::keda::{SCALED_OBJECT, http};
 use flyball_manifest::objects::Object;
-use flyball_manifest::source;
 use serde_json::Value;
 
 use super::is_autoscaler;
@@ -12,7 +11,7 @@ const WHOLE: [&str; 10] = [
     SCALED_OBJECT,
     http::ROUTE,
     http::HTTP_SCALED_OBJECT,
-    source::KIND,
+    flyball_series::source::KIND,
     "PodDisruptionBudget",
     "VerticalPodAutoscaler",
     "LimitRange",

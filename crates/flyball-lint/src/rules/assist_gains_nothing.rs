@@ -1,8 +1,9 @@
 //! A short sync period brings nothing, or little.
 
 use flyball_api::options::sync_period_path;
+use flyball_bridge::assist::period::assisted_period;
+use flyball_bridge::assist::triggers::{limit_of_reads, limit_of_values};
 use flyball_bridge::assist::{Limit, Way};
-use flyball_bridge::internal::{assisted_period, limit_of_reads, limit_of_values};
 use flyball_bridge::keda::Owner;
 use flyball_bridge::lower;
 use flyball_core::time::Span;

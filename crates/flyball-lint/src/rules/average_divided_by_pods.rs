@@ -1,7 +1,7 @@
 //! KEDA divides an average by the replicas.
 
-use flyball_api::internal::divided_times;
-use flyball_explain::internal::is_average;
+use flyball_api::measure::divided_times;
+use flyball_explain::input::trigger::is_average;
 use serde_json::Value;
 
 use super::{Check, Rule, Severity, Subject, Violation};

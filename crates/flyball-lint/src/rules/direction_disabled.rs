@@ -1,6 +1,6 @@
 //! Scaling in one direction is forbidden.
 
-use flyball_api::internal::MANAGE_SCALE_DOWN;
+use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
 
 use super::scale_down_not_managed::has_both_lines;
 use super::{Check, Rule, Severity, Subject, Violation};

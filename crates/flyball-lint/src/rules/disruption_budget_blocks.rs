@@ -1,11 +1,10 @@
 //! A disruption budget forbids every eviction at the minimum.
 
-use flyball_api::internal::kept_by_budget;
+use flyball_api::pod::availability::kept_by_budget;
 
 use super::selectors_overlap::{other_workloads, selector};
-use crate::repository::{Key, template};
-
 use super::{Check, Item, Rule, Severity, Subject, Violation};
+use crate::repository::{Key, template};
 
 pub(super) const RULE: Rule = Rule {
     id: "disruption-budget-blocks",

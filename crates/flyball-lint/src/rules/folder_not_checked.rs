@@ -1,7 +1,8 @@
 //! A folder with an autoscaler can't be rendered as it is deployed.
 
 use super::{Check, Rule, Severity};
-use crate::{Config, Finding, Report};
+use crate::config::Config;
+use crate::{Finding, Report};
 
 pub(super) const RULE: Rule = Rule {
     id: "folder-not-checked",

@@ -1,6 +1,6 @@
 //! The MetricSource of a metric selects other pods.
 
-use flyball_manifest::source::serving;
+use flyball_series::source::serving;
 
 use super::{Check, Rule, Severity, Subject, Violation};
 

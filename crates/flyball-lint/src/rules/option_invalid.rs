@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::internal::{SIMULATION_PREFIX, SimulationAnnotation};
 use flyball_api::options::names::is_for_flyball;
 use flyball_api::options::{Annotated, sync_period_path};
+use flyball_api::simulation::annotations::{SIMULATION_PREFIX, SimulationAnnotation};
 use serde_json::Value;
 
 use super::{Check, Rule, Severity, Subject, Violation};

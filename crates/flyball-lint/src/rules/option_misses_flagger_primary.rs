@@ -1,6 +1,6 @@
 //! Flagger doesn't copy options to the autoscaler of the pods that serve.
 
-use flyball_api::internal::CommandLine;
+use flyball_api::command_line::CommandLine;
 use flyball_api::options::names::is_for_flyball;
 
 use super::{Check, Item, Rule, Severity, Subject, Violation};

@@ -1,6 +1,6 @@
 //! A policy for scaling down allows removing all pods at once.
 
-use flyball_api::internal::ManagedScaleDown;
+use flyball_api::options::scale_down::ManagedScaleDown;
 
 use super::option_invalid::annotated;
 use super::{Check, Rule, Severity, Subject, Violation};

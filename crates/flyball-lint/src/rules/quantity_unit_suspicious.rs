@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use flyball_api::internal::ResourceBound;
+use flyball_api::pod::admitted::ResourceBound;
 
 use super::{Check, Quantity, Rule, Severity, Subject, Violation};
 

@@ -1,6 +1,6 @@
 //! A ResourceQuota allows fewer pods than the autoscaler can ask for.
 
-use flyball_api::internal::{AllowedPods, QuotaRoom};
+use flyball_api::pod::quota::{AllowedPods, QuotaRoom};
 use serde_json::{Value, json};
 
 use super::{Check, Rule, Severity, Subject, Violation};

@@ -1,6 +1,6 @@
 //! The manifest of the target sets `spec.replicas`.
 
-use flyball_manifest::internal::places_with;
+use flyball_manifest::objects::origin::places_with;
 use serde_json::Value;
 
 use super::{Check, Rule, Severity, Subject, Violation};

@@ -1,8 +1,8 @@
 //! An autoscaler leaves scale-down to assist mode, which can't serve it.
 
 use flyball_api::autoscaling::TWIN;
-use flyball_api::internal::{MANAGE_SCALE_DOWN, ManagedScaleDown};
-use flyball_bridge::internal::limit_of_reads;
+use flyball_api::options::scale_down::{MANAGE_SCALE_DOWN, ManagedScaleDown};
+use flyball_bridge::assist::triggers::limit_of_reads;
 use flyball_bridge::keda::Owner;
 use serde::Deserialize as _;
 
@@ -67,7 +67,8 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
 #[cfg(test)]
 mod tests {
     use super::super::tests::ids;
-    use crate::{Config, example, lint};
+    use crate::config::Config;
+    use crate::{example, lint};
 
     const BOTH_LINES: &str = "\
 kind: ScaledObject

@@ -4,7 +4,8 @@ use flyball_core::release::Release;
 
 use crate::config::Config;
 use crate::rule::{Check, Rule};
-use crate::{Finding, RULES, Severity, example, fix, lint};
+use crate::rules::ALL as RULES;
+use crate::{Finding, Severity, example, fix, lint};
 
 pub(super) fn findings(text: &str) -> Vec<Finding> {
     findings_in(None, text)

@@ -1,12 +1,12 @@
 //! A field does not exist in this version.
 
 use flyball_manifest::field;
-use flyball_manifest::schema::{Gvk, Schema, Shape};
-
-use crate::finding::Edit;
+use flyball_manifest::schema::node::Shape;
+use flyball_manifest::schema::{Gvk, Schema};
 
 use super::refused_by_server::upgraded_source;
 use super::{Check, Fault, Problem, Rule, Severity, Subject, Violation, refused};
+use crate::finding::Edit;
 
 pub(super) const RULE: Rule = Rule {
     id: "unknown-field",
@@ -44,7 +44,8 @@ fn check(problem: &Problem, subject: &Subject<'_>) -> Option<Violation<'static>>
         return Some(found);
     }
 
-    let [meant] = field::spellings(name, known.iter().map(String::as_str))[..] else {
+    let [meant] = flyball_manifest::advice::spellings(name, known.iter().map(String::as_str))[..]
+    else {
         return Some(found);
     };
     let new = format!("{around}.{meant}").trim_matches('.').to_owned();

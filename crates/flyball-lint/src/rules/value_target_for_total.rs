@@ -1,9 +1,9 @@
 //! A total has a target of type `Value`.
 
-use flyball_api::internal::names_total;
+use flyball_api::measure::names_total;
 use flyball_bridge::lower;
 use flyball_core::metric::Aim;
-use flyball_manifest::source::serving;
+use flyball_series::source::serving;
 
 use super::{Check, Rule, Severity, Subject, Violation};
 

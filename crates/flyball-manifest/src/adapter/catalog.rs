@@ -1,13 +1,13 @@
 //! The metrics that rules make from the series in Prometheus, and the rule for each request. As in the adapter, the last rule wins.
 
 mod miss;
-pub(crate) mod outline;
-pub(crate) mod rule_match;
+pub mod outline;
+pub mod rule_match;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use flyball_series::internal::{NAMESPACES, Request, Subject};
+use flyball_series::source::request::{NAMESPACES, Request, Subject};
 
 use super::AdapterConfig;
 use super::kinds::{Kinds, ObjectKind};

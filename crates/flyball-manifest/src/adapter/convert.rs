@@ -9,7 +9,7 @@ use flyball_api::InputError;
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, MetricSpec};
 use flyball_api::field::aggregate;
 use flyball_api::target::group;
-use flyball_series::internal::{Request, Subject};
+use flyball_series::source::request::{Request, Subject};
 use flyball_series::source::{API_VERSION, KIND};
 use serde::Deserialize as _;
 use serde_json::{Value, json};

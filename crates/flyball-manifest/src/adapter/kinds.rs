@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_series::internal::{NAMESPACES, plural};
+use flyball_series::source::request::{NAMESPACES, plural};
 
 use super::AdapterConfig;
 use super::labels::ObjectLabels;

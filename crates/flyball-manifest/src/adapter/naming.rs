@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use flyball_api::wire::nullable;
-use flyball_series::internal::name_matchers;
+use flyball_series::confine::name_matchers;
 use regex::Regex;
 use serde::Deserialize;
 

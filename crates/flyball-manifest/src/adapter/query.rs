@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use flyball_api::selector::{Operator, Requirement, Selector};
-use flyball_series::internal::is_label_name;
+use flyball_series::source::validation::is_label_name;
 use serde_json::Value;
 
 use super::template::{Part, QueryTemplate};

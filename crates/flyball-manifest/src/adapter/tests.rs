@@ -1,7 +1,8 @@
 //! `cargo xtask suite adapter` compares the values of rules with those of the real adapter.
 
 use flyball_api::selector::Selector;
-use flyball_series::internal::{Request, confine};
+use flyball_series::confine::confine;
+use flyball_series::source::request::Request;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::json;

@@ -2,8 +2,9 @@
 //! than their triggers.
 
 use flyball_api::autoscaling::v2::MetricSpec;
-use flyball_api::internal::{items, text};
-use flyball_api::{InputError, Quantity, autoscaling};
+use flyball_api::json::{items, text};
+use flyball_api::quantity::Quantity;
+use flyball_api::{InputError, autoscaling};
 use serde::Deserialize as _;
 use serde_json::Value;
 

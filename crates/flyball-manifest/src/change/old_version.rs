@@ -2,7 +2,7 @@
 
 use flyball_api::autoscaling::{TWIN, annotations};
 use flyball_api::gates::Gates;
-use flyball_api::internal::text;
+use flyball_api::json::text;
 use serde_json::Value;
 
 use super::{Fields, PERIOD, entry, patched};

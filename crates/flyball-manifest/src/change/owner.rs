@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use flyball_api::internal::{CONTROLLED_BY, annotate, items};
+use flyball_api::json::{annotate, items};
+use flyball_api::simulation::annotations::CONTROLLED_BY;
 use serde_json::Value;
 
 /// The object from which an operator or a controller makes another one. It prints as `InferenceService chat`.

@@ -20,7 +20,6 @@ const ANY: u64 = 1 << 63;
 
 /// The hours in which a cron trigger asks for pods.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Timetable {
     /// When they begin.
     pub start: Schedule,

@@ -1,12 +1,12 @@
 //! The fields of a ScaledObject with their types, and what an API server with KEDA's CustomResourceDefinition reports about them.
 
-use flyball_api::Quantity;
 use flyball_api::field::FieldErrorKind;
+use flyball_api::quantity::Quantity;
 use serde_json::Value;
 
 use super::{ANNOTATION_PREFIX, is_of_keda_1, is_whole, text};
+use crate::advice::spellings;
 use crate::autoscaler::RULES_MAX;
-use crate::field::spellings;
 use crate::partial::has_variable;
 use crate::{Fault, Node, Problem};
 

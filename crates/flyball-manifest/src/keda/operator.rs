@@ -1,7 +1,7 @@
 //! The settings of what KEDA does beside the autoscaler: when it scales to zero and back, and what it reports while a trigger
 //! fails. They are only read and checked here; the simulator acts on them.
 
-use flyball_api::internal::{KedaPauses, is_true_for_keda};
+use flyball_api::keda::pauses::{KedaPauses, is_true_for_keda};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -10,7 +10,6 @@ use super::{ANNOTATION_PREFIX, Concern, Formula, Remarks, Timetable, has_formula
 /// The settings of KEDA's operator for one ScaledObject.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Operator {
     /// `minReplicaCount`.
     pub min: i32,
@@ -40,7 +39,6 @@ pub struct Operator {
 
 /// A pause of all scaling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Pause {
     /// The replica count that KEDA sets once, if any.
     pub replicas: Option<i32>,
@@ -49,7 +47,6 @@ pub struct Pause {
 /// What KEDA reports for a trigger that fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Fallback {
     /// It applies after more than this number of failures in a row.
     pub failure_threshold: u32,
@@ -63,7 +60,6 @@ pub struct Fallback {
 /// `fallback.behavior`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum FallbackBehavior {
     /// The count of the fallback.
     #[default]
@@ -81,7 +77,6 @@ pub enum FallbackBehavior {
 /// A formula over the triggers. The target for its result is in the autoscaler.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Composite {
     /// Its text.
     pub formula: String,
@@ -92,7 +87,6 @@ pub struct Composite {
 /// One external metric of a trigger.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Trigger {
     /// The index of the trigger in the ScaledObject.
     pub index: usize,

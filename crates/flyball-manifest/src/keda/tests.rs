@@ -1,6 +1,6 @@
 //! Comparisons with what KEDA's own code has made, and the cases that it can't be asked about.
 
-use flyball_api::Quantity;
+use flyball_api::quantity::Quantity;
 
 use super::*;
 

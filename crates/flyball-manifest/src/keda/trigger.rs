@@ -3,15 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use flyball_api::Quantity;
-use flyball_api::internal::CommandLine;
-use flyball_api::quantity::Format;
+use flyball_api::command_line::CommandLine;
+use flyball_api::quantity::{Format, Quantity};
 use serde_json::{Value, json};
 
 use super::http::Reference;
 use super::scalers::{self, SCALERS, Scaler};
 use super::{Concern, Find, Metric, Remarks, Schedule, Timetable, Trigger, has_formula, text};
-use crate::field::spellings;
+use crate::advice::spellings;
 
 /// Fields of the metadata that KEDA has removed: type of the trigger, field, release, and what to do.
 const REMOVED: [(&str, &str, &str, &str); 8] = [

@@ -3,12 +3,11 @@
 
 use std::fmt;
 
-use flyball_api::InputError;
-use flyball_api::name;
+use flyball_api::field::FieldError;
 use flyball_api::time::UnixMs;
+use flyball_api::{InputError, name};
 use serde_json::{Value, json};
 
-use crate::field::FieldError;
 use crate::schema::Schema;
 
 /// Additional rules for the metadata of a kind.

@@ -1,11 +1,12 @@
 //! apps/v1 Deployment. Source: registry/apps/deployment/strategy.go, apps/v1 defaults.go
 //! `SetDefaults_Deployment`, apps validation `ValidateDeploymentSpec`.
 
+use flyball_api::field::FieldError;
 use serde_json::{Map, Value, json};
 
 use super::workload_status::{self, Counts, of_replicas};
 use super::{pod_template, workload};
-use crate::field::{self, FieldError};
+use crate::field;
 use crate::kind::{Kind, SelectorForm, Strategy};
 use crate::object::{self, default_field, fields};
 

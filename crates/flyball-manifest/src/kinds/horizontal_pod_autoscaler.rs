@@ -1,18 +1,17 @@
 //! HorizontalPodAutoscaler, stored as autoscaling/v2 and also served as v1. Rules and conversions
 //! are those of [`flyball_api`]. Source: registry/autoscaling/horizontalpodautoscaler.
 
-use flyball_api::InputError;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler as Typed;
 use flyball_api::autoscaling::{annotations, v1};
-use flyball_api::defaults;
+use flyball_api::field::FieldError;
 use flyball_api::gates::Gates;
-use flyball_api::internal::has_sync_period_field;
-use flyball_api::strategy;
+use flyball_api::gates::proposed::has_sync_period_field;
 use flyball_api::time::UnixMs;
+use flyball_api::{InputError, defaults, strategy};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
-use crate::field::{self, FieldError};
+use crate::field;
 use crate::kind::{Codec, Defaults, DeletionStart, Kind, MetadataRules, Strategy, Version};
 use crate::schema::Schema;
 

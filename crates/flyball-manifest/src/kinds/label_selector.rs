@@ -1,13 +1,12 @@
 //! Validates a LabelSelector in an object. Source: apimachinery meta/v1 validation
 //! `ValidateLabelSelector`.
 
-use flyball_api::field::{BadValue, FieldPath};
+use flyball_api::field::{BadValue, FieldError, FieldPath};
 use flyball_api::name;
 use serde_json::Value;
 
-use crate::field::{self, FieldError};
-use crate::metadata;
 use crate::schema::{Gvk, Schema, order, zero};
+use crate::{field, metadata};
 
 /// An error for the whole selector at `path`, with its value as Go prints it.
 pub fn invalid(path: &str, selector: &Value, detail: &str) -> FieldError {

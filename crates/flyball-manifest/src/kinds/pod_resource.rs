@@ -4,12 +4,13 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::Quantity;
+use flyball_api::field::FieldError;
+use flyball_api::quantity::Quantity;
 use flyball_api::validation::resource_name;
 use serde_json::{Map, Value};
 
 use super::reading::{given, list, text};
-use crate::field::{self, FieldError};
+use crate::field;
 
 /// Resources that a pod can have in `spec.resources`, in addition to huge pages.
 const OF_PODS: [&str; 2] = ["cpu", "memory"];

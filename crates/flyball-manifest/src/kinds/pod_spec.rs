@@ -5,13 +5,13 @@
 
 use std::collections::BTreeSet;
 
+use flyball_api::field::FieldError;
 use flyball_api::name;
 use serde_json::Value;
 
 use super::pod_resource;
 use super::reading::{given, list, named, text};
-use crate::field::{self, FieldError};
-use crate::metadata;
+use crate::{field, metadata};
 
 /// The annotation that determines which pods a ReplicaSet deletes first.
 const DELETION_COST: &str = "controller.kubernetes.io/pod-deletion-cost";

@@ -1,9 +1,10 @@
 //! Reads fields of stored objects. The decoder has already checked their types; a missing field
 //! reads as empty.
 
+use flyball_api::field::FieldError;
 use serde_json::Value;
 
-use crate::field::{self, FieldError};
+use crate::field;
 
 /// The text of a field, `""` if it is missing.
 pub fn text<'a>(object: &'a Value, field: &str) -> &'a str {

@@ -2,11 +2,12 @@
 //! count, the selector, and the template, whose labels must match the selector. Source: apps
 //! validation `ValidateDeploymentSpec`, `ValidateReplicaSetSpec`, `ValidateStatefulSetSpec`.
 
+use flyball_api::field::FieldError;
 use flyball_api::selector::{LabelSelector, Selector};
 use serde_json::{Map, Value};
 
 use super::{label_selector, pod_spec};
-use crate::field::{self, FieldError};
+use crate::field;
 use crate::nested::nested;
 
 /// The problem of a negative number at `spec.<field>`.

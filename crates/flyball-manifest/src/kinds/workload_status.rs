@@ -2,9 +2,10 @@
 //! Source: apps validation `Validate*Status` and core validation
 //! `ValidateReplicationControllerStatus`.
 
+use flyball_api::field::FieldError;
 use serde_json::Value;
 
-use crate::field::{self, FieldError};
+use crate::field;
 
 /// A count, its upper limit, and the name of the limit in the message.
 pub type AtMost = (&'static str, &'static str, &'static str);

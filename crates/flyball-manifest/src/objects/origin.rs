@@ -28,7 +28,6 @@ pub(super) enum Origin {
 
 /// Where a field of an object is written.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Source {
     /// The user's file.
     pub file: Arc<str>,

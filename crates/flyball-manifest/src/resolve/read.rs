@@ -1,6 +1,6 @@
 //! The complete objects in the text of one file, or why it can't be used.
 
-use flyball_api::internal::CommandLine;
+use flyball_api::command_line::CommandLine;
 use flyball_api::{list, object};
 use serde_json::Value;
 
@@ -10,7 +10,6 @@ use crate::{Problem, partial, upgrade};
 
 /// How a file became an input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FileOrigin {
     /// The user has named it, so it must be readable.
     Named,
@@ -20,7 +19,6 @@ pub enum FileOrigin {
 
 /// What can be used of a file.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Manifests<T> {
     /// Without patches, and without objects that have variables.
     pub objects: Vec<T>,

@@ -10,7 +10,6 @@ use super::{Entry, or_default};
 
 /// The target of an autoscaler. Numbers are positions among the objects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Workload {
     /// The object that is scaled.
     pub object: usize,
@@ -22,7 +21,6 @@ pub struct Workload {
 
 /// How well a reference fits an object with its name. Each command decides what to say about one that is nearly right.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Match {
     /// The controller finds the object.
     Exact,

@@ -4,8 +4,8 @@
 
 use serde_json::Value;
 
-use super::Node;
 use super::go_type::GoType;
+use crate::schema::node::Node;
 
 /// `value`, whose type is at `node`, as JSON in Go's order.
 pub fn text(node: Option<Node<'_>>, value: &Value) -> String {

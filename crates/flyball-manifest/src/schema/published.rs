@@ -1,10 +1,11 @@
 //! Checks that the published schema allows: required fields, and allowed values of texts. Most
 //! parts of a pod's spec, services, ingresses, jobs and similar kinds have no other checks.
 
+use flyball_api::field::FieldError;
 use serde_json::{Map, Value};
 
-use super::{Node, Shape};
-use crate::field::{self, FieldError};
+use crate::field;
+use crate::schema::node::{Node, Shape};
 
 /// The problems of `value`, which is at `path` and has the type of `node`.
 pub fn problems(node: Node<'_>, path: &str, value: &Value) -> Vec<FieldError> {

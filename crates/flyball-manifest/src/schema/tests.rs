@@ -1,6 +1,7 @@
 //! Tests the committed definitions.
 
 use super::*;
+use crate::schema::node::{Shape, Strategy};
 
 const DEPLOYMENT: Gvk<'static> = Gvk::new("apps", "v1", "Deployment");
 

@@ -8,7 +8,8 @@ use std::path::Path;
 
 use serde_json::{Map, Value, json};
 
-use super::{Gvk, Node, Schema, Shape};
+use super::{Gvk, Schema};
+use crate::schema::node::{Node, Shape};
 
 const GROUP: &str = "autoscaling.flyball.dev";
 const KIND: &str = "HorizontalPodAutoscaler";

@@ -7,7 +7,7 @@
 use serde_json::{Map, Value};
 
 use super::go_type::GoField;
-use super::{Node, Shape};
+use crate::schema::node::{Node, Shape};
 
 /// Which zero values are left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

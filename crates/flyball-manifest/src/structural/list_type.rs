@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::field::FieldPath;
+use flyball_api::field::{FieldError, FieldPath};
 use serde_json::{Map, Value};
 
 use super::schema::{Additional, Schema, fields};
-use crate::field::{self, FieldError};
+use crate::field;
 
 /// The problems of an object's lists.
 pub fn check(object: &Value, schema: &Schema) -> Vec<FieldError> {

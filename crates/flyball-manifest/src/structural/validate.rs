@@ -3,12 +3,12 @@
 //! `kubeOpenAPIResultToFieldErrors`. `list_type` checks lists of type `set` and `map`; `cel` has
 //! the CEL rules.
 
-use flyball_api::field::FieldPath;
+use flyball_api::field::{FieldError, FieldPath};
 use flyball_api::go_text::quote;
 use serde_json::{Number, Value};
 
 use super::schema::{Additional, Schema};
-use crate::field::{self, FieldError};
+use crate::field;
 
 mod format;
 

@@ -3,10 +3,14 @@
 
 use std::sync::OnceLock;
 
-use flyball_explain::Report;
 use flyball_explain::change::Next;
-use flyball_explain::internal::{Fact, Group, WebRow as Row, shown_facts, shown_steps};
-use flyball_trace::{DecisionRecord, text};
+use flyball_explain::print::brief::{shown_facts, shown_steps};
+use flyball_explain::print::summary::WebRow as Row;
+use flyball_explain::report::Report;
+use flyball_explain::report::facts::Fact;
+use flyball_explain::report::group::Group;
+use flyball_trace::record::DecisionRecord;
+use flyball_trace::text;
 use serde::Serialize;
 
 /// A decision with its inputs.

@@ -3,14 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use flyball_core::internal::FinalReason;
+use flyball_core::final_reason::FinalReason;
 use flyball_core::time::Instant;
-use flyball_page::internal::Otherwise;
-use flyball_sim::recording::Decided;
-use flyball_sim::report::SyncReport;
-use flyball_sim::run::Pods;
-use flyball_trace::DecisionRecord;
-use flyball_trace::internal::final_reason;
+use flyball_page::otherwise::Otherwise;
+use flyball_sim::engine::recording::Decided;
+use flyball_sim::engine::run::Pods;
+use flyball_sim::output::report::SyncReport;
+use flyball_trace::record::DecisionRecord;
 use flyball_trace::step::{Compared, Limit, Measure, PodCounts, Step};
 use serde_json::{Value, json};
 
@@ -84,7 +83,7 @@ pub(super) fn of(records: &[DecisionRecord]) -> Option<Value> {
 
 /// Whether the metrics ask for more than `maxReplicas`, and no pause keeps the replicas below it.
 pub(super) fn is_stuck(record: &DecisionRecord) -> bool {
-    if final_reason(record) == Some(FinalReason::Pause) {
+    if record.final_reason() == Some(FinalReason::Pause) {
         return false;
     }
 

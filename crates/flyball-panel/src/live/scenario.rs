@@ -1,10 +1,10 @@
 //! Makes a scenario from a running autoscaler: its manifests, and the replica count, the load and
 //! the flags in its decisions. The start-up time of pods is not known.
 
+use flyball_api::InputError;
 use flyball_core::policy::Settings;
-use flyball_manifest::internal::copy_owner;
-use flyball_sim::InputError;
-use flyball_trace::DecisionRecord;
+use flyball_manifest::change::owner::copy_owner;
+use flyball_trace::record::DecisionRecord;
 use flyball_trace::step::{Band, Step};
 use serde_json::{Map, Value, json};
 

@@ -1,7 +1,8 @@
 //! Tests with the decisions of a simulated run, passed on as those of a controller.
 
-use flyball_sim::scenario::Document;
-use flyball_sim::{Recording, Report};
+use flyball_sim::engine::recording::Recording;
+use flyball_sim::output::report::Report;
+use flyball_sim::scenario::read::Document;
 use serde_json::json;
 
 use super::*;
@@ -220,20 +221,20 @@ async fn a_paused_autoscaler_names_the_pause_and_is_not_stuck_at_its_maximum() {
 
 #[tokio::test]
 async fn the_table_of_a_reader_ignores_decisions_and_outlasts_a_failure() {
-    use crate::internal::{show_cluster, show_failure, show_reports};
-
     let scaled = json!({"kind": "ScaledObject", "metadata": {"namespace": "shop", "name": "mail"}});
-    let reports = [flyball_explain::internal::report_without_hpa(&scaled)];
+    let reports = [flyball_explain::report::scaled_object::report_without_hpa(
+        &scaled,
+    )];
     let live = live(growing());
     let seen = async || json!(live.look(&Look::default()).await);
 
-    show_cluster(&live, "prod".to_owned());
+    live.show_cluster("prod".to_owned());
     assert_eq!(seen().await["rows"], json!([]));
 
-    show_reports(&live, &reports, 10);
+    live.show_reports(&reports, 10);
     let before = seen().await;
-    show_failure(&live, "refused".to_owned(), 20);
-    show_failure(&live, "silent".to_owned(), 30);
+    live.show_failure("refused".to_owned(), 20);
+    live.show_failure("silent".to_owned(), 30);
 
     let during = seen().await;
     assert_eq!(during["rows"][0]["autoscaler"], "shop/mail");
@@ -241,6 +242,6 @@ async fn the_table_of_a_reader_ignores_decisions_and_outlasts_a_failure() {
     let state = ["cluster", "read_ms", "failing_since_ms", "error"].map(|key| &during[key]);
     assert_eq!(json!(state), json!(["prod", 10, 20, "silent"]));
 
-    show_reports(&live, &reports, 40);
+    live.show_reports(&reports, 40);
     assert_eq!(seen().await["error"], Value::Null);
 }

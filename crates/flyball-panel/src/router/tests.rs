@@ -6,7 +6,7 @@ use std::path::Path;
 use axum::body::Body;
 use axum::http::Request;
 use axum::http::header::{HOST, ORIGIN};
-use flyball_sim::scenario::Document;
+use flyball_sim::scenario::read::Document;
 use http_body_util::BodyExt as _;
 use tower::ServiceExt as _;
 
@@ -380,7 +380,7 @@ async fn only_a_request_with_the_token_gets_whole_manifests() {
             text: scenario.to_string(),
         });
         let mut options = Options::default();
-        crate::internal::require_token(&mut options, token.clone());
+        options.token = Some(token.clone());
         let request = Request::get("/api/presets")
             .header(HOST, "localhost")
             .header("authorization", format!("Bearer {shown}"));

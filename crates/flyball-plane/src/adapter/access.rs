@@ -7,11 +7,11 @@ use std::time::Duration;
 
 use flyball_api::InputError;
 use flyball_clock::Clock;
+use flyball_manifest::kind::Subject;
 use serde_json::{Value, json};
 
 use super::Reviewer;
 use super::front_proxy::User;
-use crate::kind::Subject;
 use crate::refusal::Refusal;
 use crate::request::Route;
 

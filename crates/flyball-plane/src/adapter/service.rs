@@ -5,6 +5,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use flyball_api::selector::Selector;
+use flyball_world::load::curve::{MILLI, Nano};
 use http::request::Parts;
 use http::{Method, Response, StatusCode};
 use serde_json::{Value, json};
@@ -22,7 +23,6 @@ use crate::metrics_api::{self, external, selector};
 use crate::refusal::Refusal;
 use crate::request::{Query, ResourcePath, Route};
 use crate::respond::{self, Body};
-use crate::workload::load::curve::{MILLI, Nano};
 
 const JSON: &str = "application/json";
 const NOT_READY: &str = "the metrics and their pods have not been listed yet";
@@ -193,7 +193,7 @@ impl AdapterService {
             json!({
                 "metricName": name,
                 "metricLabels": reading.described.as_object().cloned().unwrap_or_default(),
-                "timestamp": crate::time::print(reading.at_ms),
+                "timestamp": flyball_api::time::print(reading.at_ms),
                 "window": reading.window_seconds,
                 "value": milli(Nano::from(reading.milli) * MILLI),
             })

@@ -4,14 +4,13 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 
-use flyball_api::InputError;
+use flyball_api::{InputError, object};
 use kube_cel::cel::Value;
 use serde_json::{Map, Value as Json, json};
 
 use super::Change;
 use super::matching::Form;
 use crate::cel::{Failure, Names, Program, plain};
-use crate::object;
 use crate::registry::{By, Mode};
 
 /// Upstream's words for a budget that is used up.

@@ -2,11 +2,11 @@
 //! server accepts them, too.
 
 use flyball_api::InputError;
+use flyball_world::odd::{ODD_PODS, OddPods};
+use flyball_world::pod_life::spread::{Readiness, Spread};
 use serde_json::Value;
 
 use super::Change;
-use crate::workload::odd::{ODD_PODS, OddPods};
-use crate::workload::pod_life::spread::{Readiness, Spread};
 
 type Check = fn(&str) -> Option<InputError>;
 

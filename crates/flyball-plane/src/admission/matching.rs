@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
+use flyball_api::object;
 use flyball_api::selector::LabelSelector;
+use flyball_manifest::kind::Kind;
 use serde_json::Value;
 
 use super::{Change, Operation};
-use crate::kind::Kind;
-use crate::object;
 use crate::registry::Registry;
 
 /// The resource and version in which a policy sees the objects.

@@ -4,11 +4,11 @@
 use std::sync::Arc;
 
 use flyball_api::InputError;
+use flyball_manifest::kind::Kind;
 use serde_json::Value;
 
 use super::Change;
 use super::matching::selects;
-use crate::kind::Kind;
 use crate::registry::Registry;
 use crate::store::Key;
 

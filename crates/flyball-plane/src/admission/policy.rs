@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_api::InputError;
+use flyball_api::{InputError, object};
 use kube_cel::cel::Value;
 use serde_json::Value as Json;
 
@@ -13,7 +13,6 @@ use super::facts::Facts;
 use super::matching::{self, Form};
 use super::params::ParamKind;
 use crate::cel::{BUDGET, Program, message};
-use crate::object;
 use crate::registry::Registry;
 
 /// The cost limit for all match conditions of a policy. Upstream: `RuntimeCELCostBudgetMatchConditions`.

@@ -2,17 +2,16 @@
 //! apiserver admission/plugin/resourcequota/controller.go, quota/v1/generic `objectCountEvaluator`.
 //! `workload::resource_quota` updates the status of quotas.
 
-use flyball_api::InputError;
-use flyball_api::Quantity;
+use flyball_api::quantity::Quantity;
+use flyball_api::{InputError, object};
+use flyball_manifest::kind::Kind;
+use flyball_world::resource_quota::counted;
 use serde_json::{Map, Value};
 
 use crate::apply;
-use crate::kind::Kind;
-use crate::object;
 use crate::refusal::{Refusal, Subject};
 use crate::registry::{Asked, By, Mode, Part, RACES_MAX, Registry, failed};
 use crate::store::{Action, Change, CommitError, Entry, Key, ResourceName};
-use crate::workload::resource_quota::counted;
 
 impl Registry {
     /// Counts a new object in the quotas of its namespace.

@@ -3,14 +3,14 @@
 
 use std::sync::LazyLock;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_manifest::kind::{Kind, Strategy};
 use serde_json::Value;
 
 use super::Write;
 use super::fields::Fields;
 use super::managers::{self, Entry, Managers};
 use super::versions::version_of;
-use crate::kind::{Kind, Strategy};
 
 /// The path of the replicas in a Scale.
 const IN_SCALE: [&str; 2] = ["spec", "replicas"];

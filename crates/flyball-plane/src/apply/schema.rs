@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use flyball_api::InputError;
+use flyball_manifest::kind::Kind;
+use flyball_manifest::schema::{Gvk, REFERENCE_PREFIX, Schema};
 use serde_json::Value;
 
 use super::fields;
-use crate::kind::Kind;
-use crate::schema::{Gvk, REFERENCE_PREFIX, Schema};
 
 const METADATA: &str = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
 const RAW: &str = "io.k8s.apimachinery.pkg.runtime.RawExtension";

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use flyball_manifest::kind::Kind;
 use serde_json::Value;
 
 use super::Write;
@@ -12,7 +13,6 @@ use super::fields::Fields;
 use super::managers::{Entry, Managers};
 use super::merge::{named, remove};
 use super::schema::Type;
-use crate::kind::Kind;
 
 /// Fields of metadata that belong to nobody.
 const UNRECORDED: [&str; 9] = [

@@ -2,11 +2,10 @@
 //! expect. Source: apimachinery runtime/serializer/json `Decode`.
 
 use flyball_api::InputError;
+use flyball_manifest::schema::decode::{json_kind, syntax};
+use flyball_manifest::schema::{Gvk, Schema};
 use serde::Deserialize;
 use serde_json::Value;
-
-use crate::schema::decode::{json_kind, syntax};
-use crate::schema::{Gvk, Schema};
 
 /// The Go type that upstream decodes them into, as Go prints it.
 const STRUCT: &str = r#"struct { APIVersion string "json:\"apiVersion,omitempty\""; Kind string "json:\"kind,omitempty\"" }"#;

@@ -6,7 +6,8 @@ use std::fmt;
 use std::sync::Arc;
 
 use flyball_api::InputError;
-use flyball_api::field::{BadValue, FieldErrorKind, FieldPath};
+use flyball_api::field::{BadValue, FieldError, FieldErrorKind, FieldPath};
+use flyball_manifest::field;
 use kube_cel::cel::Value;
 use kube_cel::cel::objects::OptionalValue;
 use serde_json::Value as Json;
@@ -15,7 +16,6 @@ use super::program::Program;
 use super::run::{Failure, Names};
 use super::value::typed;
 use super::{BUDGET, message};
-use crate::field::{self, FieldError};
 
 /// The rules of a schema, compiled.
 pub(crate) struct Rules {

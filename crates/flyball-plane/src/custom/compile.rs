@@ -4,6 +4,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use flyball_api::validation::metadata::Scope;
+use flyball_manifest::kind;
+use flyball_manifest::kind::{Custom, DeleteAnswer, Dependents, Kind, PutRule, SelectorForm, Text};
 use flyball_manifest::structural::schema::Schema;
 use serde_json::Value;
 
@@ -12,9 +15,6 @@ use super::printer::Columns;
 use super::scale::Scale;
 use super::strategy::{CustomResource, Version};
 use crate::cel::Rules;
-use crate::kind::{
-    self, Custom, DeleteAnswer, Dependents, Kind, PutRule, Scope, SelectorForm, Text,
-};
 
 /// The kind a definition makes; `None` while it is not established.
 pub(crate) fn compile(definition: &Value) -> Option<Kind> {

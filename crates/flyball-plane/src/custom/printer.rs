@@ -1,10 +1,10 @@
 //! The table columns of a custom resource. Source: apiextensions registry/customresource/tableconvertor. Not here: rows (`table`).
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_manifest::kind;
 use serde_json::{Value, json};
 
 use super::jsonpath::JsonPath;
-use crate::kind;
 
 /// The columns of one version.
 #[derive(Clone, Debug)]
@@ -41,7 +41,7 @@ impl kind::Columns for Columns {
     }
 
     fn cells(&self, object: &Value, now_ms: UnixMs) -> Vec<Value> {
-        let name = Value::from(crate::object::name(object));
+        let name = Value::from(flyball_api::object::name(object));
         let cells = self.0.iter().map(|column| column.cell(object, now_ms));
         std::iter::once(name).chain(cells).collect()
     }
@@ -83,7 +83,7 @@ impl Column {
                 Value::from,
             ),
             ("number", Value::Number(_)) | ("boolean", Value::Bool(_)) => (*value).clone(),
-            ("date", Value::String(text)) => match crate::time::parse(text) {
+            ("date", Value::String(text)) => match flyball_api::time::parse(text) {
                 Some(_) => crate::table::age_of(text, now_ms),
                 None => "<invalid>".into(),
             },

@@ -2,9 +2,9 @@
 //! apiextensions registry/customresource/validator.go `ValidateScaleSpec` and
 //! `ValidateScaleStatus`.
 
+use flyball_api::field::FieldError;
+use flyball_manifest::field;
 use serde_json::Value;
-
-use crate::field::{self, FieldError};
 
 /// The paths of the replica fields in a version, from the definition: `.spec.replicas`.
 #[derive(Debug)]

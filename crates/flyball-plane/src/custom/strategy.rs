@@ -3,16 +3,17 @@
 use std::collections::BTreeMap;
 
 use flyball_api::InputError;
+use flyball_api::field::FieldError;
+use flyball_manifest::kind::{MetadataRules, Strategy};
 use flyball_manifest::structural::schema::Schema;
 use flyball_manifest::structural::{self, default, list_type, prune, validate};
+use flyball_manifest::{field, kind};
 use serde_json::{Map, Value};
 
 use super::jsonpath::JsonPath;
 use super::printer::Columns;
 use super::scale::Scale;
 use crate::cel::Rules;
-use crate::field::{self, FieldError};
-use crate::kind::{self, MetadataRules, Strategy};
 
 /// One version of a custom resource.
 #[derive(Debug)]

@@ -1,11 +1,11 @@
 //! apiregistration.k8s.io/v1 APIService. It is only stored, and its status says so: requests are not
 //! forwarded to the service. Source: kube-aggregator registry/apiservice.
 
-use flyball_api::name;
+use flyball_api::object::default_field;
+use flyball_api::validation::metadata::Scope;
+use flyball_api::{name, object};
+use flyball_manifest::kind::{Kind, MetadataRules, PutRule, Strategy};
 use serde_json::{Value, json};
-
-use crate::kind::{Kind, MetadataRules, PutRule, Scope, Strategy};
-use crate::object::{self, default_field};
 
 /// The status of an APIService with a service.
 const NOT_FORWARDED: &str = "this API server answers the metrics APIs itself and forwards no requests; use a real cluster to try a metrics adapter";

@@ -1,8 +1,7 @@
 //! core/v1 ConfigMap. Source: registry/core/configmap/strategy.go.
 
+use flyball_manifest::kind::{Kind, Strategy};
 use serde_json::{Map, Value};
-
-use crate::kind::{Kind, Strategy};
 
 #[derive(Debug)]
 struct ConfigMap;
@@ -14,7 +13,7 @@ pub(super) fn kind() -> Kind {
 impl Strategy for ConfigMap {
     fn default(&self, object: &mut Value) {
         let is_empty = |value: &Value| value.as_object().is_some_and(Map::is_empty);
-        crate::object::fields(object).retain(|field, value| {
+        flyball_api::object::fields(object).retain(|field, value| {
             !["data", "binaryData"].contains(&field.as_str()) || !is_empty(value)
         });
     }

@@ -1,10 +1,10 @@
 //! apps/v1 ControllerRevision. Source: registry/apps/controllerrevision/strategy.go.
 
+use flyball_api::field::FieldError;
+use flyball_api::object;
+use flyball_manifest::field;
+use flyball_manifest::kind::{Kind, Strategy};
 use serde_json::Value;
-
-use crate::field::{self, FieldError};
-use crate::kind::{Kind, Strategy};
-use crate::object;
 
 #[derive(Debug)]
 struct ControllerRevision;

@@ -2,14 +2,16 @@
 //! registry/customresourcedefinition/strategy.go, apis/apiextensions/v1/defaults.go. `custom` and
 //! `definitions` create the kinds that it defines.
 
-use flyball_clock::UnixMs;
+use flyball_api::field::FieldError;
+use flyball_api::time::UnixMs;
+use flyball_api::validation::metadata::Scope;
+use flyball_api::{object, time};
+use flyball_manifest::field;
+use flyball_manifest::kind::{DeletionStart, Kind, MetadataRules, PutRule, Strategy};
 use serde_json::{Map, Value, json};
 
 use super::reading::{list, text};
 use crate::definitions::{Condition, FINALIZER, set_condition};
-use crate::field::{self, FieldError};
-use crate::kind::{DeletionStart, Kind, MetadataRules, PutRule, Scope, Strategy};
-use crate::{object, time};
 
 #[derive(Debug)]
 struct CustomResourceDefinition;

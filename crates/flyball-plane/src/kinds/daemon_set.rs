@@ -1,13 +1,14 @@
 //! apps/v1 DaemonSet. It is only stored, because it gets no pods here. Source:
 //! registry/apps/daemonset/strategy.go, apps/v1 defaults.go `SetDefaults_DaemonSet`.
 
+use flyball_api::object;
+use flyball_api::object::{default_field, fields};
+use flyball_manifest::kind::{Codec, Defaults, Kind, Strategy, Version};
+use flyball_manifest::schema::zero::Zeros;
+use flyball_manifest::schema::{Gvk, Schema, zero};
 use serde_json::{Value, json};
 
 use super::pod_template;
-use crate::kind::{Codec, Defaults, Kind, Strategy, Version};
-use crate::object::{self, default_field, fields};
-use crate::schema::zero::{self, Zeros};
-use crate::schema::{Gvk, Schema};
 
 /// The annotation with the template's generation in the served form, for older clients.
 const ANNOTATION: &str = "deprecated.daemonset.template.generation";

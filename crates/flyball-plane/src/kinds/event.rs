@@ -2,12 +2,13 @@
 //! core/v1. Source: registry/core/event/strategy.go, pkg/apis/events/v1/conversion.go, core
 //! validation events.go.
 
-use flyball_api::name;
+use flyball_api::field::FieldError;
+use flyball_api::{name, object};
+use flyball_manifest::field;
+use flyball_manifest::kind::{
+    Codec, Defaults, Dependents, Kind, MetadataRules, PutRule, Strategy, Version,
+};
 use serde_json::{Map, Value, json};
-
-use crate::field::{self, FieldError};
-use crate::kind::{Codec, Defaults, Dependents, Kind, MetadataRules, PutRule, Strategy, Version};
-use crate::object;
 
 /// Fields that a field selector can use in core/v1.
 const CORE_FIELDS: [&str; 11] = [

@@ -1,10 +1,9 @@
 //! networking.k8s.io/v1 Ingress. It is only stored, and nothing is routed. Source:
 //! registry/networking/ingress.
 
+use flyball_api::object;
+use flyball_manifest::kind::{Kind, Strategy};
 use serde_json::{Value, json};
-
-use crate::kind::{Kind, Strategy};
-use crate::object;
 
 #[derive(Debug)]
 struct Ingress;

@@ -1,11 +1,12 @@
 //! batch/v1 Job. It is only stored, and no pods are created. Source:
 //! registry/batch/job/strategy.go, batch/v1 defaults.go `SetDefaults_Job`.
 
+use flyball_api::object;
+use flyball_api::object::{default_field, fields};
+use flyball_manifest::kind::{Dependents, Kind, Strategy};
 use serde_json::{Map, Value, json};
 
 use super::pod_template;
-use crate::kind::{Dependents, Kind, Strategy};
-use crate::object::{self, default_field, fields};
 
 const UID: &str = "batch.kubernetes.io/controller-uid";
 /// Labels of a job's pods with the job's name: the old and the new key.

@@ -1,9 +1,9 @@
 //! coordination.k8s.io/v1 Lease. Source: registry/coordination/lease/strategy.go, coordination validation `ValidateLeaseSpec`.
 
+use flyball_api::field::FieldError;
+use flyball_manifest::field;
+use flyball_manifest::kind::{Kind, MetadataRules, PutRule, Strategy};
 use serde_json::Value;
-
-use crate::field::{self, FieldError};
-use crate::kind::{Kind, MetadataRules, PutRule, Strategy};
 
 #[derive(Debug)]
 struct Lease;
@@ -18,7 +18,7 @@ pub(super) fn kind() -> Kind {
 
 impl Strategy for Lease {
     fn default(&self, object: &mut Value) {
-        crate::object::child(object, "spec");
+        flyball_api::object::child(object, "spec");
     }
 
     fn empty_status(&self) -> Option<Value> {

@@ -1,11 +1,10 @@
 //! core/v1 Namespace. Source: registry/core/namespace/strategy.go, core/v1 defaults.go
 //! `SetDefaults_Namespace`.
 
-use flyball_api::name;
+use flyball_api::validation::metadata::Scope;
+use flyball_api::{name, object};
+use flyball_manifest::kind::{DeleteAnswer, Kind, Strategy};
 use serde_json::{Value, json};
-
-use crate::kind::{DeleteAnswer, Kind, Scope, Strategy};
-use crate::object;
 
 #[derive(Debug)]
 struct Namespace;

@@ -1,10 +1,10 @@
 //! networking.k8s.io/v1 NetworkPolicy. It is only stored, because simulated pods have no network.
 //! Source: apis/networking/v1/defaults.go.
 
+use flyball_api::object;
+use flyball_api::object::default_field;
+use flyball_manifest::kind::{Kind, Strategy};
 use serde_json::{Value, json};
-
-use crate::kind::{Kind, Strategy};
-use crate::object::{self, default_field};
 
 #[derive(Debug)]
 struct NetworkPolicy;

@@ -1,12 +1,12 @@
 //! core/v1 Node. The embedded API server has one, on which it simulates all pods. Source:
 //! registry/core/node/strategy.go.
 
+use flyball_api::object;
 use flyball_api::time::{self, UnixMs};
+use flyball_api::validation::metadata::Scope;
+use flyball_manifest::kind::{Kind, Strategy};
+use flyball_world::pod_life::{NODE, NODE_ADDRESS};
 use serde_json::{Value, json};
-
-use crate::kind::{Kind, Scope, Strategy};
-use crate::object;
-use crate::workload::pod_life::{NODE, NODE_ADDRESS};
 
 #[derive(Debug)]
 struct Node;

@@ -1,12 +1,13 @@
 //! core/v1 Pod. Source: registry/core/pod/strategy.go, core/v1 defaults.go `SetDefaults_Pod`.
 
+use flyball_api::field::FieldError;
+use flyball_api::object;
+use flyball_api::object::default_field;
+use flyball_manifest::kind::{DeleteAnswer, Kind, Strategy};
 use serde_json::{Map, Value, json};
 
 use super::reading::number;
 use super::{pod_spec, pod_template, pod_update};
-use crate::field::FieldError;
-use crate::kind::{DeleteAnswer, Kind, Strategy};
-use crate::object::{self, default_field};
 
 #[derive(Debug)]
 struct Pod;

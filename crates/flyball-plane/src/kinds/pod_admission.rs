@@ -1,11 +1,11 @@
 //! The changes that the default admission plugins make to a new pod, in upstream's order. Source:
 //! plugin/pkg/admission {serviceaccount, priority, defaulttolerationseconds}.
 
-use flyball_api::InputError;
+use flyball_api::object::default_field;
+use flyball_api::{InputError, object};
 use serde_json::{Map, Value, json};
 
 use super::surroundings::Surroundings;
-use crate::object::{self, default_field};
 use crate::refusal::{Refusal, Subject};
 
 /// The prefix of volumes with the token of the pod's service account.

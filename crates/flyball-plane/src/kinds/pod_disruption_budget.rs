@@ -1,11 +1,9 @@
 //! policy/v1 PodDisruptionBudget. It is only stored, because no pods are evicted. Source:
 //! registry/policy/poddisruptionbudget.
 
-use flyball_api::name;
+use flyball_api::{name, object};
+use flyball_manifest::kind::{Kind, MetadataRules, PutRule, Strategy};
 use serde_json::{Value, json};
-
-use crate::kind::{Kind, MetadataRules, PutRule, Strategy};
-use crate::object;
 
 #[derive(Debug)]
 struct PodDisruptionBudget;

@@ -1,11 +1,12 @@
 //! Validates the changes of a pod. Source: core validation `ValidatePodUpdate`.
 
+use flyball_api::field::FieldError;
+use flyball_api::object;
+use flyball_manifest::field;
 use serde_json::Value;
 
 use super::pod_spec;
 use super::reading::list;
-use crate::field::{self, FieldError};
-use crate::object;
 
 const CHANGEABLE: &str = "pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)";
 

@@ -1,12 +1,13 @@
 //! apps/v1 ReplicaSet. Source: registry/apps/replicaset/strategy.go, apps/v1 defaults.go, apps validation.
 
+use flyball_api::field::FieldError;
+use flyball_api::object;
+use flyball_api::object::default_field;
+use flyball_manifest::kind::{Kind, SelectorForm, Strategy};
 use serde_json::{Value, json};
 
 use super::workload_status::{Counts, of_replicas};
 use super::{pod_template, workload};
-use crate::field::FieldError;
-use crate::kind::{Kind, SelectorForm, Strategy};
-use crate::object::{self, default_field};
 
 const STATUS: Counts = Counts {
     natural: &[

@@ -1,14 +1,15 @@
 //! core/v1 ReplicationController. Source: registry/core/replicationcontroller/strategy.go, core/v1
 //! defaults.go, core validation `ValidateReplicationControllerSpec`.
 
-use flyball_api::name;
+use flyball_api::field::FieldError;
+use flyball_api::object::default_field;
+use flyball_api::{name, object};
+use flyball_manifest::field;
+use flyball_manifest::kind::{Dependents, Kind, SelectorForm, Strategy};
 use serde_json::{Map, Value, json};
 
 use super::workload_status::{Counts, of_replicas};
 use super::{pod_spec, pod_template, workload};
-use crate::field::{self, FieldError};
-use crate::kind::{Dependents, Kind, SelectorForm, Strategy};
-use crate::object::{self, default_field};
 
 const STATUS: Counts = Counts {
     natural: &[

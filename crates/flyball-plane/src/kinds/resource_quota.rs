@@ -1,10 +1,9 @@
 //! core/v1 ResourceQuota. Source: registry/core/resourcequota. Objects are counted by `admission::quota` and
 //! `workload::resource_quota`.
 
+use flyball_api::object;
+use flyball_manifest::kind::{DeleteAnswer, Kind, Strategy};
 use serde_json::{Value, json};
-
-use crate::kind::{DeleteAnswer, Kind, Strategy};
-use crate::object;
 
 #[derive(Debug)]
 struct ResourceQuota;

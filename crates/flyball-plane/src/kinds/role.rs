@@ -2,11 +2,11 @@
 //! some; everybody with the embedded API server's token may do everything. Source: registry/rbac,
 //! apis/rbac/v1/defaults.go.
 
-use flyball_api::name;
+use flyball_api::object::default_field;
+use flyball_api::validation::metadata::Scope;
+use flyball_api::{name, object};
+use flyball_manifest::kind::{Kind, PutRule, Strategy};
 use serde_json::Value;
-
-use crate::kind::{Kind, PutRule, Scope, Strategy};
-use crate::object::{self, default_field};
 
 const GROUP: &str = "rbac.authorization.k8s.io";
 

@@ -1,10 +1,9 @@
 //! core/v1 Secret. Source: registry/core/secret/strategy.go.
 
 use base64::Engine as _;
+use flyball_api::object;
+use flyball_manifest::kind::{Kind, Strategy};
 use serde_json::Value;
-
-use crate::kind::{Kind, Strategy};
-use crate::object;
 
 #[derive(Debug)]
 struct Secret;

@@ -1,14 +1,15 @@
 //! core/v1 Service. It is only stored: it gets addresses and node ports, but there is no load
 //! balancing. Source: core/v1 defaults.go `SetDefaults_Service`, registry/core/service/storage.
 
-use flyball_api::name;
+use flyball_api::field::FieldError;
+use flyball_api::object::default_field;
+use flyball_api::{name, object};
+use flyball_manifest::field;
+use flyball_manifest::kind::{DeleteAnswer, Kind, PutRule, Strategy};
 use serde_json::{Map, Value, json};
 
 use super::reading::{list, number, text};
 use super::surroundings::Surroundings;
-use crate::field::{self, FieldError};
-use crate::kind::{DeleteAnswer, Kind, PutRule, Strategy};
-use crate::object::{self, default_field};
 
 /// Addresses 10.96.0.1 to 10.96.255.254. Upstream: `--service-cluster-ip-range`.
 const ADDRESSES: std::ops::Range<u32> = 0x0a60_0001..0x0a60_ffff;

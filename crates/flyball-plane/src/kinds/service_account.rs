@@ -1,8 +1,7 @@
 //! core/v1 ServiceAccount. Source: registry/core/serviceaccount/strategy.go. Tokens are not issued.
 
+use flyball_manifest::kind::{DeleteAnswer, Kind, Strategy};
 use serde_json::Value;
-
-use crate::kind::{DeleteAnswer, Kind, Strategy};
 
 #[derive(Debug)]
 struct ServiceAccount;

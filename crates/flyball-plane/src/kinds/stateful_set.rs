@@ -1,14 +1,15 @@
 //! apps/v1 StatefulSet. Source: registry/apps/statefulset/strategy.go, apps/v1 defaults.go, apps
 //! validation `ValidateStatefulSetUpdate`.
 
-use flyball_api::name;
+use flyball_api::field::FieldError;
+use flyball_api::object::{default_field, fields};
+use flyball_api::{name, object};
+use flyball_manifest::field;
+use flyball_manifest::kind::{Kind, SelectorForm, Strategy};
 use serde_json::{Value, json};
 
 use super::workload_status::{self, Counts, of_replicas};
 use super::{pod_template, workload};
-use crate::field::{self, FieldError};
-use crate::kind::{Kind, SelectorForm, Strategy};
-use crate::object::{self, default_field, fields};
 
 /// Fields of the spec that must not change.
 const IMMUTABLE: [&str; 4] = [

@@ -1,12 +1,12 @@
 //! Rules that need other objects: the service account of a pod, the addresses of a service, and
 //! resources whose definition is being deleted. Rules for the object alone are in `kind::Strategy`.
 
+use flyball_api::object;
+use flyball_manifest::kind::Kind;
 use serde_json::Value;
 
 use super::{pod_admission, service};
 use crate::entropy::Entropy;
-use crate::kind::Kind;
-use crate::object;
 use crate::refusal::Refusal;
 use crate::store::{Key, ResourceName, State};
 

@@ -1,13 +1,16 @@
 //! admissionregistration.k8s.io/v1 ValidatingAdmissionPolicy. Source:
 //! registry/admissionregistration/validatingadmissionpolicy. `admission` applies the policies.
 
+use flyball_api::field::FieldError;
+use flyball_api::object;
+use flyball_api::object::default_field;
+use flyball_api::validation::metadata::Scope;
+use flyball_manifest::field;
+use flyball_manifest::kind::{Kind, MetadataRules, PutRule, Strategy};
 use serde_json::{Value, json};
 
 use super::reading::{given, list, text};
 use crate::cel::Program;
-use crate::field::{self, FieldError};
-use crate::kind::{Kind, MetadataRules, PutRule, Scope, Strategy};
-use crate::object::{self, default_field};
 
 /// Lists in a policy's spec, and their fields that have CEL expressions.
 const EXPRESSIONS: [(&str, &[&str]); 4] = [

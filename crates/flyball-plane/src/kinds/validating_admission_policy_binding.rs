@@ -1,11 +1,12 @@
 //! admissionregistration.k8s.io/v1 ValidatingAdmissionPolicyBinding. Source: registry/admissionregistration/
 //! validatingadmissionpolicybinding.
 
+use flyball_api::object;
+use flyball_api::validation::metadata::Scope;
+use flyball_manifest::kind::{Kind, MetadataRules, PutRule, Strategy};
 use serde_json::Value;
 
 use super::validating_admission_policy::default_match;
-use crate::kind::{Kind, MetadataRules, PutRule, Scope, Strategy};
-use crate::object;
 
 #[derive(Debug)]
 struct ValidatingAdmissionPolicyBinding;

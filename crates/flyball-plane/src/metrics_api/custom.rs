@@ -3,8 +3,16 @@
 
 use std::sync::Arc;
 
+use flyball_api::object::{name, namespace};
 use flyball_api::selector::Selector;
-use flyball_world::internal::{backlog_of_pod, queue_of_metric};
+use flyball_api::time;
+use flyball_world::load::curve::{Curve, Nano};
+use flyball_world::load::jobs::queue_of_metric;
+use flyball_world::load::sample::{Sampler, backlog_of_pod};
+use flyball_world::load::{Load, Series, loaded_by, resource_of};
+use flyball_world::object::controller_of;
+use flyball_world::selector::meets;
+use flyball_world::view::Kind;
 use http::StatusCode;
 use serde_json::{Map, Value, json};
 
@@ -12,13 +20,6 @@ use super::quantity::milli;
 use super::{World, selector, unreadable};
 use crate::refusal::Refusal;
 use crate::request::{Query, ResourcePath};
-use crate::time;
-use crate::workload::load::curve::{Curve, Nano};
-use crate::workload::load::sample::Sampler;
-use crate::workload::load::{Load, Series, loaded_by, resource_of};
-use crate::workload::object::{controller_of, name, namespace};
-use crate::workload::selector::meets;
-use crate::workload::view::Kind;
 
 pub(super) fn answer(
     world: World<'_>,

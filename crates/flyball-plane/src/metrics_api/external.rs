@@ -1,6 +1,9 @@
 //! `external.metrics.k8s.io/v1beta1`: values that belong to no object of the cluster.
 
-use flyball_world::internal::queue_of_metric;
+use flyball_api::time;
+use flyball_world::load::jobs::queue_of_metric;
+use flyball_world::load::sample::Sampler;
+use flyball_world::selector::meets;
 use serde_json::{Value, json};
 
 use super::custom::{loads, not_found};
@@ -8,9 +11,6 @@ use super::quantity::milli;
 use super::{World, selector};
 use crate::refusal::Refusal;
 use crate::request::{Query, ResourcePath};
-use crate::time;
-use crate::workload::load::sample::Sampler;
-use crate::workload::selector::meets;
 
 pub(super) fn answer(
     world: World<'_>,

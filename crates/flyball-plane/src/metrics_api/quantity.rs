@@ -1,6 +1,6 @@
 //! Amounts of the load model printed as quantities in canonical form (apimachinery resource.Quantity CanonicalizeBytes).
 
-use crate::workload::load::curve::{Nano, UNIT};
+use flyball_world::load::curve::{Nano, UNIT};
 
 /// Powers of 1000 from 10^-9.
 const DECIMAL: [&str; 10] = ["n", "u", "m", "", "k", "M", "G", "T", "P", "E"];

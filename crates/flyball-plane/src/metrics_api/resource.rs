@@ -3,21 +3,22 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_api::internal::AdmittedPod;
+use flyball_api::object::{name, namespace};
+use flyball_api::pod::admitted::AdmittedPod;
+use flyball_api::time;
+use flyball_world::load::curve::Nano;
+use flyball_world::load::sample::Sampler;
+use flyball_world::load::{Load, loaded_by};
+use flyball_world::object::text;
+use flyball_world::pod_life::NODE;
+use flyball_world::selector::meets;
+use flyball_world::view::Kind;
 use serde_json::{Value, json};
 
 use super::quantity::{bytes, decimal};
 use super::{World, selector, uneven, unreadable};
 use crate::refusal::{Refusal, Subject};
 use crate::request::{Query, ResourcePath};
-use crate::time;
-use crate::workload::load::curve::Nano;
-use crate::workload::load::sample::Sampler;
-use crate::workload::load::{Load, loaded_by};
-use crate::workload::object::{name, namespace, text};
-use crate::workload::pod_life::NODE;
-use crate::workload::selector::meets;
-use crate::workload::view::Kind;
 
 const VERSION: &str = "metrics.k8s.io/v1beta1";
 

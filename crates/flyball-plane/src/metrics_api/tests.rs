@@ -2,17 +2,18 @@
 
 use std::collections::BTreeSet;
 
+use flyball_api::object::name;
+use flyball_api::time;
+use flyball_world::load::LOAD;
+use flyball_world::load::sample::SCRAPE;
+use flyball_world::object::{items, text};
+use flyball_world::testing::{START, World, workload};
+use flyball_world::view::Kind;
 use serde_json::{Value, json};
 
 use super::{World as Asked, answer};
 use crate::refusal::Refusal;
 use crate::request::{Query, Route};
-use crate::time;
-use crate::workload::load::LOAD;
-use crate::workload::load::sample::SCRAPE;
-use crate::workload::object::{items, name, text};
-use crate::workload::testing::{START, World, workload};
-use crate::workload::view::Kind;
 
 const PODS: &str = "/apis/metrics.k8s.io/v1beta1/namespaces/default/pods";
 

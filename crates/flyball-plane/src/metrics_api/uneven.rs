@@ -5,11 +5,11 @@
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
-use flyball_clock::UnixMs;
+use flyball_api::object::name;
+use flyball_api::time::UnixMs;
+use flyball_world::load::sample::{SCRAPE, Sampler};
+use flyball_world::object::annotation;
 use serde_json::Value;
-
-use crate::workload::load::sample::{SCRAPE, Sampler};
-use crate::workload::object::{annotation, name};
 
 /// Go walks a small map from one of this many places, and metrics-server keeps the containers of a pod in a map.
 const MAP_PLACES: i64 = 8;

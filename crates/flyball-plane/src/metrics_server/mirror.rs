@@ -8,16 +8,16 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, RwLock};
 
+use flyball_api::object::{name, namespace};
 use flyball_clock::Clock;
+use flyball_world::load::ledger::Ledger;
+use flyball_world::view::{Kind, View};
 use serde_json::Value;
 
 use super::kept::kept;
 use crate::changes;
 use crate::metrics_api::World;
-use crate::object::{name, namespace};
 use crate::store::{self, Action, Key, ResourceName, State, Storage, Store};
-use crate::workload::load::ledger::Ledger;
-use crate::workload::view::{Kind, View};
 
 /// A collection of the cluster that is mirrored.
 #[derive(Debug)]

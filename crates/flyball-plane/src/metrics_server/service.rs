@@ -3,13 +3,13 @@
 
 use std::sync::Arc;
 
+use flyball_manifest::kind::Kinds;
 use http::{Method, Request, Response, StatusCode};
 use tokio::sync::Semaphore;
 
 use super::mirror::Mirror;
 use crate::api::REQUESTS_MAX;
 use crate::discovery::{self, Discovery};
-use crate::kind::Kinds;
 use crate::metrics_api;
 use crate::negotiation::Encoding;
 use crate::openapi::Documents;

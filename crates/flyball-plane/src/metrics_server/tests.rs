@@ -1,12 +1,13 @@
 //! The responses of the metrics server for different contents of its mirror.
 
+use flyball_api::time;
 use http::{Request, Response, StatusCode};
 use http_body_util::BodyExt as _;
 use serde_json::{Value, json};
 
 use super::*;
+use crate::metrics_server::mirror::{COLLECTIONS, Collection};
 use crate::respond::Body;
-use crate::time;
 
 const START: &str = "2026-01-01T00:00:00Z";
 const PODS: &str = "/apis/metrics.k8s.io/v1beta1/namespaces/default/pods";

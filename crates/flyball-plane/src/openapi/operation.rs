@@ -2,11 +2,11 @@
 //! bodies. Names, actions and parameters are those of upstream's document; descriptions are
 //! shorter.
 
+use flyball_manifest::schema::{Gvk, REFERENCE_PREFIX};
 use serde_json::{Map, Value, json};
 
 use super::reach::Names;
 use super::{Access, Reach, Resource, Subresource};
-use crate::schema::{Gvk, REFERENCE_PREFIX};
 
 const SCALE: Gvk<'static> = Gvk::new("autoscaling", "v1", "Scale");
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use flyball_manifest::schema::{Gvk, REFERENCE_PREFIX, Schema};
 use serde_json::{Map, Value, json};
 
 use super::{Resource, Subresource};
-use crate::schema::{Gvk, REFERENCE_PREFIX, Schema};
 
 /// Package of upstream's shared types.
 const META: &str = "io.k8s.apimachinery.pkg.apis.meta.v1";
@@ -94,8 +94,9 @@ impl<'s> Reached<'s> {
         let list = format!("{object}List");
 
         let mut schema = custom.clone();
-        let fields = crate::object::fields(&mut schema);
-        let properties = crate::object::fields(fields.entry("properties").or_insert_with(empty));
+        let fields = flyball_api::object::fields(&mut schema);
+        let properties =
+            flyball_api::object::fields(fields.entry("properties").or_insert_with(empty));
         properties.extend(head("ObjectMeta"));
         self.schemas
             .insert(object.clone(), of_kind(schema, resource.gvk));

@@ -1,9 +1,9 @@
 //! The parts of the documents that clients use.
 
+use flyball_manifest::schema::REFERENCE_PREFIX;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::schema::REFERENCE_PREFIX;
 
 const SUBRESOURCES: [Subresource; 2] = [Subresource::Status, Subresource::Scale];
 

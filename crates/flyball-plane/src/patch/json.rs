@@ -1,13 +1,13 @@
 //! JSON patch (RFC 6902) and JSON merge patch (RFC 7386), applied by a library, with the limits of upstream's server.
 
 use flyball_api::go_text::quote;
+use flyball_manifest::schema::decode::json_kind;
 use json_patch::jsonptr::Pointer;
 use json_patch::{AddOperation, PatchOperation};
 use serde::Deserialize as _;
 use serde_json::Value;
 
 use super::PatchError;
-use crate::schema::decode::json_kind;
 
 /// The most operations of one patch (upstream: `maxJSONPatchOperations`).
 const OPERATIONS_MAX: usize = 10_000;

@@ -5,11 +5,11 @@
 //! Where upstream goes through a Go map in random order, this goes by key, so a patch always has the same result.
 
 use flyball_api::go_text::quote;
+use flyball_manifest::schema::decode::json_kind;
+use flyball_manifest::schema::node::{Node, Shape, Strategy};
 use serde_json::{Map, Value};
 
 use super::{PatchError, golang};
-use crate::schema::decode::json_kind;
-use crate::schema::{Node, Shape, Strategy};
 
 mod directive;
 mod list;

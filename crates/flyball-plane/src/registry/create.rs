@@ -3,17 +3,16 @@
 
 use std::sync::Arc;
 
+use flyball_api::object;
+use flyball_manifest::kind::Kind;
 use serde_json::{Value, json};
 
 use super::{Asked, Mode, Part, Place, Registry, Updated, failed, managed_fields, revision_of};
 use crate::admission::{self, Operation};
-use crate::apply;
-use crate::kind::Kind;
 use crate::kinds::surroundings::{self, Surroundings};
-use crate::metadata;
-use crate::object;
 use crate::refusal::Refusal;
 use crate::store::{Action, Change, CommitError, Key};
+use crate::{apply, metadata};
 
 /// How often another suffix is tried for a `generateName`. Upstream: `maxNameGenerationCreateAttempts`.
 const NAMES_MAX: usize = 8;

@@ -4,15 +4,14 @@
 
 use std::sync::Arc;
 
+use flyball_api::{object, time};
+use flyball_manifest::kind::{DeletionStart, Dependents, Kind};
 use serde_json::Value;
 
 use super::{Asked, Mode, Place, RACES_MAX, Registry, failed};
 use crate::admission::{self, Operation};
-use crate::kind::{DeletionStart, Dependents, Kind};
-use crate::object;
 use crate::refusal::Refusal;
 use crate::store::{Action, Change, CommitError};
-use crate::time;
 
 const ORPHAN: &str = "orphan";
 const FOREGROUND: &str = "foregroundDeletion";

@@ -3,18 +3,18 @@
 
 use std::sync::Arc;
 
+use flyball_api::field::FieldError;
+use flyball_api::object;
+use flyball_manifest::field;
+use flyball_manifest::kind::{Kind, PutRule};
 use serde_json::Value;
 
 use super::{Asked, Mode, Place, RACES_MAX, Registry, failed, managed_fields, revision_of};
 use crate::admission::{self, Operation};
-use crate::apply;
-use crate::field::{self, FieldError};
-use crate::kind::{Kind, PutRule};
 use crate::kinds::surroundings::{self, Surroundings};
-use crate::metadata;
-use crate::object;
 use crate::refusal::Refusal;
 use crate::store::{Action, Change, CommitError, Entry};
+use crate::{apply, metadata};
 
 /// Which part of an object a request changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

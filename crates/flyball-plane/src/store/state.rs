@@ -4,12 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use flyball_api::object;
 use serde_json::Value;
 use tokio::sync::watch;
 
 use super::CommitError;
 use super::key::{Key, ResourceName};
-use crate::object;
 
 /// The revision of the store: it grows by one with every acknowledged change and never repeats.
 pub type Revision = u64;

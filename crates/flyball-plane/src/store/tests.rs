@@ -1,10 +1,10 @@
 //! The store's contract, on disk and in memory.
 
+use flyball_api::object;
 use serde_json::json;
 
 use super::log::Log;
 use super::*;
-use crate::object;
 
 fn pods() -> ResourceName {
     "pods".into()

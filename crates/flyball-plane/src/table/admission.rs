@@ -1,6 +1,6 @@
 //! Admission policies and their bindings.
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use serde_json::Value;
 
 use super::builtin::name;

@@ -1,10 +1,8 @@
 //! Ages computed from times in objects. The API crate formats them.
 
-use flyball_api::duration;
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_api::{duration, time};
 use serde_json::Value;
-
-use crate::time;
 
 /// The age of an object since its creation.
 pub(super) fn of(object: &Value, now_ms: UnixMs) -> Value {

@@ -2,14 +2,13 @@
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::printing;
-use flyball_api::time::Time;
-use flyball_clock::UnixMs;
+use flyball_api::time::{Time, UnixMs};
+use flyball_manifest::schema::Gvk;
 use serde::Deserialize as _;
 use serde_json::Value;
 
 use super::builtin::name;
 use super::column::Column;
-use crate::schema::Gvk;
 
 const AUTOSCALER: Gvk<'static> = Gvk::new("autoscaling", "v2", "HorizontalPodAutoscaler");
 

@@ -1,6 +1,7 @@
 //! The columns of each kind, and the cells of simple kinds.
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_manifest::schema::Gvk;
 use serde_json::Value;
 
 use super::column::Column;
@@ -8,7 +9,6 @@ use super::{
     Cells, admission, age, autoscaler, definition, event, job, node, pod, policy, service, text,
     workload,
 };
-use crate::schema::Gvk;
 
 const CONFIG_MAP: Gvk<'static> = Gvk::new("", "v1", "ConfigMap");
 const SECRET: Gvk<'static> = Gvk::new("", "v1", "Secret");

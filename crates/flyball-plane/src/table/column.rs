@@ -1,8 +1,7 @@
 //! The description of a column.
 
+use flyball_manifest::schema::{Gvk, Schema};
 use serde_json::{Value, json};
-
-use crate::schema::{Gvk, Schema};
 
 /// A column of a built-in kind.
 #[derive(Debug)]

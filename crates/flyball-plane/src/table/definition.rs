@@ -1,6 +1,6 @@
 //! CustomResourceDefinitions. Source: apiextensions registry/customresourcedefinition/tableconvertor.
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use serde_json::Value;
 
 use super::builtin::name;

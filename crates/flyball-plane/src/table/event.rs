@@ -1,12 +1,12 @@
 //! Events, in either of their forms: core, or `events.k8s.io`, whose fields have other names.
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_manifest::schema::Gvk;
 use serde_json::Value;
 
 use super::builtin::name;
 use super::column::Column;
 use super::{age, at, number, text};
-use crate::schema::Gvk;
 
 const EVENT: Gvk<'static> = Gvk::new("", "v1", "Event");
 

@@ -1,14 +1,13 @@
 //! Jobs. Source: printers/internalversion `printJob`.
 
-use flyball_api::duration;
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_api::{duration, time};
+use flyball_manifest::schema::Gvk;
 use serde_json::Value;
 
 use super::builtin::name;
 use super::column::Column;
 use super::{age, list, number, text, workload};
-use crate::schema::Gvk;
-use crate::time;
 
 const JOB: Gvk<'static> = Gvk::new("batch", "v1", "Job");
 

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_manifest::schema::Gvk;
 use serde_json::Value;
 
 use super::builtin::name;
 use super::column::Column;
 use super::{age, at, list, text};
-use crate::schema::Gvk;
 
 const NODE: Gvk<'static> = Gvk::new("", "v1", "Node");
 

@@ -1,14 +1,13 @@
 //! Pods: readiness, status text, restarts.
 
-use flyball_api::duration;
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_api::{duration, time};
+use flyball_manifest::schema::Gvk;
 use serde_json::{Value, json};
 
 use super::builtin::name;
 use super::column::Column;
 use super::{age, at, list, number, text};
-use crate::schema::Gvk;
-use crate::time;
 
 const POD: Gvk<'static> = Gvk::new("", "v1", "Pod");
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use serde_json::Value;
 
 use super::builtin::name;

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_manifest::schema::Gvk;
 use serde_json::Value;
 
 use super::builtin::name;
 use super::column::Column;
 use super::workload::labels;
 use super::{age, list, number, text};
-use crate::schema::Gvk;
 
 const SERVICE: Gvk<'static> = Gvk::new("", "v1", "Service");
 

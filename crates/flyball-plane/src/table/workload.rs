@@ -1,14 +1,14 @@
 //! Deployments, ReplicaSets, StatefulSets, ReplicationControllers, and the two kinds that store their templates.
 
 use flyball_api::selector::LabelSelector;
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_manifest::schema::Gvk;
 use serde::Deserialize as _;
 use serde_json::Value;
 
 use super::builtin::name;
 use super::column::Column;
 use super::{age, at, list, number, text};
-use crate::schema::Gvk;
 
 const CONTROLLER: Gvk<'static> = Gvk::new("", "v1", "ReplicationController");
 const DEPLOYMENT: Gvk<'static> = Gvk::new("apps", "v1", "Deployment");

@@ -1,15 +1,14 @@
 //! PATCH with a server-side apply. Source: apiserver handlers/patch.go `applyPatcher`.
 
 use bytes::Bytes;
+use flyball_api::object;
 use serde_json::Value;
 
 use super::{Call, WholeResponse};
-use crate::apply;
 use crate::body::{self, Strictness};
-use crate::negotiation;
-use crate::object;
 use crate::refusal::Refusal;
 use crate::registry::{Asked, Part};
+use crate::{apply, negotiation};
 
 const YAML: &str = "application/apply-patch+yaml";
 
@@ -96,7 +95,7 @@ pub(super) fn configuration(body: &Bytes) -> Result<Value, Refusal> {
     if config.is_object() || config.is_null() {
         return Ok(config);
     }
-    let found = crate::schema::decode::json_kind(&config);
+    let found = flyball_manifest::schema::decode::json_kind(&config);
     let why = "while decoding JSON: json: cannot unmarshal";
     Err(Refusal::bad_request(format!(
         "error decoding patch: error unmarshaling JSON: {why} {found} into Go value of type map[string]interface {{}}"

@@ -1,17 +1,17 @@
 //! DELETE of objects and collections. Source: apiserver handlers/delete.go.
 
 use bytes::Bytes;
+use flyball_api::field::FieldError;
+use flyball_manifest::kind::DeleteAnswer;
+use flyball_manifest::schema::Gvk;
 use http::StatusCode;
 use serde_json::{Map, Value, json};
 
 use super::{Call, Content, WholeResponse};
 use crate::body::{self, invalid_options};
-use crate::field::FieldError;
-use crate::kind::DeleteAnswer;
 use crate::negotiation;
 use crate::refusal::Refusal;
 use crate::registry::{DeleteOptions, Deleted, Mode, Place, Propagation};
-use crate::schema::Gvk;
 
 impl Call {
     pub(super) async fn delete(&self, body: &Bytes) -> Result<WholeResponse, Refusal> {
@@ -47,8 +47,8 @@ impl Call {
         };
 
         for object in objects {
-            let namespace = crate::object::namespace(object);
-            let name = crate::object::name(object);
+            let namespace = flyball_api::object::namespace(object);
+            let name = flyball_api::object::name(object);
             let place = Place {
                 kind: &self.kind,
                 namespace,
@@ -80,7 +80,10 @@ impl Call {
             details.insert("group".to_owned(), self.kind.group.as_ref().into());
         }
         details.insert("kind".to_owned(), self.kind.plural.as_ref().into());
-        details.insert("uid".to_owned(), crate::object::uid(&deleted.object).into());
+        details.insert(
+            "uid".to_owned(),
+            flyball_api::object::uid(&deleted.object).into(),
+        );
         Content::Plain(json!({
             "kind": "Status",
             "apiVersion": "v1",
@@ -112,7 +115,7 @@ impl Call {
             .and_then(Value::as_array)
             .filter(|words| !words.is_empty());
         if let Some(words) = dry.filter(|words| words.iter().any(|word| word != "All")) {
-            errors.push(crate::field::not_supported(
+            errors.push(flyball_manifest::field::not_supported(
                 "dryRun",
                 words.clone(),
                 &["All"],
@@ -180,7 +183,7 @@ fn propagation(
     orphans: Option<bool>,
 ) -> Result<Option<Propagation>, FieldError> {
     match (policy, orphans) {
-        (Some(policy), Some(_)) => Err(crate::field::invalid(
+        (Some(policy), Some(_)) => Err(flyball_manifest::field::invalid(
             "propagationPolicy",
             policy,
             "orphanDependents and deletionPropagation cannot be both set",
@@ -189,7 +192,7 @@ fn propagation(
         (None, Some(true)) | (Some("Orphan"), None) => Ok(Some(Propagation::Orphan)),
         (None, Some(false)) | (Some("Background"), None) => Ok(Some(Propagation::Background)),
         (Some("Foreground"), None) => Ok(Some(Propagation::Foreground)),
-        (Some(other), None) => Err(crate::field::not_supported(
+        (Some(other), None) => Err(flyball_manifest::field::not_supported(
             "propagationPolicy",
             other,
             &["Foreground", "Background", "Orphan", "nil"],

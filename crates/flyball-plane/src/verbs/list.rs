@@ -5,14 +5,15 @@ use std::sync::Arc;
 
 use flyball_api::field::FieldError;
 use flyball_api::field_selector::FieldSelector;
+use flyball_api::object;
 use flyball_api::selector::Selector;
+use flyball_api::validation::metadata::Scope;
+use flyball_manifest::kind::Kind;
 use serde_json::{Value, json};
 
 use super::page::Page;
 use super::{Call, Content, WholeResponse};
 use crate::body::invalid_options;
-use crate::kind::{Kind, Scope};
-use crate::object;
 use crate::refusal::Refusal;
 use crate::store::{Compacted, Entry, Key, Past, Revision};
 
@@ -208,7 +209,7 @@ impl Call {
             errors.extend(match_rule(rule, revision, paged));
         }
         if self.query.first("sendInitialEvents").is_some() {
-            errors.push(crate::field::forbidden(
+            errors.push(flyball_manifest::field::forbidden(
                 "sendInitialEvents",
                 "sendInitialEvents is forbidden for list",
             ));
@@ -264,19 +265,19 @@ fn match_rule(rule: &str, revision: Option<&str>, paged: bool) -> Vec<FieldError
     let mut errors = Vec::new();
     if revision.is_none() {
         let detail = "resourceVersionMatch is forbidden unless resourceVersion is provided";
-        errors.push(crate::field::forbidden(FIELD, detail));
+        errors.push(flyball_manifest::field::forbidden(FIELD, detail));
     }
     if paged {
         let detail = "resourceVersionMatch is forbidden when continue is provided";
-        errors.push(crate::field::forbidden(FIELD, detail));
+        errors.push(flyball_manifest::field::forbidden(FIELD, detail));
     }
     if !["Exact", "NotOlderThan"].contains(&rule) {
         let known = ["Exact", "NotOlderThan", ""];
-        errors.push(crate::field::not_supported(FIELD, rule, &known));
+        errors.push(flyball_manifest::field::not_supported(FIELD, rule, &known));
     }
     if rule == "Exact" && revision == Some("0") {
         let detail = "resourceVersionMatch \"exact\" is forbidden for resourceVersion \"0\"";
-        errors.push(crate::field::forbidden(FIELD, detail));
+        errors.push(flyball_manifest::field::forbidden(FIELD, detail));
     }
     errors
 }

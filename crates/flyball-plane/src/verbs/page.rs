@@ -3,11 +3,11 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use flyball_api::InputError;
+use flyball_manifest::schema::decode::syntax;
 use serde_json::{Map, Value, json};
 
 use super::Call;
 use crate::refusal::Refusal;
-use crate::schema::decode::syntax;
 use crate::store::{Key, Revision};
 
 const TOO_OLD: &str = "The provided continue parameter is too old to display a consistent list result. You can start a new list without the continue parameter, or use the continue token in this response to retrieve the remainder of the results. Continuing with the provided token results in an inconsistent list - objects that were created, modified, or deleted between the time the first chunk was returned and now may show up in the list.";

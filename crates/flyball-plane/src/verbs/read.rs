@@ -3,16 +3,16 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use flyball_api::object;
+use flyball_manifest::schema::Gvk;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
 use super::scale::SCALE;
 use super::{Call, Content, WholeResponse};
 use crate::negotiation::{MetaVersion, Shape};
-use crate::object;
 use crate::refusal::Refusal;
 use crate::respond;
-use crate::schema::Gvk;
 use crate::store::Entry;
 use crate::table::{self, Headers, IncludeObject, Item, Options, Printer};
 

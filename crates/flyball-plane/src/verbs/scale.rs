@@ -4,23 +4,22 @@
 use std::sync::Mutex;
 
 use bytes::Bytes;
+use flyball_api::object;
 use flyball_api::scale::Scale;
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_api::validation::validate_scale;
+use flyball_manifest::field;
+use flyball_manifest::kind::SelectorForm;
+use flyball_manifest::schema::decode::unreadable;
+use flyball_manifest::schema::{Gvk, Schema};
 use serde_json::{Map, Value, json};
 
 use super::apply::configuration;
 use super::{Call, Content, WholeResponse};
 use crate::apply::{self, Write};
-use crate::body;
-use crate::field;
-use crate::kind::SelectorForm;
-use crate::negotiation;
-use crate::object;
 use crate::refusal::{Refusal, Subject};
 use crate::registry::{Asked, Mode, Part, check_uid};
-use crate::schema::decode::unreadable;
-use crate::schema::{Gvk, Schema};
+use crate::{body, negotiation};
 
 pub(super) const SCALE: Gvk<'static> = Gvk::new("autoscaling", "v1", "Scale");
 

@@ -8,7 +8,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use flyball_clock::UnixMs;
+use flyball_api::field::FieldError;
+use flyball_api::object;
+use flyball_api::time::UnixMs;
+use flyball_manifest::field;
+use flyball_manifest::kind::SelectorForm;
+use flyball_manifest::schema::{Gvk, zero};
 use futures::stream;
 use http::Response;
 use http_body::Frame;
@@ -20,13 +25,9 @@ use tokio::sync::{OwnedSemaphorePermit, watch};
 use super::list::Choice;
 use super::{Call, Content};
 use crate::body::invalid_options;
-use crate::field::{self, FieldError};
-use crate::kind::SelectorForm;
 use crate::negotiation::{Encoding, Form, STREAMED, Shape};
-use crate::object;
 use crate::refusal::Refusal;
 use crate::respond::{self, Body, BoxError};
-use crate::schema::{Gvk, zero};
 use crate::store::{Action, Event, Revision};
 use crate::table::Headers;
 

@@ -1,19 +1,19 @@
 //! POST, PUT and PATCH of objects. Source: apiserver handlers/{create,update,patch}.go.
 
 use bytes::Bytes;
+use flyball_api::object;
+use flyball_manifest::schema::decode::{Decoded, Origin, decode_untyped};
+use flyball_manifest::schema::node::Node;
+use flyball_manifest::schema::order;
 use http::StatusCode;
 use serde_json::Value;
 
 use super::{Call, Content, WholeResponse};
 use crate::body::{self, Expected, Patched, Strictness};
-use crate::metadata;
-use crate::negotiation;
-use crate::object;
 use crate::patch::{self, PatchError};
 use crate::refusal::Refusal;
 use crate::registry::{Mode, Part, Updated, check_uid};
-use crate::schema::decode::{Decoded, Origin, decode_untyped};
-use crate::schema::{Node, order};
+use crate::{metadata, negotiation};
 
 /// A parsed patch.
 pub(super) struct Patch {

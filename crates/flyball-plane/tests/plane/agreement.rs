@@ -12,7 +12,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use flyball_api::gates::{Gate, Gates};
 use flyball_clock::Clock;
-use flyball_plane::manifest::Checker;
+use flyball_manifest::Checker;
 use flyball_plane::{Config, Plane};
 use http::{Method, Request};
 use http_body_util::{BodyExt as _, Full};

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 /// What the leader of the controllers has seen. Empty lists are written too, so that a merge patch removes old entries.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Status {
     /// The generation that this describes; 0 if no controller has seen the source.
     pub observed_generation: i64,
@@ -26,7 +25,6 @@ pub struct Status {
 /// Why some values are missing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Problem {
     /// One word, such as `Timeout`.
     pub reason: String,
@@ -43,7 +41,6 @@ pub struct Problem {
 /// A condition in the usual form of Kubernetes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Condition {
     /// `Ready`.
     pub r#type: String,

@@ -3,7 +3,7 @@
 
 #![cfg(test)]
 
-use flyball_series::internal::{LONGEST_WINDOW_MS, longer_window_ms};
+use flyball_series::history::events::{LONGEST_WINDOW_MS, longer_window_ms};
 use proptest::strategy::{Strategy as _, ValueTree as _};
 use proptest::test_runner::TestRunner;
 

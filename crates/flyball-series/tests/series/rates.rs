@@ -2,7 +2,9 @@
 
 #![allow(clippy::unwrap_used, reason = "tests")]
 
-use flyball_series::{Caveat, Format, History, Measurement, NoValue, Plan, Scrape};
+use flyball_series::history::History;
+use flyball_series::plan::Plan;
+use flyball_series::{Caveat, Format, Measurement, NoValue, Scrape};
 use serde_json::{Value, from_value, json};
 
 struct Pod {

@@ -2,7 +2,9 @@
 
 #![allow(clippy::unwrap_used, reason = "tests")]
 
-use flyball_series::{Format, History, Plan, Scrape};
+use flyball_series::history::History;
+use flyball_series::plan::Plan;
+use flyball_series::{Format, Scrape};
 use serde_json::{Value, from_value, json};
 
 /// The value of a metric after the last of these responses, each with its time in seconds; or the start of why there is none.

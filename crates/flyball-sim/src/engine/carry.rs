@@ -5,10 +5,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_world::internal::{JobQueue, JobState, Metered, job_queues};
 use flyball_world::load::Load;
 use flyball_world::load::curve::Nano;
 use flyball_world::load::feedback::{Feedback, Rules};
+use flyball_world::load::jobs::{JobQueue, JobState, Metered, job_queues};
 
 use crate::Second;
 use crate::engine::queue::single_jobs::SingleJobs;

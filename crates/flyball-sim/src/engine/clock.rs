@@ -1,9 +1,10 @@
 //! The instant at which a run starts. Schedules, pauses and KEDA's cron triggers all go by it, each in its own time zone.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-pub use flyball_api::internal::START_TIME;
-use flyball_api::internal::{parse_start_time, time_zone};
-use flyball_api::options::{Annotated, Schedule};
+use flyball_api::options::Annotated;
+use flyball_api::options::schedule::{Schedule, time_zone};
+use flyball_api::simulation::annotations::START_TIME;
+use flyball_api::simulation::values::parse_start_time;
 use jiff::Zoned;
 use jiff::civil::date;
 use jiff::tz::TimeZone;

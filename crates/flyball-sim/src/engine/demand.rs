@@ -12,7 +12,7 @@ use flyball_manifest::keda::COMPOSITE_METRIC;
 use crate::Second;
 use crate::engine::carry::Carried;
 use crate::engine::input::{object_key, selector};
-use crate::engine::keda::is_sum;
+use crate::engine::keda::plan::is_sum;
 use crate::engine::setup::Setup;
 use crate::engine::table::{Series, Table};
 use crate::engine::world::{Autoscaler, Container, Workload};

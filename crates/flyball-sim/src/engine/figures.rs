@@ -1,23 +1,23 @@
 //! The results of a run in a few numbers. They are computed during the run, so that a sweep does
 //! not have to keep anything else.
 
-pub(crate) mod capacity;
-pub(crate) mod cost;
+pub mod capacity;
+pub mod cost;
 mod empty_queue;
-pub(crate) mod mean;
-pub(crate) mod measured_cpu;
-pub(crate) mod old_targets;
-pub(crate) mod overload;
-pub(crate) mod usage;
-pub(crate) mod waits;
+pub mod mean;
+pub mod measured_cpu;
+pub mod old_targets;
+pub mod overload;
+pub mod usage;
+pub mod waits;
 mod words;
 
 use std::borrow::Cow;
 
-use flyball_core::internal::{FinalReason, HasFinalReason as _};
+use flyball_core::final_reason::FinalReason;
 use flyball_core::outcome::{Action, Outcome};
 use flyball_core::step::Hold;
-use flyball_trace::internal::named_hold;
+use flyball_trace::hold::named_hold;
 
 use crate::Second;
 use crate::engine::demand::Demand;
@@ -25,9 +25,7 @@ use crate::engine::fleet::Fleet;
 use crate::engine::world::{Autoscaler, Workload};
 use crate::number::{self, float, integer, signed};
 
-pub use capacity::{Basis, Capacity, Given, Line, Yardstick};
 pub(crate) use empty_queue::EmptyQueue;
-pub use usage::{Usage, above_target};
 pub(crate) use words::name;
 
 /// Longest time in seconds between two opposite changes of the replica count that count as a flap.
@@ -61,7 +59,7 @@ pub struct Figures {
     pub replicas_final: i32,
     /// The number of syncs that did not scale, by reason, in the order of [`Hold::ALL`]. If a
     /// metric called for no change, that is the reason, even if a window or bound applied as well.
-    /// Syncs in which an option chose the replica count are only counted in a [`crate::Report`].
+    /// Syncs in which an option chose the replica count are only counted in a [`crate::output::report::Report`].
     pub holds: [i64; Hold::ALL.len()],
 }
 

@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use flyball_core::ScaleView;
+use flyball_core::snapshot::ScaleView;
 use flyball_world::deployment::rollout::Rollout;
 use flyball_world::pod_life::pace::Pace;
 use flyball_world::ranking::{Phase, Standing};

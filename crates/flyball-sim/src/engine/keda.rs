@@ -2,7 +2,7 @@
 //! serves the external metrics that the autoscaler reads. Upstream: kedacore/keda `pkg/scaling` and
 //! `pkg/fallback`, 2.21.0.
 
-mod plan;
+pub mod plan;
 mod source;
 
 use flyball_core::metric::{Aim, Source as Origin};
@@ -17,7 +17,6 @@ use crate::engine::world::{Autoscaler, Workload};
 use source::Source;
 
 pub(crate) use plan::Plan;
-pub use plan::is_sum;
 
 /// The operator of one ScaledObject, which was created at second 0.
 pub(crate) struct Keda<'w> {

@@ -4,13 +4,14 @@ pub(crate) mod single_jobs;
 
 use std::sync::Arc;
 
-use flyball_api::internal::{CountedJobs, METRIC_KIND};
+use flyball_api::measure::jobs::CountedJobs;
+use flyball_api::measure::kind::METRIC_KIND;
 use flyball_api::words::harmless;
 use flyball_core::metric::{Metric, Source};
 use flyball_manifest::keda::COMPOSITE_METRIC;
-use flyball_world::internal::{JobQueue, job_queues, job_queues_mut, queue_of_metric};
 use flyball_world::load::Load;
 use flyball_world::load::curve::Nano;
+use flyball_world::load::jobs::{JobQueue, job_queues, job_queues_mut, queue_of_metric};
 use serde_json::{Value, json};
 
 use self::single_jobs::SingleJobs;

@@ -6,8 +6,8 @@ use std::ops::Range;
 
 use flyball_core::step::Steps;
 use flyball_core::time::Instant;
-use flyball_trace::record::{self, Action, Event};
-use flyball_trace::{DecisionRecord, SCHEMA, convert};
+use flyball_trace::convert;
+use flyball_trace::record::{self, Action, DecisionRecord, Event, SCHEMA};
 
 use crate::Second;
 use crate::engine::carry::Carried;

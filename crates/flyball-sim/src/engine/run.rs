@@ -7,9 +7,10 @@ mod replay;
 use std::collections::BTreeMap;
 
 use flyball_core::failure::ComputeError;
+use flyball_core::needs::Needs;
 use flyball_core::outcome::{Action, Outcome};
+use flyball_core::snapshot::ScaleView;
 use flyball_core::step::Recorder;
-use flyball_core::{Needs, ScaleView};
 use serde::Serialize;
 
 use crate::Second;
@@ -17,7 +18,6 @@ use crate::engine::assist::{Assist, Turn};
 use crate::engine::carry::Carried;
 use crate::engine::figures::{Figures, Meter};
 use crate::engine::fleet::Fleet;
-
 use crate::engine::scaler::Scaler;
 use crate::engine::seen::Seen;
 use crate::engine::world::World;
@@ -48,7 +48,6 @@ pub trait Watcher {
 
 /// Something that KEDA does alongside the autoscaler of a ScaledObject, or a write of assist mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Intervention {
     /// The second.
     pub at: Second,
@@ -432,8 +431,9 @@ impl<'w, 'r, W: Watcher> Run<'w, 'r, W> {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::Recording;
-    use crate::scenario::{Document, Scenario};
+    use crate::engine::recording::Recording;
+    use crate::scenario::Scenario;
+    use crate::scenario::read::Document;
 
     fn workload(name: &str, more: &[(&str, Value)]) -> Value {
         let labels = json!({"app": "web"});

@@ -1,10 +1,11 @@
 //! An autoscaler whose scale-down assist mode manages. It is simulated as one controller that does what the two do together.
 
-use flyball_api::autoscaling::{TWIN, v2::HorizontalPodAutoscaler};
-use flyball_api::internal::ManagedScaleDown;
+use flyball_api::autoscaling::TWIN;
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::options::{Annotated, Options};
 use flyball_bridge::assist::Limit;
-use flyball_bridge::internal::{enable_scale_down, lengthen_short_window};
+use flyball_bridge::assist::scale_down::{enable_scale_down, lengthen_short_window};
 use flyball_core::policy::{Policy, Settings};
 use flyball_core::time::Span;
 

@@ -7,17 +7,18 @@ mod options;
 
 use std::sync::Arc;
 
+use flyball_core::conclude::conclude;
 use flyball_core::condition::{Condition, ConditionKind, ConditionState};
+use flyball_core::decide::{Decider, decide_with};
 use flyball_core::failure::ComputeError;
 use flyball_core::groups::{GroupRule, Groups};
+use flyball_core::history::History;
 use flyball_core::metric::Metric;
+use flyball_core::needs::{Needs, needs};
 use flyball_core::options as core_options;
-use flyball_core::outcome::Outcome;
-use flyball_core::snapshot::{Previous, Reading};
+use flyball_core::outcome::{Outcome, WriteResult};
+use flyball_core::snapshot::{Previous, Reading, ScaleView, Snapshot};
 use flyball_core::step::Recorder;
-use flyball_core::{
-    Decider, History, Needs, ScaleView, Snapshot, WriteResult, conclude, decide_with, needs,
-};
 
 use crate::Second;
 use crate::engine::fleet::Fleet;

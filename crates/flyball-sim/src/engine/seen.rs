@@ -1,9 +1,9 @@
 //! The data that a sync has read, in the form in which API servers would return it. It is used to
 //! ask other implementations for the same decision, and computed only on request.
 
-use flyball_core::ScaleView;
 use flyball_core::pod::{PodFacts, Sample};
 use flyball_core::policy::Text;
+use flyball_core::snapshot::ScaleView;
 
 /// The data of one sync.
 #[derive(Clone, Debug, PartialEq)]

@@ -179,7 +179,7 @@ impl Loads {
         resources.chain(series).map(|table| &**table)
     }
 
-    /// Changes every total slightly, see [`crate::World::varied`].
+    /// Changes every total slightly, see [`crate::engine::world::World::varied`].
     pub(crate) fn vary(&mut self, seed: u64) {
         self.change(|table| table.varied(seed));
     }

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use flyball_api::internal::MEAN_OF_TIMINGS;
+use flyball_api::simulation::annotations::MEAN_OF_TIMINGS;
 use serde_json::Value;
 
 use crate::Second;

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::AdmittedPod;
 use flyball_api::options::Options;
+use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::selector::Selector;
 use flyball_core::policy::{Policy, Text};
 use flyball_core::request::{PodLevel, PodRequests};

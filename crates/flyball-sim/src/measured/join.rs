@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_api::internal::duration_in_words;
+use flyball_api::screen::duration::duration_in_words;
 use flyball_api::words::harmless;
 use flyball_world::load::curve::{MILLI, Nano, UNIT};
 

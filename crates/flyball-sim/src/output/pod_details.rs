@@ -139,7 +139,7 @@ fn stage(pod: &Pod, at: Second) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::Document;
+    use crate::scenario::read::Document;
 
     const SPIKE: &str = include_str!("../../../../scenarios/article-spike.yaml");
 

@@ -1,7 +1,7 @@
 //! A run as data: the output of `flyball simulate -o json`, from which the text and the panel are
 //! made. They only display these values and compute none.
 
-pub(crate) mod rated;
+pub mod rated;
 mod summary;
 mod sync;
 
@@ -9,14 +9,17 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use flyball_core::internal::FinalReason;
+use flyball_core::final_reason::FinalReason;
 use flyball_core::metric::{Metric, Source};
 use flyball_core::step::Hold;
 use serde::Serialize;
 
 use crate::Second;
+use crate::engine::figures;
+use crate::engine::figures::Figures;
+use crate::engine::figures::capacity::{Capacity, Yardstick};
+use crate::engine::figures::usage::Usage;
 use crate::engine::figures::usage::mean::mean_usage;
-use crate::engine::figures::{self, Capacity, Figures, Usage, Yardstick};
 use crate::engine::recording::Recording;
 use crate::engine::run::{Pods, Replay};
 use crate::engine::table::Table;
@@ -26,7 +29,6 @@ use crate::number::{float, index};
 use crate::output::budget::Budget;
 use crate::output::utilization::Utilization;
 
-pub use rated::{Rated, Results};
 pub use sync::SyncReport;
 use sync::Syncs;
 

@@ -7,23 +7,20 @@ pub mod grid;
 
 use std::fmt::{self, Write as _};
 
-use flyball_api::internal::duration_in_words;
+use flyball_api::screen::duration::duration_in_words;
 use flyball_api::words::{grouped, harmless};
 use flyball_core::policy::Profile;
 use flyball_core::release::Release;
 use jiff::Timestamp;
 
 use crate::Second;
-pub use crate::compat::{part, report};
-use crate::engine::figures::Basis;
-use crate::engine::figures::capacity::overload_words;
+use crate::engine::figures::capacity::{Basis, overload_words};
 use crate::engine::figures::cost::Requested;
 use crate::engine::figures::measured_cpu::TRUE_LOAD_UNKNOWN;
 use crate::engine::timing::timings_note;
 use crate::number::{index, integer};
-use crate::output::report::{
-    AutoscalerReport, FiguresReport, MetricReport, Rated, Report, Results, SyncReport,
-};
+use crate::output::report::rated::{Rated, Results};
+use crate::output::report::{AutoscalerReport, FiguresReport, MetricReport, Report, SyncReport};
 pub use brief::brief;
 use chart::Chart;
 
@@ -118,7 +115,7 @@ pub fn rated(rated: &Rated, form: (Log, usize), before: usize, all: usize) -> St
 
 /// The long form of a report. The scenario has `all` autoscalers, of which `before` are in earlier
 /// parts.
-pub(crate) fn detailed(
+pub fn detailed(
     report: &Report,
     rated: Option<&Rated>,
     log: Log,

@@ -5,9 +5,10 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_api::autoscaling::{self, v2::HorizontalPodAutoscaler};
-use flyball_api::internal::AdmittedPod;
+use flyball_api::autoscaling;
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::Options;
+use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::pod::{Pod, PodSpec};
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_api::target::is_kind;
@@ -24,7 +25,7 @@ use thiserror::Error;
 
 use super::keda::Managed;
 use super::unit::Seconds;
-use super::{Controller, Document, MissingPods, Profile, Scenario, release};
+use super::{Controller, MissingPods, Profile, Scenario, release};
 use crate::Second;
 use crate::engine::figures::old_targets::OldTargets;
 use crate::engine::queue::tabulate;
@@ -34,6 +35,7 @@ use crate::engine::table::{Loads, Series, Table};
 use crate::engine::timing::without_wait;
 use crate::engine::world::{Autoscaler, Container, Workload, World, instant};
 use crate::number::second;
+use crate::scenario::read::Document;
 
 /// Why a scenario can't be run although its manifests are valid.
 #[derive(Debug, Error)]

@@ -2,10 +2,11 @@
 //! load, and with notes on what the simulation does with it.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::{
-    METRIC_KIND, METRIC_NAMES, MetricKind, Purpose, annotations_for, parse_start_time, text,
-};
-use flyball_bridge::internal::limit_of_reads;
+use flyball_api::json::text;
+use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
+use flyball_api::simulation::annotations::{METRIC_NAMES, Purpose, START_TIME, annotations_for};
+use flyball_api::simulation::values::parse_start_time;
+use flyball_bridge::assist::triggers::limit_of_reads;
 use flyball_manifest::keda::{
     COMPOSITE_METRIC, Concern, Operator, Remark, SCALED_OBJECT, ScaledObject, Timetable,
 };
@@ -17,11 +18,12 @@ use serde_json::{Map, Value, json};
 use super::metric::{Metric, milli};
 use super::scaled::written;
 use super::unit::Seconds;
-use super::{Scenario, Wish, Workload};
-use crate::engine::clock::{self, START_TIME};
+use super::{Scenario, Workload};
+use crate::engine::clock;
 use crate::engine::keda::Plan;
 use crate::engine::setup::Setup;
 use crate::number::{float, integer};
+use crate::scenario::load_argument::Wish;
 
 /// A remark on a ScaledObject: the path of a field, a message, and what to do.
 pub(super) type Note = (String, String, String);

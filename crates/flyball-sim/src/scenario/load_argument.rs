@@ -11,15 +11,15 @@
 //!
 //! A name in front, as in `queue_length=40`, selects the metric.
 
-pub(crate) mod arrivals;
-pub(crate) mod doubts;
+pub mod arrivals;
+pub mod doubts;
 mod list;
 mod shape;
 
 use std::sync::Arc;
 
 use flyball_api::InputError;
-use flyball_api::internal::MEAN_OF_TIMINGS;
+use flyball_api::simulation::annotations::MEAN_OF_TIMINGS;
 use flyball_api::words::harmless;
 use flyball_world::load::curve::{MILLI, amount};
 use jiff::Timestamp;
@@ -27,10 +27,8 @@ use serde_json::{Map, Value, json};
 use thiserror::Error;
 
 use self::arrivals::Jobs;
-pub use self::doubts::doubts;
 pub use self::list::Wishes;
 use self::shape::Shape;
-use super::Document;
 use super::csv::Open;
 use super::scaled::{scaled, written};
 use super::unit::{SECONDS_MAX, Seconds};
@@ -38,6 +36,7 @@ use crate::Second;
 use crate::engine::timing::LOAD_CHANGE;
 use crate::measured::replicas::RecordedPods;
 use crate::measured::{Reading, UnitCertainty};
+use crate::scenario::read::Document;
 
 /// The simulated time in seconds, unless the load has its own.
 pub(super) const WATCHED: Second = 1800;

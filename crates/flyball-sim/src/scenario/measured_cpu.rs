@@ -2,8 +2,8 @@
 
 use flyball_manifest::objects::Object;
 
-use super::Wish;
-use crate::engine::figures::Yardstick;
+use crate::engine::figures::capacity::Yardstick;
+use crate::scenario::load_argument::Wish;
 
 /// Where the measured CPU usage of a load is from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

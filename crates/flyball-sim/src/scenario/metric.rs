@@ -1,6 +1,7 @@
 //! A metric of a manifest, by the names that loads use.
 
-use flyball_api::internal::{AdmittedPod, MetricKind};
+use flyball_api::measure::kind::MetricKind;
+use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_world::load::curve::amount;
 use serde::Deserialize as _;

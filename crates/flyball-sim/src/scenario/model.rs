@@ -1,7 +1,7 @@
 //! The settings of a scenario's workload as the types of `flyball_world`. What a scenario does not
 //! set is taken from the annotations of the manifest.
 
-use flyball_api::internal::parse_duration;
+use flyball_api::duration::written::parse_duration;
 use flyball_api::time::{self, UnixMs};
 use flyball_world::load::sample::Scrape;
 use flyball_world::load::{Load, LoadError};

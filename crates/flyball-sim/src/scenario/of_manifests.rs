@@ -1,7 +1,7 @@
 //! Makes a scenario from manifests and a load. If the manifests lack something, a value is assumed,
 //! and a note says so.
 
-pub(crate) mod age;
+pub mod age;
 mod document;
 mod load;
 mod queue;
@@ -14,15 +14,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_api::autoscaling::TWIN;
-use flyball_api::internal::{
-    CommandLine, LARGEST_ZONE, Purpose, RunningPods, annotations_for, divided_times,
-};
+use flyball_api::command_line::CommandLine;
+use flyball_api::measure::divided_times;
 use flyball_api::options::names::{PAUSED_UNTIL, SCHEDULE};
+use flyball_api::pod::running::RunningPods;
+use flyball_api::simulation::annotations::{LARGEST_ZONE, Purpose, START_TIME, annotations_for};
 use flyball_api::target::Reference;
-use flyball_manifest::keda;
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::{Resolved, Scaler};
-use flyball_manifest::{Problem, Target};
+use flyball_manifest::{Problem, Target, keda};
 use serde_json::{Value, json};
 use thiserror::Error;
 
@@ -32,7 +32,6 @@ use super::metric::Metric;
 use super::read::SERVER;
 use super::unit::Seconds;
 use crate::Second;
-use crate::engine::clock::START_TIME;
 use load::Today;
 use queue::Queue;
 

@@ -1,8 +1,8 @@
 //! Connects the queues of a scenario with the metrics of their autoscaler: which metric a queue is, and which jobs that counts.
 
 use flyball_api::InputError;
-pub use flyball_api::internal::parse_jobs_per_pod;
-use flyball_api::internal::{CountedJobs, METRIC_KIND, MetricKind};
+use flyball_api::measure::jobs::CountedJobs;
+use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
 use flyball_api::words::harmless;
 use serde_json::{Value, json};
 

@@ -3,18 +3,19 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_api::internal::AdmittedPod;
+use flyball_api::pod::admitted::AdmittedPod;
 use flyball_world::load::curve::{MILLI, Nano};
 use flyball_world::pod_life::probes;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use super::metric::Metric;
-use super::{Wish, of_manifests};
+use super::of_manifests;
 use crate::engine::world::Container;
 use crate::measured::PodAmounts;
 use crate::measured::replicas::RecordedPods;
 use crate::number::integer;
+use crate::scenario::load_argument::Wish;
 
 /// For so many seconds after a pod is ready, the HPA can still show an average without it: the window and the lag of metrics-server.
 /// A longer time hides real peaks.

@@ -3,8 +3,9 @@
 use flyball_api::InputError;
 
 use super::metric::Metric;
+use super::of_manifests;
 use super::unit::Seconds;
-use super::{Document, of_manifests};
+use crate::scenario::read::Document;
 
 /// The fields of `scrape` that follow metrics-server's resolution: each sample is the average since the one before.
 pub const RESOLUTION_FIELDS: [&str; 2] = ["interval", "window"];

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::fmt;
 
 use flyball_api::InputError;
-use flyball_api::internal::parse_duration;
+use flyball_api::duration::written::parse_duration;
 use flyball_world::pod_life::spread::Spread;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{Error, Visitor};

@@ -5,21 +5,24 @@ use std::collections::BTreeSet;
 
 use flyball_api::autoscaling;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::{Purpose, SimulationAnnotation};
 use flyball_api::options::names::{PAUSED_UNTIL, SCALE_DOWN_METRIC, SCHEDULE};
-use flyball_api::options::{Options, SYNC_PERIOD, Schedule, sync_period_path};
+use flyball_api::options::schedule::Schedule;
+use flyball_api::options::{Options, SYNC_PERIOD, sync_period_path};
+use flyball_api::simulation::annotations::{Purpose, START_TIME, SimulationAnnotation};
 use flyball_manifest::Problem;
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 
+use super::Scenario;
 use super::keda::{Managed, loaded};
 use super::metric::Metric;
 use super::model::seconds;
 use super::read::problem;
 use super::unit::Seconds;
-use super::{Document, Scenario};
-use crate::engine::clock::{self, START_TIME, start_time};
+use crate::engine::clock;
+use crate::engine::clock::start_time;
 use crate::engine::scale_down::effective_options;
+use crate::scenario::read::Document;
 
 /// A curve of a load, with its path.
 struct Curve<'v> {

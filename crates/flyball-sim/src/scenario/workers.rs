@@ -1,8 +1,9 @@
 //! What the user says about the workers of a queue, in flags and in annotations.
 
 use flyball_api::InputError;
-use flyball_api::internal::{JOBS_PER_POD, PREFETCH, parse_jobs_per_pod};
-use flyball_world::internal::JobVariation;
+use flyball_api::simulation::annotations::{JOBS_PER_POD, PREFETCH};
+use flyball_api::simulation::values::parse_jobs_per_pod;
+use flyball_world::load::jobs::JobVariation;
 use serde_json::Value;
 
 /// How the pods work on their jobs. `None` is unknown.

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::{Axis, Sweep, SweepError, values};
-use crate::scenario::Document;
+use crate::scenario::read::Document;
 
 /// A scenario for each combination of the values of some axes. By default, there is no such axis.
 #[derive(Debug, Default)]

@@ -2,10 +2,9 @@
 
 use flyball_core::metric::{Aim, Metric};
 
-use super::knob::Knob;
-use crate::World;
 use crate::engine::demand::Demand;
 use crate::engine::figures;
+use crate::engine::world::World;
 use crate::number::{float, integer, integer32};
 
 /// A metric that calls for more pods than allowed.
@@ -21,9 +20,6 @@ pub(super) struct Ceiling {
     pub(super) wanted: i32,
     /// The target for one pod, in thousandths, with which `maxReplicas` is enough.
     pub(super) fitting: i64,
-    /// Whether more pods reduce the load of each. The length of a queue does not depend on the
-    /// number of pods.
-    is_shared: bool,
 }
 
 /// The ratio to the target if so many `pods` share a `load`, and the replicas for it. Both are rounded as in a sync.
@@ -71,7 +67,6 @@ impl Ceiling {
                     most,
                     wanted,
                     fitting: integer((total / f64::from(most)).ceil()),
-                    is_shared: described.resource().is_some(),
                 };
 
                 match found.iter_mut().find(|known| known.metric == metric) {
@@ -84,13 +79,6 @@ impl Ceiling {
         found
     }
 
-    /// The problem and what to do; `None` if no knob is the metric's target.
-    pub(super) fn advice(&self, autoscaler: &str, knobs: &[Knob]) -> Option<String> {
-        let metric = format!("spec.metrics[{}]", self.metric);
-        let knob = knobs.iter().find(|knob| knob.field.starts_with(&metric))?;
-        Some(self.sentence(autoscaler, &knob.field))
-    }
-
     /// The problem alone, without a full stop.
     pub(super) fn problem(&self, autoscaler: &str) -> String {
         let Self {
@@ -100,16 +88,5 @@ impl Ceiling {
         format!(
             "{autoscaler} is stuck at its maximum of {most} {pods}, but {name} recommends {wanted}"
         )
-    }
-
-    /// `field` is the path of the metric's target.
-    fn sentence(&self, autoscaler: &str, field: &str) -> String {
-        let problem = self.problem(autoscaler);
-        let wanted = self.wanted;
-        if self.is_shared {
-            return format!("{problem}: raise maxReplicas to {wanted}.");
-        }
-        let fitting = crate::scenario::scaled::written(float(self.fitting));
-        format!("{problem}: raise maxReplicas, or {field} to {fitting} or more.")
     }
 }

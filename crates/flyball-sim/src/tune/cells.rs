@@ -4,15 +4,6 @@ use flyball_api::words;
 pub(super) use flyball_api::words::grouped;
 use serde_json::{Value, json};
 
-/// A result before and after a change.
-pub(super) fn moved(before: &str, after: &str) -> String {
-    if before == after {
-        before.to_owned()
-    } else {
-        format!("{before} -> {after}")
-    }
-}
-
 /// The value of a field, in short form.
 pub fn brief(value: &Value) -> String {
     let Value::Array(policies) = value else {

@@ -8,11 +8,11 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use super::problem::{Options, TuneError};
 use super::score::{Pain, Score};
 use super::selection::find;
+use crate::engine::figures::Figures;
 use crate::engine::figures::mean::mean_figures;
-use crate::engine::run;
-use crate::engine::run::Nobody;
+use crate::engine::run::{Nobody, run};
+use crate::engine::world::World;
 use crate::scenario::{Scenario, Workload};
-use crate::{Figures, World};
 
 /// The number of days with a slightly different load on which settings are tested as well.
 const VARIATIONS: u64 = 2;
@@ -81,21 +81,6 @@ impl Days {
             all.swap_remove(*at)
         });
         days.collect()
-    }
-
-    /// The seconds of the first day in which the load was above the targets of this autoscaler, and
-    /// not above today's.
-    pub(super) fn seconds_above_own_target(&self, hpa: &HorizontalPodAutoscaler) -> i64 {
-        let Some((world, at)) = self.worlds.first() else {
-            return 0;
-        };
-        let mut world = world.clone();
-        let autoscaler = &mut world.autoscalers[*at];
-        *autoscaler = autoscaler.with(hpa.clone());
-        autoscaler.measure = None;
-        run(&world, &mut Nobody)
-            .swap_remove(*at)
-            .seconds_above_target
     }
 
     /// The first day with slightly different loads.

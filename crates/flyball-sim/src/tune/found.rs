@@ -11,8 +11,9 @@ use super::front::Front;
 use super::knob::Setting;
 use super::problem::Problem;
 use super::score::{Pain, Score};
-use super::study::{Study, Verdict};
+use super::study::Study;
 use crate::part::{MergeError, Part, WHOLE};
+use crate::tune::study::verdict::Verdict;
 
 /// The version of this format. Later releases may add fields to a version, but don't change or
 /// remove any.

@@ -4,17 +4,16 @@ mod values;
 
 use std::ops::RangeInclusive;
 
-use flyball_api::Quantity;
 use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscalerSpec, HpaScalingPolicy, HpaScalingRules, MetricSpec, MetricTarget,
 };
+use flyball_api::quantity::Quantity;
 use serde::Deserialize as _;
 use serde_json::Value;
 
-use super::Fields;
-use super::Group;
 use super::ceiling::Ceiling;
 use crate::engine::world::Autoscaler;
+use crate::tune::study::Fields;
 
 /// The number of knobs.
 pub(super) const KNOBS: usize = 10 + MORE_TARGETS;
@@ -146,14 +145,6 @@ impl Knob {
     /// Whether it is a target in percent of the request.
     pub(super) fn is_utilization(&self) -> bool {
         self.field.ends_with("averageUtilization")
-    }
-
-    /// What the knob affects.
-    pub(super) fn group(&self) -> Group {
-        match self.part {
-            Part::Target(_) | Part::Least | Part::Most => Group::Headroom,
-            _ => Group::Reaction,
-        }
     }
 }
 

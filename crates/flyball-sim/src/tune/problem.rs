@@ -8,7 +8,7 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::defaults;
 use flyball_core::request::PodLevel;
 use flyball_core::step::Hold;
-use flyball_world::pod_life::probes;
+use flyball_manifest::change::patched;
 use serde_json::Value;
 use thiserror::Error;
 
@@ -16,16 +16,13 @@ use super::ceiling::Ceiling;
 use super::days::Days;
 use super::found::Found;
 use super::knob::{Knob, Room, Setting, knobs};
-use super::patched;
 use super::score::{Pain, Score};
 use super::selection::is_manifest_of;
 use crate::engine::demand::Demand;
+use crate::engine::figures::Figures;
 use crate::engine::timing::{needs_timings, timings_note};
-use crate::engine::world::Workload;
-use crate::number;
-use crate::scenario::unit::Wait;
-use crate::scenario::{BuildError, Scenario, Startup};
-use crate::{Figures, Second, World};
+use crate::engine::world::{Workload, World};
+use crate::scenario::{BuildError, Scenario};
 
 /// Options of a search.
 #[derive(Clone, Debug)]
@@ -108,16 +105,12 @@ pub struct Problem {
     pub pain: Pain,
     /// The highest load that a pod may have, in percent of its request.
     pub peak_percent: i64,
-    scenarios: Vec<Scenario>,
-    options: Options,
     days: Days,
     /// Days with a slightly different load.
     other_days: Days,
     /// The results of today's setting on those days.
     other_today: Others,
     today: Score,
-    /// Metrics that call for more pods than `maxReplicas`.
-    pub(super) ceilings: Vec<Ceiling>,
     hpa: Arc<HorizontalPodAutoscaler>,
 }
 
@@ -141,13 +134,13 @@ impl Problem {
     ///
     /// # Errors
     /// There is no such autoscaler, or its settings can't be compared.
-    pub fn new(scenarios: Vec<Scenario>, options: Options) -> Result<Self, TuneError> {
+    pub fn new(scenarios: &[Scenario], options: &Options) -> Result<Self, TuneError> {
         if scenarios.is_empty() {
             return Err(TuneError::Nothing);
         }
 
-        let mut days = Days::of(&scenarios, &options)?;
-        check_alike(&scenarios, &days.worlds)?;
+        let mut days = Days::of(scenarios, options)?;
+        check_alike(scenarios, &days.worlds)?;
         let (world, at) = &days.worlds[0];
         let autoscaler = world.autoscalers[*at].clone();
         let workload = &world.workloads[autoscaler.target];
@@ -177,7 +170,6 @@ impl Problem {
 
         Ok(Self {
             knobs: knobs(&autoscaler, room),
-            ceilings,
             other_days,
             other_today,
             today: Score::of(&today, options.pain),
@@ -186,8 +178,6 @@ impl Problem {
                 .peak_percent
                 .unwrap_or_else(|| Score::of(&today, options.pain).peak_percent),
             hpa: autoscaler.hpa,
-            scenarios,
-            options,
             days,
         })
     }
@@ -265,60 +255,6 @@ impl Problem {
     pub fn check(&self, found: &Found) -> Result<(), TuneError> {
         let is_same = self.today.is_like(&found.header.today);
         is_same.then_some(()).ok_or(TuneError::OtherPoints)
-    }
-
-    /// The seconds above the target that `flyball simulate` reports for a setting with another
-    /// target. `None` if the setting keeps today's targets, above which the search counts.
-    pub(super) fn above_new_target(&self, setting: &Setting) -> Option<i64> {
-        let fields = self.fields(setting);
-        let mut fields = fields.keys();
-        let has_target = fields.any(|field| field.starts_with("spec.metrics"));
-        (has_target && self.pain == Pain::Above)
-            .then(|| self.days.seconds_above_own_target(&self.with(setting)))
-    }
-
-    /// Runs today's setting with an empty `spec.behavior`.
-    pub(super) fn with_behavior(&self) -> Score {
-        let mut hpa = (*self.hpa).clone();
-        hpa.spec.behavior.get_or_insert_default();
-        defaults::apply(&mut hpa);
-        self.days.clone().score(&hpa)
-    }
-
-    /// Runs today's setting with pods that all take `seconds` to become ready.
-    ///
-    /// # Errors
-    /// Only those of [`Self::new`].
-    pub(super) fn with_startup(&self, seconds: Second) -> Result<Score, TuneError> {
-        let mut scenarios = self.scenarios.clone();
-        for workload in scenarios
-            .iter_mut()
-            .flat_map(|scenario| &mut scenario.workloads)
-        {
-            workload.startup = Some(Startup::Ready(Wait::fixed(seconds)));
-        }
-        Ok(Days::of(&scenarios, &self.options)?.score(&self.hpa))
-    }
-
-    /// The median time that pods take to become ready today; of several workloads, the longest.
-    pub(super) fn startup(&self) -> Second {
-        let workloads = self
-            .scenarios
-            .iter()
-            .flat_map(|scenario| &scenario.workloads);
-        let median = |wait: &Option<Wait>| wait.as_ref().map_or(Some(1), Wait::median);
-        let total = workloads.filter_map(|workload| match &workload.startup {
-            None => {
-                let spec = &workload.deployment["spec"]["template"]["spec"];
-                Some(1 + number::second(probes::ready_seconds(spec).unwrap_or(1)))
-            }
-            Some(Startup::Ready(wait)) => wait.median(),
-            Some(Startup::Stages(stages)) => {
-                let pending = stages.pending.as_ref().map_or(Some(0), Wait::median)?;
-                Some(pending + median(&stages.start)? + median(&stages.ready)?)
-            }
-        });
-        total.max().unwrap_or(0)
     }
 
     /// Whether a setting also works on days with a slightly different load: it must not have more

@@ -1,7 +1,8 @@
 //! The CPU request of a workload's main container, and the values that it may get. `study/sizing.rs` chooses among them.
 
-use flyball_api::internal::{AdmittedPod, changes_request, may_share_namespace};
 use flyball_api::pod::PodSpec;
+use flyball_api::pod::admitted::{AdmittedPod, may_share_namespace};
+use flyball_api::vertical::policy::changes_request;
 use flyball_world::load::curve::{MILLI, amount};
 use flyball_world::object::{items, text};
 use serde_json::Value;

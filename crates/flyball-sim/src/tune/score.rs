@@ -4,7 +4,7 @@
 use flyball_core::step::Hold;
 use serde::{Deserialize, Serialize};
 
-use crate::Figures;
+use crate::engine::figures::Figures;
 use crate::number::{integer, signed};
 
 /// How overload is measured.

@@ -5,8 +5,7 @@ use flyball_api::keda::HPA_PREFIX;
 use serde_json::Value;
 
 use super::problem::TuneError;
-use crate::World;
-use crate::engine::world::Autoscaler;
+use crate::engine::world::{Autoscaler, World};
 
 /// Whether `wanted` means the autoscaler or ScaledObject `name`. KEDA puts a prefix before the name
 /// of a ScaledObject.

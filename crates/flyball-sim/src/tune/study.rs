@@ -11,34 +11,34 @@
 //! has the results by which they are compared. `suggestion` adds a lower minimum or another request. A simulated queue has its own search and words, in `queue`. After a change here, run `tools/measure-advice.py`.
 
 mod alternative;
-pub(crate) mod backlog;
+pub mod backlog;
 mod choices;
 mod descent;
 mod difference;
-pub(crate) mod kept;
-pub(crate) mod levers;
+pub mod kept;
+pub mod levers;
 mod limits;
 mod lowest_load;
 mod maximum;
-pub(crate) mod minimum;
+pub mod minimum;
 mod notes;
 mod pause;
-pub(crate) mod queue;
-pub(crate) mod score;
+pub mod queue;
+pub mod score;
 mod sizing;
 mod speed;
-pub(crate) mod start;
-pub(crate) mod suggestion;
+pub mod start;
+pub mod suggestion;
 mod surge;
-pub(crate) mod text;
+pub mod text;
 mod tradeoffs;
-pub(crate) mod trials;
-pub(crate) mod verdict;
+pub mod trials;
+pub mod verdict;
 
 use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::MetricKind;
+use flyball_api::measure::kind::MetricKind;
 use flyball_api::words::harmless;
 use flyball_api::{InputError, defaults};
 use flyball_core::metric::Aim;
@@ -55,21 +55,19 @@ use super::days::{depends_on_seed, seeded};
 use super::knob::{Knob, Room, knobs};
 use super::problem::{TuneError, check_alike};
 use super::selection::find;
-use crate::World;
-use crate::engine::figures::capacity::Burst;
+use crate::engine::figures::EmptyQueue;
+use crate::engine::figures::capacity::{Burst, Capacity, Yardstick};
 use crate::engine::figures::measured_cpu::is_at_limit;
-use crate::engine::figures::{Capacity, EmptyQueue, Usage, Yardstick};
-use crate::engine::world::Autoscaler;
+use crate::engine::figures::usage::Usage;
+use crate::engine::world::{Autoscaler, World};
 use crate::number::index;
 use crate::scenario::Scenario;
 use crate::scenario::keda::with_shared_minimum;
 
 pub use alternative::Alternative;
-pub use levers::Lever;
 pub use limits::Rule;
 pub use surge::{Reaction, Surge};
 pub use tradeoffs::Tradeoff;
-pub use verdict::{Changed, Judged, Verdict};
 
 const MINIMUM: &str = "spec.minReplicas";
 const MAXIMUM: &str = "spec.maxReplicas";
@@ -79,7 +77,6 @@ pub type Fields = BTreeMap<String, Value>;
 
 /// What a study is about.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Goal {
     /// The autoscaler, as `NAME` or `NAMESPACE/NAME`. Required if there are several.
     pub autoscaler: Option<String>,
@@ -156,7 +153,6 @@ impl Default for Goal {
 
 /// Why there can be no study.
 #[derive(Debug, Error)]
-#[non_exhaustive]
 pub enum StudyError {
     /// The autoscaler can't be tuned.
     #[error(transparent)]
@@ -166,7 +162,6 @@ pub enum StudyError {
     Capacity(#[from] InputError),
     /// A container lacks the request that a utilization target needs.
     #[error("container {} has no {resource} request, so the utilization can't be computed: add the request to the manifest, also if the cluster would add a default", harmless(.container))]
-    #[non_exhaustive]
     MissingRequest {
         /// The name of the container.
         container: String,

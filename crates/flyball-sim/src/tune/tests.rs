@@ -1,5 +1,4 @@
 //! Tests of tuning with the scenarios of the article and one with noise.
-#![expect(deprecated, reason = "released functions are still tested")]
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicUsize;
@@ -11,7 +10,9 @@ use super::*;
 use crate::engine::run::Nobody;
 use crate::merge::merge;
 use crate::part::{Part, WHOLE};
-use crate::scenario::{Document, Scenario};
+use crate::scenario::Scenario;
+use crate::scenario::read::Document;
+use crate::tune::problem::{Options, Problem};
 
 const RAMP: &str = include_str!("../../../../scenarios/article-ramp.yaml");
 const SPIKE: &str = include_str!("../../../../scenarios/article-spike.yaml");
@@ -37,7 +38,7 @@ fn problem(text: &str, pain: Pain) -> Problem {
         peak_percent: None,
         autoscaler: None,
     };
-    Problem::new(vec![scenario(text)], options).unwrap()
+    Problem::new(&[scenario(text)], &options).unwrap()
 }
 
 /// The result of a short search.
@@ -107,28 +108,6 @@ fn the_result_does_not_depend_on_threads_and_parts() {
     assert_eq!(Found::read(&whole).unwrap(), found(&problem, WHOLE));
 }
 
-/// The start-up has the largest effect, then the tolerance. A window of 0 is not chosen, because it
-/// causes flaps on similar days.
-#[test]
-fn the_effects_of_single_changes_are_those_of_the_article() {
-    let alone = |text: &str, field: &str| {
-        let problem = problem(text, Pain::Above);
-        let all = Alone::all(&problem, problem.score(&Setting::default())).unwrap();
-        let place = all.iter().position(|alone| alone.field.contains(field));
-        let place = place.unwrap();
-        (place, all[place].clone())
-    };
-    let pain = |alone: &Alone| (alone.before.pain, alone.after.pain);
-    let (place, startup) = alone(RAMP, "time until a pod is ready");
-    assert_eq!((place, pain(&startup)), (0, (294, 215)));
-    let (place, tolerance) = alone(RAMP, "scaleUp.tolerance");
-    assert_eq!((place, pain(&tolerance)), (1, (294, 248)));
-    assert_eq!((&tolerance.from, &tolerance.to), (&json!(0.1), &json!(0)));
-    let (_, window) = alone(SPIKE, "scaleDown.stabilizationWindowSeconds");
-    assert_eq!((&window.from, &window.to), (&json!(300), &json!(120)));
-    assert_eq!(window.before.pod_seconds - window.after.pod_seconds, 1560);
-}
-
 #[test]
 fn the_changed_file_has_the_printed_results() {
     for text in [RAMP.to_owned(), noisy()] {
@@ -146,12 +125,9 @@ fn the_changed_file_has_the_printed_results() {
                 }
                 .world()
                 .unwrap();
-                crate::engine::run(&world, &mut Nobody).remove(0)
+                crate::engine::run::run(&world, &mut Nobody).remove(0)
             });
             let mut days: Vec<_> = days.collect();
-            let setting = problem.setting(&point.set).unwrap();
-            let above = problem.above_new_target(&setting);
-            assert!(above.is_none_or(|above| above == days[0].seconds_above_target));
             if point
                 .set
                 .keys()
@@ -176,46 +152,6 @@ fn the_changed_file_has_the_printed_results() {
             );
         }
     }
-}
-
-#[test]
-fn the_effect_of_a_change_is_the_difference_to_a_run_without_it() {
-    let problem = problem(SPIKE, Pain::Above);
-    let advice = Advice::new(&problem, found(&problem, WHOLE), None).unwrap();
-    let point = &advice.taken;
-    assert!(point.set.len() <= advice.found.points[advice.chosen].set.len());
-    assert_eq!(advice.changes.len(), point.set.len());
-    for change in &advice.changes {
-        let mut without = point.set.clone();
-        assert_eq!(without.remove(&change.field).as_ref(), Some(&change.to));
-        let setting = problem.setting(&without).unwrap();
-        assert_eq!(change.without, problem.score(&setting));
-        // A change without any effect should have been removed.
-        let with = point.score;
-        let without = change.without;
-        assert!(
-            with.pain < without.pain
-                || with.pod_seconds < without.pod_seconds
-                || without.peak_percent > problem.peak_percent
-        );
-    }
-}
-
-#[test]
-fn a_limit_that_no_setting_meets_is_reported() {
-    let options = Options {
-        pain: Pain::Above,
-        seeds: 1,
-        has_period: false,
-        peak_percent: Some(10),
-        autoscaler: None,
-    };
-    let problem = Problem::new(vec![scenario(SPIKE)], options).unwrap();
-    let advice = Advice::new(&problem, found(&problem, WHOLE), None).unwrap();
-    assert_eq!(
-        advice.to_string(),
-        "web: with every setting that was tried, a pod has a load of more than 10% of its request\n"
-    );
 }
 
 #[test]
@@ -248,17 +184,15 @@ fn an_autoscaler_that_cannot_be_tuned_is_an_error() {
             "have different autoscalers",
         ),
     ] {
-        let scenarios = texts.into_iter().map(scenario).collect();
-        let refused = Problem::new(scenarios, options(name))
+        let scenarios: Vec<_> = texts.into_iter().map(scenario).collect();
+        let refused = Problem::new(&scenarios, &options(name))
             .unwrap_err()
             .to_string();
         assert!(refused.contains(expected), "{refused}");
     }
     let ramp = problem(RAMP, Pain::Above);
-    let refused = Advice::new(&ramp, found(&ramp, WHOLE), Some(99)).unwrap_err();
-    assert!(refused.to_string().contains("there is no point 100"));
     let spike = problem(SPIKE, Pain::Above);
-    let refused = Advice::new(&spike, found(&ramp, WHOLE), None).unwrap_err();
+    let refused = spike.check(&found(&ramp, WHOLE)).unwrap_err();
     assert!(refused.to_string().contains("from another scenario"));
     let other: BTreeMap<String, Value> = [("spec.minReplicas".to_owned(), json!(77))].into();
     let refused = ramp.setting(&other).unwrap_err();

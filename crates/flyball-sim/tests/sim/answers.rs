@@ -6,10 +6,12 @@ mod advice;
 mod scale_down;
 mod tuning;
 
-use flyball_sim::report::AutoscalerReport;
-use flyball_sim::scenario::{Document, Scenario};
-use flyball_sim::text::{self, Log};
-use flyball_sim::{Recording, Report};
+use flyball_sim::engine::recording::Recording;
+use flyball_sim::output::report::{AutoscalerReport, Report};
+use flyball_sim::output::text;
+use flyball_sim::output::text::Log;
+use flyball_sim::scenario::Scenario;
+use flyball_sim::scenario::read::Document;
 use serde_json::{Value, json};
 
 /// A workload with an autoscaler. Its pods request one core and 1Gi.
@@ -120,7 +122,7 @@ fn a_selector_that_finds_no_series_is_reported_with_both_labels() {
         assert!(doubts[0].message.contains(label), "{}", doubts[0].message);
     }
     let report = report("10m", &[workload]);
-    let printed = text::report(&report, Log::None, 72);
+    let printed = text::detailed(&report, None, Log::None, 72, 0, 1);
     assert!(printed.starts_with("Can't scale: "), "{printed}");
     assert!(printed.contains("?  above target"), "{printed}");
 }
@@ -171,7 +173,7 @@ fn a_metric_inside_the_tolerance_asks_for_the_present_size() {
     let load = json!({"cpu": "2300m"});
     let metrics = json!([resource("cpu", 70)]);
     let report = report("5m", &[workload("riddles", [3, 2, 10], &load, &metrics)]);
-    let printed = text::report(&report, Log::All, 72);
+    let printed = text::detailed(&report, None, Log::All, 72, 0, 1);
     assert!(
         printed.contains("0:00        3/3      3  riddles stays at 3"),
         "{printed}"
@@ -255,7 +257,7 @@ fn the_first_line_is_short_and_the_whole_reason_is_below() {
     let metrics = json!([external("waiting", &labels, "50")]);
     let load = json!({"external": {"waiting": [{"labels": {}, "value": 40}]}});
     let report = report("5m", &[workload("pack", [2, 2, 20], &load, &metrics)]);
-    let printed = text::report(&report, Log::None, 72);
+    let printed = text::detailed(&report, None, Log::None, 72, 0, 1);
     let (first, rest) = printed.split_once('\n').unwrap();
     assert!(first.starts_with("Can't scale: waiting can't be read: "));
     assert!(first.len() < 120 && !first.contains("flowers-and-garden"));

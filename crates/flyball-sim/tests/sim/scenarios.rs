@@ -1,13 +1,14 @@
 //! Tests with the scenarios of the project, and the errors for invalid ones.
 #![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
 
-use std::fs;
 use std::path::{Path, PathBuf};
-use std::thread;
+use std::{fs, thread};
 
 use boon::{Compiler, Schemas};
-use flyball_sim::scenario::Document;
-use flyball_sim::{Recording, Report, Scenario};
+use flyball_sim::engine::recording::Recording;
+use flyball_sim::output::report::Report;
+use flyball_sim::scenario::Scenario;
+use flyball_sim::scenario::read::Document;
 use serde_json::Value;
 
 fn files() -> Vec<PathBuf> {
@@ -130,7 +131,14 @@ fn the_parts_of_a_scenario_have_the_results_of_the_whole() {
     let scenarios: Vec<_> = scenarios.collect();
     let results = |scenario: &Scenario| {
         let report = Report::run(&scenario.world().unwrap());
-        flyball_sim::text::part(&report, (flyball_sim::text::Log::All, 72), 1, 2)
+        flyball_sim::output::text::detailed(
+            &report,
+            None,
+            flyball_sim::output::text::Log::All,
+            72,
+            1,
+            2,
+        )
     };
     // Workloads in one namespace can select the same pods and read each other's metrics.
     for in_a_namespace in [1, 2] {

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 
 use super::{BEGIN, END, files};
-use crate::DecisionRecord;
+use crate::record::DecisionRecord;
 
 /// **Bound:** bytes of a line. A record has sums in place of pods, so it is far shorter.
 const LINE_MAX: usize = 4 << 20;

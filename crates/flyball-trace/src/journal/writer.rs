@@ -40,7 +40,7 @@ impl Writer {
         }
     }
 
-    /// Appends a line of [`crate::DecisionRecord::to_json_line`]; `at_ms` is the time of the
+    /// Appends a line of [`crate::record::DecisionRecord::to_json_line`]; `at_ms` is the time of the
     /// record.
     ///
     /// # Errors

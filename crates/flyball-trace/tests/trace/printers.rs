@@ -3,11 +3,11 @@
 use std::fmt::Write as _;
 use std::path::PathBuf;
 
-use flyball_core::WriteResult;
 use flyball_core::failure::ScaleProblem;
-use flyball_trace::record::Aim;
+use flyball_core::outcome::WriteResult;
+use flyball_trace::record::{Aim, DecisionRecord};
 use flyball_trace::step::{Compared, Step};
-use flyball_trace::{DecisionRecord, convert, text};
+use flyball_trace::{convert, text};
 
 use crate::sample::{Answer, Sync, every_step, measured, two_metrics};
 

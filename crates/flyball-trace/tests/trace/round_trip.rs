@@ -1,7 +1,8 @@
 //! A written record can be read, also by an older version of the program.
 
-use flyball_trace::step::IDS;
-use flyball_trace::{DecisionRecord, ReadError, SCHEMA, Step, convert};
+use flyball_trace::convert;
+use flyball_trace::record::{DecisionRecord, ReadError, SCHEMA};
+use flyball_trace::step::{IDS, Step};
 
 use crate::sample::{every_step, measured, two_metrics};
 

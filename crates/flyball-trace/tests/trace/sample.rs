@@ -4,22 +4,25 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_core::behavior::{bounds, stabilize};
+use flyball_core::conclude::conclude;
+use flyball_core::decide::{Decider, decide_with};
 use flyball_core::failure::{ComputeError, Failure, MetricFailure, ScaleProblem};
 use flyball_core::groups::{GroupRule, Groups};
-use flyball_core::history::Recommendation;
+use flyball_core::history::{History, Recommendation};
 use flyball_core::metric::{Metric, Source, Target, TargetKind};
+use flyball_core::needs::Needs;
+use flyball_core::outcome::WriteResult;
 use flyball_core::pod::{Phase, PodFacts, Readiness, ReadyState, Sample};
 use flyball_core::policy::{Policy, Profile, Settings, TargetRef};
 use flyball_core::ratio::Band;
+use flyball_core::release::Release;
 use flyball_core::request::{Container, PodRequests};
 use flyball_core::safer::SaferRule;
-use flyball_core::snapshot::{Previous, Reading};
+use flyball_core::snapshot::{Previous, Reading, ScaleView, Snapshot};
 use flyball_core::step::{Hold, Measure, PodCounts, Step, Steps};
 use flyball_core::time::{Instant, Span};
-use flyball_core::{
-    Decider, History, Needs, ScaleView, Snapshot, WriteResult, conclude, decide_with,
-};
-use flyball_trace::{DecisionRecord, convert};
+use flyball_trace::convert;
+use flyball_trace::record::DecisionRecord;
 
 pub(crate) const NOW: Instant = Instant(1_700_000_000_000);
 
@@ -83,7 +86,7 @@ pub(crate) fn measured(replicas: i32, usage: &[i64]) -> Sync {
     let samples: BTreeMap<_, _> = samples.collect();
     let policy = policy(vec![cpu()]);
     let rule = GroupRule::new(&policy.metrics[0], &policy.settings);
-    let groups = Groups::fold(rule, &facts, &samples, NOW);
+    let groups = Groups::fold(Release::DEFAULT, rule, &facts, &samples, NOW);
     Sync {
         replicas: Ok(replicas),
         policy,

@@ -1,10 +1,11 @@
 //! The strategy Recreate: all old pods are deleted before the first new one is created (upstream
 //! recreate.go).
 
+use flyball_api::object::{namespace, uid};
 use flyball_api::time::UnixMs;
 use serde_json::Value;
 
-use super::super::object::{namespace, text, uid};
+use super::super::object::text;
 use super::super::view::{Kind, View};
 use super::revision::ensure_new;
 use super::sets::Sets;

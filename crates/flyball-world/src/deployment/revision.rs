@@ -1,13 +1,12 @@
 //! The revisions of a Deployment: the revision number of each ReplicaSet, and the ReplicaSet for
 //! the current template.
 
+use flyball_api::object::{name, namespace};
 use flyball_api::time::{self, UnixMs};
 use serde_json::{Map, Value, json};
 
 use super::super::event::Reason;
-use super::super::object::{
-    annotate, annotation, controller_reference, count, int, name, namespace, put,
-};
+use super::super::object::{annotate, annotation, controller_reference, count, int, put};
 use super::super::pod_template::{HASH_LABEL, template_of};
 use super::super::suffix::template_hash;
 use super::super::view::{Kind, View};

@@ -3,12 +3,11 @@
 
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, name, namespace, uid};
 use serde_json::{Value, json};
 
 use super::super::event::Reason;
-use super::super::object::{
-    annotate, annotation, by_creation, count, int, is_being_deleted, name, namespace, put, uid,
-};
+use super::super::object::{annotate, annotation, by_creation, count, int, put};
 use super::super::pod_template::{same_template, template_of};
 use super::super::replica_set::wanted;
 use super::super::view::{EventRecord, Kind, ObjectKey, Propagation, Severity, Write};

@@ -1,11 +1,12 @@
 //! The status of a Deployment: counters, and the conditions Available, Progressing and ReplicaFailure
 //! (upstream sync.go calculateStatus, progress.go).
 
+use flyball_api::object::name;
 use flyball_api::time::{self, UnixMs};
 use serde_json::{Map, Value, json};
 
 use super::super::event::Reason;
-use super::super::object::{condition, count, int, is_set, items, name, put, text, time_at};
+use super::super::object::{condition, count, int, is_set, items, put, text, time_at};
 use super::super::replica_set::{put_count, wanted};
 use super::rollout::Bounds;
 use super::sets::Sets;

@@ -1,10 +1,11 @@
 //! Tests rollouts of a Deployment in virtual time: the sizes of ReplicaSets, conditions, revisions,
 //! and the limits of a rollout.
 
+use flyball_api::object::name;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
-use super::super::object::{annotation, condition, count, is_active, is_ready, items, name, text};
+use super::super::object::{annotation, condition, count, is_active, is_ready, items, text};
 use super::super::testing::{World, set_image, workload};
 use super::super::view::{Kind, Propagation, View};
 use super::rollout::Bounds;

@@ -6,12 +6,11 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, uid};
 use flyball_api::time::UnixMs;
 use serde_json::Value;
 
-use super::super::object::{
-    annotation, condition, created_ms, is_being_deleted, ready_since, time_at, uid,
-};
+use super::super::object::{annotation, condition, created_ms, ready_since, time_at};
 use super::super::odd::{ODD_PODS, OddPods};
 use super::super::pod_life::number::number_of;
 use super::super::view::{Change, Kind, ObjectKey, View};

@@ -18,7 +18,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use flyball_api::internal::{AdmittedPod, ContainerShare};
+use flyball_api::pod::admitted::{AdmittedPod, ContainerShare};
 use flyball_api::time::UnixMs;
 use serde_json::{Value, json};
 

@@ -5,10 +5,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use flyball_api::object::name;
 use flyball_api::time::{self, UnixMs};
 use serde_json::{Value, json};
 
-use super::super::object::{count, items, name, put, text, time_at};
+use super::super::object::{count, items, put, text, time_at};
 use super::super::view::{ObjectKey, View};
 
 const CONTENT_FAILURE: &str = "NamespaceDeletionContentFailure";

@@ -53,9 +53,10 @@ pub(super) fn assign(siblings: &[Arc<Value>]) -> Vec<Write> {
 
 #[cfg(test)]
 mod tests {
+    use flyball_api::object::name;
     use serde_json::json;
 
-    use super::super::super::object::{name, ready_since};
+    use super::super::super::object::ready_since;
     use super::super::super::testing::{START, World, set_image, workload};
     use super::super::super::view::{Kind, Propagation};
     use super::*;

@@ -3,7 +3,7 @@
 //! lines.
 
 use flyball_api::InputError;
-use flyball_api::internal::parse_quantiles;
+use flyball_api::simulation::values::parse_quantiles;
 
 /// A duration that is the same for all pods, or random within a range.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,9 +1,10 @@
 //! The status of a pod at each stage of its life, as scheduler and kubelet write it.
 
+use flyball_api::object::uid;
 use flyball_api::time::{self, UnixMs};
 use serde_json::{Value, json};
 
-use super::super::object::{condition, items, put, text, uid};
+use super::super::object::{condition, items, put, text};
 use super::super::suffix::content_hash;
 use super::NODE_ADDRESS;
 use super::times::{End, Stage, Times};

@@ -119,5 +119,5 @@ impl Times {
 /// A number of seconds, which may have a fraction, in milliseconds; `None` if it is negative,
 /// infinite or not a number.
 pub(super) fn milliseconds(seconds: &str) -> Option<i64> {
-    flyball_api::internal::parse_seconds(seconds).ok()
+    flyball_api::simulation::values::parse_seconds(seconds).ok()
 }

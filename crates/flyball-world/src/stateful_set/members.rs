@@ -3,13 +3,12 @@
 
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, label, name, namespace, uid};
 use flyball_api::time::UnixMs;
 use serde_json::{Value, json};
 
 use super::super::event::Reason;
-use super::super::object::{
-    available_at, count, is_being_deleted, is_ready, items, label, name, namespace, put, text, uid,
-};
+use super::super::object::{available_at, count, is_ready, items, put, text};
 use super::super::pod_template::pod_of;
 use super::super::replica_set::wanted;
 use super::super::view::{EventRecord, Kind, ObjectKey, Propagation, Severity, Write};

@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
+use flyball_api::object::{name, namespace, uid};
 use serde_json::{Value, json};
 
-use super::super::object::{controller_reference, count, int, name, namespace, put, text, uid};
+use super::super::object::{controller_reference, count, int, put, text};
 use super::super::pod_template::{same_template, template_of};
 use super::super::suffix::template_hash;
 use super::super::view::{Kind, ObjectKey, Propagation, View, Write};

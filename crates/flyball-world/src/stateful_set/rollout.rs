@@ -4,9 +4,10 @@
 
 use std::sync::Arc;
 
+use flyball_api::object::{is_being_deleted, name};
 use serde_json::Value;
 
-use super::super::object::{Rounding, count, is_being_deleted, name, scaled, text};
+use super::super::object::{Rounding, count, scaled, text};
 use super::super::replica_set::wanted;
 use super::is_parallel;
 use super::members::{Members, is_running_and_ready, revision_of};

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use flyball_api::object::label;
 use serde_json::{Value, json};
 
-use super::super::object::{count, label, text};
+use super::super::object::{count, text};
 use super::super::testing::{World, images, set_image, workload};
 use super::super::view::{Kind, Propagation};
 

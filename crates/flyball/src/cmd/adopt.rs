@@ -1,8 +1,8 @@
 //! `flyball adopt`: hands autoscalers over to the other kind. The steps are in `flyball_cluster::handover`.
 
 use clap::ValueEnum;
+use flyball_cluster::handover::release::twins_of_release;
 use flyball_cluster::handover::{Handover, every};
-use flyball_cluster::internal::twins_of_release;
 use flyball_controller::config::Kind;
 use futures::{StreamExt as _, stream};
 use thiserror::Error;

@@ -5,7 +5,9 @@ mod files;
 mod flags;
 mod subjects;
 
-use flyball_backtest::internal::{complete_queue_commands, manifest_of, report_on_screen};
+use flyball_backtest::output::terminal::report_on_screen;
+use flyball_backtest::queue::judge::complete_queue_commands;
+use flyball_backtest::subject::manifest_of;
 use flyball_backtest::{Backtest, Outcome, Report, output as render};
 use flyball_clock::Clock;
 use thiserror::Error;

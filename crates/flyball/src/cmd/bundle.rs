@@ -1,9 +1,10 @@
 //! `flyball bundle`: everything that decides an autoscaler in one file, for a colleague.
 
 use flyball_api::time::Time;
-use flyball_cluster::Cluster;
-use flyball_cluster::internal::{Reader, server_info, server_time};
-use flyball_explain::share::{COLLECTED, redact, set_minor_version, share};
+use flyball_cluster::client::Cluster;
+use flyball_cluster::client::connect::{server_info, server_time};
+use flyball_cluster::collect::reader::Reader;
+use flyball_explain::input::share::{COLLECTED, redact, set_minor_version, share};
 use serde_json::{Value, json};
 
 use crate::connection::ClusterArgs;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use flyball_cluster::capacity::Capacity;
-use flyball_cluster::internal::autoscalers_and_scaled_objects;
+use flyball_cluster::collect::all_autoscalers::autoscalers_and_scaled_objects;
 use serde_json::Value;
 
 use crate::connection::{CLUSTER_FLAGS, ClusterArgs};

@@ -2,9 +2,11 @@
 
 use std::path::PathBuf;
 
-use flyball_api::internal::CommandLine;
-use flyball_cluster::ClusterError;
-use flyball_cluster::internal::{KeptMetrics, on_scale_down, on_served_metrics, switched_adapter};
+use flyball_api::command_line::CommandLine;
+use flyball_cluster::client::ClusterError;
+use flyball_cluster::dependents::{
+    KeptMetrics, on_scale_down, on_served_metrics, switched_adapter,
+};
 use thiserror::Error;
 
 use super::controller::adapter_rules;

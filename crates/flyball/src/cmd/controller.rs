@@ -12,17 +12,17 @@ mod rule_responses;
 
 use std::net::SocketAddr;
 
+use flyball_bridge::assist::Way;
 use flyball_client::api_client::Rate;
 use flyball_clock::Clock;
-use flyball_cluster::Cluster;
-use flyball_controller::admin::Readers;
-use flyball_controller::config::{Config, Detail, Kind, Mode};
-use flyball_controller::internal::{ASSIST_WORKERS, Setup, SourcesExt as _};
-use flyball_controller::lease::Ended;
-use flyball_controller::ownership::Ownership;
+use flyball_cluster::client::Cluster;
+use flyball_controller::assist::ASSIST_WORKERS;
+use flyball_controller::config::spread::Spread;
+use flyball_controller::config::{Config, Detail, Kind, Mode, Ownership};
+use flyball_controller::leader::lease::Ended;
 use flyball_controller::rights::{MissingRights, Reach, Role};
-use flyball_controller::run::Way;
-use flyball_controller::spread::Spread;
+use flyball_controller::run::setup::Setup;
+use flyball_controller::telemetry::admin::Readers;
 use flyball_core::release::Release;
 use tokio::net::TcpListener;
 
@@ -374,10 +374,12 @@ impl Args {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use std::time::Duration;
+
     use clap::Parser;
     use flyball_core::policy::Profile;
-    use std::time::Duration;
+
+    use super::*;
 
     #[derive(Parser)]
     struct Flags {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
 use flyball_manifest::{Report, Target};
-use flyball_render::internal::patched_folder;
+use flyball_render::sharing::patched_folder;
 
 use crate::exit::{ManifestsRefused, UsageError};
 use crate::manifest_files::{self, RenderArgs, Skipped};

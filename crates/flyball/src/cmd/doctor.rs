@@ -3,10 +3,11 @@
 mod readers;
 mod rules;
 
-use flyball_api::internal::CommandLine;
-use flyball_cluster::Cluster;
-use flyball_cluster::internal::{examination, without_connection};
-use flyball_explain::internal::Examination;
+use flyball_api::command_line::CommandLine;
+use flyball_cluster::client::Cluster;
+use flyball_cluster::doctor::examination::examination;
+use flyball_cluster::doctor::requests::without_connection;
+use flyball_explain::doctor::diagnosis::Examination;
 use thiserror::Error;
 
 use crate::connection::ClusterArgs;

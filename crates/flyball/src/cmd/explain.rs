@@ -14,8 +14,9 @@ use std::path::PathBuf;
 use flyball_api::selector::Selector;
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
-use flyball_explain::internal::{brief_text, detailed_text};
-use flyball_explain::{Options, Report};
+use flyball_explain::print::brief::brief_text;
+use flyball_explain::print::text::detailed_text;
+use flyball_explain::report::{Options, Report};
 use serde_json::Value;
 use thiserror::Error;
 

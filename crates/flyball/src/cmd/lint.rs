@@ -5,18 +5,21 @@ mod linter;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use clap::ValueEnum;
 use flyball_clock::Clock;
-use flyball_cluster::Cluster;
-use flyball_cluster::internal::{not_listed, scaled_jobs, server_time};
-use flyball_explain::internal::{NotRead, not_checked};
-use flyball_lint::internal::{findings_on_screen, is_unchecked_folder, unchecked};
-use flyball_lint::output as forms;
-use flyball_lint::{CLUSTER, CONFIG_FILE, Config, RULES, Report, Severity};
+use flyball_cluster::client::Cluster;
+use flyball_cluster::client::connect::server_time;
+use flyball_cluster::unchecked::{not_listed, scaled_jobs};
+use flyball_explain::input::unread::{NotRead, not_checked};
+use flyball_lint::config::{Config, FILE as CONFIG_FILE};
+use flyball_lint::output::text::findings_on_screen;
+use flyball_lint::rules::ALL as RULES;
+use flyball_lint::rules::folder_not_checked::is_unchecked_folder;
+use flyball_lint::unchecked::unchecked;
+use flyball_lint::{CLUSTER, Report, Severity, output as forms};
 use thiserror::Error;
 
 use crate::connection::{CLUSTER_FLAGS, ClusterArgs};
@@ -277,8 +280,8 @@ fn print(report: &Report, files: &[String], form: Form) -> io::Result<()> {
             }
             output::text(&findings_on_screen(&report.findings, output::screen()))
         }
-        Form::Json => output::json(&forms::json(report)),
-        Form::Yaml => output::yaml(&forms::json(report)),
+        Form::Json => output::json(&forms::json::json(report)),
+        Form::Yaml => output::yaml(&forms::json::json(report)),
         Form::Sarif => {
             let version = env!("CARGO_PKG_VERSION");
             output::json(&forms::sarif(report, version))

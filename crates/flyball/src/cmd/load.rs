@@ -6,11 +6,11 @@ use std::ffi::OsStr;
 use std::path::PathBuf;
 
 use clap::ArgGroup;
-use flyball_api::Quantity;
+use flyball_api::quantity::Quantity;
 use flyball_client::path::segment;
-use flyball_cluster::{Cluster, ClusterError};
-use flyball_plane::workload::load::LOAD;
+use flyball_cluster::client::{Cluster, ClusterError};
 use flyball_sim::scenario::scaled::scaled;
+use flyball_world::load::LOAD;
 use serde_json::{Map, Value, json};
 use thiserror::Error;
 

@@ -10,10 +10,9 @@ use std::path::PathBuf;
 
 use flyball_client::api_client::{ApiClient, ClientMetrics, Rate};
 use flyball_clock::Clock;
-use flyball_controller::source::{Change, Sink, Source, Watched};
-use flyball_plane::metrics_server::{
-    Admission, COLLECTIONS, Collection, MetricsConfig, MetricsServer, Mirror,
-};
+use flyball_controller::cache::watch::{Change, Sink, Source, Watched};
+use flyball_plane::metrics_server::mirror::{COLLECTIONS, Collection, Mirror};
+use flyball_plane::metrics_server::{Admission, MetricsConfig, MetricsServer};
 use prometheus::Registry;
 use serde_json::Value;
 use tokio_util::sync::CancellationToken;

@@ -6,14 +6,14 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use flyball_client::internal::TransportExt as _;
 use flyball_clock::Clock;
 use flyball_cluster::collect;
 use flyball_controller::config::{Config, Detail, Mode};
-use flyball_controller::report::{Observer, SyncReport};
 use flyball_controller::run::{Controller, Surroundings};
+use flyball_controller::sync::report::{Observer, SyncReport};
 use flyball_core::release::Release;
-use flyball_panel::{Live, Options, Preset, Sights};
+use flyball_page::Preset;
+use flyball_panel::{Live, Options, Sights};
 use flyball_plane::Token;
 use prometheus::Registry;
 use tokio::net::TcpListener;
@@ -111,9 +111,7 @@ async fn simulate(
     let own = own.and_then(|(place, sources)| {
         let source = sources.first();
         options.is_recorded = source.is_some_and(|it| it.export.measured_cpu.is_some());
-        if source.is_some_and(|it| matches!(it.origin, Origin::Manifests(_))) {
-            flyball_panel::internal::show_as_service(&mut options);
-        }
+        options.is_service = source.is_some_and(|it| matches!(it.origin, Origin::Manifests(_)));
         read(place, source)
     });
 
@@ -121,12 +119,12 @@ async fn simulate(
     if own.is_some() {
         let token = Token::generate()?;
         address = format!("{address}/#token={}", token.text());
-        flyball_panel::internal::require_token(&mut options, token);
+        options.token = Some(token);
     }
 
     introduce(address)?;
     let sights = Sights { own, live: None };
-    Ok(flyball_panel::serve_with(listener, sights, &options).await?)
+    Ok(flyball_panel::serve(listener, sights, &options).await?)
 }
 
 /// Repeats the decisions of a cluster's own controller, with that controller's flags.
@@ -148,7 +146,7 @@ async fn watch(args: Args, arguments: &Arguments, listener: TcpListener) -> crat
     };
     if named.is_none() && namespace.is_some() {
         // A misspelled namespace would look like an empty one.
-        collect::autoscalers(&cluster, namespace.as_deref()).await?;
+        collect::all_autoscalers::autoscalers(&cluster, namespace.as_deref()).await?;
     }
 
     let clock = Clock::system();
@@ -159,7 +157,7 @@ async fn watch(args: Args, arguments: &Arguments, listener: TcpListener) -> crat
     let transport = cluster.transport().with_own_connections()?;
     let live_panel = LivePanel::new(listener, Token::generate()?, cluster, clock.now_ms());
     if let Some(named) = &named {
-        flyball_panel::internal::show_first(&live_panel.live(), flags::key(named));
+        live_panel.live().show_first(flags::key(named));
     }
 
     let config = Config {

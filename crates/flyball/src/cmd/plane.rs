@@ -4,10 +4,11 @@ use std::io::Write as _;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 
+use flyball_api::gates::proposed::with_sync_period_field;
 use flyball_api::gates::{Gate, Gates, Settings};
-use flyball_api::internal::with_sync_period_field;
 use flyball_clock::Clock;
-use flyball_plane::{Config, Exposure, Plane, Release};
+use flyball_manifest::kinds::horizontal_pod_autoscaler::Release;
+use flyball_plane::{Config, Exposure, Plane};
 use thiserror::Error;
 
 use crate::{data_dir, output, signal};

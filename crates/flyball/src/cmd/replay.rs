@@ -4,10 +4,11 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use flyball_api::time::Time;
-use flyball_explain::Bundle;
-use flyball_explain::internal::{Difference, different_values};
+use flyball_explain::input::bundle::Bundle;
+use flyball_explain::replay::compare::{Difference, different_values};
 use flyball_explain::replay::{self, Other, ReplayError};
-use flyball_trace::{DecisionRecord, text};
+use flyball_trace::record::DecisionRecord;
+use flyball_trace::text;
 use serde::Serialize;
 use thiserror::Error;
 
@@ -110,7 +111,7 @@ fn compare(choice: &Choice) -> crate::Result<Outcome> {
     let unreadable = choice.each(|recorded| match replay::again(&recorded) {
         Err(_) => outcome.without_inputs += 1,
         Ok(computed) => {
-            let fields = replay::differences(&recorded, &computed);
+            let fields = replay::compare::differences(&recorded, &computed);
             if fields.is_empty() {
                 outcome.same += 1;
             } else {

@@ -8,18 +8,21 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use clap::ValueEnum;
 use clap::builder::PossibleValuesParser;
+use flyball_api::InputError;
 use flyball_bridge::assist::Way;
-use flyball_sim::figures::Yardstick;
-use flyball_sim::internal::{
-    SweepTable, has_means, have_different_periods, note_on_timing, pod_size, rate_all_timings,
-    weigh,
-};
+use flyball_sim::Second;
+use flyball_sim::engine::figures::capacity::Yardstick;
+use flyball_sim::engine::timing::{has_means, have_different_periods};
+use flyball_sim::engine::world::World;
+use flyball_sim::output::report::rated::mean::rate_all_timings;
+use flyball_sim::output::report::rated::{Rated, pod_size, weigh};
+use flyball_sim::output::text;
+use flyball_sim::output::text::grid::Rows;
+use flyball_sim::output::text::grid::brief::{SweepTable, note_on_timing};
+use flyball_sim::output::text::{Log, grid};
 use flyball_sim::part::{Part, WHOLE};
-use flyball_sim::report::Rated;
+use flyball_sim::scenario::Scenario;
 use flyball_sim::sweep::{Axis, SweepError};
-use flyball_sim::text::grid::{self, Rows};
-use flyball_sim::text::{self, Log};
-use flyball_sim::{InputError, Scenario, Second, World};
 use serde_json::json;
 
 use crate::exit::UsageError;
@@ -129,7 +132,7 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
 fn run_once(args: &Args, source: &Source) -> crate::Result<String> {
     let mut scenario = source.scenario()?;
     if let Some(way) = args.assist {
-        flyball_sim::internal::assist(&mut scenario, way)?
+        flyball_sim::scenario::assist::assist(&mut scenario, way)?
             .into_iter()
             .for_each(output::to_stderr);
     }

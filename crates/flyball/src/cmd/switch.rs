@@ -1,6 +1,8 @@
 //! `flyball switch`: lets Flyball serve the metrics APIs of an adapter, or gives them back.
 
-use flyball_cluster::internal::{SwitchError, prefers_flyball, switch_back, switch_to_flyball};
+use flyball_cluster::adapter::switch::{
+    SwitchError, prefers_flyball, switch_back, switch_to_flyball,
+};
 
 use crate::connection::KubeconfigArgs;
 use crate::exit::{Exit, HasExitCode};

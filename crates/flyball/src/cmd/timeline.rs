@@ -7,7 +7,7 @@ mod runs;
 
 use clap::ValueEnum;
 use flyball_core::time::Instant;
-use flyball_trace::DecisionRecord;
+use flyball_trace::record::DecisionRecord;
 
 use crate::cmd::controller::flags::DecisionArgs;
 use crate::connection::{CLUSTER_FLAGS, KubeconfigArgs};

@@ -12,14 +12,20 @@ use std::sync::atomic::Ordering;
 
 use clap::ValueEnum;
 use flyball_api::gates::{Gate, Gates};
-use flyball_lint::internal::unified_diff;
-use flyball_sim::Scenario;
-use flyball_sim::internal::{
-    Burst, DetailedVerdict, FirstScreen, FixedBacklog, QueueSummary, SuggestedChange, UnitDoubt,
-    keeps_a_field, search_for_first_screen, set_contradiction, set_manifest, use_names_of,
-};
+use flyball_lint::diff::unified_diff;
+use flyball_sim::engine::figures::capacity::Burst;
 use flyball_sim::part::{Part, WHOLE};
-use flyball_sim::tune::{Fields, Found, Goal, Options, Pain, Problem, Study, Verdict, search};
+use flyball_sim::scenario::Scenario;
+use flyball_sim::scenario::load_argument::doubts::UnitDoubt;
+use flyball_sim::tune::problem::{Options, Problem};
+use flyball_sim::tune::study::backlog::FixedBacklog;
+use flyball_sim::tune::study::kept::keeps_a_field;
+use flyball_sim::tune::study::queue::QueueSummary;
+use flyball_sim::tune::study::suggestion::SuggestedChange;
+use flyball_sim::tune::study::text::{DetailedVerdict, FirstScreen, use_names_of};
+use flyball_sim::tune::study::verdict::{Verdict, search_for_first_screen, set_contradiction};
+use flyball_sim::tune::study::{Fields, Goal, Study, set_manifest};
+use flyball_sim::tune::{Found, Pain, search};
 use serde_json::Value;
 
 use self::delivery::Delivery;
@@ -491,7 +497,7 @@ fn problem(args: &Args, scenarios: &[Scenario], hpa: Option<&str>) -> crate::Res
         peak_percent: args.peak,
         autoscaler: hpa.map(str::to_owned),
     };
-    Ok(Problem::new(scenarios.to_vec(), options)?)
+    Ok(Problem::new(scenarios, &options)?)
 }
 
 /// The result of a full search, if the flags ask for one or name one.
@@ -504,7 +510,7 @@ fn full_search(
         return Ok(None);
     }
     let problem = problem(args, scenarios, hpa)?;
-    flyball_sim::internal::note_on_search(&problem)
+    flyball_sim::tune::problem::note_on_search(&problem)
         .into_iter()
         .for_each(output::to_stderr);
 
@@ -562,7 +568,10 @@ mod tests {
         run(&args(&format!("{line} --point 1 --write"))).unwrap();
 
         let scenario = scenario_file::scenario(&path, &load).unwrap();
-        let figures = flyball_sim::run(&scenario.world().unwrap(), &mut flyball_sim::run::Nobody);
+        let figures = flyball_sim::engine::run::run(
+            &scenario.world().unwrap(),
+            &mut flyball_sim::engine::run::Nobody,
+        );
         assert_eq!(figures[0].pod_seconds, cheapest.pod_seconds);
     }
 }

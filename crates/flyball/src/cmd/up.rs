@@ -7,22 +7,28 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use flyball_api::internal::{Screen, export_commands, with_sync_period_field};
+use flyball_api::command_line::export_commands;
+use flyball_api::gates::proposed::with_sync_period_field;
+use flyball_api::gates::{Gate, Gates};
+use flyball_api::screen::Screen;
+use flyball_api::time::UnixMs;
 use flyball_client::api_client::Rate;
 use flyball_client::transport::Transport;
-use flyball_clock::{Clock, UnixMs};
-use flyball_cluster::{Cluster, ClusterError, collect, lease, staging};
-use flyball_controller::admin::Readers;
+use flyball_clock::Clock;
+use flyball_cluster::client::{Cluster, ClusterError};
+use flyball_cluster::{collect, lease, staging};
 use flyball_controller::config::{Config, Detail};
-use flyball_controller::gates::{Gate, Gates};
-use flyball_controller::internal::Setup;
-use flyball_controller::report::{Observer, SyncReport};
 use flyball_controller::rights::{MissingRights, Reach, Role};
+use flyball_controller::run::setup::Setup;
+use flyball_controller::sync::report::{Observer, SyncReport};
+use flyball_controller::telemetry::admin::Readers;
 use flyball_core::release::Release;
 use flyball_panel::Live;
 use flyball_plane::Plane;
-use flyball_sim::{Scenario, Second};
-use flyball_trace::{DecisionRecord, text};
+use flyball_sim::Second;
+use flyball_sim::scenario::Scenario;
+use flyball_trace::record::DecisionRecord;
+use flyball_trace::text;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
@@ -213,7 +219,9 @@ async fn populate(
     let mut story = vec![description.join(" ")];
     story.retain(|line| !line.is_empty());
 
-    let all = collect::autoscalers(cluster, None).await?.len();
+    let all = collect::all_autoscalers::autoscalers(cluster, None)
+        .await?
+        .len();
     let earlier = all.saturating_sub(scenario.autoscalers().len());
     if earlier > 0 {
         story.push(format!(
@@ -236,7 +244,7 @@ async fn print(
         }
 
         let second = Second::try_from((record.at_ms - start_ms) / 1000).unwrap_or(Second::MAX);
-        let time = format!("{}  ", flyball_sim::text::clock(second));
+        let time = format!("{}  ", flyball_sim::output::text::clock(second));
         let line = output::screen().line(&time, &text::line(&record).to_string());
         if let Err(closed) = output::text(&line) {
             return closed;

@@ -10,7 +10,7 @@ use flyball_manifest::objects::Object;
 use flyball_manifest::source::is_source;
 use flyball_manifest::{Checker, Fault, Problem, Report, is_autoscaler};
 use flyball_render::Reading;
-use flyball_render::internal::warnings;
+use flyball_render::unchecked::warnings;
 use serde_json::{Value, json};
 
 use crate::exit::ManifestsRefused;

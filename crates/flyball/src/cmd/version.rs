@@ -22,7 +22,7 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
             "flyball {version} (decides as Kubernetes {KUBERNETES})"
         ))?;
     } else {
-        let versions = json!({"version": version, "kubernetes": KUBERNETES, "traceSchema": flyball_trace::SCHEMA});
+        let versions = json!({"version": version, "kubernetes": KUBERNETES, "traceSchema": flyball_trace::record::SCHEMA});
         args.output.lines(&versions.to_string())?;
     }
     Ok(())

@@ -4,22 +4,24 @@ use std::io;
 
 use flyball_backtest::BacktestError;
 use flyball_client::api_error::ApiError;
-use flyball_client::internal::{AwsError, ConnectionError};
 use flyball_client::transport::ConnectError;
-use flyball_cluster::ClusterError;
+use flyball_client::transport::amazon::credentials::AwsError;
+use flyball_client::transport::failure::ConnectionError;
+use flyball_cluster::client::ClusterError;
 use flyball_cluster::handover::HandoverError;
-use flyball_controller::lease::UnsafeTimes;
-use flyball_explain::BundleError;
+use flyball_controller::leader::lease::UnsafeTimes;
+use flyball_explain::input::bundle::BundleError;
 use flyball_explain::replay::ReplayError;
-use flyball_lint::ConfigError;
+use flyball_lint::config::ConfigError;
 use flyball_plane::adapter::AdapterError;
 use flyball_plane::metrics_server::MetricsServerError;
 use flyball_plane::{ListenError, PlaneError};
-use flyball_sim::merge::MergeError;
+use flyball_sim::part::MergeError;
 use flyball_sim::scenario::BuildError;
 use flyball_sim::scenario::load_argument::WishError;
 use flyball_sim::scenario::of_manifests::Missing;
-use flyball_sim::tune::{StudyError, TuneError};
+use flyball_sim::tune::problem::TuneError;
+use flyball_sim::tune::study::StudyError;
 
 use super::{Exit, HasExitCode, exit_code};
 

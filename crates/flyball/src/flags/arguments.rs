@@ -8,7 +8,7 @@
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
-use flyball_cluster::Cluster;
+use flyball_cluster::client::Cluster;
 use serde_json::Value;
 use thiserror::Error;
 

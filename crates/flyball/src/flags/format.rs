@@ -3,8 +3,8 @@
 use std::io;
 
 use clap::ValueEnum;
-use flyball_api::internal::Screen;
-use flyball_explain::internal::Listing;
+use flyball_api::screen::Screen;
+use flyball_explain::print::table::Listing;
 use serde::Serialize;
 
 use crate::output;

@@ -3,10 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use flyball_cluster::internal::{owners_of_pod, summary_scope};
-use flyball_cluster::{Cluster, ClusterError, collect};
+use flyball_cluster::client::{Cluster, ClusterError};
+use flyball_cluster::collect;
+use flyball_cluster::collect::scaled_objects::summary_scope;
+use flyball_cluster::pod_owners::owners_of_pod;
 use flyball_controller::config::Kind;
-use flyball_explain::internal::{NotRead, not_checked};
+use flyball_explain::input::unread::{NotRead, not_checked};
 use serde_json::Value;
 use thiserror::Error;
 
@@ -142,12 +144,12 @@ impl<'a> Lookup<'a> {
             }
         }
 
-        let mut all = match collect::autoscalers(self.cluster, namespace).await {
+        let mut all = match collect::all_autoscalers::autoscalers(self.cluster, namespace).await {
             Err(ClusterError::Refused(_)) if !kinds.is_empty() => Vec::new(),
             listed => listed?,
         };
         if !all.iter().any(|one| name.matches(one)) {
-            all.extend(collect::without_autoscaler(self.cluster, namespace).await);
+            all.extend(collect::scaled_objects::without_autoscaler(self.cluster, namespace).await);
         }
 
         let all: Vec<_> = all.iter().collect();

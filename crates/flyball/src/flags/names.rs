@@ -4,11 +4,11 @@
 use std::borrow::Cow;
 use std::fmt;
 
-use flyball_api::internal::text;
+use flyball_api::json::text;
 use flyball_api::keda;
-use flyball_cluster::internal::PodOwner;
+use flyball_cluster::pod_owners::PodOwner;
 use flyball_controller::config::Kind;
-use flyball_trace::DecisionRecord;
+use flyball_trace::record::DecisionRecord;
 use serde_json::{Value, json};
 
 use crate::exit::UsageError;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use flyball_cluster::Cluster;
+use flyball_cluster::client::Cluster;
 
 use crate::connection::KubeconfigArgs;
 use crate::go_flag;

@@ -2,10 +2,10 @@
 
 use std::path::PathBuf;
 
-use flyball_api::internal::CommandLine;
+use flyball_api::command_line::CommandLine;
 use flyball_core::time::Instant;
-use flyball_trace::DecisionRecord;
 use flyball_trace::journal::Reader;
+use flyball_trace::record::DecisionRecord;
 
 use super::JournalError;
 use super::source::{ORIGIN, Source, SourceArgs};

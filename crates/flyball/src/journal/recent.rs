@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
 
-use flyball_trace::DecisionRecord;
+use flyball_trace::record::DecisionRecord;
 use serde_json::Value;
 
 /// Where the admin endpoint reports them.

@@ -1,11 +1,10 @@
 //! Where a command gets what a controller has decided: from a folder or file, or from the controller itself. It selects no records.
 
-use std::fmt;
-use std::io;
 use std::path::PathBuf;
+use std::{fmt, io};
 
 use flyball_clock::Clock;
-use flyball_controller::admin::client;
+use flyball_controller::telemetry::admin::client;
 use flyball_trace::journal::Reader;
 
 use super::{JournalError, recent};

@@ -4,15 +4,15 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use flyball_api::selector::Selector;
-use flyball_client::internal::TransportExt as _;
 use flyball_clock::Clock;
-use flyball_cluster::internal::{Reader, compare_statuses, diagnose, server_info, while_connected};
-use flyball_cluster::{Cluster, ClusterError};
+use flyball_cluster::client::connect::{server_info, while_connected};
+use flyball_cluster::client::{Cluster, ClusterError};
+use flyball_cluster::collect::reader::Reader;
+use flyball_cluster::diagnosis::{compare_statuses, diagnose};
 use flyball_core::release::Release;
-use flyball_explain::internal::report_without_hpa;
-use flyball_explain::{Options, Report};
+use flyball_explain::report::scaled_object::report_without_hpa;
+use flyball_explain::report::{Options, Report};
 use flyball_panel::Live;
-use flyball_panel::internal::{show_failure, show_reports};
 
 /// The pause between two searches is a second for each autoscaler, within these bounds.
 const PAUSE_MIN: Duration = Duration::from_secs(3);
@@ -60,7 +60,7 @@ impl Troubles {
 
         match reports {
             Ok(reports) => {
-                show_reports(&self.live, &reports, Clock::system().now_ms());
+                self.live.show_reports(&reports, Clock::system().now_ms());
                 Duration::from_secs(reports.len() as u64).clamp(PAUSE_MIN, PAUSE_MAX)
             }
             Err(error) => {
@@ -78,7 +78,8 @@ impl Troubles {
     }
 
     fn fail(&mut self, error: &ClusterError) {
-        show_failure(&self.live, error.to_string(), Clock::system().now_ms());
+        self.live
+            .show_failure(error.to_string(), Clock::system().now_ms());
         self.reader = None;
     }
 
@@ -113,7 +114,7 @@ async fn show_long_login(cluster: Cluster, live: Live) -> Infallible {
 
         if cluster.transport().is_logging_in() {
             let why = "the login is not finished. Look at the terminal in which Flyball runs.";
-            show_failure(&live, why.to_owned(), clock.now_ms());
+            live.show_failure(why.to_owned(), clock.now_ms());
         }
     }
 }

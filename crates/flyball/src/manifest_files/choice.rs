@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use flyball_manifest::objects::{Contents, Object};
-use flyball_manifest::resolve::read::{keep_complete, why_incomplete};
-use flyball_render::internal::{choose_application, title};
-use flyball_render::{Cluster, Reading, is_autoscaler, mentions_autoscaler};
-use flyball_sim::internal::is_selected;
+use flyball_manifest::resolve::read::{keep_complete, mentions_autoscaler, why_incomplete};
+use flyball_render::Reading;
+use flyball_render::cluster::{Cluster, choose_application, is_autoscaler, title};
+use flyball_sim::tune::selection::is_selected;
 
 use super::{RenderArgs, may_be_input, notes, read};
 use crate::exit::UsageError;

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use flyball_explain::files;
+use flyball_explain::input::files;
 use flyball_manifest::resolve::read::FileOrigin;
 use flyball_manifest::resolve::{Entry, Resolved};
 use serde_json::Value;

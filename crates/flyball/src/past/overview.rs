@@ -5,11 +5,14 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use flyball_backtest::internal::ScrapeReader;
+use flyball_backtest::read::scrapes::ScrapeReader;
 use flyball_clock::Clock;
-use flyball_cluster::internal::summary_scope;
-use flyball_cluster::{Cluster, collect};
-use flyball_explain::internal::{PastOverview, PastQuestion, PastRow, Scrapes};
+use flyball_cluster::client::Cluster;
+use flyball_cluster::collect;
+use flyball_cluster::collect::scaled_objects::summary_scope;
+use flyball_explain::report::past::PastQuestion;
+use flyball_explain::report::past::overview::{PastOverview, PastRow};
+use flyball_explain::report::past::scrape::Scrapes;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use tokio::runtime::Handle;
 
@@ -53,8 +56,8 @@ impl PastRequest<'_> {
         cluster: &Cluster,
         namespace: Option<&str>,
     ) -> crate::Result<Vec<(FoundAutoscaler, PastQuestion)>> {
-        let mut objects = collect::autoscalers(cluster, namespace).await?;
-        objects.extend(collect::without_autoscaler(cluster, namespace).await);
+        let mut objects = collect::all_autoscalers::autoscalers(cluster, namespace).await?;
+        objects.extend(collect::scaled_objects::without_autoscaler(cluster, namespace).await);
         let controller = self.controller_of(cluster)?;
 
         let mut questions = Vec::new();

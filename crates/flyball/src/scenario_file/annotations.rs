@@ -1,8 +1,11 @@
 //! The annotations that `--set` and `--sweep` give an autoscaler. They go into its manifest before a scenario is made of that, because
 //! the clock, the duration and the queue follow from them.
 
-use flyball_api::internal::{METRIC_KIND, Purpose, SimulationAnnotation, annotate};
-use flyball_api::options::{SYNC_PERIOD, names::short};
+use flyball_api::json::annotate;
+use flyball_api::measure::kind::METRIC_KIND;
+use flyball_api::options::SYNC_PERIOD;
+use flyball_api::options::names::short;
+use flyball_api::simulation::annotations::{Purpose, SimulationAnnotation};
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::Resolved;
 use serde_json::Value;

@@ -3,12 +3,13 @@
 use std::path::Path;
 
 use flyball_bridge::assist::Way;
-use flyball_sim::figures::Yardstick;
-use flyball_sim::internal::{
-    RecordingFit, Variants, is_note_on_load, set_was_at_limit, share_load,
-};
+use flyball_sim::engine::figures::capacity::Yardstick;
+use flyball_sim::engine::figures::measured_cpu::set_was_at_limit;
 use flyball_sim::scenario::Scenario;
+use flyball_sim::scenario::fit::RecordingFit;
+use flyball_sim::scenario::same_load::{is_note_on_load, share_load};
 use flyball_sim::sweep::Axis;
+use flyball_sim::sweep::variants::Variants;
 
 use super::annotations::AnnotationPath;
 use super::load::Loads;
@@ -223,7 +224,7 @@ impl ScenarioArgs {
         Linter::of_paths(
             self.arguments().paths,
             options,
-            flyball_lint::Config::default(),
+            flyball_lint::config::Config::default(),
         )
     }
 

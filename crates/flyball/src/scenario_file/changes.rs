@@ -1,9 +1,10 @@
 //! Applies `--set` to a scenario, and reports the problems that `--set` or `--sweep` cause.
 
 use flyball_manifest::Problem;
-use flyball_sim::internal::{PodSize, Start};
-use flyball_sim::scenario::Refused;
+use flyball_sim::engine::figures::cost::PodSize;
+use flyball_sim::scenario::read::Refused;
 use flyball_sim::sweep::{self, Axis};
+use flyball_sim::tune::study::start::Start;
 
 use super::annotations::{AnnotationPath, Tried};
 use super::{Source, fields, names, units};

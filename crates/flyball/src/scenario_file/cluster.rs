@@ -1,14 +1,20 @@
 //! Reads the objects for `simulate web` and `tune web` from a cluster. The autoscaler's status has the load right now.
 
-use flyball_api::internal::{DISRUPTION_BUDGETS, RunningPods, is_simulated_with, text};
+use flyball_api::json::text;
 use flyball_api::keda::owner_of_object;
 use flyball_api::list;
+use flyball_api::pod::availability::DISRUPTION_BUDGETS;
+use flyball_api::pod::running::RunningPods;
+use flyball_api::simulation::kinds::is_simulated_with;
 use flyball_api::target::Reference;
 use flyball_client::path::segment;
-use flyball_cluster::internal::{note_zones, server_info};
-use flyball_cluster::{Cluster, ClusterError, collect};
-use flyball_explain::Bundle;
-use flyball_explain::internal::{UnusedPeriods, unread_resource};
+use flyball_cluster::client::connect::server_info;
+use flyball_cluster::client::{Cluster, ClusterError};
+use flyball_cluster::collect;
+use flyball_cluster::zones::note_zones;
+use flyball_explain::evidence::period::unused::UnusedPeriods;
+use flyball_explain::input::bundle::Bundle;
+use flyball_explain::input::unread::unread_resource;
 use flyball_manifest::objects::{Contents, Object};
 use serde_json::Value;
 

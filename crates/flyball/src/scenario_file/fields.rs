@@ -3,14 +3,18 @@
 //! It accepts short names, the paths that `tune` and `explain` print, and paths in the scenario.
 
 use flyball_api::autoscaling;
-use flyball_api::internal::{SIMULATION_PREFIX, START_TIME, SimulationAnnotation, annotate};
-use flyball_api::options::{PREFIX, SYNC_PERIOD, names::is_option};
+use flyball_api::json::annotate;
+use flyball_api::options::names::is_option;
+use flyball_api::options::{PREFIX, SYNC_PERIOD};
+use flyball_api::simulation::annotations::{SIMULATION_PREFIX, START_TIME, SimulationAnnotation};
 use flyball_manifest::Node;
-use flyball_manifest::internal::{place_in_scaled_object, target_paths};
+use flyball_manifest::change::keda::place_in_scaled_object;
+use flyball_manifest::change::target_paths;
 use flyball_manifest::keda::SCALED_OBJECT;
-use flyball_sim::internal::{SCENARIO_FIELDS, main_container, policies_of_brief};
-use flyball_sim::scenario::Document;
+use flyball_sim::scenario::read::{Document, FIELDS as SCENARIO_FIELDS};
 use flyball_sim::sweep::Axis;
+use flyball_sim::tune::cells::policies_of_brief;
+use flyball_sim::tune::request::main_container;
 use serde_json::{Value, json};
 
 use super::annotations::AnnotationPath;

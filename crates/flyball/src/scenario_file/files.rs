@@ -2,14 +2,18 @@
 
 use std::path::{Path, PathBuf};
 
-use flyball_explain::internal::{UnusedPeriods, manifests_of_bundle};
-use flyball_explain::share;
+use flyball_explain::evidence::period::unused::UnusedPeriods;
+use flyball_explain::input::share;
+use flyball_explain::input::share::manifests::manifests_of_bundle;
 use flyball_manifest::objects::{Contents, Object};
-use flyball_manifest::resolve::read::{self as reader, FileOrigin, Manifests, is_scenario};
-use flyball_manifest::resolve::{Entry, Resolved};
-use flyball_sim::internal::{OldTargets, Variants};
+use flyball_manifest::resolve::read::{FileOrigin, Manifests, is_scenario};
+use flyball_manifest::resolve::{Entry, Resolved, read as reader};
+use flyball_sim::engine::figures::old_targets::OldTargets;
+use flyball_sim::scenario::Scenario;
+use flyball_sim::scenario::load_argument::Wish;
 use flyball_sim::scenario::of_manifests::Missing;
-use flyball_sim::scenario::{Document, Refused, Scenario, Wish};
+use flyball_sim::scenario::read::{Document, Refused};
+use flyball_sim::sweep::variants::Variants;
 
 use super::annotations::Tried;
 use super::built_in::{built_in, help_for_missing};
@@ -238,7 +242,7 @@ fn read(file: &Path, bytes: &[u8]) -> crate::Result<Document> {
 pub(super) fn document(file: &Path, bytes: &[u8]) -> Result<Document, Refused> {
     let folder = file.parent().unwrap_or_else(|| Path::new("."));
     let open = |named: &str| match built_in(file) {
-        Some(_) => flyball_panel::scenario_data(named),
+        Some(_) => flyball_page::scenario_data(named),
         None => load::text(&folder.join(named)),
     };
     Document::read(bytes, &open)

@@ -6,14 +6,18 @@ use std::path::Path;
 use std::sync::Arc;
 
 use flyball_manifest::objects::Object;
-use flyball_sim::internal::{
-    GivenWorkers, LoadDoubts, MeasuredCpu, QueueArgument, RecordedPods, Start, UnitDoubt,
-    recorded_pods, set_metric_resolution, set_replicas,
-};
+use flyball_sim::measured::replicas::{RecordedPods, set_replicas};
 use flyball_sim::measured::{FORMATS, Reading};
-use flyball_sim::scenario::load_argument::{self, WishError, Wishes};
+use flyball_sim::scenario::load_argument::arrivals::QueueArgument;
+use flyball_sim::scenario::load_argument::doubts::{LoadDoubts, UnitDoubt};
+use flyball_sim::scenario::load_argument::{self, Wish, WishError, Wishes};
+use flyball_sim::scenario::measured_cpu::MeasuredCpu;
+use flyball_sim::scenario::read::Document;
+use flyball_sim::scenario::recorded::recorded_pods;
+use flyball_sim::scenario::resolution::set_metric_resolution;
 use flyball_sim::scenario::unit::Seconds;
-use flyball_sim::scenario::{Document, Wish};
+use flyball_sim::scenario::workers::GivenWorkers;
+use flyball_sim::tune::study::start::Start;
 use serde_json::Value;
 
 use super::JobArgs;

@@ -1,9 +1,9 @@
 //! The flags that say what overload is and what pods cost.
 
-use flyball_sim::figures::{Given, Yardstick};
-use flyball_sim::internal::{
-    MeasuredCpu, OVERLOAD_WEIGHT, parse_wait, set_overload_weight, set_wait,
-};
+use flyball_api::simulation::values::parse_wait;
+use flyball_sim::engine::figures::capacity::{Given, Yardstick, set_overload_weight, set_wait};
+use flyball_sim::scenario::measured_cpu::MeasuredCpu;
+use flyball_sim::tune::study::score::OVERLOAD_WEIGHT;
 
 /// What a pod can serve, and its price.
 #[derive(Clone, Debug, Default, clap::Args)]

@@ -3,7 +3,7 @@
 use flyball_api::object;
 use flyball_api::options::SYNC_PERIOD;
 use flyball_bridge::settings::Controller;
-use flyball_explain::internal::UnusedPeriod;
+use flyball_explain::evidence::period::unused::UnusedPeriod;
 use serde_json::Value;
 
 use super::Source;

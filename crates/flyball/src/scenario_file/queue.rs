@@ -1,6 +1,8 @@
 //! The flags that describe the jobs of a queue.
 
-use flyball_sim::internal::{GivenWorkers, JobVariation, parse_job_time, parse_jobs_per_pod};
+use flyball_api::simulation::values::{parse_job_time, parse_jobs_per_pod};
+use flyball_sim::scenario::workers::GivenWorkers;
+use flyball_world::load::jobs::JobVariation;
 
 /// The time of a job, and how the pods work on the jobs.
 #[derive(Clone, Copy, Debug, Default, clap::Args)]

@@ -1,7 +1,9 @@
 //! What a load file shows about the pods that it was recorded on.
 
-use flyball_sim::World;
-use flyball_sim::internal::{MeasuredCpu, RecordingFit, was_at_limit};
+use flyball_sim::engine::figures::measured_cpu::was_at_limit;
+use flyball_sim::engine::world::World;
+use flyball_sim::scenario::fit::RecordingFit;
+use flyball_sim::scenario::measured_cpu::MeasuredCpu;
 
 use super::Source;
 

@@ -2,12 +2,18 @@
 
 use std::path::PathBuf;
 
-use flyball_explain::internal::UnusedPeriods;
+use flyball_explain::evidence::period::unused::UnusedPeriods;
 use flyball_manifest::Problem;
 use flyball_manifest::objects::Object;
-use flyball_sim::internal::{Assumption, OldTargets, PodSize, Start, Variants};
-use flyball_sim::scenario::{Document, Refused, Scenario, Wish};
-use flyball_sim::tune::TuneError;
+use flyball_sim::engine::figures::cost::PodSize;
+use flyball_sim::engine::figures::old_targets::OldTargets;
+use flyball_sim::scenario::Scenario;
+use flyball_sim::scenario::assumptions::Assumption;
+use flyball_sim::scenario::load_argument::Wish;
+use flyball_sim::scenario::read::{Document, Refused};
+use flyball_sim::sweep::variants::Variants;
+use flyball_sim::tune::problem::TuneError;
+use flyball_sim::tune::study::start::Start;
 use serde_json::Value;
 
 use super::annotations::{self, Tried};

@@ -5,17 +5,17 @@ use std::collections::BTreeSet;
 use flyball_api::selector::LabelSelector;
 use flyball_api::{object, time};
 use flyball_client::path::{collection, segment, with_query};
-use flyball_cluster::Cluster;
-use flyball_controller::promql::Prometheus;
+use flyball_cluster::client::Cluster;
+use flyball_controller::metrics::prometheus::Prometheus;
 use serde::Deserialize as _;
 use serde_json::Value;
 
 use super::verdict::NewestSamples;
-use crate::Subject;
 use crate::read::names;
 use crate::read::place::Place;
 use crate::read::query::{PHASE, quoted};
 use crate::read::samples::label;
+use crate::subject::Subject;
 
 /// Whether the store lists pods of the workload at the time of its samples, but none of those that ran then. False if either
 /// can't be read.

@@ -2,15 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use flyball_explain::internal::{Scrape, ScrapedMetric, Scrapes, TARGET_TYPES, Topic};
+use flyball_explain::report::past::scrape::{Scrape, ScrapedMetric, Scrapes, TARGET_TYPES};
+use flyball_explain::report::past::topic::Topic;
 
-use crate::Subject;
 use crate::read::copies::{Copies, count};
 use crate::read::query::{
     self, CONDITION, CURRENT, DESIRED, MAX, MIN, Queries, STATUS, TARGET, TOLERANCE_DOWN,
     TOLERANCE_UP,
 };
 use crate::read::samples::{Labels, Samples, label};
+use crate::subject::Subject;
 
 type Setter = fn(&mut Scrape, f64);
 

@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use flyball_controller::promql::QueryError;
-use flyball_explain::internal::{Scrapes, TARGET_TYPES};
+use flyball_controller::metrics::prometheus::QueryError;
+use flyball_explain::report::past::scrape::{Scrapes, TARGET_TYPES};
 
 use super::{ScrapeReader, assemble};
-use crate::Subject;
 use crate::metric::Metric;
 use crate::read::query::Queries;
 use crate::read::range::Grid;
 use crate::read::samples::Labels;
+use crate::subject::Subject;
 
 /// Adds them to the scrapes that have no values. `time` is in Unix seconds.
 pub(super) async fn add_values(

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use super::ScrapeReader;
+use crate::BacktestError;
 use crate::read::query::Queries;
 use crate::read::range::Grid;
 use crate::read::samples::Labels;
-use crate::{BacktestError, Subject};
+use crate::subject::Subject;
 
 /// This has at least one scrape after the start of a symptom.
 const SECONDS: i64 = 120;

@@ -1,6 +1,7 @@
 //! The queries for what happened around an autoscaler. [`Topic`] says what the values of each mean.
 
-use flyball_explain::internal::{AT_LIMIT, Topic};
+use flyball_explain::evidence::symptom::AT_LIMIT;
+use flyball_explain::report::past::topic::Topic;
 
 use crate::read::inventory::Inventory;
 use crate::read::query::{

@@ -4,10 +4,10 @@
 //! Outside lists it ignores fields that Git doesn't set. So this mark is a `tolerance` of `behavior` that was not set: the
 //! controller's own tolerance, with [`NUMBER`] billionths added.
 
-use flyball_api::Quantity;
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec};
 use flyball_api::deployer::{Deployer, Tool};
 use flyball_api::options::names::ARGOCD_IGNORES_MARK;
+use flyball_api::quantity::Quantity;
 
 use super::NUMBER;
 use crate::keda;

@@ -2,11 +2,11 @@
 
 use flyball_client::api_error::ApiError;
 use flyball_client::path::{segment, with_query};
-use flyball_explain::internal::SKIPPED;
-use flyball_explain::question::Question;
+use flyball_explain::input::question::Question;
+use flyball_explain::input::unanswered::SKIPPED;
 use serde_json::Value;
 
-use crate::Cluster;
+use crate::client::Cluster;
 use crate::collect::failure::{Failure, in_time};
 
 /// The response of the first version of the API that knows the metric, or its error.

@@ -6,7 +6,7 @@ use flyball_client::path::{collection, with_query};
 use flyball_explain::doctor::apis::Api;
 use serde_json::{Value, json};
 
-use crate::Cluster;
+use crate::client::Cluster;
 use crate::collect::failure::{Failure, in_time};
 use crate::collect::list::{Metadata, Page};
 

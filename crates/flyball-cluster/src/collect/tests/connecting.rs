@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use flyball_explain::internal::Group;
+use flyball_explain::report::group::Group;
 
 use super::server::Fault;
 use super::workloads::{NOW, on_cpu};
 use super::{Reader, Server, again, groups};
-use crate::internal::{connect, server_info, server_time, while_connected};
+use crate::client::connect::{connect, server_info, server_time, while_connected};
 
 const LIMIT: Duration = Duration::from_secs(10);
 

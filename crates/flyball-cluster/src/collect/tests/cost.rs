@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use flyball_explain::internal::Group;
+use flyball_explain::report::group::Group;
 use serde_json::json;
 
 use super::workloads::{HPA, NOW, POD, many, on_cpu, restart};

@@ -2,14 +2,16 @@
 
 use std::time::Duration;
 
-use flyball_explain::State;
-use flyball_explain::internal::Group;
+use flyball_explain::report::group::Group;
+use flyball_explain::state::State;
 use serde_json::json;
 
 use super::workloads::{HPA, NOW, many, on_cpu, on_queues};
 use super::{Reader, Server, again, groups, overview, reports};
+use crate::client::waits::awaited;
+use crate::client::with_request_timeout;
 use crate::collect::metrics::queue::AT_ONCE;
-use crate::internal::{awaited, examination, with_request_timeout};
+use crate::doctor::examination::examination;
 
 const EXTERNAL: &str = "/external.metrics.k8s.io/v1beta1/namespaces/";
 const RESOURCE: &str = "/metrics.k8s.io/";

@@ -3,17 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_api::selector::Selector;
-use flyball_explain::State;
 use flyball_explain::doctor::Finding;
-use flyball_explain::internal::{Group, doctor_options};
+use flyball_explain::doctor::diagnosis::doctor_options;
+use flyball_explain::report::group::Group;
+use flyball_explain::state::State;
 use serde_json::{Value, json};
 
 use super::server::Fault;
 use super::workloads::{HPA, NOW, many, on_cpu, on_queues, recorded};
 use super::{Reader, Server};
-use crate::ClusterError;
+use crate::client::ClusterError;
 use crate::diagnosis::diagnose;
-use crate::internal::examination;
+use crate::doctor::examination::examination;
 
 const FAULTS: [Fault; 4] = [
     Fault::Status(401),

@@ -3,7 +3,10 @@
 use flyball_api::object;
 use flyball_api::selector::Selector;
 use flyball_core::time::Instant;
-use flyball_explain::internal::{Group, doctor_options, only_for_rows, row_of_report};
+use flyball_explain::doctor::diagnosis::doctor_options;
+use flyball_explain::print::summary::row_of_report;
+use flyball_explain::report::group::Group;
+use flyball_explain::report::only_for_rows;
 use flyball_testkit::cases;
 use serde_json::Value;
 

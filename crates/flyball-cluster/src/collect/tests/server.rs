@@ -21,7 +21,7 @@ use http_body_util::{BodyExt as _, Full, StreamBody};
 use percent_encoding::percent_decode_str;
 use serde_json::{Value, json};
 
-use crate::Cluster;
+use crate::client::Cluster;
 
 /// Kubernetes compresses larger responses.
 const PLAIN_MAX: usize = 128 * 1024;

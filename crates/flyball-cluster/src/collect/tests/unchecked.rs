@@ -1,7 +1,8 @@
 //! What an overview could not check, and the findings that stay.
 
-use flyball_explain::State;
-use flyball_explain::internal::{Group, NotRead, not_checked};
+use flyball_explain::input::unread::{NotRead, not_checked};
+use flyball_explain::report::group::Group;
+use flyball_explain::state::State;
 use serde_json::json;
 
 use super::own_trouble::at_maximum;

@@ -1,7 +1,7 @@
 //! What can happen to a twin after its handover: it loses its controller, its HPA comes back, or it has to return.
 
 use flyball_controller::config::Mode;
-use flyball_controller::internal::Setup;
+use flyball_controller::run::setup::Setup;
 
 use super::*;
 use crate::handover::release::twins_of_release;

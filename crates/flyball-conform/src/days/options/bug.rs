@@ -5,8 +5,8 @@
 use bytes::Bytes;
 use flyball_api::options::PREFIX;
 use flyball_api::options::names::ARGOCD_IGNORES_MARK;
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
-use flyball_controller::transport::Transport;
 use flyball_testkit::{Cluster, Server};
 use http::{Method, Request};
 use http_body_util::{BodyExt as _, Full};

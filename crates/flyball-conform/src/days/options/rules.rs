@@ -10,13 +10,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_api::internal::MANAGE_SCALE_DOWN;
 use flyball_api::options::SYNC_PERIOD;
 use flyball_api::options::names::{BUSY_ABOVE, BUSY_TIMEOUT};
+use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
 use flyball_api::{duration, time};
-use flyball_controller::report::SyncReport;
+use flyball_controller::sync::report::SyncReport;
 use flyball_core::condition::ConditionKind;
-use flyball_sim::world::START;
+use flyball_sim::engine::world::START;
 use serde_json::{Value, json};
 
 use super::Report;

@@ -5,9 +5,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use flyball_api::autoscaling::TWIN;
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
-use flyball_controller::report::{Observer, SyncReport};
-use flyball_controller::transport::Transport;
+use flyball_controller::sync::report::{Observer, SyncReport};
 use flyball_testkit::{Change, Dice, Fault, Reply, Request, Watch};
 use http::Method;
 use serde_json::{Value, json};

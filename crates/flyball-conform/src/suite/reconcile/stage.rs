@@ -7,28 +7,27 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition};
+use flyball_api::gates::Gates;
 use flyball_api::selector::Selector;
+use flyball_client::api_client::{ApiClient, ClientMetrics};
+use flyball_client::rest_mapper::RestMapper;
+use flyball_client::transport::Transport;
 use flyball_clock::Clock;
-use flyball_controller::act::Actor;
-use flyball_controller::api_client::{ApiClient, ClientMetrics};
+use flyball_controller::cache::hpa_cache::HpaHandler;
+use flyball_controller::cache::pod_index::{IndexedPod, SharedPodIndex};
+use flyball_controller::cache::watch::{Change, Sink as _, Watched as _};
 use flyball_controller::config::Config;
-use flyball_controller::event_sink;
-use flyball_controller::gates::Gates;
-use flyball_controller::gather::Gatherer;
-use flyball_controller::hpa_cache::HpaHandler;
-use flyball_controller::internal::Reconciler;
+use flyball_controller::events::sink;
 use flyball_controller::key::ObjectKey;
-use flyball_controller::metrics_client::MetricsClient;
-use flyball_controller::pod_index::{IndexedPod, SharedPodIndex};
-use flyball_controller::remembered::Remembered;
-use flyball_controller::report::{Observer, SyncReport};
-use flyball_controller::rest_mapper::RestMapper;
-use flyball_controller::scale_client::ScaleClient;
-use flyball_controller::source::{Change, Sink as _, Watched as _};
-use flyball_controller::status_pace::StatusPace;
-use flyball_controller::transport::Transport;
-use flyball_core::History;
-use flyball_core::history::Recommendation;
+use flyball_controller::metrics::apis::MetricsClient;
+use flyball_controller::scale::client::ScaleClient;
+use flyball_controller::sync::act::Actor;
+use flyball_controller::sync::gather::Gatherer;
+use flyball_controller::sync::reconcile::Reconciler;
+use flyball_controller::sync::remembered::Remembered;
+use flyball_controller::sync::report::{Observer, SyncReport};
+use flyball_controller::sync::status_pace::StatusPace;
+use flyball_core::history::{History, Recommendation};
 use flyball_core::time::Instant;
 use prometheus::Registry;
 use prometheus::proto::MetricFamily;
@@ -241,7 +240,7 @@ pub(in crate::suite) fn reconciler(
 ) -> Reconciler {
     let mapper = RestMapper::new(client.clone());
     let scales = ScaleClient::new(client.clone());
-    let (recorder, _) = event_sink::channel(client.clone(), clock.clone());
+    let (recorder, _) = sink::channel(client.clone(), clock.clone());
     let gatherer = Gatherer {
         metrics: MetricsClient::new(client.clone(), mapper.clone()),
         mapper,

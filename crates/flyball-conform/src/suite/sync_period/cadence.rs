@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use anyhow::Result;
-use flyball_controller::queue::Origin;
-use flyball_controller::workqueue::Next;
+use flyball_controller::schedule::queue::Origin;
+use flyball_controller::schedule::workqueue::Next;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use anyhow::Result;
 use flyball_api::gates::Gate;
-use flyball_controller::queue::{DelaySample, Origin, PeriodSource};
-use flyball_controller::queue_metrics::QueueMetrics;
+use flyball_controller::schedule::queue::{DelaySample, Origin, PeriodSource};
+use flyball_controller::schedule::queue_metrics::QueueMetrics;
 use prometheus::Registry;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use anyhow::Result;
-use flyball_controller::queue::{Origin, Queue};
-use flyball_controller::workqueue::Next;
+use flyball_controller::schedule::queue::{Origin, Queue};
+use flyball_controller::schedule::workqueue::Next;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -101,7 +101,7 @@ impl RemovalCase {
         } else {
             // The cache loses the object without a deletion event, so the next run does not find
             // it.
-            bench.handler.cache = flyball_controller::hpa_cache::HpaCache::default();
+            bench.handler.cache = flyball_controller::cache::hpa_cache::HpaCache::default();
             let (run, _) = bench.take(patience).await?;
             bench.handler.begin(&run.key);
             bench.handler.queue.done(&run.key, Next::AfterInterval);

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_core::Policy;
+use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
 
 use crate::assist::Assistant;

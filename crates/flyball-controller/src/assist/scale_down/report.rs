@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::internal::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
+use flyball_bridge::assist::scale_down::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
 use flyball_core::options::overridden;
 use flyball_core::outcome::{Action, Outcome};
 use flyball_core::step::Hold;

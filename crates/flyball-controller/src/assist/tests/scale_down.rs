@@ -1,7 +1,7 @@
 //! `--manage-scale-down`. The bad days of the options test it with pods and a second controller.
 
-use flyball_api::internal::MANAGE_SCALE_DOWN;
 use flyball_api::options::names::{FALLBACK_AFTER, FALLBACK_REPLICAS, PAUSED, SCHEDULE};
+use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
 use flyball_api::time::Time;
 
 use super::*;

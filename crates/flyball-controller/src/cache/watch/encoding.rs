@@ -1,7 +1,7 @@
 //! Finds the objects in a page of a list and in an event of a watch, in JSON and in protobuf.
 
 use flyball_api::protobuf::{self, Malformed};
-use flyball_client::internal::WireStatus;
+use flyball_client::status::WireStatus;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use thiserror::Error;
@@ -131,7 +131,7 @@ pub(super) fn event(frame: &Frame) -> Result<(&str, Encoded<'_>), Unparsed> {
 mod tests {
     use flyball_api::pod::Pod;
     use flyball_client::api_error::ApiError;
-    use flyball_client::internal::scripted::{in_parts, recorded};
+    use flyball_client::scripted::{in_parts, recorded};
 
     use super::super::frames::Frames;
     use super::*;

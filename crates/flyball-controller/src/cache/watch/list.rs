@@ -129,7 +129,7 @@ impl Source {
 #[cfg(test)]
 mod tests {
     use flyball_client::api_client::{ApiClient, ClientMetrics};
-    use flyball_client::internal::scripted::{in_parts, recorded};
+    use flyball_client::scripted::{in_parts, recorded};
     use flyball_client::transport::Transport;
     use flyball_clock::Clock;
     use http::Response;

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use flyball_client::internal::scripted::{Answer, Scripted, failure};
+use flyball_client::scripted::{Answer, Scripted, failure};
 use serde_json::{Value, json};
 
 use super::*;

@@ -3,8 +3,7 @@
 //! Clocks of different machines are never compared. What matters is how long ago this replica saw
 //! the Lease change.
 
-use flyball_api::time::MicroTime;
-use flyball_clock::UnixMs;
+use flyball_api::time::{MicroTime, UnixMs};
 use serde_json::{Value, json};
 
 use super::LeaseSettings;

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 use flyball_client::api_client::{ClientMetrics, Rate};
-use flyball_client::internal::scripted::failure;
+use flyball_client::scripted::failure;
 use flyball_client::transport::Transport;
 use http::{Request, Response, StatusCode};
 use http_body_util::{BodyExt, Full};

@@ -1,6 +1,6 @@
 //! Elections against a scripted server.
 
-use flyball_client::internal::scripted::{Scripted, failure};
+use flyball_client::scripted::{Scripted, failure};
 use serde_json::json;
 
 use super::*;

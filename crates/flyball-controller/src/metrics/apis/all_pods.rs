@@ -172,7 +172,7 @@ impl<'de> Visitor<'de> for AllPods {
 
 #[cfg(test)]
 mod tests {
-    use flyball_client::internal::scripted::{in_parts, recorded};
+    use flyball_client::scripted::{in_parts, recorded};
     use serde_json::json;
 
     use super::*;

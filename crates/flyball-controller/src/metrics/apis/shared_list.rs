@@ -10,7 +10,6 @@ use std::time::Duration;
 
 use flyball_client::api_client::ApiClient;
 use flyball_client::api_error::{ApiError, Asked};
-use flyball_client::internal::ApiClientExt as _;
 use flyball_client::path;
 use flyball_clock::Clock;
 use thiserror::Error;

@@ -1,10 +1,10 @@
 //! Paths, versions and error texts of the three APIs, with a scripted server.
 
-use flyball_client::internal::scripted::{Scripted, failure};
-
-use super::*;
+use flyball_client::scripted::{Scripted, failure};
 use flyball_clock::Clock;
 use serde_json::json;
+
+use super::*;
 
 const QUERY: Query<'_> = Query {
     namespace: "shop",

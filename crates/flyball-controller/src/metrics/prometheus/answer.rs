@@ -33,7 +33,6 @@ const LIMITS: [&str; 12] = [
 
 /// One series of a result.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Series {
     /// Its labels, with `__name__` unless the query has dropped it.
     pub labels: BTreeMap<String, String>,
@@ -88,7 +87,6 @@ impl ResponseReader for ResultReader {
 
 /// Why a query has no result. Each variant has the message of the server or of the connection.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum QueryError {
     /// There is no connection, or it was lost.
     #[error("Prometheus can't be reached: {0}")]

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_manifest::internal::SeriesLabels;
+use flyball_manifest::adapter::catalog::SeriesLabels;
 use http::StatusCode;
 use serde_json::value::RawValue;
 

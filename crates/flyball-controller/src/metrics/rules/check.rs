@@ -8,8 +8,12 @@ mod sample;
 use std::time::Duration;
 
 use flyball_clock::Clock;
-use flyball_manifest::internal::{AdapterConfig, Kinds, RuleMatch, RuleOutline, name_list};
-use flyball_series::internal::{Request, Subject};
+use flyball_manifest::adapter::AdapterConfig;
+use flyball_manifest::adapter::catalog::outline::RuleOutline;
+use flyball_manifest::adapter::catalog::rule_match::RuleMatch;
+use flyball_manifest::adapter::kinds::Kinds;
+use flyball_manifest::adapter::selectors::name_list;
+use flyball_series::source::request::{Request, Subject};
 use futures::stream::{self, StreamExt as _};
 
 use super::problems::RuleProblem;

@@ -6,9 +6,8 @@ use std::time::Duration;
 use flyball_api::wire::nullable;
 use flyball_client::api_client::{ApiClient, Call};
 use flyball_client::api_error::{ApiError, Asked};
-use flyball_client::internal::ApiClientExt as _;
 use flyball_clock::Clock;
-use flyball_manifest::internal::{Kinds, ObjectKind};
+use flyball_manifest::adapter::kinds::{Kinds, ObjectKind};
 use serde::Deserialize;
 use tokio::sync::watch;
 

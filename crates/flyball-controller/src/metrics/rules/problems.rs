@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_manifest::internal::RuleOutline;
+use flyball_manifest::adapter::catalog::outline::RuleOutline;
 
 use super::query::describe;
 use crate::metrics::prometheus::QueryError;

@@ -1,7 +1,7 @@
 //! The query of a rule for one request, and the words for its errors.
 
-use flyball_manifest::internal::RuleMatch;
-use flyball_series::internal::{Request, Subject};
+use flyball_manifest::adapter::catalog::rule_match::RuleMatch;
+use flyball_series::source::request::{Request, Subject};
 
 use super::RuleError;
 use crate::metrics::prometheus::QueryError;

@@ -5,10 +5,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use flyball_clock::Clock;
-use flyball_manifest::internal::{
-    AdapterConfig, Catalog, Kinds, RuleMatch, RuleOutline, SeriesLabels, UnlistedRule,
-};
-use flyball_series::internal::Request;
+use flyball_manifest::adapter::AdapterConfig;
+use flyball_manifest::adapter::catalog::outline::RuleOutline;
+use flyball_manifest::adapter::catalog::rule_match::RuleMatch;
+use flyball_manifest::adapter::catalog::{Catalog, SeriesLabels, UnlistedRule};
+use flyball_manifest::adapter::kinds::Kinds;
+use flyball_series::source::request::Request;
 use tokio::sync::{Semaphore, watch};
 use tokio_util::sync::CancellationToken;
 

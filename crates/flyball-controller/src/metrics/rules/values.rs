@@ -2,14 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
+use flyball_bridge::metrics_list::Samples;
 use flyball_core::pod::Sample;
 use flyball_core::time::{Instant, Span};
-use flyball_manifest::internal::{ObjectKind, name_list};
+use flyball_manifest::adapter::kinds::ObjectKind;
+use flyball_manifest::adapter::selectors::name_list;
 
 use super::RuleError;
 use super::query::RuleQuery;
-use crate::metrics::apis::Samples;
 use crate::metrics::prometheus::{QueryResult, Series};
 
 /// Above this, thousandths do not fit into an integer.

@@ -1,10 +1,9 @@
 //! Reads a metric that no source has from the rules of prometheus-adapter, for the pods that the sources know.
 
 use flyball_api::selector::Selector;
-use flyball_series::internal::{Request, Subject};
+use flyball_series::source::request::{Request, Subject};
 
 use super::Sources;
-use super::extension::SourcesExt as _;
 use crate::metrics::rules::RuleError;
 use crate::metrics::rules::values::RuleValues;
 use crate::schedule::lanes;

@@ -6,8 +6,10 @@ use std::sync::{Arc, Mutex};
 
 use flyball_api::field::aggregate;
 use flyball_api::selector::Selector;
-use flyball_clock::UnixMs;
-use flyball_series::internal::{Request, is_usable, metric_errors, plan_of_valid_metrics};
+use flyball_api::time::UnixMs;
+use flyball_series::plan::plan_of_valid_metrics;
+use flyball_series::source::request::Request;
+use flyball_series::source::validation::{is_usable, metric_errors};
 use flyball_series::source::{Metric, MetricSource, PLURAL, Status};
 use tokio_util::sync::CancellationToken;
 

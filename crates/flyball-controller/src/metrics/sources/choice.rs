@@ -5,8 +5,8 @@
 use std::sync::Arc;
 
 use flyball_api::selector::Selector;
-use flyball_clock::UnixMs;
-use flyball_series::internal::Request;
+use flyball_api::time::UnixMs;
+use flyball_series::source::request::Request;
 
 use super::catalog::Offer;
 use super::findings::Filter;

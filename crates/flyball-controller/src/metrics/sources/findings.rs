@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_api::selector::Selector;
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use flyball_series::NoValue;
 use flyball_series::source::{Metric, MetricSource};
 

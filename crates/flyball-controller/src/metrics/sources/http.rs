@@ -7,7 +7,8 @@ mod response;
 use std::io::{self, ErrorKind};
 use std::net::SocketAddr;
 
-use flyball_series::{Plan, Samples};
+use flyball_series::Samples;
+use flyball_series::plan::Plan;
 use tokio::io::AsyncWriteExt as _;
 use tokio::net::TcpStream;
 use tokio::sync::OwnedSemaphorePermit;

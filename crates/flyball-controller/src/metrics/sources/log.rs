@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use flyball_series::source::Problem;
 
 use super::status::{STARTING, is_ready, status};

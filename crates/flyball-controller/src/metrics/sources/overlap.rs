@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_series::internal::{Subject, is_for, precedence};
+use flyball_series::source::request::{Subject, is_for, precedence};
 
 use super::catalog::Entry;
 use super::lock;

@@ -5,7 +5,8 @@
 
 use std::sync::Mutex;
 
-use flyball_clock::{Clock, UnixMs};
+use flyball_api::time::UnixMs;
+use flyball_clock::Clock;
 use tokio::sync::Notify;
 
 use super::lock;

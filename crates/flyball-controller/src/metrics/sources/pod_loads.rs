@@ -6,8 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::selector::Selector;
-use flyball_clock::{Clock, UnixMs};
-use flyball_series::internal::Request;
+use flyball_api::time::UnixMs;
+use flyball_clock::Clock;
+use flyball_series::source::request::Request;
 use futures::future::{join_all, select};
 
 use super::catalog::Offer;

@@ -2,9 +2,9 @@
 
 mod idle;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use flyball_series::NoValue;
-use flyball_series::internal::{ConfinedQuery, confine};
+use flyball_series::confine::{ConfinedQuery, confine};
 use flyball_series::source::{Metric, Spec};
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use flyball_series::Plan;
+use flyball_series::plan::Plan;
 use flyball_series::source::Pods;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;

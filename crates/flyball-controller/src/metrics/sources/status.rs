@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use flyball_api::time::Time;
+use flyball_api::time::{Time, UnixMs};
 use flyball_client::api_client::{ApiClient, Call};
 use flyball_client::api_error::Asked;
 use flyball_client::path;
-use flyball_clock::UnixMs;
 use flyball_series::source::{Condition, GROUP, PLURAL, Problem, Status, VERSION};
 use http::Method;
 use serde_json::json;

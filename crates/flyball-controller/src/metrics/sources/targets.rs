@@ -30,7 +30,6 @@ impl Target {
                 .iter()
                 .find(|own| own.name == *name)
                 .map(|own| own.container_port),
-            _ => None,
         };
 
         Some(if self.host_network && !allows_host_network {

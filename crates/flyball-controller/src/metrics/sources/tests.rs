@@ -5,8 +5,9 @@ mod several;
 
 use std::io::{Read as _, Write as _};
 
-use flyball_client::internal::scripted::{Answer, Scripted};
-use flyball_series::{History, Plan};
+use flyball_client::scripted::{Answer, Scripted};
+use flyball_series::history::History;
+use flyball_series::plan::Plan;
 use serde_json::{Value as Json, json};
 
 use super::*;

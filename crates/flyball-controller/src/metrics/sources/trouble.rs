@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 use std::time::Duration;
 
-use flyball_series::internal::{ENOUGH_EVENTS, LONGEST_WINDOW_MS};
+use flyball_series::history::events::{ENOUGH_EVENTS, LONGEST_WINDOW_MS};
 use flyball_series::{Caveat, NoValue, ScrapeError};
 use thiserror::Error;
 

@@ -8,8 +8,9 @@ use std::convert::identity;
 
 use flyball_bridge::lower;
 use flyball_core::behavior::stabilize::Windows;
+use flyball_core::history::History;
+use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
-use flyball_core::{History, Policy};
 
 use crate::key::ObjectKey;
 use crate::sync::reconcile::Reconciler;

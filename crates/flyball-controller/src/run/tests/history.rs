@@ -1,6 +1,7 @@
 //! `--keep-history`: what a second controller makes of what the first one has stored.
 
 use super::*;
+use crate::sync::history::HistoryPlace;
 
 const MAPS: &str = "/api/v1/namespaces/flyball/configmaps";
 const MINUTE: Duration = Duration::from_mins(1);
@@ -222,7 +223,7 @@ async fn many_steps_share_a_write_and_a_config_map_gets_at_most_one_each_second(
         let latest = Latest {
             uid: "u",
             policy: &policy,
-            history: &flyball_core::History::default(),
+            history: &flyball_core::history::History::default(),
             size: Some(2),
             next_size: Some(3),
         };

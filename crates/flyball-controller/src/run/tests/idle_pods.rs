@@ -1,6 +1,6 @@
 //! `--idle-pods-first`: the requests around a scale-down from two pods to one, of which `web-2` has less load.
 
-use flyball_client::internal::scripted::Answer;
+use flyball_client::scripted::Answer;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! An HPA with options while a user edits it, or while its ScaledObject can't be read. Without a change, it scales from 2 to 4.
 
-use flyball_client::internal::scripted::Answer;
+use flyball_client::scripted::Answer;
 
 use super::*;
 

@@ -8,7 +8,6 @@ use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
 
 use super::*;
-use crate::internal::SourcesExt as _;
 use crate::metrics::sources::{Settings, Sources};
 use crate::sync::report::Unobserved;
 use workload::{Fault, REQUESTS_PER_JOB, Workload};

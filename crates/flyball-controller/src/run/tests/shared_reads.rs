@@ -6,10 +6,10 @@
 mod cluster;
 mod rounds;
 
+use flyball_api::gates::{Gate, Gates};
 use flyball_testkit::{Fault, cases};
 
 use super::*;
-use crate::gates::{Gate, Gates};
 use crate::sync::report::Unobserved;
 use cluster::{Cluster, Dice, WORKLOADS, Watches};
 

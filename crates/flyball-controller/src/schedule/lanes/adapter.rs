@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 use super::schedule::SyncId;
 use super::spare::{MetricId, Response, SpareCapacity};

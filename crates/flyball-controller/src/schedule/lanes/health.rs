@@ -5,16 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use flyball_api::time::UnixMs;
 use flyball_client::transport::{Body, Transport};
-use flyball_clock::{Clock, UnixMs};
+use flyball_clock::Clock;
 use http::{Method, Request, Response, Uri};
 use tower::{BoxError, service_fn};
 
 use super::MetricsApi;
 use super::record::PROMPT_MS;
 use crate::config::Mode;
-use crate::telemetry::monitor::Monitor;
-pub use crate::telemetry::monitor::Trouble;
+use crate::telemetry::monitor::{Monitor, Trouble};
 
 /// **Bound:** namespaces that are reported by name.
 const NAMESPACES_MAX: usize = 1_000;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 use super::schedule::SyncId;
 use super::{Backend, Lane};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 use super::Lane;
 

@@ -24,9 +24,8 @@ mod yielding;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use flyball_client::internal::next_token_ms;
+use flyball_api::time::UnixMs;
 use flyball_client::token_bucket::TokenBucket;
-use flyball_clock::UnixMs;
 use tokio::sync::Notify;
 
 use super::adapter::Adapter;
@@ -316,9 +315,7 @@ impl Schedule {
                 break;
             }
         }
-        let tokens = self
-            .throttling()
-            .map(|served| next_token_ms(&served.bucket));
+        let tokens = self.throttling().map(|served| served.bucket.next_ms());
         let again = (!self.line.is_empty()).then_some(now_ms + LOOK_AGAIN_MS);
         let times = tokens.chain(again).chain(self.next_release_ms(now_ms));
         times.min().map(|at_ms| at_ms.max(now_ms + 1))

@@ -15,7 +15,7 @@
 mod built_in;
 mod response_times;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 use built_in::BuiltInController;
 pub(crate) use response_times::MetricId;

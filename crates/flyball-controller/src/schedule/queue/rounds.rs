@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 use super::{Origin, PendingRun, PeriodSource, Queue, millis};
 

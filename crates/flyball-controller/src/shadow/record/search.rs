@@ -1,5 +1,6 @@
 //! Searches for the cause of a difference: it repeats the decision with other pods, at another time and with other settings.
 
+use flyball_bridge::reading::Gathered;
 use flyball_core::time::Span;
 
 use super::{Common, PendingDecision, Record, SECONDS_LATE_MAX};
@@ -7,7 +8,6 @@ use crate::shadow::cause::{Cause, Why};
 use crate::shadow::published::Influence;
 use crate::shadow::release;
 use crate::shadow::replay::{PodsBetween, Question, Sight};
-use crate::sync::gather::Gathered;
 
 /// **Bound:** how many states of the pods between two syncs are tried.
 const PODS_TRIED_MAX: i64 = 12;

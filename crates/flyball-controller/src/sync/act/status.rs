@@ -9,7 +9,6 @@ use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutosca
 use flyball_api::protobuf::{self, Malformed};
 use flyball_client::api_client::{ApiClient, Call};
 use flyball_client::api_error::{ApiError, Asked};
-use flyball_client::internal::ApiClientExt as _;
 use flyball_client::path;
 use flyball_core::message::Reason;
 use flyball_core::outcome::Outcome;
@@ -19,10 +18,10 @@ use tokio_util::sync::CancellationToken;
 
 use super::waiting::{WaitingStatus, WriteGuard};
 use super::{Actor, StatusError, regarding};
-use crate::cache::hpa_cache::{key_of, kind_of};
+use crate::cache::hpa_cache::key_of;
 use crate::config::Mode;
 use crate::events::event::{Event, EventType};
-use crate::key::ObjectKey;
+use crate::key::{ObjectKey, kind_of};
 use crate::schedule::lanes::{self, Backend};
 use crate::sync::report::SyncReport;
 use crate::sync::status_pace::has_only_new_values;

@@ -1,6 +1,6 @@
 //! Autoscalers as KEDA and Argo Rollouts write them, with the responses of their adapters.
 
-use flyball_client::internal::scripted::Scripted;
+use flyball_client::scripted::Scripted;
 use serde_json::{Value, json};
 
 use super::*;

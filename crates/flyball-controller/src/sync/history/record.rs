@@ -9,10 +9,10 @@ use std::cmp::Reverse;
 use std::ops::RangeInclusive;
 
 use flyball_core::behavior::stabilize::Windows;
-use flyball_core::history::{Recommendation, ScaleEvent};
+use flyball_core::history::{History, Recommendation, ScaleEvent};
 use flyball_core::outcome::Action;
+use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
-use flyball_core::{History, Policy};
 
 use super::format::{Entry, Range};
 

@@ -1,10 +1,12 @@
 //! The steps of a sync that read and write the stored history. Their errors become warnings.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_core::history::Recommendation;
+use flyball_core::conclude::conclude;
+use flyball_core::decide::Decision;
+use flyball_core::history::{History, Recommendation};
 use flyball_core::outcome::{Action, WriteResult};
+use flyball_core::policy::Policy;
 use flyball_core::time::Instant;
-use flyball_core::{Decision, History, Policy, conclude};
 
 use super::{Keeper, Latest};
 use crate::key::ObjectKey;

@@ -1,9 +1,10 @@
 //! The warnings about a scale-down that waits for busy pods, or removes them.
 
-use flyball_bridge::internal::ProtectedPods;
-use flyball_core::internal::waited_for_busy_pods;
+use flyball_bridge::pod_load::ProtectedPods;
+use flyball_core::decide::Decision;
+use flyball_core::options::busy::waited_for_busy_pods;
+use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
-use flyball_core::{Decision, Policy};
 
 use super::choice::Choice;
 use super::{ListedPods, TargetPods, not_marked};

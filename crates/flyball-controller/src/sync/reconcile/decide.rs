@@ -4,16 +4,17 @@
 
 use std::borrow::Cow;
 
-use flyball_bridge::internal::ProtectedPods;
 use flyball_bridge::options::{in_force, with_safe_replicas};
-use flyball_core::internal::with_unknown_pods;
+use flyball_bridge::pod_load::ProtectedPods;
+use flyball_core::decide::{Decider, Decision};
+use flyball_core::history::History;
+use flyball_core::options::busy::with_unknown_pods;
 use flyball_core::options::{apply, conclude};
 use flyball_core::outcome::{Outcome, WriteResult};
+use flyball_core::snapshot::Snapshot;
 use flyball_core::step::Steps;
 use flyball_core::time::Instant;
-use flyball_core::{Decider, Decision, History, Snapshot};
-use flyball_trace::Inputs;
-use flyball_trace::internal::record_unknown_pods;
+use flyball_trace::inputs::Inputs;
 
 use super::attempt::Attempt;
 use super::read::TargetState;
@@ -101,7 +102,7 @@ impl Attempt<'_> {
 
         // Recording the steps costs time, so first find out whether the report needs them.
         if matches!(detail, Detail::Outcome | Detail::Changes) {
-            let decision = flyball_core::decide(policy, &snapshot, history);
+            let decision = flyball_core::decide::decide(policy, &snapshot, history);
             let draft = Draft::new(with_options(decision), &snapshot, None);
             let explains_changes = detail == Detail::Changes || self.reconciler.explain_events;
             if !explains_changes || *last == Some(draft.gist) {
@@ -112,11 +113,12 @@ impl Attempt<'_> {
         let mut decider = Decider::default();
         let mut steps = Steps::default();
         let decision =
-            flyball_core::decide_with(&mut decider, &mut steps, policy, &snapshot, history);
+            flyball_core::decide::decide_with(&mut decider, &mut steps, policy, &snapshot, history);
         let inputs = (detail == Detail::Inputs).then(|| {
             let hpa = self.options.recorded(&self.after_trial);
             let inputs = Inputs::new(hpa, &policy.settings, &snapshot, history);
-            record_unknown_pods(inputs, unknown)
+            inputs
+                .with_unknown_pods(unknown)
                 .with_busy_pods(protected)
                 .with_safe_replicas(busy.safe_replicas)
         });

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use flyball_core::message::{Event, Message, Reason};
 use flyball_core::outcome::{Effect, Fault, Outcome};
-use flyball_trace::DecisionRecord;
+use flyball_trace::record::DecisionRecord;
 
 use super::attempt::Attempt;
 use super::decide::{Conclusion, Trace};

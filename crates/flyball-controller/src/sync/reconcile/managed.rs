@@ -5,15 +5,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::ManagedScaleDown;
+use flyball_api::keda::pauses::KedaPauses;
+use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::selector::Selector;
-use flyball_bridge::internal::{
-    KedaPauses, enable_scale_down, keep_scale_up, lengthen_short_window,
-};
+use flyball_bridge::assist::scale_down::{enable_scale_down, keep_scale_up, lengthen_short_window};
 use flyball_bridge::lower;
-use flyball_core::History;
 use flyball_core::condition::Condition;
 use flyball_core::failure::ComputeError;
+use flyball_core::history::History;
 use flyball_core::message::Reason;
 use flyball_core::options::{InForce, Pause};
 use flyball_core::outcome::Effect;

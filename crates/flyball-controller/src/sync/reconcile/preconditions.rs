@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, KIND};
 use flyball_api::options::names::OPTIONS;
-use flyball_bridge::internal::keda_pauses;
 use flyball_bridge::keda::{self, Owner};
 use flyball_client::api_client::Call;
 use flyball_client::api_error::Asked;
@@ -22,9 +21,8 @@ use serde_json::value::RawValue;
 
 use super::attempt::Attempt;
 use super::decide::BusyPodFacts;
-use crate::cache::hpa_cache::kind_of;
 use crate::cache::watch::Watched;
-use crate::key::ObjectKey;
+use crate::key::{ObjectKey, kind_of};
 use crate::sync::act::Preconditions;
 use crate::sync::gather::FoundScale;
 use crate::sync::report::SyncReport;
@@ -67,7 +65,7 @@ impl Attempt<'_> {
         let newer = hpa.filter(|hpa| !self.is_same(hpa));
         let cached_owner = self.reconciler.cache.scaled_objects.owner(self.hpa);
         let has_owner_changed = owner.zip(cached_owner).is_some_and(|(stored, cached)| {
-            stored.options != cached.options || keda_pauses(&stored) != keda_pauses(&cached)
+            stored.options != cached.options || stored.pauses != cached.pauses
         });
 
         if newer.is_some() || has_owner_changed {

@@ -11,13 +11,14 @@ use std::time::Duration;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
 use flyball_core::failure::{ComputeError, ScaleProblem};
-use flyball_core::{Needs, ScaleView, needs};
+use flyball_core::needs::{Needs, needs};
+use flyball_core::snapshot::ScaleView;
 
 use super::Reconciler;
 use super::attempt::Attempt;
 use super::decide::{BusyPodFacts, Facts};
-use crate::cache::hpa_cache::{key_of, kind_of};
-use crate::key::ObjectKey;
+use crate::cache::hpa_cache::key_of;
+use crate::key::{ObjectKey, kind_of};
 use crate::scale::watched::WatchedScale;
 use crate::sync::gather::{FoundScale, TimedReading};
 use crate::sync::idle::{LoadReader, TargetPods};

@@ -2,9 +2,8 @@
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
-use flyball_core::Policy;
 use flyball_core::failure::ComputeError;
-use flyball_core::policy::Text;
+use flyball_core::policy::{Policy, Text};
 
 use super::Reconciler;
 use crate::sync::all_metrics::read_all;

@@ -6,12 +6,13 @@
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus};
-use flyball_api::internal::disables_scale_down;
 use flyball_api::options::Annotated;
 use flyball_api::options::names::is_for_flyball;
-use flyball_bridge::internal::{ScaleWrite, Writer};
+use flyball_api::options::scale_down::disables_scale_down;
 use flyball_bridge::lower;
-use flyball_core::Policy;
+use flyball_bridge::write_record::ScaleWrite;
+use flyball_bridge::writer::Writer;
+use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
 
 use super::Reconciler;

@@ -6,14 +6,15 @@ use std::sync::Arc;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
 use flyball_api::time::Time;
-use flyball_core::Policy;
+use flyball_bridge::reading::Gathered;
+use flyball_core::policy::Policy;
 
 use super::Reconciler;
 use crate::config::trial::{self, Failure};
 use crate::config::{Kind, Mode};
 use crate::key::kind_of;
 use crate::scale::client::ScaleTarget;
-use crate::sync::gather::{FoundScale, Gathered};
+use crate::sync::gather::FoundScale;
 use crate::sync::twin_conflict::{first_of_other_kind, outdated, same_kind_and_target};
 
 impl Reconciler {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::fs;
 
-use flyball_api::Quantity;
+use flyball_api::quantity::Quantity;
 use flyball_e2e::pod_forms::as_list;
 use flyball_e2e::process::{run, workspace};
 use flyball_e2e::project::typed;

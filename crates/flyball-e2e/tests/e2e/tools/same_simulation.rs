@@ -3,7 +3,8 @@
 use std::fs;
 use std::time::Duration;
 
-use flyball_api::internal::{SIMULATED_KINDS, SIMULATION_ANNOTATIONS};
+use flyball_api::simulation::annotations::SIMULATION_ANNOTATIONS;
+use flyball_api::simulation::kinds::SIMULATED_KINDS;
 use flyball_e2e::deadline::until;
 use flyball_e2e::pod_forms::as_list;
 use flyball_e2e::process::{flyball, run};

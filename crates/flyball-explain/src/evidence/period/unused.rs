@@ -7,12 +7,12 @@ use flyball_api::autoscaling::{self, TWIN};
 use flyball_api::keda::{self, SCALED_OBJECT};
 use flyball_api::object;
 use flyball_api::options::SYNC_PERIOD;
+use flyball_bridge::settings::Controller;
 use flyball_manifest::objects::Object;
 use serde_json::Value;
 
 use super::{Effect, SyncPeriod};
 use crate::input::bundle::Bundle;
-use crate::input::situation::Controller;
 
 /// Whether an object has the annotation for a sync period.
 pub fn has_period_annotation(object: &Value) -> bool {

@@ -2,7 +2,7 @@
 
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_bridge::metrics_list::{MetricList, PodMetricsList};
-use flyball_series::internal::plural;
+use flyball_series::source::request::plural;
 use serde_json::{Value, json};
 
 use super::{Bundle, BundleError, in_namespace, matches, read, text};

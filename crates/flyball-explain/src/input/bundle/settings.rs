@@ -1,8 +1,8 @@
 //! The objects of a bundle as the rules of a linter need them, and the targets that only a status shows.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::RunningPods;
 use flyball_api::object;
+use flyball_api::pod::running::RunningPods;
 use serde_json::{Value, json};
 
 use super::{Bundle, KIND};

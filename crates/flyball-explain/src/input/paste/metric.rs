@@ -3,7 +3,7 @@
 //!
 //! Upstream: kubectl pkg/describe/describe.go `describeHorizontalPodAutoscalerV2`; for cells see `flyball_api::printing`.
 
-use flyball_api::Quantity;
+use flyball_api::quantity::Quantity;
 use serde_json::{Value, json};
 
 const PERCENT: &str = "averageUtilization";

@@ -2,12 +2,12 @@
 //!
 //! `words.txt` and `phrases.txt` list what `--redact` keeps. If an explanation begins to read another message, add it there.
 
-use flyball_api::internal::{
-    LARGEST_ZONE, METRIC_KIND, MetricKind, SimulationAnnotation, annotate,
-};
+use flyball_api::json::annotate;
 use flyball_api::list;
+use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
 use flyball_api::options::names;
-use flyball_bridge::internal::fields_of_period;
+use flyball_api::simulation::annotations::{LARGEST_ZONE, SimulationAnnotation};
+use flyball_bridge::keda::period::fields_of_period;
 use flyball_manifest::keda::ScaledObject;
 use serde_json::{Map, Value};
 

@@ -1,7 +1,7 @@
 //! Makes manifests of a bundle, so that it can be simulated.
 
-use flyball_api::internal::is_simulated_with;
 use flyball_api::keda::{SCALED_OBJECT, manages};
+use flyball_api::simulation::kinds::is_simulated_with;
 use flyball_manifest::objects::{AUTOSCALER, Object};
 use serde_json::{Value, json};
 

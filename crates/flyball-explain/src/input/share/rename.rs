@@ -7,13 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscalerSpec;
-use flyball_api::internal::{LARGEST_ZONE, METRIC_KIND, SIMULATION_ANNOTATIONS};
+use flyball_api::duration;
+use flyball_api::measure::kind::METRIC_KIND;
 use flyball_api::options::{Annotated, names};
+use flyball_api::quantity::Quantity;
+use flyball_api::simulation::annotations::{LARGEST_ZONE, SIMULATION_ANNOTATIONS};
 use flyball_api::time::Time;
-use flyball_api::{Quantity, duration};
-use flyball_manifest::internal::is_target_field;
-use flyball_manifest::keda::target_fields;
-use flyball_series::internal::plural;
+use flyball_manifest::keda::scalers::{is_target_field, target_fields};
+use flyball_series::source::request::plural;
 use serde_json::{Map, Value};
 
 use crate::input::REVISION;

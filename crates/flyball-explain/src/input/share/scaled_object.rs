@@ -1,8 +1,10 @@
 //! Makes the ScaledObject of a bundle fit for a simulation. It lacks its formula, and the fields of which KEDA makes the names of metrics.
 
 use flyball_api::autoscaling::v2::MetricSpec;
-use flyball_api::internal::{METRIC_KIND, METRIC_NAMES, annotate, items};
+use flyball_api::json::{annotate, items};
+use flyball_api::measure::kind::METRIC_KIND;
 use flyball_api::object;
+use flyball_api::simulation::annotations::METRIC_NAMES;
 use flyball_manifest::keda::ScaledObject;
 use serde::Deserialize as _;
 use serde_json::Value;

@@ -1,11 +1,15 @@
 //! Bundles of random clusters in which every text that a user chooses has a marker.
 
+use flyball_bridge::settings::Controller;
 use flyball_core::time::Instant;
 use serde_json::json;
 
 use super::*;
-use crate::question::Question;
-use crate::{Bundle, Controller, Explanation, Memory};
+use crate::input::bundle::Bundle;
+use crate::input::question::Question;
+use crate::input::share::manifests::as_manifests;
+use crate::input::situation::Memory;
+use crate::report::explanation::Explanation;
 
 const CLUSTERS: u64 = 120;
 const NOW: &str = "2026-03-01T12:00:00Z";
@@ -343,7 +347,7 @@ fn the_reason_why_keda_refuses_a_trigger_stays_without_its_message() {
 
 #[test]
 fn the_kind_of_a_metric_is_shared_and_follows_its_new_name() {
-    use flyball_api::internal::{METRIC_KIND, MetricKind};
+    use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
 
     let mut objects = [share(json!({
         "kind": "HorizontalPodAutoscaler",

@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use flyball_api::internal::Availability;
+use flyball_api::pod::availability::Availability;
 use flyball_core::behavior::stabilize::Held;
 use flyball_core::metric::Aim;
 use flyball_core::policy::SelectPolicy;

@@ -1,7 +1,7 @@
 //! Each metric with its value and its target. For KEDA, these are the triggers of the ScaledObject.
 
 use flyball_core::metric::Aim;
-use flyball_manifest::internal::Activation;
+use flyball_manifest::keda::scalers::Activation;
 use serde_json::Value;
 
 use super::Fact;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use flyball_core::Policy;
 use flyball_core::metric::{Aim, Metric, Source, Target, TargetKind};
+use flyball_core::policy::Policy;
 use flyball_core::release::Change;
 
 use super::scrape::{Scrape, ScrapedMetric};

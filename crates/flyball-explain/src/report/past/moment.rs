@@ -1,8 +1,8 @@
 //! One scrape in the light of those before it: its sync, the edits since the last one, and whether pods or syncs are overdue.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscalerStatus;
-use flyball_core::Policy;
 use flyball_core::behavior::stabilize::Windows;
+use flyball_core::policy::Policy;
 use flyball_core::ratio::Band;
 
 use super::PastQuestion;

@@ -2,7 +2,8 @@
 
 use std::cmp::Reverse;
 
-use flyball_api::internal::{CommandLine, Screen};
+use flyball_api::command_line::CommandLine;
+use flyball_api::screen::Screen;
 use flyball_core::time::Span;
 use serde::Serialize;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use flyball_api::internal::Screen;
+use flyball_api::screen::Screen;
 use flyball_core::time::Span;
 use serde::Serialize;
 use serde_json::Value;

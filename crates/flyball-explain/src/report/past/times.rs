@@ -1,6 +1,6 @@
 //! Prints the times of a timeline, in UTC, with as much of the date and the seconds as its length needs.
 
-use flyball_api::internal::duration_in_words;
+use flyball_api::screen::duration::duration_in_words;
 use flyball_api::time;
 use flyball_core::time::Span;
 use serde::Serializer;

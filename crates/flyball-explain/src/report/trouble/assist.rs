@@ -1,8 +1,8 @@
 //! What a short sync period does alongside the built-in controller. Only events show that `--assist` runs.
 
-use flyball_api::internal::MANAGE_SCALE_DOWN;
+use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
 use flyball_bridge::assist::ASSISTED;
-use flyball_bridge::internal::SCALE_DOWN_CHART_VALUE;
+use flyball_bridge::assist::scale_down::SCALE_DOWN_CHART_VALUE;
 use serde_json::{Value, json};
 
 use super::subject::{Subject, text};
@@ -10,8 +10,7 @@ use super::{Finding, scale_down};
 use crate::change::Next;
 use crate::evidence::assist::{Assisted, is_about_assist, reports_no_wake, reports_other_mode};
 use crate::statement::{Id, Statement};
-use crate::words::rounded;
-use crate::words::span;
+use crate::words::{rounded, span};
 
 fn assisted(subject: &Subject<'_>) -> Option<Assisted> {
     if !subject.case.period.needs_assist() {

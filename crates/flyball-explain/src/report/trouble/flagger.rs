@@ -1,6 +1,6 @@
 //! Flagger keeps a Deployment at zero between two rollouts, while a copy of it serves: the primary.
 
-use flyball_manifest::internal::ControllingOwner;
+use flyball_manifest::change::owner::ControllingOwner;
 use serde_json::Value;
 
 use super::Finding;

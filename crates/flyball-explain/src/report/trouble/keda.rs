@@ -6,7 +6,7 @@ mod change;
 mod waking;
 mod zero;
 
-use flyball_api::internal::KedaPauses;
+use flyball_api::keda::pauses::KedaPauses;
 use flyball_core::metric::Aim;
 use flyball_manifest::keda::{Concern, ScaledObject};
 use serde_json::{Value, json};

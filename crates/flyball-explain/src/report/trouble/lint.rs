@@ -13,7 +13,6 @@ const TARGET: &str = "spec.scaleTargetRef";
 
 /// What a lint rule has found in an autoscaler or around it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LintFinding {
     /// The id of the rule.
     pub rule: &'static str,

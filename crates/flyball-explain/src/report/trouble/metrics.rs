@@ -1,8 +1,8 @@
 //! Metrics that fail, each with its next step. What the API answers now counts before what the controller has reported.
 
-use flyball_api::Quantity;
 use flyball_api::autoscaling::v2::MetricSpec;
 use flyball_api::pod::{Pod, PodContainer};
+use flyball_api::quantity::Quantity;
 use flyball_core::failure::Failure;
 use flyball_core::metric::Aim;
 use flyball_core::request::RequestProblem;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use flyball_api::Quantity;
-use flyball_api::internal::{AdmittedPod, ResourceBound};
+use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
+use flyball_api::quantity::Quantity;
 use flyball_api::vertical::conflicts;
 use flyball_core::groups::Class;
 use flyball_core::metric::Aim;

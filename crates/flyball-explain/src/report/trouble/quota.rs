@@ -1,7 +1,7 @@
 //! What the ResourceQuotas mean for the steps of one autoscaler. [`QuotaRoom`] has the arithmetic.
 
-use flyball_api::internal::QuotaRoom;
 use flyball_api::pod::Pod;
+use flyball_api::pod::quota::QuotaRoom;
 use serde_json::{Value, json};
 
 use super::refused::refusal;

@@ -1,7 +1,7 @@
 //! What Flyball's controller has warned of in its events.
 
-use flyball_core::internal::mentions_unknown_load;
 use flyball_core::options::OVERRIDDEN;
+use flyball_core::options::messages::mentions_unknown_load;
 use flyball_core::time::Span;
 
 use super::subject::Subject;

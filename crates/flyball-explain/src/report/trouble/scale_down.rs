@@ -1,8 +1,8 @@
 //! An autoscaler that leaves scale-down to Flyball. Its status is that of the built-in controller, so only an event shows what
 //! Flyball has decided.
 
-use flyball_api::internal::{MANAGE_SCALE_DOWN, disables_scale_down};
-use flyball_bridge::internal::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
+use flyball_api::options::scale_down::{MANAGE_SCALE_DOWN, disables_scale_down};
+use flyball_bridge::assist::scale_down::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
 use flyball_core::time::Span;
 use serde_json::Value;
 
@@ -14,8 +14,7 @@ use crate::evidence::keda;
 use crate::input::situation::{is_of_flyball, leaves_scale_down};
 use crate::state::State;
 use crate::statement::{Id, Statement};
-use crate::words::ago;
-use crate::words::rounded;
+use crate::words::{ago, rounded};
 
 const UNSERVED: Id = Id::ScaleDownNotManaged;
 /// Flyball renews its event three times within this time.

@@ -1,13 +1,14 @@
 //! The autoscaler with the objects around it, as the checks read them, and how kubectl names them. It judges nothing.
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition};
-pub(crate) use flyball_api::internal::{items, text};
-use flyball_api::internal::{patch_argument, reports_scaling_disabled};
+use flyball_api::autoscaling::zero::reports_scaling_disabled;
+use flyball_api::command_line::patch_argument;
+pub(crate) use flyball_api::json::{items, text};
 use flyball_api::time;
 use flyball_bridge::reading::group_of;
 use flyball_core::time::{Instant, Span};
+use flyball_manifest::change::owner::ControllingOwner;
 use flyball_manifest::field::pointer;
-use flyball_manifest::internal::ControllingOwner;
 use serde_json::{Value, json};
 
 use super::trial::{giving, refused};

@@ -6,10 +6,11 @@ use serde_json::Value;
 use super::Finding;
 use super::subject::{Subject, quoted, text};
 use super::trial::giving;
-use crate::change::{Next, is_similar};
+use crate::change::Next;
 use crate::input::gaps::Gap;
 use crate::input::situation::Memory;
 use crate::input::unread::failed_target;
+use crate::sentences::failure::is_similar;
 use crate::state::State;
 use crate::statement::{Id, Statement};
 

@@ -2,13 +2,11 @@
 
 use std::cmp::Ordering;
 
-use flyball_api::autoscaling::{
-    self,
-    v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec},
-};
+use flyball_api::autoscaling;
+use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec};
 use flyball_api::validation::{Options, validate_create};
 use flyball_core::policy::SelectPolicy;
-use flyball_manifest::internal::entry;
+use flyball_manifest::change::entry;
 use serde_json::Value;
 
 use super::subject::Subject;

@@ -1,7 +1,8 @@
 //! The table of `timeline -A`.
 
-use flyball_api::internal::Screen;
-use flyball_explain::internal::{PastOverview, PastRow, Timeline};
+use flyball_api::screen::Screen;
+use flyball_explain::report::past::overview::{PastOverview, PastRow};
+use flyball_explain::report::past::timeline::Timeline;
 use flyball_testkit::Dice;
 
 use super::night::{MAX, MINUTES, Night, SINCE_MS};

@@ -1,10 +1,13 @@
 //! The table of `explain -A` and `doctor`.
 
-use flyball_api::internal::Screen;
-use flyball_explain::State;
-use flyball_explain::internal::{Examination, Group, Listing, Scope, Table, WebRow, row_of_report};
-use flyball_explain::overview::{Row, overview};
-use flyball_explain::text::Style;
+use flyball_api::screen::Screen;
+use flyball_explain::doctor::diagnosis::Examination;
+use flyball_explain::print::overview::Row;
+use flyball_explain::print::scope::Scope;
+use flyball_explain::print::summary::{WebRow, row_of_report};
+use flyball_explain::print::table::{Listing, Table};
+use flyball_explain::report::group::Group;
+use flyball_explain::state::State;
 use flyball_testkit::Dice;
 
 use super::workload::{CALM, DAY, Workload};
@@ -254,7 +257,7 @@ fn idle_pods_above_a_tiny_request_do_not_contradict_an_empty_queue() {
 #[test]
 fn rows_of_explanations_have_no_empty_column() {
     let row = Row::new(&THROTTLED.report("web").explanation);
-    let text = overview(vec![row], Style::Plain);
+    let text = Table::new(vec![row], None, Listing::Details).text(Screen::PIPE);
     let lines: Vec<_> = text
         .lines()
         .skip_while(|it| !it.contains("STATE"))

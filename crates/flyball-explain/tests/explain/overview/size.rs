@@ -1,8 +1,9 @@
 //! The size of a symptom decides its state, its rank and its words.
 
-use flyball_api::internal::Screen;
-use flyball_explain::State;
-use flyball_explain::internal::{Group, harm_of};
+use flyball_api::screen::Screen;
+use flyball_explain::report::group::Group;
+use flyball_explain::report::verdict::harm_of;
+use flyball_explain::state::State;
 use flyball_testkit::{Dice, cases};
 
 use super::present::{table, text_of};

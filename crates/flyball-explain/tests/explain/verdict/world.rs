@@ -2,9 +2,13 @@
 
 use flyball_api::time::Time;
 use flyball_bridge::raise;
-use flyball_core::History;
+use flyball_bridge::settings::Controller;
+use flyball_core::history::History;
 use flyball_core::time::Instant;
-use flyball_explain::{Bundle, Controller, Inputs, Memory, Options, Report};
+use flyball_explain::input::bundle::Bundle;
+use flyball_explain::input::inputs::Inputs;
+use flyball_explain::input::situation::Memory;
+use flyball_explain::report::{Options, Report};
 use serde_json::{Value, json};
 
 /// Seconds between two steps of the world.

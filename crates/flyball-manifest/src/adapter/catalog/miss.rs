@@ -3,7 +3,7 @@
 //! Which rule is the nearest is a guess, so each sentence only states what that rule does. Any user can get these sentences. They name
 //! series and labels, but never the value of a label.
 
-use flyball_series::internal::{Request, Subject};
+use flyball_series::source::request::{Request, Subject};
 
 use super::{Catalog, Listing, described_kind};
 use crate::adapter::kinds::{Kinds, ObjectKind};

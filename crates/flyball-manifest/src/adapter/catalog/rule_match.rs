@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use flyball_series::internal::Request;
+use flyball_series::source::request::Request;
 
 use crate::adapter::kinds::ObjectKind;
 use crate::adapter::query::QueryInputs;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_series::internal::Subject;
+use flyball_series::source::request::Subject;
 
 use super::WantedMetric;
 use super::source_query::SourceQuery;

@@ -1,6 +1,7 @@
 //! The query of a MetricSource for a request. It is the adapter's, but that for pods is about all pods of the namespace.
 
-use flyball_series::internal::{NAMESPACES, Refusal, Subject, confine};
+use flyball_series::confine::{Refusal, confine};
+use flyball_series::source::request::{NAMESPACES, Subject};
 
 use super::WantedMetric;
 use crate::adapter::kinds::ObjectKind;

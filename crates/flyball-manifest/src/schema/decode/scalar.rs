@@ -2,15 +2,15 @@
 
 use ::base64::Engine as _;
 use ::base64::engine::general_purpose::STANDARD;
-use flyball_api::Quantity;
 use flyball_api::go_text::quote;
+use flyball_api::quantity::Quantity;
 use flyball_api::time::Time;
 use jiff::Timestamp;
 use serde_json::{Number, Value};
 
 use super::state::State;
 use super::{Origin, base64};
-use crate::schema::{Node, Shape};
+use crate::schema::node::{Node, Shape};
 
 /// The pattern in Go's error for an invalid time.
 const RFC3339: &str = "2006-01-02T15:04:05Z07:00";

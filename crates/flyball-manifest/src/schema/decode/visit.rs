@@ -8,7 +8,7 @@ use serde_json::{Map, Number, Value};
 
 use super::scalar;
 use super::state::State;
-use crate::schema::{Node, Shape};
+use crate::schema::node::{Node, Shape};
 
 /// What is known about the next value.
 #[derive(Clone, Copy)]

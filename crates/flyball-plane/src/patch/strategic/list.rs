@@ -1,5 +1,6 @@
 //! Merges lists: by key if their elements are objects, as sets if they are scalars.
 
+use flyball_manifest::schema::node::Node;
 use serde_json::Value;
 
 use super::directive::{DELETE, MARKER, MERGE, REPLACE};
@@ -7,7 +8,6 @@ use super::{
     Object, PatchError, as_object, key_of, merge_objects, no_merge_key, order, unknown_directive,
 };
 use crate::patch::golang;
-use crate::schema::Node;
 
 /// Upstream `mergeSlice` for a field whose strategy is merge: patch items in the patch's order, the others between them.
 /// `key` is the merge key, which lists of scalars do not have; `node` the type of an element.

@@ -2,6 +2,7 @@
 //! that over the order in the object. Elements that are only in the object keep their place if
 //! possible.
 
+use flyball_manifest::schema::node::{Node, Strategy};
 use serde_json::Value;
 
 use super::directive::{DELETE, MARKER, ORDER, stripped};
@@ -9,7 +10,6 @@ use super::{
     Object, PatchError, as_object, bad_element_order, bad_type, key_of, list, lookup_list,
 };
 use crate::patch::golang;
-use crate::schema::{Node, Strategy};
 
 /// Upstream `mergePatchIntoOriginal`: merges and orders every list the patch gives an order for, and takes the list and
 /// the directive out of the patch.

@@ -4,12 +4,12 @@
 
 use std::collections::BTreeMap;
 
+use flyball_manifest::schema::node::Node;
 use proptest::prelude::*;
 use serde_json::{Map, Value, json};
 
 use super::strategic::deployment;
 use crate::patch::strategic::apply;
-use crate::schema::Node;
 
 type Object = Map<String, Value>;
 

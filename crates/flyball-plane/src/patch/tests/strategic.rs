@@ -1,11 +1,12 @@
 //! Strategic merge patch: one row per rule, on a Deployment's pod template and metadata.
 
+use flyball_manifest::schema::node::Node;
+use flyball_manifest::schema::{Gvk, Schema};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
 use crate::patch::PatchError;
 use crate::patch::strategic::{apply, printed};
-use crate::schema::{Gvk, Node, Schema};
 
 pub(super) fn deployment() -> Node<'static> {
     let gvk = Gvk::new("apps", "v1", "Deployment");

@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
+use flyball_api::gates::proposed::with_sync_period_field;
 use flyball_api::gates::{Gate, Gates};
-use flyball_api::internal::with_sync_period_field;
-use flyball_plane::{Config, Release};
+use flyball_manifest::kinds::horizontal_pod_autoscaler::Release;
+use flyball_plane::Config;
 use serde_json::{Value, json};
 
 use super::world::{MERGE, STRATEGIC, World};

@@ -1,6 +1,6 @@
 //! The controllers over the store, in virtual time.
 
-use flyball_api::Quantity;
+use flyball_api::quantity::Quantity;
 use serde_json::{Value, json};
 
 use super::world::{DEPLOYMENTS, MERGE, PODS, World, deployment};

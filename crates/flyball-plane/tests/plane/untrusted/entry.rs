@@ -17,7 +17,7 @@ use flyball_api::gates::{Gate, Gates};
 use flyball_api::quantity::Quantity;
 use flyball_api::selector::Selector;
 use flyball_clock::Clock;
-use flyball_plane::manifest::{Checker, Target};
+use flyball_manifest::{Checker, Target};
 use flyball_plane::{Config, Plane, Service};
 use http::{Method, Request};
 use http_body_util::{BodyExt as _, Full};

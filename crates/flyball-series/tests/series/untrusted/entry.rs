@@ -1,6 +1,8 @@
 //! What must hold for any bytes. The tests and the fuzzer both run it.
 
-use flyball_series::{Format, History, Plan, Scrape};
+use flyball_series::history::History;
+use flyball_series::plan::Plan;
+use flyball_series::{Format, Scrape};
 use serde_json::{from_value, json};
 
 /// The first line is a selector, and the rest are responses, separated by a zero byte. Nothing panics, values are finite, and it does

@@ -6,7 +6,9 @@ use std::ops::Range;
 use std::str::FromStr;
 
 use flyball_api::InputError;
-use flyball_api::internal::AdmittedPod;
+use flyball_api::pod::admitted::AdmittedPod;
+use flyball_api::simulation::annotations::ACCEPTABLE_WAIT;
+use flyball_api::simulation::values::parse_wait;
 use flyball_api::words::harmless;
 use flyball_core::metric::Aim;
 use flyball_core::ratio::Band;
@@ -15,7 +17,7 @@ use flyball_world::load::curve::{MILLI, amount};
 use serde::Serialize;
 
 use super::old_targets::OldTargets;
-use super::waits::{ACCEPTABLE_WAIT, USUAL_WAIT, Waits, parse_wait};
+use super::waits::{USUAL_WAIT, Waits};
 use crate::Second;
 use crate::engine::demand::Demand;
 use crate::engine::queue::ReadQueue;
@@ -32,7 +34,6 @@ const MILLI_MAX: i64 = 1 << 46;
 
 /// What the user says about capacity and cost. By default, the capacity is the CPU request.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Yardstick {
     /// What one pod can serve.
     pub capacity: Vec<Given>,
@@ -148,7 +149,6 @@ impl FromStr for Given {
 /// Where a capacity comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Basis {
     /// The user's value.
     Given,
@@ -176,7 +176,6 @@ impl Basis {
 
 /// The capacity of one pod for one metric.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Line {
     /// The name of the metric.
     pub metric: String,

@@ -1,6 +1,6 @@
 //! What pods cost: their time, weighted by their requests relative to today's.
 
-use flyball_api::internal::{AdmittedPod, ResourceBound};
+use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

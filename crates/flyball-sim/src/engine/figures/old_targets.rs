@@ -6,7 +6,8 @@ use std::sync::Arc;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_core::metric::Aim;
 
-use super::{Yardstick, name};
+use super::name;
+use crate::engine::figures::capacity::Yardstick;
 use crate::engine::world::Autoscaler;
 
 /// The autoscalers of the unchanged manifests.

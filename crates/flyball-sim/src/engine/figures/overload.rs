@@ -1,7 +1,8 @@
 //! When the load was above the capacity that a result uses, and how far. Charts and causes show this, so that they explain that result.
 
 use crate::engine::demand::Demand;
-use crate::engine::figures::{Capacity, Figures, Line};
+use crate::engine::figures::Figures;
+use crate::engine::figures::capacity::{Capacity, Line};
 use crate::engine::run::Replay;
 use crate::engine::world::World;
 use crate::number::float;

@@ -3,18 +3,19 @@
 //!
 //! None of them may depend on the target of the autoscaler that ran.
 
-pub(crate) mod mean;
+pub mod mean;
 
 use std::ops::Range;
 
-use flyball_api::internal::duration_in_words;
+use flyball_api::screen::duration::duration_in_words;
 use serde::Serialize;
 
 use super::capacity::overload_words;
 use super::waits::Waits;
-use super::{Basis, Capacity, FLAP_SECONDS, Line, larger};
+use super::{FLAP_SECONDS, larger};
 use crate::Second;
 use crate::engine::demand::Demand;
+use crate::engine::figures::capacity::{Basis, Capacity, Line};
 use crate::engine::recording::Recording;
 use crate::engine::run::{Pods, Replay};
 use crate::engine::world::World;
@@ -25,7 +26,6 @@ const SETTLED_MIN: i64 = 60;
 
 /// The results of one autoscaler in some time.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Usage {
     /// The length of that time.
     pub seconds: i64,

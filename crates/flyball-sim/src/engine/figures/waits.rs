@@ -3,10 +3,9 @@
 use std::collections::VecDeque;
 use std::ops::Range;
 
-use flyball_api::internal::duration_in_words;
-pub use flyball_api::internal::{ACCEPTABLE_WAIT, parse_job_time, parse_wait};
-use flyball_world::internal::JobState;
+use flyball_api::screen::duration::duration_in_words;
 use flyball_world::load::curve::{Nano, UNIT};
+use flyball_world::load::jobs::JobState;
 use serde::{Deserialize, Serialize};
 
 use crate::Second;

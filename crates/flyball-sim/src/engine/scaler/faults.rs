@@ -5,9 +5,8 @@ use std::collections::VecDeque;
 
 use flyball_api::InputError;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::{
-    FAILED_VALUE, RESIZED_CPU, STALE_FOR, parse_failed_value, parse_resized_cpu, parse_stale_for,
-};
+use flyball_api::simulation::annotations::{FAILED_VALUE, RESIZED_CPU, STALE_FOR};
+use flyball_api::simulation::values::{parse_failed_value, parse_resized_cpu, parse_stale_for};
 use flyball_core::groups::{Groups, Tally};
 use flyball_core::metric::{Metric, Source};
 use flyball_core::safer::{SaferRule, SaferRules};

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 
 use flyball_api::options::BusyPods;
 use flyball_bridge::idle::load_metric;
-use flyball_bridge::internal::{PodLoad, ProtectedPods};
+use flyball_bridge::pod_load::{PodLoad, ProtectedPods};
 
 use crate::Second;
 use crate::engine::fleet::Fleet;

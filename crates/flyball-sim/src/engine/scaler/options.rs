@@ -1,15 +1,18 @@
 //! The options in the annotations of a simulated autoscaler.
 
 use flyball_api::options::Annotated;
-use flyball_bridge::internal::ProtectedPods;
 use flyball_bridge::options::{add_rules, in_force, same_until};
-use flyball_core::internal::with_unknown_pods;
+use flyball_bridge::pod_load::ProtectedPods;
+use flyball_core::decide::{Decider, Decision, decide_with};
+use flyball_core::history::History;
 use flyball_core::metric::Metric;
+use flyball_core::options::busy::with_unknown_pods;
 use flyball_core::options::{InForce, apply};
+use flyball_core::policy::Policy;
 use flyball_core::safer::{SaferRule, SaferRules, container_present};
+use flyball_core::snapshot::Snapshot;
 use flyball_core::step::Recorder;
 use flyball_core::time::{Instant, Span};
-use flyball_core::{Decider, Decision, History, Policy, Snapshot, decide_with};
 
 use crate::engine::clock::start_time;
 use crate::engine::scale_down::effective_options;

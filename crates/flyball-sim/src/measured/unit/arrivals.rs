@@ -1,6 +1,6 @@
 //! Finds the unit of a file with the arrivals of a queue. Exporters seldom write jobs per second, so each sign of another unit counts.
 
-use flyball_api::internal::parse_duration;
+use flyball_api::duration::written::parse_duration;
 use flyball_world::load::curve::UNIT;
 
 use super::{COUNTER, Rule, Unit, grows_like_counter, has_plain_integers, named, unit};

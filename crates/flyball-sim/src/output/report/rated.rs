@@ -1,6 +1,6 @@
 //! A report with overload and cost by the user's own capacity and price.
 
-pub(crate) mod mean;
+pub mod mean;
 
 use flyball_api::InputError;
 use serde::Serialize;
@@ -8,16 +8,17 @@ use serde::Serialize;
 use super::Report;
 use crate::Second;
 use crate::engine::assist;
+use crate::engine::figures::EmptyQueue;
+use crate::engine::figures::capacity::{Capacity, Yardstick};
 use crate::engine::figures::cost::{PodSize, Requested};
 use crate::engine::figures::measured_cpu::is_at_limit;
-use crate::engine::figures::{Capacity, EmptyQueue, Usage, Yardstick};
+use crate::engine::figures::usage::Usage;
 use crate::engine::queue::assumed_count;
 use crate::engine::timing::{TIMINGS, has_means};
 use crate::engine::world::World;
 
 /// One run, with the results that don't depend on the target.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Rated {
     /// The run.
     #[serde(flatten)]
@@ -31,7 +32,6 @@ pub struct Rated {
 
 /// Overload, cost and scaling actions of one autoscaler.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Results {
     /// The name of the autoscaler.
     pub autoscaler: String,

@@ -1,14 +1,14 @@
 //! The result of a run in one sentence, which is the first line of the output.
 
-use flyball_api::internal::duration_in_words;
-use flyball_core::internal::FinalReason;
+use flyball_api::screen::duration::duration_in_words;
+use flyball_core::final_reason::FinalReason;
 use flyball_core::request::{PodLevel, RequestProblem};
 use flyball_core::step::Hold;
-use flyball_trace::internal::final_reason;
 use flyball_trace::step::{Failure, Step};
 
 use super::{SyncReport, Syncs};
-use crate::engine::figures::{Figures, MetricFigures, Usage, name};
+use crate::engine::figures::usage::Usage;
+use crate::engine::figures::{Figures, MetricFigures, name};
 use crate::engine::recording::Decided;
 use crate::engine::world::{Autoscaler, Workload, World};
 use crate::number::count;
@@ -97,7 +97,7 @@ fn standstill(world: &World, index: usize, syncs: &Syncs) -> Option<String> {
     }
 
     let first = syncs.first.as_ref()?;
-    match final_reason(&first.record) {
+    match first.record.final_reason() {
         Some(FinalReason::Hold(Hold::Paused)) => {
             return Some(
                 "the replica count of the target is zero, which disables autoscaling".to_owned(),

@@ -1,10 +1,13 @@
 //! One sync in a report, taken from the steps of the decision.
 
-use flyball_core::internal::FinalReason;
+use flyball_core::final_reason::FinalReason;
 use flyball_core::time::Instant;
-use flyball_trace::internal::{final_reason, line_with_minimum, named_hold};
+use flyball_trace::hold::named_hold;
+use flyball_trace::real::Real;
+use flyball_trace::record::DecisionRecord;
 use flyball_trace::step::{Compared, Held, Limit, Measure, Step};
-use flyball_trace::{DecisionRecord, Real, text};
+use flyball_trace::text;
+use flyball_trace::text::line_with_minimum;
 use serde::Serialize;
 
 use crate::Second;
@@ -70,7 +73,7 @@ impl SyncReport {
     fn with_line(decided: &Decided, start: Instant, line: String) -> Self {
         let Decided { at, pods, record } = decided;
         let mut found = MetricSteps::of(record, start);
-        if final_reason(record) == Some(FinalReason::Pause) {
+        if record.final_reason() == Some(FinalReason::Pause) {
             // The replica count would be the same without any window or policy.
             found.held_by = None;
             found.cut_by = None;

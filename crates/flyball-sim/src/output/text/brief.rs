@@ -5,9 +5,10 @@ use std::fmt::{self, Write as _};
 use super::{
     Log, More, figures, figures_of_run, results, write_chart, write_head, write_log, write_part,
 };
-use crate::engine::figures::Usage;
+use crate::engine::figures::usage::Usage;
 use crate::engine::timing::timings_note;
-use crate::output::report::{AutoscalerReport, Rated, Report};
+use crate::output::report::rated::Rated;
+use crate::output::report::{AutoscalerReport, Report};
 
 /// The short form of [`rated`](super::rated). Without a log, it fits on one screen for each autoscaler.
 pub fn brief(rated: &Rated, form: (Log, usize), before: usize, all: usize) -> String {

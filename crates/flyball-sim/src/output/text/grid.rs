@@ -1,10 +1,9 @@
 //! Prints the points of a sweep: one row each, or, with two axes, a table of one result.
 
-pub(crate) mod brief;
-
-use serde_json::{Map, Value, json};
+pub mod brief;
 
 use flyball_api::words;
+use serde_json::{Map, Value, json};
 
 use crate::engine::figures::Figures;
 use crate::number::float;

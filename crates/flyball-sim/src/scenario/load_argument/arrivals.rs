@@ -1,7 +1,7 @@
 //! A queue in short form: its arrivals as a load, with the time of a job and the jobs that a pod runs at once.
 
 use flyball_api::InputError;
-use flyball_api::internal::split_rate;
+use flyball_api::duration::written::split_rate;
 use flyball_api::words::harmless;
 use serde_json::Value;
 

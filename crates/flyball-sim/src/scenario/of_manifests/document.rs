@@ -5,7 +5,8 @@ use flyball_manifest::objects::Object;
 use serde_json::Value;
 
 use super::{Made, scenario};
-use crate::scenario::{Document, Refused, Wish};
+use crate::scenario::load_argument::Wish;
+use crate::scenario::read::{Document, Refused};
 
 fn no_files(_: &str) -> Result<String, String> {
     Err("the load has been read".to_owned())

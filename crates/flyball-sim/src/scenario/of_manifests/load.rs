@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::internal::{AdmittedPod, CommandLine};
+use flyball_api::command_line::CommandLine;
+use flyball_api::pod::admitted::AdmittedPod;
 use serde_json::{Map, Value, json};
 
 use super::{Missing, shares};

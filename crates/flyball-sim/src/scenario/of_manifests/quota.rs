@@ -1,7 +1,8 @@
 //! Gives a simulated workload the number of pods that the ResourceQuotas of its namespace allow.
 
-use flyball_api::internal::{QuotaRoom, RunningPods};
 use flyball_api::object;
+use flyball_api::pod::quota::QuotaRoom;
+use flyball_api::pod::running::RunningPods;
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::Resolved;
 use serde_json::Value;

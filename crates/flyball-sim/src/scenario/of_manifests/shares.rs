@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::internal::{AdmittedPod, may_share_namespace};
 use flyball_api::object;
+use flyball_api::pod::admitted::{AdmittedPod, may_share_namespace};
 use flyball_manifest::objects::Object;
 use flyball_world::object::items;
 use serde_json::Value;

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_manifest::objects::Object;
-use flyball_manifest::source::{self, is_source, serving};
+use flyball_manifest::source;
+use flyball_manifest::source::is_source;
+use flyball_series::source::serving;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 

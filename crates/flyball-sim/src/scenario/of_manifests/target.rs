@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::internal::{
-    AdmittedPod, Availability, RunningPods, is_spread_by_zone, may_share_namespace,
-};
+use flyball_api::pod::admitted::{AdmittedPod, may_share_namespace};
+use flyball_api::pod::availability::{Availability, is_spread_by_zone};
+use flyball_api::pod::limit_range;
+use flyball_api::pod::running::RunningPods;
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::{Match, Workload};
-use flyball_manifest::{Problem, limit_range, old_deployment};
+use flyball_manifest::{Problem, old_deployment};
 use serde_json::{Value, json};
 
 use super::{Missing, plain};

@@ -1,8 +1,8 @@
 //! The values that the search tries for each knob: a few in the usual range.
 
-use flyball_api::{Quantity, defaults};
-use flyball_core::policy::Gate;
-use flyball_core::policy::Rules;
+use flyball_api::defaults;
+use flyball_api::quantity::Quantity;
+use flyball_core::policy::{Gate, Rules};
 use serde_json::{Value, json};
 
 use super::{Aim, Knob, Part, Room, Way, target};

@@ -1,7 +1,7 @@
 //! Explains why better settings are not advised: what the best other settings would gain, which
 //! rule holds them back, and which flag lifts that rule.
 
-use flyball_api::internal::CommandLine;
+use flyball_api::command_line::CommandLine;
 use serde::Serialize;
 
 use super::choices::amount;
@@ -11,7 +11,7 @@ use super::minimum::LOWEST;
 use super::score::is_slight;
 use super::text::settings;
 use super::{Fields, Study, Tested};
-use crate::engine::figures::Usage;
+use crate::engine::figures::usage::Usage;
 use crate::number::integer;
 use crate::scenario::scaled::written;
 use crate::tune::knob::{Part, Way};
@@ -27,7 +27,6 @@ const SLIGHT_EXCESS_PERCENT: f64 = 1.0;
 
 /// The best settings that are not advised.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Alternative {
     /// The fields that differ from today's.
     pub set: Fields,
@@ -213,7 +212,7 @@ impl Study {
 
     /// Why a change is not worth it, in figures that the reader sees.
     fn small_gain(&self, new: &Usage, old: &Usage) -> String {
-        let [after, before] = [new, old].map(|it| crate::text::amount(it.overload_percent));
+        let [after, before] = [new, old].map(|it| crate::output::text::amount(it.overload_percent));
         let above = above(old);
 
         if self.is_saving(new, old) {

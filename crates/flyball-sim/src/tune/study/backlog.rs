@@ -1,17 +1,18 @@
 //! Finds a backlog that is given as a curve. Other settings would have left another backlog, so no run with that curve can compare them.
 
-use flyball_api::internal::{METRIC_KIND, MetricKind};
+use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
 use flyball_api::words::harmless;
 use flyball_manifest::keda::COMPOSITE_METRIC;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::{Study, Verdict};
+use super::Study;
 use crate::engine::demand::Demand;
 use crate::engine::figures;
 use crate::engine::setup::Setup;
 use crate::engine::world::{Autoscaler, World};
 use crate::scenario::unit::Seconds;
+use crate::tune::study::verdict::Verdict;
 
 /// A backlog that doesn't react to the simulated pods.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -1,14 +1,16 @@
 //! The values that a study tries for each field. They are round, and don't depend on today's value, so every study of a workload
 //! chooses among the same ones.
 
-use flyball_api::{Quantity, defaults};
+use flyball_api::defaults;
+use flyball_api::quantity::Quantity;
 use flyball_core::metric::Aim;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use super::minimum::half_of_minimum;
 use super::{Fields, Study, Tested};
-use crate::engine::figures::{self, Basis, Line};
+use crate::engine::figures;
+use crate::engine::figures::capacity::{Basis, Line};
 use crate::number::{float, integer};
 use crate::scenario::scaled::written;
 use crate::tune::knob::{Knob, Part, Way};

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
-use flyball_api::internal::duration_in_words;
+use flyball_api::screen::duration::duration_in_words;
 
 use super::maximum::MaximumOutcome;
 use super::score::is_slight;
-use crate::engine::figures::Usage;
 use crate::engine::figures::capacity::overload_words;
+use crate::engine::figures::usage::Usage;
 use crate::number::{float, integer};
 use crate::tune::cells::grouped;
 

@@ -4,7 +4,8 @@
 use std::collections::BTreeMap;
 
 use flyball_api::options::SYNC_PERIOD;
-use flyball_manifest::internal::{path_in_scaled_object, target_paths};
+use flyball_manifest::change::keda::path_in_scaled_object;
+use flyball_manifest::change::target_paths;
 use flyball_manifest::keda::field_of_scaled_object;
 use serde_json::Value;
 

@@ -8,11 +8,11 @@ use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use serde::Serialize;
 
 use super::{MAXIMUM, Study};
-use crate::engine::figures::Usage;
+use crate::Second;
+use crate::engine::figures::usage::Usage;
 use crate::engine::timing::{TIMINGS, timings_note};
-use crate::engine::world::Workload;
+use crate::engine::world::{Workload, World};
 use crate::output::budget::Budget;
-use crate::{Second, World};
 
 /// The short period in seconds. Fresh metrics are also read that often, are that old, and are
 /// averaged over that time.
@@ -26,7 +26,6 @@ type Change = fn(&mut World, usize);
 
 /// The results of today's settings after one such change.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Lever {
     /// The change in a few words.
     pub what: String,

@@ -8,7 +8,8 @@ use serde::Serialize;
 use super::score::{WORTH, is_slight};
 use super::trials::Results;
 use super::{Fields, MAXIMUM, Study, Tested, speed};
-use crate::engine::figures::{Basis, Usage};
+use crate::engine::figures::capacity::Basis;
+use crate::engine::figures::usage::Usage;
 use crate::number::{float, integer};
 use crate::tune::knob::{Knob, Part, Way};
 
@@ -27,7 +28,6 @@ const ONE_CORE_MILLI: f64 = 1000.0;
 /// Why settings are not advised.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Rule {
     /// They change a field that the user wants to keep.
     Kept,

@@ -8,13 +8,14 @@ use serde::Serialize;
 
 use super::difference::percent_more;
 use super::{Fields, Study};
+use crate::Second;
 use crate::engine::queue::ReadQueue;
 use crate::engine::run::Replay;
 use crate::engine::setup::Setup;
 use crate::engine::start::start_at_target;
 use crate::engine::table::Table;
+use crate::engine::world::World;
 use crate::number::{integer, integer32, units};
-use crate::{Second, World};
 
 /// The seconds for which the lowest load is simulated, so that KEDA has time to scale to zero.
 const LENGTH: Second = 900;

@@ -3,11 +3,13 @@
 //! The obvious rule, the lowest value that fits the recorded week, adds overload in a third of the later weeks. So it must also fit twice
 //! that load. `docs/benchmarks.md` has the results.
 
-mod record;
+pub mod record;
 
 use std::sync::{Arc, OnceLock};
 
-use flyball_api::internal::{Availability, MetricKind, duration_in_words};
+use flyball_api::measure::kind::MetricKind;
+use flyball_api::pod::availability::Availability;
+use flyball_api::screen::duration::duration_in_words;
 use flyball_core::request::PodLevel;
 
 use super::difference::Difference;
@@ -16,14 +18,13 @@ use super::sizing::reads;
 use super::suggestion::{Attempt, SuggestedChange, Suggestion};
 use super::trials::Trials;
 use super::{Fields, MINIMUM, Study, Tested};
-use crate::World;
 use crate::engine::demand::Demand;
-use crate::engine::figures::Usage;
 use crate::engine::figures::cost::PodSize;
+use crate::engine::figures::usage::Usage;
 use crate::engine::start::start_at_target;
+use crate::engine::world::World;
 use crate::number::float;
-
-pub use record::CpuRecord;
+use record::CpuRecord;
 
 /// No minimum is below this, or below half of today's. That limits what no load shows: the memory and the connections of each pod.
 pub(super) const LOWEST: i32 = Availability::LOWEST_SUGGESTED;

@@ -1,7 +1,8 @@
 //! What the user should know besides the advice, and where the text says it.
 
-use flyball_api::internal::{CommandLine, duration_in_words};
+use flyball_api::command_line::CommandLine;
 use flyball_api::options::names::PAUSED;
+use flyball_api::screen::duration::duration_in_words;
 use flyball_api::words::harmless;
 use serde_json::Value;
 
@@ -12,8 +13,9 @@ use super::limits::adds_many_flaps;
 use super::minimum::warning_on_minimum;
 use super::text::settings;
 use super::{Alternative, MAXIMUM, MINIMUM, Study, Tested};
+use crate::engine::figures::capacity::Basis;
 use crate::engine::figures::measured_cpu::TRUE_LOAD_UNKNOWN;
-use crate::engine::figures::{Basis, Usage};
+use crate::engine::figures::usage::Usage;
 use crate::engine::timing::timings_note;
 use crate::number::{float, integer};
 use crate::tune::knob::Part;

@@ -2,10 +2,10 @@
 //! search can't improve what happens during one.
 
 use flyball_api::options::Annotated;
-use flyball_core::internal::{FinalReason, HasFinalReason as _};
+use flyball_core::final_reason::FinalReason;
 
-use crate::World;
 use crate::engine::run::{Mute, Sync, Watcher, run};
+use crate::engine::world::World;
 
 /// Whether a pause prevents the autoscaler with this index from scaling at least once.
 pub(super) fn prevents_scaling(world: &World, autoscaler: usize) -> bool {

@@ -13,9 +13,10 @@ pub(super) mod text;
 
 use std::sync::Arc;
 
-use flyball_api::internal::{MetricKind, QueueObstacle};
+use flyball_api::measure::jobs::QueueObstacle;
+use flyball_api::measure::kind::MetricKind;
 use flyball_api::words::harmless;
-use flyball_world::internal::JobVariation;
+use flyball_world::load::jobs::JobVariation;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -24,13 +25,15 @@ use self::facts::{Guess, Origins};
 use self::runs::{Runs, with_twice_the_jobs};
 use self::search::{Advice, Search};
 use super::trials::ALMOST_A_DAY;
-use super::{Changed, Fields, Goal, Judged, MINIMUM, Study, Tradeoff, Verdict};
-use crate::engine::figures::Usage;
+use super::{Fields, Goal, MINIMUM, Study, Tradeoff};
+use crate::Second;
+use crate::engine::figures::usage::Usage;
 use crate::engine::figures::waits::USUAL_WAIT;
 use crate::engine::queue::{ReadQueue, tabulate};
 use crate::engine::setup::Setup;
+use crate::engine::world::World;
 use crate::number::{float, units};
-use crate::{Second, World};
+use crate::tune::study::verdict::{Changed, Judged, Verdict};
 
 /// A short load of random jobs is also tried with other random numbers, until it has about this many seconds...
 const REDRAWN_SECONDS: i64 = 8 * 3600;

@@ -3,7 +3,7 @@
 //! Only the four basic operations are used, because others may round differently on another machine.
 
 use super::Study;
-use crate::engine::figures::Usage;
+use crate::engine::figures::usage::Usage;
 use crate::number::float;
 
 /// A missing pod counts as much as this many pods that run, unless the user gives another weight.

@@ -18,8 +18,8 @@ use super::suggestion::Attempt;
 use super::surge::usage_in_surge;
 use super::trials::{Results, Trials, cpu_target_milli};
 use super::{Study, Tested};
-use crate::engine::figures::Usage;
 use crate::engine::figures::cost::{PodSize, Requested};
+use crate::engine::figures::usage::Usage;
 use crate::number::{float, integer};
 use crate::tune::request::CpuRequest;
 

@@ -4,7 +4,7 @@
 use super::Goal;
 use crate::engine::start::at_target;
 use crate::engine::world::{Autoscaler, Workload};
-use crate::scenario::Wish;
+use crate::scenario::load_argument::Wish;
 
 /// What decides the replicas at second 0.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -5,11 +5,12 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::minimum::{self, CpuRecord};
 use super::notes::{Note, Place};
-use super::{Fields, MINIMUM, Study, Verdict, sizing};
+use super::{Fields, MINIMUM, Study, minimum, sizing};
 use crate::engine::figures::cost::Requested;
 use crate::tune::request::CpuRequest;
+use crate::tune::study::minimum::record::CpuRecord;
+use crate::tune::study::verdict::Verdict;
 
 /// All results are those with the advice for the autoscaler.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

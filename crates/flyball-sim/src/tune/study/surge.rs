@@ -4,19 +4,20 @@
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::internal::duration_in_words;
+use flyball_api::screen::duration::duration_in_words;
 use flyball_world::load::curve::{MILLI, Nano};
 use serde::Serialize;
 
 use super::difference::overloaded;
 use super::trials::Trials;
 use super::{Fields, Study, speed};
+use crate::Second;
 use crate::engine::demand::Demand;
-use crate::engine::figures::Usage;
+use crate::engine::figures::usage::Usage;
 use crate::engine::run::Replay;
 use crate::engine::table::Table;
+use crate::engine::world::World;
 use crate::number::{integer, integer32};
-use crate::{Second, World};
 
 /// The second at which the load begins to rise, the seconds that this takes, and the seconds from
 /// then to the end.
@@ -29,7 +30,6 @@ pub(super) const BEFORE: Second = 600;
 
 /// The reactions to a peak load that doubles within a minute.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Surge {
     /// With today's settings.
     pub today: Reaction,
@@ -39,7 +39,6 @@ pub struct Surge {
 
 /// What one autoscaler does in the 15 minutes after the load has begun to rise.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Reaction {
     /// The replicas for the peak load.
     pub replicas_before: i32,

@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
-use flyball_api::internal::Screen;
+use flyball_api::screen::Screen;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::scenario::{Document, of_manifests};
+use crate::scenario::of_manifests;
+use crate::scenario::read::Document;
+use crate::tune::study::verdict::Verdict;
 
 const SPIKE: &str = include_str!("../../../../../scenarios/article-spike.yaml");
 const TARGET: &str = "spec.metrics[0].resource.target.averageUtilization";

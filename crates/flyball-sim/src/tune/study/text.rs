@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use flyball_api::internal::{Screen, duration_in_words};
+use flyball_api::screen::Screen;
+use flyball_api::screen::duration::duration_in_words;
 use flyball_api::words::{self, harmless};
-use flyball_manifest::internal::path_in_scaled_object;
+use flyball_manifest::change::keda::path_in_scaled_object;
 use serde_json::Value;
 
 use super::difference::{Difference, overloaded, percent_more};
@@ -14,11 +15,13 @@ use super::notes::Place;
 use super::queue::text as queue;
 use super::score::is_slight;
 use super::suggestion::{SuggestedChange, Suggestion};
-use super::{Alternative, Changed, Fields, MAXIMUM, MINIMUM, Surge, Tradeoff, Verdict};
-use crate::engine::figures::{Basis, Usage};
+use super::{Alternative, Fields, MAXIMUM, MINIMUM, Surge, Tradeoff};
+use crate::engine::figures::capacity::Basis;
+use crate::engine::figures::usage::Usage;
 use crate::number::float;
 use crate::output::text::amount;
 use crate::tune::cells::{brief, grouped, table};
+use crate::tune::study::verdict::{Changed, Verdict};
 
 /// The number of trade-offs that are printed.
 const ROWS: usize = 12;

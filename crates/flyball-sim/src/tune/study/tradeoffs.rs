@@ -1,7 +1,7 @@
 //! The settings that are listed alongside the advice, each with the rule that keeps it from being
 //! advised.
 
-use flyball_api::internal::duration_in_words;
+use flyball_api::screen::duration::duration_in_words;
 use flyball_core::policy::{Gate, Profile};
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use serde::Serialize;
@@ -11,7 +11,7 @@ use super::choices::{amount, with_value};
 use super::limits::Rule;
 use super::lowest_load::PodsAtLowestLoad;
 use super::{Fields, MAXIMUM, MINIMUM, Study, Tested};
-use crate::engine::figures::Usage;
+use crate::engine::figures::usage::Usage;
 use crate::tune::knob::{Part, Way};
 
 /// What is tried against flaps, the mildest first: windows in seconds, and tolerances.
@@ -21,7 +21,6 @@ const UP_TOLERANCES: [f64; 2] = [0.2, 0.3];
 
 /// Settings and their results with the given load.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Tradeoff {
     /// The fields that differ from today's.
     pub set: Fields,

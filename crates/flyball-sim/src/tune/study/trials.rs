@@ -13,14 +13,15 @@ use flyball_manifest::keda::COMPOSITE_METRIC;
 
 use super::Goal;
 use super::start::Start;
+use crate::Second;
 use crate::engine::demand::Demand;
-use crate::engine::figures::{Capacity, Usage, Yardstick};
+use crate::engine::figures::capacity::{Capacity, Yardstick};
+use crate::engine::figures::usage::Usage;
 use crate::engine::run::Replay;
 use crate::engine::table::{Table, Variation};
 use crate::engine::timing::{TIMINGS, has_means, needs_timings, timings};
-use crate::engine::world::{Container, Workload};
+use crate::engine::world::{Container, Workload, World};
 use crate::number::{second, signed};
-use crate::{Second, World};
 
 const DAY: i64 = 86_400;
 

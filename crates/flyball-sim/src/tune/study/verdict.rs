@@ -14,16 +14,17 @@ use super::notes::Note;
 use super::queue::QueueSummary;
 use super::suggestion::Suggestion;
 use super::tradeoffs::add;
-use super::{Alternative, Fields, Lever, Study, Surge, Tested, Tradeoff};
-use crate::engine::figures::Usage;
-use crate::tune::{Found, TuneError};
+use super::{Alternative, Fields, Study, Surge, Tested, Tradeoff};
+use crate::engine::figures::usage::Usage;
+use crate::tune::Found;
+use crate::tune::problem::TuneError;
+use crate::tune::study::levers::Lever;
 
 /// A search with fewer candidates looks for no remedy for flaps.
 const FEW: usize = 50;
 
 /// The result of a study.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Verdict {
     /// The name of the autoscaler.
     pub autoscaler: String,
@@ -100,7 +101,6 @@ pub struct Verdict {
 
 /// One field of the advice.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Changed {
     /// The path in an HPA.
     pub field: String,
@@ -117,7 +117,6 @@ pub struct Changed {
 
 /// The results on load that a search has not seen.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Judged {
     /// That load, such as `the last day`.
     pub on: String,

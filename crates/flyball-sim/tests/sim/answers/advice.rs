@@ -1,8 +1,9 @@
 //! Advice answers the question that was asked, and names a metric that can't work.
 
-use flyball_sim::figures::Yardstick;
-use flyball_sim::report::Rated;
-use flyball_sim::tune::{Goal, Study, Verdict};
+use flyball_sim::engine::figures::capacity::Yardstick;
+use flyball_sim::output::report::rated::Rated;
+use flyball_sim::tune::study::verdict::Verdict;
+use flyball_sim::tune::study::{Goal, Study};
 use serde_json::{Value, json};
 
 use super::{external, read, resource, workload};

@@ -1,9 +1,10 @@
 //! Autoscalers that leave scale-down to assist mode.
 
-use flyball_api::internal::MANAGE_SCALE_DOWN;
-use flyball_sim::Report;
-use flyball_sim::run::{Edit, Replay};
-use flyball_sim::tune::{Goal, Study, patched};
+use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
+use flyball_manifest::change::patched;
+use flyball_sim::engine::run::{Edit, Replay};
+use flyball_sim::output::report::Report;
+use flyball_sim::tune::study::{Goal, Study};
 use serde_json::{Value, json};
 
 use super::{external, read, workload};

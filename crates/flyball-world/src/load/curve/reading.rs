@@ -2,8 +2,8 @@
 //! with it.
 
 use flyball_api::InputError;
-use flyball_api::Quantity;
-use flyball_api::internal::parse_duration;
+use flyball_api::duration::written::parse_duration;
+use flyball_api::quantity::Quantity;
 use serde_json::{Map, Value};
 
 use super::line::{Line, Point, Shape};

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use flyball_backtest::internal::suggested_patches;
+use flyball_backtest::suggestion::suggested_patches;
 use flyball_backtest::{Backtest, Report, output as render};
 use flyball_manifest::yaml;
 

@@ -4,13 +4,14 @@ use std::env;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use flyball_api::internal::parse_days;
+use flyball_api::days::parse_days;
 use flyball_api::time::Time;
 use flyball_backtest::Options;
-use flyball_backtest::internal::{Counter, GivenJobs};
+use flyball_backtest::queue::GivenJobs;
+use flyball_backtest::read::jobs::Counter;
 use flyball_clock::Clock;
 use flyball_core::time::Instant;
-use flyball_sim::internal::MeasuredCpu;
+use flyball_sim::scenario::measured_cpu::MeasuredCpu;
 use flyball_sim::scenario::unit::{SECONDS_MAX, Seconds};
 
 use crate::connection::ClusterArgs;

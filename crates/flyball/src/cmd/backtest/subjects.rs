@@ -2,10 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_backtest::{Subject, cluster};
-use flyball_cluster::Cluster;
-use flyball_cluster::internal::{not_listed, scaled_jobs};
-use flyball_explain::internal::{NotRead, SCALED_JOB, WhyNotRead, not_checked, unread_resource};
+use flyball_backtest::cluster;
+use flyball_backtest::subject::Subject;
+use flyball_cluster::client::Cluster;
+use flyball_cluster::unchecked::{not_listed, scaled_jobs};
+use flyball_explain::input::unread::{
+    NotRead, SCALED_JOB, WhyNotRead, not_checked, unread_resource,
+};
 use serde_json::Value;
 
 use super::{Args, Untested};

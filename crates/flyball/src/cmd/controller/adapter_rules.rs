@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use flyball_api::InputError;
 use flyball_clock::Clock;
-use flyball_controller::internal::{RuleSettings, Rules, SourcesExt as _};
-use flyball_controller::sources::{Settings, Sources};
-use flyball_manifest::internal::AdapterConfig;
+use flyball_controller::metrics::rules::{RuleSettings, Rules};
+use flyball_controller::metrics::sources::{Settings, Sources};
+use flyball_manifest::adapter::AdapterConfig;
 
 use super::flags::adapter_rules::AdapterRulesArgs;
 use crate::adapter_files::{RULES_HELP, read_file};

@@ -12,11 +12,14 @@ use flyball_client::api_client::{ApiClient, Call, ClientMetrics, Rate};
 use flyball_client::api_error::Asked;
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
-use flyball_controller::internal::{Rules, SourcesExt as _, not_ready_gauge};
-use flyball_controller::sources::{self, Sources};
+use flyball_controller::metrics::rules::Rules;
+use flyball_controller::metrics::sources;
+use flyball_controller::metrics::sources::{Sources, not_ready_gauge};
+use flyball_plane::adapter::extension::{
+    Described, Extension, RuleReadings, RuleRefusal, extended_adapter,
+};
 use flyball_plane::adapter::{Adapter, Credentials, Metric, Provider, Reading, Readings, Reviewer};
-use flyball_plane::internal::{Described, Extension, RuleReadings, RuleRefusal, extended_adapter};
-use flyball_series::internal::{Request, Subject};
+use flyball_series::source::request::{Request, Subject};
 use flyball_series::source::{API_VERSION, KIND};
 use futures::future::BoxFuture;
 use prometheus::{IntCounterVec, Opts, Registry};

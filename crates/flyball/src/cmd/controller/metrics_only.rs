@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use flyball_controller::admin::{Admin, Probes};
-use flyball_controller::sources::Sources;
+use flyball_controller::metrics::sources::Sources;
+use flyball_controller::telemetry::admin::{Admin, Probes};
 use tokio::net::TcpListener;
 
 use super::Replica;

@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_clock::Clock;
-use flyball_cluster::Cluster;
+use flyball_cluster::client::Cluster;
+use flyball_controller::cache::watch::Change;
 use flyball_controller::config::{Config, Mode};
-use flyball_controller::internal::ShadowReport;
 use flyball_controller::key::ObjectKey;
-use flyball_controller::report::{Observer, SyncReport};
 use flyball_controller::shadow::Shadow;
 use flyball_controller::shadow::page::PATH;
-use flyball_controller::source::Change;
-use flyball_core::History;
+use flyball_controller::shadow::report::ShadowReport;
+use flyball_controller::sync::report::{Observer, SyncReport};
+use flyball_core::history::History;
 use flyball_trace::text;
 
 use crate::journal::Journal;

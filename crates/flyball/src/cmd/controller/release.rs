@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_clock::Clock;
-use flyball_cluster::Cluster;
+use flyball_cluster::client::Cluster;
 use flyball_controller::shadow::Shadow;
 use flyball_core::release::Release;
 use thiserror::Error;

@@ -4,12 +4,13 @@ use std::sync::{Arc, OnceLock};
 
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
-use flyball_controller::admin::{Admin, Probes, Readers};
-use flyball_controller::internal::{Setup, run_replica};
-use flyball_controller::lease::{Candidate, ElectionMetrics, Ended};
-use flyball_controller::report::Observer;
+use flyball_controller::leader::lease::{Candidate, ElectionMetrics, Ended};
+use flyball_controller::leader::lifecycle::run_replica;
 use flyball_controller::rights::MissingRights;
+use flyball_controller::run::setup::Setup;
 use flyball_controller::run::{Controller, Surroundings};
+use flyball_controller::sync::report::Observer;
+use flyball_controller::telemetry::admin::{Admin, Probes, Readers};
 use prometheus::{IntGauge, Registry};
 use tokio::net::TcpListener;
 use tokio::sync::watch;

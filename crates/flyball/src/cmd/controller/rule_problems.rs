@@ -1,6 +1,7 @@
 //! Reports the problems of the served rules as a metric.
 
-use flyball_controller::internal::{ProblemCause, Rules};
+use flyball_controller::metrics::rules::Rules;
+use flyball_controller::metrics::rules::problems::ProblemCause;
 use prometheus::core::{Collector, Desc};
 use prometheus::proto::MetricFamily;
 use prometheus::{IntGaugeVec, Opts};

@@ -1,11 +1,12 @@
 //! Puts the values of an adapter's rules into the form that the server of the metrics APIs needs.
 
 use flyball_api::selector::Selector;
-use flyball_controller::internal::{RuleError, RuleValue, RuleValues, Rules, SourcesExt as _};
-use flyball_controller::sources::Sources;
+use flyball_controller::metrics::rules::values::{RuleValue, RuleValues};
+use flyball_controller::metrics::rules::{RuleError, Rules};
+use flyball_controller::metrics::sources::Sources;
+use flyball_plane::adapter::extension::{Described, RuleReadings, RuleRefusal};
 use flyball_plane::adapter::{Metric, Reading};
-use flyball_plane::internal::{Described, RuleReadings, RuleRefusal};
-use flyball_series::internal::{Request, Subject};
+use flyball_series::source::request::{Request, Subject};
 use serde_json::{Value, json};
 
 /// The response to a request that no MetricSource serves.

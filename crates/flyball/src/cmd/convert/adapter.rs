@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_manifest::internal::AdapterConfig;
+use flyball_manifest::adapter::AdapterConfig;
 use flyball_manifest::objects::Contents;
 use flyball_manifest::yaml;
 use serde::Deserialize as _;

@@ -3,12 +3,12 @@
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::keda;
 use flyball_api::target::group;
-use flyball_cluster::Cluster;
-use flyball_cluster::internal::target_pods;
-use flyball_controller::internal::{RuleCheck, TargetPods, Verdict};
+use flyball_cluster::adapter::readers::target_pods;
+use flyball_cluster::client::Cluster;
+use flyball_controller::metrics::rules::check::{RuleCheck, TargetPods, Verdict};
 use flyball_explain::doctor::Finding;
-use flyball_manifest::internal::ObjectKind;
-use flyball_series::internal::{Request, Subject};
+use flyball_manifest::adapter::kinds::ObjectKind;
+use flyball_series::source::request::{Request, Subject};
 use flyball_series::source::{self, MetricSource};
 use futures::stream::{self, StreamExt as _};
 use serde::Deserialize as _;

@@ -4,11 +4,14 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use flyball_clock::Clock;
-use flyball_cluster::internal::{autoscalers_and_sources, object_kinds};
-use flyball_controller::internal::{ProblemCause, RuleCheck, RuleProblem, RuleSettings, Verdict};
+use flyball_cluster::adapter::readers::{autoscalers_and_sources, object_kinds};
+use flyball_controller::metrics::rules::RuleSettings;
+use flyball_controller::metrics::rules::check::{RuleCheck, Verdict};
+use flyball_controller::metrics::rules::problems::{ProblemCause, RuleProblem};
 use flyball_explain::doctor::Finding;
-use flyball_explain::internal::RULE_WARNING;
-use flyball_manifest::internal::{AdapterConfig, Kinds};
+use flyball_explain::doctor::diagnosis::RULE_WARNING;
+use flyball_manifest::adapter::AdapterConfig;
+use flyball_manifest::adapter::kinds::Kinds;
 
 use super::Args;
 use super::readers::Readers;

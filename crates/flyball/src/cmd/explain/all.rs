@@ -2,11 +2,14 @@
 
 use flyball_api::selector::Selector;
 use flyball_clock::Clock;
-use flyball_cluster::Cluster;
-use flyball_cluster::internal::{Reader, compare_statuses};
+use flyball_cluster::client::Cluster;
+use flyball_cluster::collect::reader::Reader;
+use flyball_cluster::diagnosis::compare_statuses;
 use flyball_core::release::Release;
-use flyball_explain::Report;
-use flyball_explain::internal::{Table, only_for_rows, report_without_hpa, row_of_report};
+use flyball_explain::print::summary::row_of_report;
+use flyball_explain::print::table::Table;
+use flyball_explain::report::scaled_object::report_without_hpa;
+use flyball_explain::report::{Report, only_for_rows};
 
 use super::history::History;
 use super::live::{report, with_flags};

@@ -1,9 +1,12 @@
 //! Explains autoscalers in files: manifests, bundles, and what kubectl printed. It connects to no cluster.
 
-use flyball_explain::internal::{
-    Table, add_activity_of_bundle, report_of_scaled_object, row_of_report,
-};
-use flyball_explain::{Bundle, BundleError, Report, files};
+use flyball_explain::input::bundle::{Bundle, BundleError};
+use flyball_explain::input::files;
+use flyball_explain::print::summary::row_of_report;
+use flyball_explain::print::table::Table;
+use flyball_explain::report::Report;
+use flyball_explain::report::activity::add_activity_of_bundle;
+use flyball_explain::report::scaled_object::report_of_scaled_object;
 use serde_json::Value;
 
 use super::history::History;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_trace::DecisionRecord;
+use flyball_trace::record::DecisionRecord;
 
 use super::Args;
 use crate::journal::JournalError;

@@ -1,9 +1,12 @@
 //! Explains autoscalers of a cluster that are named, once or again and again.
 
-use flyball_cluster::internal::{Reader, diagnose};
+use flyball_cluster::collect::reader::Reader;
+use flyball_cluster::diagnosis::diagnose;
 use flyball_core::release::Release;
-use flyball_explain::internal::{add_flags, report_without_hpa};
-use flyball_explain::{BundleError, Options, Report};
+use flyball_explain::input::bundle::BundleError;
+use flyball_explain::print::brief::add_flags;
+use flyball_explain::report::scaled_object::report_without_hpa;
+use flyball_explain::report::{Options, Report};
 use serde_json::Value;
 
 use super::history::History;

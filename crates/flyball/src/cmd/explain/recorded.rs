@@ -1,8 +1,8 @@
 //! Explains a decision of the past, from the records of the controller.
 
 use flyball_api::time::Time;
-use flyball_explain::Report;
-use flyball_explain::internal::detailed_text;
+use flyball_explain::print::text::detailed_text;
+use flyball_explain::report::Report;
 use flyball_trace::text;
 
 use super::Args;

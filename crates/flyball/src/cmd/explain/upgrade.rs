@@ -1,11 +1,11 @@
 //! `flyball explain --upgrade-to`: the autoscalers that another release of Kubernetes would scale differently.
 
 use flyball_api::selector::Selector;
-use flyball_cluster::Cluster;
-use flyball_cluster::internal::Reader;
+use flyball_cluster::client::Cluster;
+use flyball_cluster::collect::reader::Reader;
 use flyball_core::release::Release;
-use flyball_explain::Bundle;
-use flyball_explain::upgrade::Upgrade;
+use flyball_explain::input::bundle::Bundle;
+use flyball_explain::report::upgrade::Upgrade;
 
 use super::{Args, Unexplained, key};
 use crate::exit::UsageError;

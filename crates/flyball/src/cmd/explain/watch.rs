@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use flyball_clock::Clock;
-use flyball_cluster::internal::Reader;
-use flyball_cluster::{Cluster, ClusterError};
+use flyball_cluster::client::{Cluster, ClusterError};
+use flyball_cluster::collect::reader::Reader;
 
 use crate::exit::Exit;
 use crate::progress::while_reading;

@@ -3,9 +3,10 @@
 use std::fs;
 use std::path::Path;
 
-use flyball_lint::fix::{self, Files, Overlay, Plan, Texts};
-use flyball_lint::{Report, Severity};
-use flyball_render::internal::OtherUser;
+use flyball_lint::fix::Overlay;
+use flyball_lint::fix::plan::{Files, Plan, Texts};
+use flyball_lint::{Report, Severity, fix};
+use flyball_render::sharing::OtherUser;
 
 use super::Linter;
 use crate::exit::Context as _;

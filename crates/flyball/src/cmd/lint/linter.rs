@@ -4,11 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use flyball_lint::internal::add_unchecked_folder;
-use flyball_lint::{Config, Group, Report, lint_deployed};
+use flyball_lint::config::Config;
+use flyball_lint::rules::folder_not_checked::add_unchecked_folder;
+use flyball_lint::{Group, Report, lint_deployed};
 use flyball_manifest::objects::Contents;
-use flyball_render::internal::{OtherUser, other_users, title, warnings};
-use flyball_render::{Comparison, Options, Reading, is_autoscaler, mentions_autoscaler};
+use flyball_manifest::resolve::read::mentions_autoscaler;
+use flyball_render::cluster::{is_autoscaler, title};
+use flyball_render::sharing::{OtherUser, other_users};
+use flyball_render::unchecked::warnings;
+use flyball_render::{Comparison, Options, Reading};
 
 use crate::manifest_files;
 

@@ -1,7 +1,8 @@
 //! The timeline of an autoscaler in a cluster, or an overview of many, if the command line names no records.
 
 use flyball_clock::Clock;
-use flyball_explain::internal::{PastArguments, Timeline};
+use flyball_explain::report::past::next_step::PastArguments;
+use flyball_explain::report::past::timeline::Timeline;
 
 use super::picture::Picture;
 use super::{Args, Form, HOUR_MS};

@@ -2,10 +2,10 @@
 
 use flyball_api::keda::{HPA_PREFIX, NAME_LABEL};
 use flyball_api::time::Time;
-use flyball_core::internal::FinalReason;
+use flyball_core::final_reason::FinalReason;
 use flyball_core::step::Hold;
-use flyball_trace::internal::final_reason;
-use flyball_trace::{DecisionRecord, text};
+use flyball_trace::record::DecisionRecord;
+use flyball_trace::text;
 
 /// The time and the replica counts of a decision.
 #[derive(Clone, Copy)]
@@ -67,7 +67,7 @@ fn is_of_keda(record: &DecisionRecord) -> bool {
 
 /// Returns the line of a decision. KEDA's zero is not called "paused", which means something else there.
 pub(super) fn decision(record: &DecisionRecord) -> String {
-    if final_reason(record) == Some(FinalReason::Hold(Hold::Paused)) && is_of_keda(record) {
+    if record.final_reason() == Some(FinalReason::Hold(Hold::Paused)) && is_of_keda(record) {
         let name = name(record);
         format!("{name} stays at 0: scaled to zero, where KEDA decides and the HPA is inactive")
     } else {

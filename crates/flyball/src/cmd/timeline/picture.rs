@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use flyball_api::time::Time;
-use flyball_trace::DecisionRecord;
+use flyball_trace::record::DecisionRecord;
 use plotters::prelude::*;
 
 use crate::drawing::{COLOURS, failed};

@@ -7,9 +7,9 @@ use std::fmt::Write as _;
 use std::io;
 
 use flyball_api::time::Time;
-use flyball_core::internal::FinalReason;
-use flyball_trace::internal::final_reason;
-use flyball_trace::{DecisionRecord, text};
+use flyball_core::final_reason::FinalReason;
+use flyball_trace::record::DecisionRecord;
+use flyball_trace::text;
 
 use super::lines::{Counted, decision};
 use crate::output;
@@ -66,7 +66,7 @@ impl Outcome {
         Self {
             from: record.from,
             to: record.to,
-            reason: final_reason(record),
+            reason: record.final_reason(),
             direction: counts.map(|(recommended, from)| recommended.cmp(&from)),
             doublings: counts
                 .and_then(|(recommended, from)| recommended.checked_div(from)?.checked_ilog2()),

@@ -4,14 +4,16 @@
 use std::path::{Path, PathBuf};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_lint::internal::why_unsafe;
-use flyball_manifest::internal::{Change, path_in_scaled_object, place_to_change};
+use flyball_lint::fix::plan::why_unsafe;
+use flyball_manifest::change::Change;
+use flyball_manifest::change::keda::path_in_scaled_object;
 use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
+use flyball_manifest::objects::origin::place_to_change;
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::{Node, Report};
-use flyball_sim::internal::is_manifest_of;
-use flyball_sim::scenario::Refused;
-use flyball_sim::tune::Fields;
+use flyball_sim::scenario::read::Refused;
+use flyball_sim::tune::selection::is_manifest_of;
+use flyball_sim::tune::study::Fields;
 use serde_json::Value;
 
 use super::Changes;

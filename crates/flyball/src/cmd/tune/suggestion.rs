@@ -1,10 +1,14 @@
 //! Finds what `flyball tune` may suggest besides its advice, and puts a suggested CPU request into the workload's manifest.
 
-use flyball_api::internal::{AdmittedPod, RunningPods};
-use flyball_manifest::internal::Change;
+use flyball_api::pod::admitted::AdmittedPod;
+use flyball_api::pod::running::RunningPods;
+use flyball_manifest::change::Change;
 use flyball_manifest::objects::Object;
-use flyball_sim::internal::{CpuRecord, CpuRequest, Suggestion, suggest};
-use flyball_sim::tune::{Fields, Study, Verdict};
+use flyball_sim::tune::request::CpuRequest;
+use flyball_sim::tune::study::minimum::record::CpuRecord;
+use flyball_sim::tune::study::suggestion::{Suggestion, suggest};
+use flyball_sim::tune::study::verdict::Verdict;
+use flyball_sim::tune::study::{Fields, Study};
 use serde_json::Value;
 
 use super::Changes;

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_trace::DecisionRecord;
-use flyball_trace::record::Action;
+use flyball_trace::record::{Action, DecisionRecord};
 
 /// The replica count at which a sync stayed, and its reason or error.
 type Stay = (Option<i32>, Option<String>, Option<String>);

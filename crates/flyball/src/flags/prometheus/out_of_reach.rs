@@ -1,8 +1,8 @@
 //! What to type if Prometheus is out of reach, for the failure that was seen.
 
-use flyball_api::internal::CommandLine;
+use flyball_api::command_line::CommandLine;
 use flyball_backtest::BacktestError;
-use flyball_controller::promql::QueryError;
+use flyball_controller::metrics::prometheus::QueryError;
 
 use super::{ADDRESS_VARIABLE, TOKEN_VARIABLE, service};
 

@@ -1,10 +1,10 @@
 //! Refuses a Prometheus that would give the past of other autoscalers than those that the user means.
 
-use flyball_backtest::Subject;
-use flyball_backtest::internal::{Mismatch, compare_with_cluster};
-use flyball_client::internal::{TransportExt as _, namespaces_of};
-use flyball_cluster::Cluster;
-use flyball_controller::promql::Prometheus;
+use flyball_backtest::read::same_cluster::{Mismatch, compare_with_cluster};
+use flyball_backtest::subject::Subject;
+use flyball_client::transport::direct::namespaces_of;
+use flyball_cluster::client::Cluster;
+use flyball_controller::metrics::prometheus::Prometheus;
 use thiserror::Error;
 
 use super::{PrometheusArgs, service};

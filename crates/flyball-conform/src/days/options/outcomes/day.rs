@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use anyhow::Result;
 use flyball_api::autoscaling::TWIN;
+use flyball_bridge::assist::Way;
 use flyball_clock::Clock;
 use flyball_controller::config::{self, Config};
-use flyball_controller::internal::Setup;
-use flyball_controller::run::Way;
+use flyball_controller::run::setup::Setup;
 use flyball_core::release::{Change, Release};
-use flyball_sim::world::START;
+use flyball_sim::engine::world::START;
 use flyball_testkit::Dice;
 use serde_json::{Value, json};
 

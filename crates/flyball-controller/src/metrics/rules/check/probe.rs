@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use flyball_manifest::internal::{RuleMatch, SeriesSelector, name_list};
+use flyball_manifest::adapter::catalog::rule_match::RuleMatch;
+use flyball_manifest::adapter::selectors::{SeriesSelector, name_list};
 
 use crate::metrics::prometheus::{Prometheus, Series};
 

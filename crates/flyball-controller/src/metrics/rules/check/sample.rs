@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 
 use flyball_api::selector::Selector;
-use flyball_manifest::internal::{RuleMatch, RuleOutline, SeriesSelector, name_list};
-use flyball_series::internal::{Request, Subject};
+use flyball_manifest::adapter::catalog::outline::RuleOutline;
+use flyball_manifest::adapter::catalog::rule_match::RuleMatch;
+use flyball_manifest::adapter::selectors::{SeriesSelector, name_list};
+use flyball_series::source::request::{Request, Subject};
 
 use super::{RuleCheck, Verdict, summary};
 use crate::metrics::rules::values::Absence;

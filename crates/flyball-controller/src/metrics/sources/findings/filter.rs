@@ -1,8 +1,8 @@
 //! Which series in the result of a query a request is about.
 
 use flyball_api::selector::Requirement;
-use flyball_series::internal::{Request, Subject};
 use flyball_series::source::Metric;
+use flyball_series::source::request::{Request, Subject};
 
 use crate::cache::labelled::Labels;
 

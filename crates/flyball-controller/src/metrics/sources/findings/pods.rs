@@ -8,10 +8,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_api::selector::Selector;
-use flyball_clock::UnixMs;
-use flyball_series::internal::LONGEST_WINDOW_MS;
+use flyball_api::time::UnixMs;
+use flyball_series::history::History;
+use flyball_series::history::events::LONGEST_WINDOW_MS;
+use flyball_series::plan::Plan;
 use flyball_series::source::MetricSource;
-use flyball_series::{Caveat, History, Measurement, NoValue, Plan, Samples};
+use flyball_series::{Caveat, Measurement, NoValue, Samples};
 
 use super::{LastResult, PodValues, Reading, Trouble, Value, value};
 use crate::cache::labelled::Labels;
@@ -286,7 +288,7 @@ impl PodsFindings {
 
 #[cfg(test)]
 mod tests {
-    use flyball_series::internal::{Request, Subject};
+    use flyball_series::source::request::{Request, Subject};
     use flyball_series::{Format, Scrape};
     use serde_json::{Value as Json, from_value, json};
 

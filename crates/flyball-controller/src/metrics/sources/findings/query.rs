@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 use super::{Filter, LastResult, PodValues, Reading, Trouble, Value, value};
 use crate::cache::labelled::Labels;

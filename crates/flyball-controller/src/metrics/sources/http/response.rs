@@ -1,6 +1,7 @@
 //! Takes an HTTP/1 response apart while it arrives, and passes its body on to the parser. It does no I/O.
 
-use flyball_series::{Format, Plan, Samples, Scrape};
+use flyball_series::plan::Plan;
+use flyball_series::{Format, Samples, Scrape};
 
 use crate::metrics::sources::trouble::Trouble;
 
@@ -185,7 +186,7 @@ impl<'p> Response<'p> {
 
 #[cfg(test)]
 mod tests {
-    use flyball_series::History;
+    use flyball_series::history::History;
     use proptest::prelude::*;
     use serde_json::{from_value, json};
 

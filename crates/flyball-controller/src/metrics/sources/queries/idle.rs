@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use flyball_clock::UnixMs;
-use flyball_series::internal::LONGEST_PAUSE_MS;
+use flyball_api::time::UnixMs;
+use flyball_series::history::pauses::LONGEST_PAUSE_MS;
 
 use super::{Prometheus, Row, ask};
 use crate::cache::labelled::Labels;

@@ -1,6 +1,6 @@
 //! The rules of prometheus-adapter. `cargo xtask suite adapter` compares them with the real one.
 
-use flyball_manifest::internal::AdapterConfig;
+use flyball_manifest::adapter::AdapterConfig;
 use futures::future::join_all;
 
 use super::*;

@@ -1,7 +1,8 @@
 //! Flyball in each mode, in a cluster whose autoscalers share one adapter.
 
-use flyball_api::internal::MANAGE_SCALE_DOWN;
 use flyball_api::options::SYNC_PERIOD;
+use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
+use flyball_bridge::assist::Way;
 use flyball_testkit::{Fault, Reply, Request, Server, Watch};
 
 use super::super::backends;

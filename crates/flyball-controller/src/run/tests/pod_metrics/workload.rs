@@ -5,7 +5,8 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
-use flyball_clock::{Clock, UnixMs};
+use flyball_api::time::UnixMs;
+use flyball_clock::Clock;
 use flyball_testkit::Dice;
 use futures::future::BoxFuture;
 use serde_json::{Value, json};

@@ -4,8 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use flyball_api::time::UnixMs;
 use flyball_client::transport::Transport;
-use flyball_clock::{Clock, UnixMs};
+use flyball_clock::Clock;
 use flyball_testkit::{Changes, Fault, Reply, Request, Server, Watch};
 use http::Method;
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! The rate limit of each backend, and the syncs that wait for it.
 
+use flyball_api::time::UnixMs;
 use flyball_client::token_bucket::TokenBucket;
-use flyball_clock::UnixMs;
 
 use super::super::place::Place;
 use super::super::record::Whole;

@@ -1,6 +1,6 @@
 //! Which sync gets the next free seat, and which request makes room for it.
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 use super::super::line::Position;
 use super::super::place::Place;

@@ -1,6 +1,6 @@
 //! Lets reads that Kubernetes alone would not make wait until their adapter has capacity to spare.
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 use super::super::adapter::{Adapter, Released};
 use super::super::place::Place;

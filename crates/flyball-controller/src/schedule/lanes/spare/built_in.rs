@@ -5,7 +5,7 @@
 
 use std::collections::VecDeque;
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 /// The default of `--concurrent-horizontal-pod-autoscaler-syncs` in kube-controller-manager.
 const WORKERS: f64 = 5.0;

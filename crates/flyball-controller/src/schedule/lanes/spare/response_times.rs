@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 /// How much the newest response counts in the mean of the delays, and in that of the best times.
 const WEIGHT_OF_DELAY: f64 = 0.25;

@@ -4,7 +4,9 @@
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 
 use flyball_e2e::deadline::until;
-use flyball_series::{Format, History, Plan, Scrape};
+use flyball_series::history::History;
+use flyball_series::plan::Plan;
+use flyball_series::{Format, Scrape};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;

@@ -1,8 +1,8 @@
 //! Steps that change a ScaledObject. Each is made in a copy first, and checked by the rules with which KEDA refuses one.
 
 use flyball_api::autoscaling::v2::MetricSpec;
+use flyball_manifest::change::{Change, entry};
 use flyball_manifest::field::pointer;
-use flyball_manifest::internal::{Change, entry};
 use serde_json::{Value, json};
 
 use super::Scaled;

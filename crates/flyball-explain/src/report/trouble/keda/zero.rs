@@ -3,8 +3,8 @@
 //! Source: kedacore/keda `pkg/scaling/executor/scale_scaledobjects.go`.
 
 use flyball_core::time::Span;
-use flyball_manifest::internal::Activation;
 use flyball_manifest::keda::ScaledObject;
+use flyball_manifest::keda::scalers::Activation;
 use serde_json::{Value, json};
 
 use super::Scaled;
@@ -17,8 +17,7 @@ use crate::report::trouble::subject::{condition, items, kubectl, text};
 use crate::report::trouble::trial::{Trial, giving};
 use crate::state::State;
 use crate::statement::{Id, Statement};
-use crate::words::rounded;
-use crate::words::{list, number, span};
+use crate::words::{list, number, rounded, span};
 
 const FORCED: &str = "autoscaling.keda.sh/force-activation";
 /// KEDA's default `cooldownPeriod` in seconds.

@@ -1,7 +1,7 @@
 //! Traps around requests and containers: what utilization is divided by.
 
-use flyball_api::Quantity;
 use flyball_api::pod::{Pod, PodContainer};
+use flyball_api::quantity::Quantity;
 
 use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};

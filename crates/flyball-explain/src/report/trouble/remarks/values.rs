@@ -1,11 +1,11 @@
 //! Traps around what metrics say: values of zero, totals, and percentages that are cut.
 
+use flyball_bridge::settings::Controller;
 use flyball_core::metric::Aim;
 use flyball_core::policy::Profile;
 
 use crate::evidence::keda;
 use crate::input::served::Answer;
-use crate::input::situation::Controller;
 use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::{amount, number, span};

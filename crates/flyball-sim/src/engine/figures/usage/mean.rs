@@ -1,7 +1,7 @@
 //! The mean overload and cost of runs that only differ in the timing of their syncs.
 
 use super::{Sums, Usage};
-use crate::engine::figures::Capacity;
+use crate::engine::figures::capacity::Capacity;
 use crate::engine::figures::mean::{mean, mean_count, mean_size};
 use crate::engine::run::Replay;
 use crate::engine::timing::timings;

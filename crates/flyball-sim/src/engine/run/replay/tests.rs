@@ -3,8 +3,9 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::engine::figures::{Capacity, Yardstick, above_target};
-use crate::scenario::Document;
+use crate::engine::figures::capacity::{Capacity, Yardstick};
+use crate::engine::figures::usage::above_target;
+use crate::scenario::read::Document;
 
 const SPIKE: &str = include_str!("../../../../../../scenarios/article-spike.yaml");
 

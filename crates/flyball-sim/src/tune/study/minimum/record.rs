@@ -1,6 +1,6 @@
 //! Whether a record of CPU usage can show that a lower minimum is safe.
 
-use flyball_api::internal::items;
+use flyball_api::json::items;
 use flyball_world::load::curve::{Nano, UNIT};
 use serde_json::Value;
 

@@ -1,16 +1,16 @@
 //! The values that the search for a queue tries. Like other advice, it never lowers a bound, and never scales up more slowly.
 
-use flyball_manifest::internal::place_in_scaled_object;
+use flyball_manifest::change::keda::place_in_scaled_object;
 use flyball_manifest::keda::SCALED_OBJECT;
-use flyball_world::internal::JobVariation;
+use flyball_world::load::jobs::JobVariation;
 use serde_json::{Value, json};
 
 use super::QueueStudy;
 use crate::engine::setup::Setup;
 use crate::number::{float, integer};
 use crate::scenario::scaled::written;
-use crate::tune::Study;
 use crate::tune::knob::{Knob, Part, Way};
+use crate::tune::study::Study;
 use crate::tune::study::choices::{amount, wider_policies};
 
 /// Round numbers up to ten. Their multiples of ten are round, too.

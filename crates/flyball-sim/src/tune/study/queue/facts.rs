@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use flyball_api::internal::{METRIC_KIND, MetricKind, duration_in_words};
-use flyball_world::internal::{JobQueue, JobVariation};
+use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
+use flyball_api::screen::duration::duration_in_words;
+use flyball_world::load::jobs::{JobQueue, JobVariation};
 use flyball_world::pod_life::pace::Pace;
 use flyball_world::pod_life::probes;
 use flyball_world::pod_life::spread::{Readiness, Spread};
@@ -11,9 +12,8 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::runs::change_queues;
-use crate::World;
 use crate::engine::queue::ReadQueue;
-use crate::engine::world::Workload;
+use crate::engine::world::{Workload, World};
 
 /// A worker that loads its libraries and connects can take so many seconds to start.
 const SLOW_START: i64 = 30;

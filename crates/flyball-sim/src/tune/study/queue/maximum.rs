@@ -7,8 +7,7 @@ use crate::engine::figures::waits::Waits;
 use crate::engine::queue::ReadQueue;
 use crate::engine::run::Pods;
 use crate::number::integer32;
-use crate::tune::Fields;
-use crate::tune::study::MAXIMUM;
+use crate::tune::study::{Fields, MAXIMUM};
 
 /// A fixed number of pods is enough if it leaves at most this percentage of the jobs late.
 const FIXED_LATE_PERCENT: f64 = 0.5;

@@ -1,17 +1,16 @@
 //! What the user should know besides the advice for a queue.
 
-use flyball_api::internal::duration_in_words;
+use flyball_api::screen::duration::duration_in_words;
 use flyball_api::words::harmless;
 
 use super::QueueStudy;
 use super::facts::Guess;
 use super::runs::Runs;
-use crate::engine::figures::Usage;
+use crate::engine::figures::usage::Usage;
 use crate::engine::figures::waits::{USUAL_WAIT, Waits};
 use crate::engine::queue::assumed_count;
-use crate::tune::Fields;
 use crate::tune::study::notes::{Note, Place, room_of_maximum};
-use crate::tune::study::{MAXIMUM, MINIMUM};
+use crate::tune::study::{Fields, MAXIMUM, MINIMUM};
 
 impl Runs<'_> {
     /// The notes for the settings `set`, whose results are `usage`. `limited_by` is the guess that rules out cheaper ones.

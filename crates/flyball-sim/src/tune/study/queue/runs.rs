@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
-use flyball_world::internal::{JobQueue, JobVariation, job_queues_mut};
+use flyball_world::load::jobs::{JobQueue, JobVariation, job_queues_mut};
 
 use super::QueueStudy;
 use super::facts::Guess;
-use crate::engine::figures::capacity::without_queues;
+use crate::Second;
+use crate::engine::figures::capacity::{Capacity, without_queues};
+use crate::engine::figures::usage::Usage;
 use crate::engine::figures::waits::Waits;
-use crate::engine::figures::{Capacity, Usage};
 use crate::engine::run::Replay;
-use crate::tune::{Fields, Study};
-use crate::{Second, World};
+use crate::engine::world::World;
+use crate::tune::study::{Fields, Study};
 
 /// The seed of the jobs that are added for twice the load.
 const ADDED_SEED: u64 = 0x2000_0000;

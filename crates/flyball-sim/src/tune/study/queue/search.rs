@@ -9,12 +9,11 @@ use super::choices::{Choice, Choices};
 use super::facts::Guess;
 use super::runs::Runs;
 use super::text::late_percent;
-use crate::engine::figures::Usage;
+use crate::engine::figures::usage::Usage;
 use crate::engine::figures::waits::LATE_PERCENT_MAX;
 use crate::number::{float, integer, signed};
-use crate::tune::Fields;
-use crate::tune::study::MINIMUM;
 use crate::tune::study::score::WORTH;
+use crate::tune::study::{Fields, MINIMUM};
 
 /// New settings may have this percentage of late jobs. The rest up to 5% is for the luck of another day.
 const LATE_PERCENT_AIMED: f64 = 3.5;

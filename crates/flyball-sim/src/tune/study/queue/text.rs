@@ -1,13 +1,13 @@
 //! The words and the table for the results of a queue: the wait and the cost.
 
-use flyball_api::internal::duration_in_words;
+use flyball_api::screen::duration::duration_in_words;
 
 use super::QueueSummary;
-use crate::engine::figures::Usage;
+use crate::engine::figures::usage::Usage;
 use crate::engine::figures::waits::{LATE_PERCENT_MAX, Waits};
 use crate::number::float;
-use crate::tune::Verdict;
 use crate::tune::study::difference::percent_more;
+use crate::tune::study::verdict::Verdict;
 use crate::tune::study::{MAXIMUM, MINIMUM};
 
 /// The percentage of the jobs that wait too long; 0 without jobs.

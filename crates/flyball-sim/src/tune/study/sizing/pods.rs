@@ -4,13 +4,14 @@ use std::sync::Arc;
 
 use flyball_world::load::curve::{MILLI, Nano};
 
+use crate::Second;
 use crate::engine::demand::Demand;
 use crate::engine::run::Replay;
 use crate::engine::start::start_at_target;
 use crate::engine::table::Table;
+use crate::engine::world::World;
 use crate::number::integer;
 use crate::tune::study::surge::BEFORE;
-use crate::{Second, World};
 
 /// The lowest usage leaves out this percentage of the time. A record has dips, such as when pods are replaced.
 const DIPS_PERCENT: usize = 2;

@@ -1,6 +1,6 @@
 //! The flags that make `flyball controller` work alongside the built-in controller, and not in its place.
 
-use flyball_controller::run::Way;
+use flyball_bridge::assist::Way;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct AssistArgs {

@@ -6,8 +6,8 @@ use flyball_api::name::dns_label;
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_controller::config::Config;
-use flyball_controller::sources::{Settings, Sources};
-use flyball_series::internal::is_label_name;
+use flyball_controller::metrics::sources::{Settings, Sources};
+use flyball_series::source::validation::is_label_name;
 use tokio_util::sync::CancellationToken;
 
 use crate::flags::prometheus::PrometheusAccess;

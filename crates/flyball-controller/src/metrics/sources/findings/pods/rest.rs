@@ -1,6 +1,6 @@
 //! Lets a pod that answers slowly rest between scrapes, because a scrape may occupy one of its workers all that time.
 
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 
 /// A faster response causes no rest.
 const SLOW_MS: i64 = 500;

@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use flyball_api::selector::Selector;
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use flyball_series::{Measurement, NoValue};
 
 use super::{PodsFindings, Reading, Trouble, Value, value};

@@ -5,9 +5,9 @@
 use std::borrow::Cow;
 
 use flyball_api::selector::Selector;
-use flyball_clock::UnixMs;
+use flyball_api::time::UnixMs;
 use flyball_series::Measurement;
-use flyball_series::internal::{ENOUGH_EVENTS, Events, LONGEST_WINDOW_MS, longer_window_ms};
+use flyball_series::history::events::{ENOUGH_EVENTS, Events, LONGEST_WINDOW_MS, longer_window_ms};
 
 use super::{Pod, PodsFindings, Reading, Trouble};
 
