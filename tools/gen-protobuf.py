@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes crates/flyball-plane/src/protobuf/messages.json: the JSON field for each protobuf field number, for every
+"""Writes crates/flyball-apiserver/src/protobuf/messages.json: the JSON field for each protobuf field number, for every
 message that Go clients send or receive.
 
 The source is the struct tags of the Go modules k8s.io/api and k8s.io/apimachinery (they have the number, the JSON field,
@@ -20,7 +20,7 @@ import sys
 from typing import Any
 
 VERSION = "v0.37.2"
-OUTPUT = pathlib.Path(__file__).resolve().parent.parent / "crates/flyball-plane/src/protobuf/messages.json"
+OUTPUT = pathlib.Path(__file__).resolve().parent.parent / "crates/flyball-apiserver/src/protobuf/messages.json"
 PACKAGES = {  # Go import path -> our name
     "k8s.io/apimachinery/pkg/apis/meta/v1": "meta/v1",
     "k8s.io/api/core/v1": "core/v1",

@@ -1,8 +1,8 @@
-//! Fuzzes `entry::autoscaler`, which the tests of flyball-plane run as well, with random and mutated seeds.
+//! Fuzzes `entry::autoscaler`, which the tests of flyball-apiserver run as well, with random and mutated seeds.
 
 #![no_main]
 
-#[path = "../../crates/flyball-plane/tests/plane/untrusted/entry.rs"]
+#[path = "../../crates/flyball-apiserver/tests/plane/untrusted/entry.rs"]
 mod entry;
 
 libfuzzer_sys::fuzz_target!(|bytes: &[u8]| entry::autoscaler(bytes));

@@ -44,7 +44,6 @@
 )]
 
 pub mod autoscaling;
-pub mod command_line;
 pub mod days;
 pub mod defaults;
 pub mod deployer;
@@ -58,8 +57,8 @@ mod input_error;
 pub mod json;
 pub mod keda;
 pub mod list;
-pub mod measure;
 pub mod meta;
+pub mod metric_kind;
 pub mod name;
 pub mod object;
 pub mod options;
@@ -68,7 +67,6 @@ pub mod printing;
 pub mod protobuf;
 pub mod quantity;
 pub mod scale;
-pub mod screen;
 pub mod selector;
 pub mod simulation;
 pub mod strategy;
@@ -77,6 +75,5 @@ pub mod time;
 pub mod validation;
 pub mod vertical;
 pub mod wire;
-pub mod words;
 
 pub use input_error::InputError;

@@ -3,7 +3,7 @@
 //! Every command reads options here, so that a field and its annotation always mean the same. No API server checks an
 //! annotation: a wrong value must never stop an autoscaler, which goes on without that option.
 //!
-//! `problem` has the warnings about annotations without an effect, and `flyball-bridge` adds those that KEDA causes.
+//! `problem` has the warnings about annotations without an effect, and `flyball-hpa` adds those that KEDA causes.
 
 mod annotated;
 mod doubts;

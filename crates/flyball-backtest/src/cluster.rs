@@ -12,7 +12,7 @@ use flyball_cluster::list::{self, Resource};
 use flyball_cluster::quota_pods::QuotaPods;
 use flyball_cluster::zones::note_zones;
 use flyball_controller::metrics::prometheus::{Prometheus, QueryError};
-use flyball_world::object::{created_ms, items, ready_since, text};
+use flyball_workloads::object::{created_ms, items, ready_since, text};
 use futures::{StreamExt as _, stream};
 use serde::Deserialize as _;
 use serde_json::{Value, json};

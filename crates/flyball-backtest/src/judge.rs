@@ -3,7 +3,6 @@
 
 use flyball_api::options::names::SCHEDULE;
 use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
-use flyball_api::screen::duration::duration_in_words;
 use flyball_manifest::change::Change;
 use flyball_sim::engine::figures::capacity::{Basis, Capacity, without_queues};
 use flyball_sim::engine::figures::cost::PodSize;
@@ -18,6 +17,7 @@ use flyball_sim::tune::study::minimum::warning_on_minimum;
 use flyball_sim::tune::study::queue::QueueSummary;
 use flyball_sim::tune::study::verdict::{Verdict, search_for_first_screen};
 use flyball_sim::tune::study::{Goal, Study, set_manifest};
+use flyball_text::screen::duration::duration_in_words;
 
 use crate::cause::{Causes, Reach};
 use crate::chart::Chart;

@@ -1,6 +1,6 @@
 //! The metrics of an autoscaler, as kube-state-metrics names them. It reads no values.
 
-use flyball_world::object::{items, text};
+use flyball_workloads::object::{items, text};
 use serde_json::Value;
 
 /// One entry of `spec.metrics`.

@@ -16,8 +16,8 @@ use flyball_sim::scenario::of_manifests;
 use flyball_sim::scenario::of_manifests::age::apply_metric_age;
 use flyball_sim::scenario::read::Document;
 use flyball_sim::scenario::resolution::RESOLUTION_FIELDS;
-use flyball_world::load::curve::{Nano, UNIT, amount};
-use flyball_world::pod_life::probes;
+use flyball_workloads::load::curve::{Nano, UNIT, amount};
+use flyball_workloads::pod_life::probes;
 use serde_json::{Value, json};
 
 use crate::Options;

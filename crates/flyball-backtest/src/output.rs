@@ -4,10 +4,10 @@ mod html;
 mod svg;
 pub mod terminal;
 
-use flyball_api::screen::Screen;
-use flyball_api::screen::duration::duration_in_words;
-use flyball_api::words::{grouped, harmless};
 use flyball_sim::tune::Surge;
+use flyball_text::screen::Screen;
+use flyball_text::screen::duration::duration_in_words;
+use flyball_text::words::{grouped, harmless};
 
 pub use html::html;
 

@@ -4,18 +4,18 @@
 pub(crate) mod jobs;
 pub mod judge;
 
-use flyball_api::measure::jobs::{CountedJobs, QueueObstacle};
-use flyball_api::measure::kind::MetricKind;
+use flyball_api::metric_kind::jobs::{CountedJobs, QueueObstacle};
+use flyball_api::metric_kind::kind::MetricKind;
 use flyball_api::simulation::annotations::ACCEPTABLE_WAIT;
 pub(crate) use flyball_api::simulation::annotations::FINISHED_JOBS;
-use flyball_api::words::harmless;
 use flyball_manifest::keda::{COMPOSITE_METRIC, SCALED_OBJECT, ScaledObject};
 use flyball_sim::Second;
 use flyball_sim::engine::figures::capacity::given_wait;
 use flyball_sim::engine::keda::plan::is_sum;
 use flyball_sim::scenario::queues::queue_metric;
 use flyball_sim::scenario::workers::GivenWorkers;
-use flyball_world::object::items;
+use flyball_text::words::harmless;
+use flyball_workloads::object::items;
 use serde_json::Value;
 
 use crate::Options;

@@ -7,7 +7,7 @@ use flyball_sim::engine::figures::cost::Requested;
 use flyball_sim::engine::figures::usage::{Usage, waits};
 use flyball_sim::engine::figures::waits::Waits;
 use flyball_sim::tune::study::suggestion::Suggestion;
-use flyball_world::object::text;
+use flyball_workloads::object::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

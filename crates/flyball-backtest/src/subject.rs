@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::{self, TWIN};
-use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
+use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
 use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
 use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::pod::availability::Availability;
@@ -15,7 +15,7 @@ use flyball_manifest::objects::AUTOSCALER;
 use flyball_manifest::resolve::{Entry, Resolved};
 use flyball_sim::scenario::keda::has_one_reader;
 use flyball_sim::tune::request::REQUEST_POLICIES;
-use flyball_world::object::text;
+use flyball_workloads::object::text;
 use serde::Serialize;
 use serde_json::{Value, json};
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_api::object;
 use flyball_client::path::collection;
-use flyball_explain::input::share::parse::shared_pod;
+use flyball_explain::input::export::parse::shared_pod;
 use serde_json::Value;
 
 use crate::client::{Cluster, ClusterError};

@@ -119,9 +119,9 @@ fn of(Placed { path, object }: &Placed) -> String {
 
 #[cfg(test)]
 mod tests {
+    use flyball_apiserver::{Config, Plane};
     use flyball_client::transport::Transport;
     use flyball_clock::Clock;
-    use flyball_plane::{Config, Plane};
     use flyball_sim::scenario::read::Document;
 
     use super::*;

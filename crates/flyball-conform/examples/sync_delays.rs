@@ -18,13 +18,13 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail, ensure};
 use bytes::Bytes;
 use flyball_api::gates::{Gate, Gates};
+use flyball_apiserver::{Plane, Service};
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_controller::config::Config;
 use flyball_controller::config::spread::Spread;
 use flyball_controller::run::{Controller, Surroundings};
 use flyball_controller::sync::report::Unobserved;
-use flyball_plane::{Plane, Service};
 use http::Request;
 use http_body_util::{BodyExt as _, Full};
 use prometheus::Registry;
@@ -171,9 +171,9 @@ fn work(registry: &Registry) -> [f64; 3] {
 async fn main() -> Result<()> {
     let (config, large) = config()?;
     let clock = Clock::system();
-    let plane = flyball_plane::Config {
+    let plane = flyball_apiserver::Config {
         gates: config.gates,
-        ..flyball_plane::Config::in_memory(1)
+        ..flyball_apiserver::Config::in_memory(1)
     };
     let plane = Plane::open(plane, clock.clone()).await?;
     for number in 0..large.map_or(NAMESPACES, |hpas| hpas / HPAS_OF_ONE) {

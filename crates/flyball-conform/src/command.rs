@@ -7,6 +7,7 @@ use std::io::{Write as _, stdout};
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
+use flyball_apiserver::Controllers;
 use flyball_clock::Clock;
 use flyball_conform::plane::applies;
 use flyball_conform::plane::difference::{Difference, Differences};
@@ -19,7 +20,6 @@ use flyball_conform::plane::server::Server;
 use flyball_conform::plane::template::{self, Kind};
 use flyball_conform::plane::twin;
 use flyball_conform::report::Tally;
-use flyball_plane::Controllers;
 
 use options::Options;
 

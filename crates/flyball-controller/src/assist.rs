@@ -2,7 +2,7 @@
 //! annotated HPAs at their period, and acts only when a scale-up is due.
 //!
 //! The built-in controller stays in charge. Nothing here writes a status, and only `scale_down` lowers a replica count.
-//! This file starts one loop for each HPA; `flyball_bridge::assist` has the rules that
+//! This file starts one loop for each HPA; `flyball_hpa::assist` has the rules that
 //! other commands share.
 //!
 //! `assisted_hpa` and `backoff` decide when to read and act, and `turn` lets the reads wait for the scheduler. `wake` and `managers` write, and `zero` says when that is safe. The permissions
@@ -30,12 +30,12 @@ use std::time::Duration;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::names::is_for_flyball;
 use flyball_api::options::scale_down::ManagedScaleDown;
-use flyball_bridge::assist::period::assisted_period;
-use flyball_bridge::assist::{Way, mark};
-use flyball_bridge::settings::Controller;
 use flyball_client::api_client::ApiClient;
 use flyball_clock::Clock;
 use flyball_core::time::Instant;
+use flyball_hpa::assist::period::assisted_period;
+use flyball_hpa::assist::{Way, mark};
+use flyball_hpa::settings::Controller;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 

@@ -10,11 +10,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use flyball_api::gates::Gates;
-use flyball_bridge::settings::{self, Controller};
 use flyball_client::api_client::Rate;
 use flyball_core::policy::{Options, Profile, Settings};
 use flyball_core::release::Release;
 use flyball_core::time::Span;
+use flyball_hpa::settings::{self, Controller};
 
 use self::spread::Spread;
 

@@ -107,7 +107,7 @@ pub const RIGHTS: &[Right] = &[
         ..ROW
     },
     Right {
-        group: flyball_bridge::keda::GROUP,
+        group: flyball_hpa::keda::GROUP,
         resources: &["scaledobjects"],
         verbs: &["list", "watch"],
         purpose: "Reads the options of KEDA HPAs from their ScaledObjects. Without KEDA it is not used.",

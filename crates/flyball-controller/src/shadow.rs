@@ -139,7 +139,7 @@ impl Shadow {
         let key = key_of(hpa);
         let now = Instant(self.clock.now_ms());
         let published = Published::read(hpa);
-        let policy = flyball_bridge::lower::policy(hpa, &self.settings);
+        let policy = flyball_hpa::lower::policy(hpa, &self.settings);
         let mut state = self.state();
         let is_hidden = (published.as_ref()).is_some_and(|one| one.hides_value_in(state.release))
             || published::is_overridden(&hpa.status);

@@ -34,7 +34,7 @@ pub struct Outcome {
     pub settled: bool,
 }
 
-/// The next status. Its quantities are still numbers; `flyball-bridge` makes the text.
+/// The next status. Its quantities are still numbers; `flyball-hpa` makes the text.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Status {
     /// `currentReplicas`: the spec replicas before the write.

@@ -13,8 +13,8 @@ pub mod sources;
 
 use std::fmt::{self, Write as _};
 
-use flyball_api::screen::Screen;
-use flyball_api::words::harmless;
+use flyball_text::screen::Screen;
+use flyball_text::words::harmless;
 use serde::Serialize;
 
 use crate::change::Next;

@@ -4,7 +4,7 @@ pub(crate) mod shared_row;
 
 use std::fmt::Display;
 
-use flyball_api::screen::Screen;
+use flyball_text::screen::Screen;
 
 /// Even a screen that is too low gets so many rows.
 const ROWS_MIN: usize = 3;

@@ -23,10 +23,10 @@ mod unchecked;
 pub mod upgrade;
 pub mod verdict;
 
-use flyball_bridge::settings::Controller;
 use flyball_core::release::Release;
 use flyball_core::step::Hold;
 use flyball_core::time::Instant;
+use flyball_hpa::settings::Controller;
 use flyball_trace::record::DecisionRecord;
 use serde::Serialize;
 
@@ -135,7 +135,7 @@ impl Options {
 
         let settings = &mut situation.controller.settings;
         if let Some(release) = cluster.or_else(|| settings.gates.named_release()) {
-            flyball_bridge::release::limit_to(settings, &situation.hpa, release);
+            flyball_hpa::release::limit_to(settings, &situation.hpa, release);
         }
         Ok((situation, period, known))
     }

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use flyball_api::duration::{format_millis, parse_millis};
-use flyball_api::screen::Screen;
 use flyball_api::time;
 use flyball_core::time::{Instant, Span};
+use flyball_text::screen::Screen;
 use serde::Serialize;
 use serde_json::Value;
 

@@ -1,8 +1,8 @@
 //! How figures, times and names are written in sentences.
 
 use flyball_api::quantity::{Format, Quantity};
-use flyball_api::screen::duration::duration_in_words;
 use flyball_core::time::Span;
+use flyball_text::screen::duration::duration_in_words;
 
 /// How many names a sentence lists before it only counts them.
 const NAMES_MAX: usize = 3;

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use flyball_bridge::settings::Controller;
 use flyball_core::history::History;
 use flyball_core::time::Instant;
 use flyball_explain::change::{Change, Kind};
@@ -11,6 +10,7 @@ use flyball_explain::input::bundle::Bundle;
 use flyball_explain::input::inputs::Inputs;
 use flyball_explain::input::situation::{Memory, Situation};
 use flyball_explain::report::explanation::Explanation;
+use flyball_hpa::settings::Controller;
 use flyball_testkit::cases;
 use serde_json::{Value, json};
 

@@ -5,12 +5,12 @@ use std::path::MAIN_SEPARATOR;
 use std::sync::LazyLock;
 
 use flyball_api::gates::{Gate, Gates};
-use flyball_bridge::assist::Way;
-use flyball_bridge::release::server_gates;
-use flyball_bridge::settings;
 use flyball_core::policy::Settings;
 use flyball_core::release::Release;
 use flyball_core::time::Span;
+use flyball_hpa::assist::Way;
+use flyball_hpa::release::server_gates;
+use flyball_hpa::settings;
 use flyball_manifest::Checker;
 use serde::Deserialize;
 use thiserror::Error;

@@ -6,12 +6,12 @@ use flyball_api::autoscaling::v2::{
 use flyball_api::defaults;
 use flyball_api::pod::Pod;
 use flyball_api::scale::{Scale, ScaleSpec, ScaleStatus};
-use flyball_bridge::metrics_list::PodMetricsList;
 use flyball_core::history::History;
 use flyball_core::time::Instant;
 use flyball_explain::input::inputs::Inputs;
 use flyball_explain::input::served::Served;
 use flyball_explain::input::situation::{Around, Memory, Situation};
+use flyball_hpa::metrics_list::PodMetricsList;
 use serde_json::{Value, json};
 
 use crate::subject::Subject;

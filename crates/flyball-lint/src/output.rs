@@ -14,7 +14,7 @@ pub use sarif::sarif;
 
 /// Text of a file without control characters, which could change a terminal.
 fn harmless(text: &str) -> String {
-    let parts = text.split('\t').map(flyball_api::words::harmless);
+    let parts = text.split('\t').map(flyball_text::words::harmless);
     parts.collect::<Vec<_>>().join("\t")
 }
 

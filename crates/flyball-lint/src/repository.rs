@@ -12,7 +12,7 @@ use std::sync::{Arc, OnceLock};
 use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::pod::running::RunningPods;
 use flyball_explain::evidence::period::unused::{UnusedPeriod, UnusedPeriods};
-use flyball_explain::input::share::COLLECTED;
+use flyball_explain::input::export::COLLECTED;
 use flyball_manifest::change::owner::ControllingOwner;
 use flyball_manifest::keda::{self, Concern, Remark, SCALED_OBJECT, ScaledObject};
 use flyball_manifest::nested::nested;

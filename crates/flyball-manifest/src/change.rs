@@ -11,10 +11,10 @@ pub mod patch;
 use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::{self, TWIN};
-use flyball_api::command_line::{CommandLine, patch_argument};
 use flyball_api::json::{annotate, text};
 use flyball_api::options::{SYNC_PERIOD, sync_period_path};
 use flyball_api::{InputError, object};
+use flyball_text::command_line::{CommandLine, patch_argument};
 use serde_json::{Value, json};
 
 use crate::field::pointer;

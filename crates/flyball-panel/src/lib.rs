@@ -1,4 +1,4 @@
-//! The server of the web page: it serves its files, passes its requests to `flyball-page`, and adds
+//! The server of the web page: it serves its files, passes its requests to `flyball-panel-engine`, and adds
 //! the decisions of a running controller. It stores no simulation, because each request has all
 //! inputs of a run.
 

@@ -14,11 +14,11 @@ use std::time::Duration;
 
 use axum::http::HeaderMap;
 use flyball_api::InputError;
+use flyball_apiserver::Token;
 use flyball_explain::print::summary::{WebRow as Row, headline};
 use flyball_explain::report::Report;
 use flyball_explain::report::group::Group;
-use flyball_page::Explained;
-use flyball_plane::Token;
+use flyball_panel_engine::Explained;
 use flyball_trace::record::DecisionRecord;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

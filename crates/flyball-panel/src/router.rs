@@ -10,9 +10,9 @@ use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{IntoResponse as _, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router, middleware};
+use flyball_apiserver::Token;
 use flyball_manifest::keda::SCALED_OBJECT;
-use flyball_page::{Preset, Refusal};
-use flyball_plane::Token;
+use flyball_panel_engine::{Preset, Refusal};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
@@ -146,7 +146,7 @@ impl Offer {
             "recorded": options.is_recorded,
             "is_service": options.is_service,
         });
-        let presets = flyball_page::presets(own);
+        let presets = flyball_panel_engine::presets(own);
 
         Arc::new(Self { presets, about })
     }
@@ -155,7 +155,7 @@ impl Offer {
 /// The scenario as a link has it: with only the fields that a simulation reads. There is none for a ScaledObject, because a patch
 /// for it has all its triggers, and would remove what is left out of them.
 fn reduced(own: &Preset) -> Option<Preset> {
-    let link = flyball_page::respond("export/link", json!({"text": own.text})).ok()?;
+    let link = flyball_panel_engine::respond("export/link", json!({"text": own.text})).ok()?;
 
     (!link.text.contains(SCALED_OBJECT)).then(|| Preset {
         name: own.name.clone(),
@@ -171,7 +171,7 @@ async fn ask(State(panel): State<Panel>, uri: Uri, Json(request): Json<Value>) -
         "curves" => &panel.curves,
         _ => &panel.runs,
     };
-    let respond = move || match flyball_page::respond(&route, request) {
+    let respond = move || match flyball_panel_engine::respond(&route, request) {
         Ok(response) => ([(CONTENT_TYPE, response.kind)], response.text).into_response(),
         Err(why @ Refusal::NotFound) => (StatusCode::NOT_FOUND, why.to_string()).into_response(),
         Err(why) => (StatusCode::UNPROCESSABLE_ENTITY, why.to_string()).into_response(),

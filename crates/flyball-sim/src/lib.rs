@@ -7,7 +7,7 @@
 //!                     policies           └ fleet ─► readings ─► core::decide ─► fleet
 //! ```
 //!
-//! The life of pods and their load follow the rules of `flyball_world`, which the embedded API
+//! The life of pods and their load follow the rules of `flyball_workloads`, which the embedded API
 //! server uses as well. A scenario therefore behaves the same here and in `flyball up`. This crate
 //! has no rules of the decision and reads no clock.
 //!
@@ -56,7 +56,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! Each of these folders uses only those before it: `measured` (exports of loads), `engine`, `scenario`, `output` and `tune`.
+//! Each of these folders uses only those before it: `loads` (exports of loads), `engine`, `scenario`, `output` and `tune`.
 
 #![cfg_attr(
     not(test),
@@ -69,7 +69,7 @@
 )]
 
 pub mod engine;
-pub mod measured;
+pub mod loads;
 pub mod merge;
 mod number;
 pub mod output;

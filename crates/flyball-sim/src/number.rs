@@ -1,7 +1,7 @@
 //! Conversions between the number types of a run. They do what `as` does, and each has the reason
 //! why no information is lost.
 
-use flyball_world::load::curve::Nano;
+use flyball_workloads::load::curve::Nano;
 
 use crate::Second;
 

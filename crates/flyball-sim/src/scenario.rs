@@ -1,7 +1,7 @@
 //! A scenario: the manifests of workloads and their autoscalers, a load, and how pods and metrics
 //! behave. The simulator, `flyball tune`, the panel and `flyball up --scenario` all use it.
 //!
-//! The simulator and the embedded API server use the same rules (`flyball_world`). The server gets the settings as annotations
+//! The simulator and the embedded API server use the same rules (`flyball_workloads`). The server gets the settings as annotations
 //! of the Deployment.
 //!
 //! Nothing here runs a simulation or opens a file: the caller passes a function that reads measured loads.
@@ -251,7 +251,7 @@ pub enum Stage {
     Ready,
 }
 
-/// The schema of a load. It is written by hand, because the reader in `flyball_world` is too; a
+/// The schema of a load. It is written by hand, because the reader in `flyball_workloads` is too; a
 /// test checks that it accepts all scenarios.
 fn load(generator: &mut SchemaGenerator) -> Schema {
     let text = include_str!("scenario/load.schema.json");

@@ -46,7 +46,7 @@ pub extern "C" fn respond() -> usize {
 fn response(text: &str) -> String {
     let (route, request) = text.split_once('\n').unwrap_or((text, "null"));
     let request = serde_json::from_str(request).map_err(Into::into);
-    match request.and_then(|request| flyball_page::respond(route, request)) {
+    match request.and_then(|request| flyball_panel_engine::respond(route, request)) {
         Ok(response) => format!("+{}", response.text),
         Err(why) => format!("-{why}"),
     }

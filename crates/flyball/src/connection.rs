@@ -5,13 +5,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Once;
 use std::time::Duration;
 
-use flyball_api::command_line::{CommandLine, export_commands};
 use flyball_client::transport::choice::{ChosenCluster, ClusterChoice};
 use flyball_client::transport::kubeconfig::server_address;
 use flyball_client::transport::{ConnectError, Transport};
 use flyball_clock::Clock;
 use flyball_cluster::client::connect::connect;
 use flyball_cluster::client::{Cluster, with_request_timeout};
+use flyball_text::command_line::{CommandLine, export_commands};
 use thiserror::Error;
 
 use crate::exit::UsageError;

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use flyball_plane::store::{OpenError, Storage, Store};
+use flyball_apiserver::store::{OpenError, Storage, Store};
 use thiserror::Error;
 
 use crate::environment;

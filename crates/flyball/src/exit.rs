@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::{fmt, io};
 
-use flyball_api::words::harmless;
+use flyball_text::words::harmless;
 use thiserror::Error;
 
 /// An error that can end a command. Only these convert into a [`CommandError`], so the compiler finds a type without an exit code.

@@ -6,10 +6,10 @@ mod troubles;
 use std::io;
 use std::path::Path;
 
-use flyball_bridge::settings::Controller;
+use flyball_apiserver::Token;
 use flyball_cluster::client::{Cluster, ClusterError};
+use flyball_hpa::settings::Controller;
 use flyball_panel::{Live, Manifests, Options, Sights};
-use flyball_plane::Token;
 use serde_json::json;
 use tokio::net::TcpListener;
 

@@ -148,7 +148,7 @@ fn main() -> ExitCode {
 fn quiet_damaged_store() {
     let print = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
-        if std::thread::current().name() != Some(flyball_plane::store::OPENING) {
+        if std::thread::current().name() != Some(flyball_apiserver::store::OPENING) {
             print(panic);
         }
     }));

@@ -11,8 +11,8 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use flyball_api::gates::{self, Gates};
-use flyball_bridge::release::server_gates;
 use flyball_core::release::Release;
+use flyball_hpa::release::server_gates;
 use flyball_manifest::objects::NO_KIND;
 use flyball_manifest::resolve::read::{self as reader, FileOrigin};
 use flyball_manifest::{BYTES_MAX, Checker, Fault, Problem};

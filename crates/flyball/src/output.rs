@@ -8,7 +8,7 @@ use std::fmt;
 use std::io::{self, Write as _};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-pub(crate) use flyball_api::words::harmless;
+pub(crate) use flyball_text::words::harmless;
 pub(crate) use terminal::{free_rows, has_scrolled, is_piped, screen, stderr_screen, visible_rows};
 
 use flyball_manifest::Problem;

@@ -9,12 +9,12 @@ use flyball_backtest::BacktestError;
 use flyball_backtest::read::events::read_events;
 use flyball_backtest::read::scrapes::ScrapeReader;
 use flyball_backtest::subject::Subject;
-use flyball_bridge::settings::Controller;
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
 use flyball_cluster::client::connect::server_time;
 use flyball_explain::report::past::PastQuestion;
 use flyball_explain::report::past::timeline::Timeline;
+use flyball_hpa::settings::Controller;
 use serde_json::Value;
 use tokio::runtime::Handle;
 

@@ -4,7 +4,7 @@ use flyball_api::time::Time;
 use flyball_clock::Clock;
 use flyball_cluster::client::{Cluster, ClusterError};
 use flyball_cluster::staging;
-use flyball_world::load::LOAD;
+use flyball_workloads::load::LOAD;
 use serde_json::{Value, json};
 
 /// The description of the sample.
@@ -104,11 +104,11 @@ mod tests {
     use std::sync::{Arc, Mutex};
     use std::time::Duration;
 
+    use flyball_apiserver::Plane;
     use flyball_client::transport::Transport;
     use flyball_controller::config::Config;
     use flyball_controller::run::{Controller, Surroundings};
     use flyball_controller::sync::report::{Observer, SyncReport};
-    use flyball_plane::Plane;
 
     use super::*;
 
@@ -125,7 +125,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn the_sample_grows_within_25_seconds_and_is_back_in_the_third_minute() {
         let clock = Clock::starting_at(1_767_225_600_000);
-        let in_memory = flyball_plane::Config::in_memory(1);
+        let in_memory = flyball_apiserver::Config::in_memory(1);
         let plane = Plane::open(in_memory, clock.clone()).await.unwrap();
         let transport = Transport::in_process(plane.service());
         let cluster = Cluster::new(transport.clone(), clock.clone());

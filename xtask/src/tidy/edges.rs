@@ -31,19 +31,20 @@ const NO_SERVER: &[&str] = &[
 const SIMULATOR_PACKAGES_MAX: usize = 80;
 const ALL: &[&str] = &[
     "flyball-core",
+    "flyball-text",
     "flyball-api",
     "flyball-clock",
     "flyball-series",
-    "flyball-bridge",
+    "flyball-hpa",
     "flyball-trace",
     "flyball-manifest",
     "flyball-render",
-    "flyball-world",
-    "flyball-plane",
+    "flyball-workloads",
+    "flyball-apiserver",
     "flyball-client",
     "flyball-controller",
     "flyball-sim",
-    "flyball-page",
+    "flyball-panel-engine",
     "flyball-wasm",
     "flyball-panel",
     "flyball-explain",
@@ -60,8 +61,13 @@ const RULES: &[Rule] = &[
         never: &[],
     },
     Rule {
-        name: "flyball-api",
+        name: "flyball-text",
         may: &[],
+        never: NO_CLUSTER,
+    },
+    Rule {
+        name: "flyball-api",
+        may: &["flyball-text"],
         never: NO_CLUSTER,
     },
     Rule {
@@ -75,7 +81,7 @@ const RULES: &[Rule] = &[
         never: NO_SERVER,
     },
     Rule {
-        name: "flyball-bridge",
+        name: "flyball-hpa",
         may: &["flyball-core", "flyball-api"],
         never: NO_CLUSTER,
     },
@@ -86,16 +92,17 @@ const RULES: &[Rule] = &[
     },
     Rule {
         name: "flyball-manifest",
-        may: &["flyball-api", "flyball-series"],
+        may: &["flyball-text", "flyball-api", "flyball-series"],
         never: NO_CLUSTER,
     },
     Rule {
         name: "flyball-explain",
         may: &[
+            "flyball-text",
             "flyball-series",
             "flyball-core",
             "flyball-api",
-            "flyball-bridge",
+            "flyball-hpa",
             "flyball-trace",
             "flyball-manifest",
         ],
@@ -107,33 +114,39 @@ const RULES: &[Rule] = &[
         never: NO_CLUSTER,
     },
     Rule {
-        name: "flyball-world",
+        name: "flyball-workloads",
         may: &["flyball-api"],
         never: NO_CLUSTER,
     },
     Rule {
-        name: "flyball-plane",
+        name: "flyball-apiserver",
         may: &[
             "flyball-api",
             "flyball-clock",
             "flyball-manifest",
-            "flyball-world",
+            "flyball-workloads",
         ],
         never: &["kube", "kube-client"],
     },
     Rule {
         name: "flyball-client",
-        may: &["flyball-api", "flyball-clock", "flyball-manifest"],
+        may: &[
+            "flyball-text",
+            "flyball-api",
+            "flyball-clock",
+            "flyball-manifest",
+        ],
         never: &["redb", "clap"],
     },
     Rule {
         name: "flyball-controller",
         may: &[
+            "flyball-text",
             "flyball-client",
             "flyball-series",
             "flyball-core",
             "flyball-api",
-            "flyball-bridge",
+            "flyball-hpa",
             "flyball-trace",
             "flyball-manifest",
             "flyball-clock",
@@ -143,23 +156,25 @@ const RULES: &[Rule] = &[
     Rule {
         name: "flyball-sim",
         may: &[
+            "flyball-text",
             "flyball-series",
             "flyball-core",
             "flyball-api",
-            "flyball-bridge",
+            "flyball-hpa",
             "flyball-trace",
             "flyball-manifest",
-            "flyball-world",
+            "flyball-workloads",
         ],
         never: NO_SERVER,
     },
     Rule {
         name: "flyball-lint",
         may: &[
+            "flyball-text",
             "flyball-series",
             "flyball-core",
             "flyball-api",
-            "flyball-bridge",
+            "flyball-hpa",
             "flyball-explain",
             "flyball-manifest",
         ],
@@ -168,8 +183,9 @@ const RULES: &[Rule] = &[
     Rule {
         name: "flyball-cluster",
         may: &[
+            "flyball-text",
             "flyball-manifest",
-            "flyball-bridge",
+            "flyball-hpa",
             "flyball-lint",
             "flyball-series",
             "flyball-core",
@@ -183,14 +199,15 @@ const RULES: &[Rule] = &[
         never: &["redb", "clap", "anyhow"],
     },
     Rule {
-        name: "flyball-page",
+        name: "flyball-panel-engine",
         may: &[
-            "flyball-bridge",
+            "flyball-text",
+            "flyball-hpa",
             "flyball-core",
             "flyball-api",
             "flyball-trace",
             "flyball-manifest",
-            "flyball-world",
+            "flyball-workloads",
             "flyball-explain",
             "flyball-lint",
             "flyball-sim",
@@ -200,10 +217,11 @@ const RULES: &[Rule] = &[
     Rule {
         name: "flyball-backtest",
         may: &[
+            "flyball-text",
             "flyball-api",
             "flyball-clock",
             "flyball-manifest",
-            "flyball-world",
+            "flyball-workloads",
             "flyball-client",
             "flyball-controller",
             "flyball-sim",
@@ -214,7 +232,7 @@ const RULES: &[Rule] = &[
     },
     Rule {
         name: "flyball-wasm",
-        may: &["flyball-api", "flyball-sim", "flyball-page"],
+        may: &["flyball-api", "flyball-sim", "flyball-panel-engine"],
         never: NO_SERVER,
     },
     Rule {
@@ -224,10 +242,10 @@ const RULES: &[Rule] = &[
             "flyball-core",
             "flyball-trace",
             "flyball-manifest",
-            "flyball-plane",
+            "flyball-apiserver",
             "flyball-sim",
             "flyball-explain",
-            "flyball-page",
+            "flyball-panel-engine",
         ],
         never: &["kube", "kube-client", "clap"],
     },
@@ -247,18 +265,18 @@ const RULES: &[Rule] = &[
             "flyball-manifest",
             "flyball-core",
             "flyball-api",
-            "flyball-bridge",
+            "flyball-hpa",
             "flyball-clock",
             "flyball-client",
             "flyball-controller",
             "flyball-explain",
             "flyball-lint",
-            "flyball-plane",
+            "flyball-apiserver",
             "flyball-sim",
             "flyball-testkit",
             "flyball-trace",
             "flyball-wasm",
-            "flyball-world",
+            "flyball-workloads",
         ],
         never: &[],
     },
@@ -422,11 +440,14 @@ mod tests {
 
     #[test]
     fn a_dependency_that_points_up_is_reported() {
-        let members = ["flyball-plane", "flyball-controller"];
-        let found = findings(&members, &[("flyball-plane", "flyball-controller", None)]);
+        let members = ["flyball-apiserver", "flyball-controller"];
+        let found = findings(
+            &members,
+            &[("flyball-apiserver", "flyball-controller", None)],
+        );
         assert_eq!(
             found,
-            ["flyball-plane: must not depend on flyball-controller"]
+            ["flyball-apiserver: must not depend on flyball-controller"]
         );
     }
 
@@ -444,8 +465,14 @@ mod tests {
 
     #[test]
     fn dependencies_of_tests_are_not_restricted() {
-        let members = ["flyball-plane", "flyball-core"];
-        assert!(findings(&members, &[("flyball-plane", "flyball-core", Some("dev"))]).is_empty());
+        let members = ["flyball-apiserver", "flyball-core"];
+        assert!(
+            findings(
+                &members,
+                &[("flyball-apiserver", "flyball-core", Some("dev"))]
+            )
+            .is_empty()
+        );
     }
 
     #[test]

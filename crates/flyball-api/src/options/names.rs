@@ -49,7 +49,7 @@ const OTHERS: &[&str] = &[
     "autoscaling.flyball.dev/trial",
 ];
 
-/// The names in the value of [`SAFER_RULES`]. A test of `flyball-bridge` compares them with the rules of the core.
+/// The names in the value of [`SAFER_RULES`]. A test of `flyball-hpa` compares them with the rules of the core.
 pub const RULES: &[&str] = &[
     "count-owned-pods-only",
     "skip-pods-without-container",

@@ -12,7 +12,7 @@ use crate::object;
 use crate::selector::LabelSelector;
 use crate::simulation::annotations::{AVAILABILITY, LARGEST_ZONE};
 use crate::simulation::values::parse_fraction;
-use crate::words::harmless;
+use flyball_text::words::harmless;
 
 /// The label of a node, and since Kubernetes 1.35 of its pods. The second is its old name.
 const ZONE_LABELS: [&str; 2] = [

@@ -10,7 +10,7 @@ use super::values::{
 };
 use crate::InputError;
 use crate::autoscaling::annotations::decides;
-use crate::measure::kind::{METRIC_KIND, MetricKind};
+use crate::metric_kind::kind::{METRIC_KIND, MetricKind};
 use crate::options::names::{nearest, short};
 
 /// How all their names begin.
@@ -109,7 +109,7 @@ pub const SIMULATION_ANNOTATIONS: &[SimulationAnnotation] = &[
     entry(FAILED_VALUE, Experiment, |text| parse_failed_value(text).map(drop))
         .documented("safer-rules.md#reject-negative-values", "what a metric reports while it can't be measured"),
 
-    // `flyball-world` explains these in `pod_life.rs`.
+    // `flyball-workloads` explains these in `pod_life.rs`.
     entry("flyball.dev/pending-seconds", Pods, |text| parse_quantiles(text).map(drop)),
     entry("flyball.dev/start-seconds", Pods, |text| parse_quantiles(text).map(drop)),
     entry("flyball.dev/termination-seconds", Pods, |text| parse_seconds(text).map(drop)),

@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use flyball_api::words::{grouped, harmless};
 use flyball_manifest::yaml;
+use flyball_text::words::{grouped, harmless};
 
 use super::{HEADS, cells, cost, heading, legend, missing, notes_of, overload, svg, totals};
 use crate::row::Figures;

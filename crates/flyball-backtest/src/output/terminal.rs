@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::screen::Screen;
-use flyball_api::words::harmless;
 use flyball_manifest::yaml;
+use flyball_text::screen::Screen;
+use flyball_text::words::harmless;
 
 use super::{HEADS, NAMED_MAX, cells, heading, legend, missing, notes_of, totals};
 use crate::Report;

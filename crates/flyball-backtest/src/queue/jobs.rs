@@ -5,12 +5,12 @@
 
 use std::sync::Arc;
 
-use flyball_api::measure::jobs::CountedJobs;
-use flyball_api::screen::duration::duration_in_words;
-use flyball_api::words::{grouped, harmless};
+use flyball_api::metric_kind::jobs::CountedJobs;
 use flyball_sim::scenario::queues::shutdown_seconds;
-use flyball_world::draw::{Purpose, draw};
-use flyball_world::load::curve::UNIT;
+use flyball_text::screen::duration::duration_in_words;
+use flyball_text::words::{grouped, harmless};
+use flyball_workloads::draw::{Purpose, draw};
+use flyball_workloads::load::curve::UNIT;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

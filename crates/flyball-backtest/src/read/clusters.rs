@@ -4,9 +4,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_api::command_line::CommandLine;
-use flyball_api::words::harmless;
 use flyball_controller::metrics::prometheus::QueryError;
+use flyball_text::command_line::CommandLine;
+use flyball_text::words::harmless;
 
 use super::place::Place;
 use super::query::{DESIRED, STATEFUL_SET_READY};

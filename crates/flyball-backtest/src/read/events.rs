@@ -4,7 +4,7 @@ use flyball_cluster::client::{Cluster, ClusterError};
 use flyball_cluster::timeline::{events_of_autoscaler, warnings_of_namespace};
 use flyball_manifest::keda::SCALED_OBJECT;
 use flyball_manifest::objects::AUTOSCALER;
-use flyball_world::object::text;
+use flyball_workloads::object::text;
 use regex::Regex;
 use serde_json::Value;
 

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use flyball_api::words::harmless;
 use flyball_controller::metrics::prometheus::{Prometheus, Series};
+use flyball_text::words::harmless;
 
 use super::place::Place;
 use super::query::{CURRENT, DESIRED};

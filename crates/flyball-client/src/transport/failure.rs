@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use flyball_api::words::harmless;
+use flyball_text::words::harmless;
 use rustls::{AlertDescription, CertificateError};
 use thiserror::Error;
 use tower::BoxError;

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use flyball_api::words::harmless;
+use flyball_text::words::harmless;
 use http::Uri;
 use kube::config::{AuthInfo, AuthProviderConfig, Cluster, ExecAuthCluster};
 use secrecy::{ExposeSecret, SecretString};

@@ -1,8 +1,8 @@
 //! Points the APIServices of an adapter at Flyball, or back. They keep their names and versions, so autoscalers notice nothing.
 
-use flyball_api::command_line::CommandLine;
 use flyball_api::keda;
 use flyball_client::path::{collection, segment};
+use flyball_text::command_line::CommandLine;
 use serde_json::{Value, json};
 use thiserror::Error;
 

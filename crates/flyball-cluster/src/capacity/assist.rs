@@ -6,7 +6,7 @@ use std::time::Duration;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::Annotated;
 use flyball_api::options::scale_down::ManagedScaleDown;
-use flyball_bridge::assist::period::assisted_period;
+use flyball_hpa::assist::period::assisted_period;
 use serde_json::{Value, json};
 
 use super::arithmetic::{Autoscaler, Demand};

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use flyball_api::words::harmless;
+use flyball_text::words::harmless;
 use serde_json::{Value, json};
 
 use super::arithmetic::{Controller, Demand, Limits, RESOURCE_METRICS, is_adapter};

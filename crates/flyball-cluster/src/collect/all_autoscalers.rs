@@ -1,7 +1,7 @@
 //! Collects all autoscalers, without the objects that they scale.
 
 use flyball_api::keda;
-use flyball_bridge::keda::period::fields_of_period;
+use flyball_hpa::keda::period::fields_of_period;
 use serde_json::Value;
 
 use crate::client::{Cluster, ClusterError};

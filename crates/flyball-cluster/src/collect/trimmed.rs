@@ -1,6 +1,6 @@
 //! Drops the large parts of objects that no diagnosis reads. They would take memory, and be parsed and copied several times for each autoscaler.
 
-use flyball_explain::input::share::parse::shared_pod;
+use flyball_explain::input::export::parse::shared_pod;
 use serde_json::{Map, Value, json};
 
 use super::kind::{Kind, PLAIN_TARGETS, PODS};

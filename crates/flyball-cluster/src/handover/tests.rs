@@ -5,12 +5,12 @@ mod afterwards;
 use std::sync::Arc;
 
 use flyball_api::gates::{Gate, Gates};
+use flyball_apiserver::Plane;
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_controller::config::Config;
 use flyball_controller::run::{Controller, Surroundings};
 use flyball_controller::sync::report::{Observer, SyncReport};
-use flyball_plane::Plane;
 use prometheus::Registry;
 
 use super::*;
@@ -40,9 +40,9 @@ impl Scene {
 
     async fn with_gates(gates: Gates) -> Self {
         let clock = Clock::starting_at(1_767_225_600_000);
-        let config = flyball_plane::Config {
+        let config = flyball_apiserver::Config {
             gates,
-            ..flyball_plane::Config::in_memory(1)
+            ..flyball_apiserver::Config::in_memory(1)
         };
         let plane = Plane::open(config, clock.clone()).await;
         let plane = plane.unwrap();

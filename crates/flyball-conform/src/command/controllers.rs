@@ -4,6 +4,7 @@ use std::io::{Write as _, stdout};
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
+use flyball_apiserver::Controllers;
 use flyball_clock::Clock;
 use flyball_conform::controllers::mirror::Mirror;
 use flyball_conform::controllers::random;
@@ -11,7 +12,6 @@ use flyball_conform::controllers::run::{self, Pair};
 use flyball_conform::controllers::script::{self, Placed};
 use flyball_conform::plane::server::Server;
 use flyball_conform::report::Tally;
-use flyball_plane::Controllers;
 
 use super::options::Options;
 

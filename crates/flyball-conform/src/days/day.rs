@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use anyhow::{Error, Result, bail};
-use flyball_plane::store::{Fault, FaultyDisk};
+use flyball_apiserver::store::{Fault, FaultyDisk};
 use flyball_testkit::Dice;
 
 use super::checks::{Checks, clock_time};

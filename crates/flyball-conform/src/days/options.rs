@@ -20,13 +20,13 @@ use std::time::Duration;
 
 use anyhow::Result;
 use flyball_api::gates::Gate;
-use flyball_bridge::assist::Way;
 use flyball_clock::Clock;
 use flyball_controller::config::{Config, Detail};
 use flyball_controller::leader::lifecycle::run_replica;
 use flyball_controller::run::Surroundings;
 use flyball_controller::run::setup::Setup;
 use flyball_core::release::{Change, Release};
+use flyball_hpa::assist::Way;
 use flyball_sim::engine::world::START;
 use flyball_testkit::Dice;
 use prometheus::Registry;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use anyhow::{Result, ensure};
 use bytes::Bytes;
-use flyball_plane::respond::Body;
-use flyball_plane::store::{FaultyDisk, Storage};
-use flyball_plane::{Config, Plane, Service};
+use flyball_apiserver::respond::Body;
+use flyball_apiserver::store::{FaultyDisk, Storage};
+use flyball_apiserver::{Config, Plane, Service};
 use http::{Method, Request, Response};
 use http_body_util::{BodyExt as _, Full};
 use serde_json::Value;

@@ -2,7 +2,6 @@
 
 use anyhow::{Context as _, Result};
 use flyball_api::time::Time;
-use flyball_bridge::settings::Controller;
 use flyball_core::history::{History, Recommendation, ScaleEvent};
 use flyball_core::policy::{Gate, Settings};
 use flyball_core::time::{Instant, Span};
@@ -10,6 +9,7 @@ use flyball_explain::input::bundle::Bundle;
 use flyball_explain::input::situation::{Memory, Situation};
 use flyball_explain::report::explanation::Explanation;
 use flyball_explain::report::{Options, Report};
+use flyball_hpa::settings::Controller;
 use serde::Deserialize;
 use serde_json::Value;
 

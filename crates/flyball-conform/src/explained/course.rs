@@ -112,7 +112,7 @@ pub(super) fn run(
         let situation = case.at(objects.clone(), now, memory)?;
         let inputs = Inputs::new(&situation);
         let verdict = inputs.decide();
-        let status = flyball_bridge::raise::status(
+        let status = flyball_hpa::raise::status(
             &verdict.outcome.status,
             &situation.hpa.spec,
             &situation.hpa.status,

@@ -17,7 +17,7 @@ const NAMES_MAX: usize = 12;
 pub(super) fn summary(situation: &Situation, inputs: &Inputs, verdict: &Verdict) -> Value {
     let outcome = &verdict.outcome;
     let status =
-        flyball_bridge::raise::status(&outcome.status, &situation.hpa.spec, &situation.hpa.status);
+        flyball_hpa::raise::status(&outcome.status, &situation.hpa.spec, &situation.hpa.status);
     let conditions = status.conditions.iter().map(|one| {
         json!({
             "type": one.r#type,
@@ -171,8 +171,7 @@ fn figures(inputs: &Inputs, verdict: &Verdict, index: usize, into: &mut Map<Stri
     let resource = inputs.policy.metrics[index]
         .resource()
         .map_or("", AsRef::as_ref);
-    let quantity =
-        |milli| Value::from(flyball_bridge::raise::quantity(milli, resource).to_string());
+    let quantity = |milli| Value::from(flyball_hpa::raise::quantity(milli, resource).to_string());
     match slots.get(index) {
         Some(Slot::Utilization { percent, average }) => {
             into.insert("utilization".to_owned(), (*percent).into());

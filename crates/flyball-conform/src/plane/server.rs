@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use bytes::Bytes;
+use flyball_apiserver::{Config, Controllers, Plane};
 use flyball_clock::Clock;
-use flyball_plane::{Config, Controllers, Plane};
 use http::{HeaderMap, Method, Request, StatusCode};
 use http_body_util::{BodyExt as _, Full};
 use hyper::client::conn::http1;

@@ -4,7 +4,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use flyball_bridge::raise;
 use flyball_core::failure::MetricFailure;
 use flyball_core::groups::{Class, GroupRule, Groups, Member};
 use flyball_core::metric::per_pod::PerPod;
@@ -14,6 +13,7 @@ use flyball_core::policy::{MissingPods, Profile, Settings};
 use flyball_core::ratio::Band;
 use flyball_core::release::Release;
 use flyball_core::step::{Step, Steps};
+use flyball_hpa::raise;
 use serde::Deserialize;
 use serde_json::{Value, json};
 

@@ -1,15 +1,15 @@
 //! Compares a decision of the controller with `flyball explain` on a bundle of the same moment.
 
 use anyhow::{Context as _, Result};
-use flyball_bridge::settings::Controller;
 use flyball_core::failure::ComputeError;
 use flyball_core::time::Instant;
 use flyball_explain::input::bundle::Bundle;
+use flyball_explain::input::export::share;
 use flyball_explain::input::inputs::Inputs;
 use flyball_explain::input::question::Question;
-use flyball_explain::input::share::share;
 use flyball_explain::input::situation::Memory;
 use flyball_explain::report::explanation::Explanation;
+use flyball_hpa::settings::Controller;
 use flyball_trace::record::DecisionRecord;
 use serde_json::json;
 

@@ -6,13 +6,13 @@ use std::sync::{Arc, Mutex, PoisonError};
 use anyhow::{Result, ensure};
 use bytes::Bytes;
 use flyball_api::gates::{Gate, Gates};
+use flyball_apiserver::{Plane, Service};
 use flyball_client::api_client::Rate;
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_controller::config::{Config, Detail};
 use flyball_controller::run::{Controller, Surroundings};
 use flyball_controller::sync::report::{Observer, SyncReport};
-use flyball_plane::{Plane, Service};
 use flyball_sim::engine::world::START;
 use flyball_sim::scenario::{Placed, Scenario};
 use flyball_trace::record::DecisionRecord;
@@ -37,9 +37,9 @@ pub(super) fn run(scenario: &Scenario) -> Result<Vec<Vec<DecisionRecord>>> {
 async fn play(scenario: &Scenario) -> Result<Vec<Vec<DecisionRecord>>> {
     let clock = Clock::starting_at(START.0 - AGE_MS);
     let gates = Gates::default().with(Gate::ConfigurableSyncPeriod, true);
-    let config = flyball_plane::Config {
+    let config = flyball_apiserver::Config {
         gates,
-        ..flyball_plane::Config::in_memory(scenario.seed)
+        ..flyball_apiserver::Config::in_memory(scenario.seed)
     };
     let plane = Plane::open(config, clock.clone()).await?;
     let service = plane.service();

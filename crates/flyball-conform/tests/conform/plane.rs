@@ -3,6 +3,7 @@
 
 use anyhow::Result;
 use bytes::Bytes;
+use flyball_apiserver::Controllers;
 use flyball_conform::plane::difference::Differences;
 use flyball_conform::plane::matrix::Matrix;
 use flyball_conform::plane::run::{self, Pair};
@@ -10,7 +11,6 @@ use flyball_conform::plane::script::{self, Placed};
 use flyball_conform::plane::search;
 use flyball_conform::plane::server::{Outgoing, Server};
 use flyball_conform::report::{Tally, Verdict};
-use flyball_plane::Controllers;
 use http::header::CONTENT_TYPE;
 use http::{HeaderMap, HeaderValue, Method, StatusCode};
 

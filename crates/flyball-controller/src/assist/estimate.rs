@@ -9,9 +9,6 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
-use flyball_bridge::assist::scale_down::keep_scale_up;
-use flyball_bridge::assist::scale_up::{ScaleUpSeries, due_scale_up};
-use flyball_bridge::lower;
 use flyball_client::api_error::ApiError;
 use flyball_core::behavior::rate::Rate;
 use flyball_core::conclude::conclude;
@@ -22,6 +19,9 @@ use flyball_core::outcome::WriteResult;
 use flyball_core::policy::Policy;
 use flyball_core::snapshot::{ScaleView, Snapshot};
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::assist::scale_down::keep_scale_up;
+use flyball_hpa::assist::scale_up::{ScaleUpSeries, due_scale_up};
+use flyball_hpa::lower;
 
 use super::Assistant;
 use crate::scale::client::ScaleTarget;

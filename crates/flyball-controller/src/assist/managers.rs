@@ -6,7 +6,7 @@
 //! KEDA rewrite the HPA.
 
 use flyball_api::meta::ManagedFieldsEntry;
-use flyball_bridge::assist::mark::MANAGER;
+use flyball_hpa::assist::mark::MANAGER;
 use serde_json::{Map, Value, json};
 
 const METRICS: &str = "f:metrics";

@@ -8,10 +8,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::options::SYNC_PERIOD;
-use flyball_bridge::assist::Way;
 use flyball_client::api_client::Rate;
 use flyball_client::scripted::{Answer, Scripted, failure};
 use flyball_clock::Clock;
+use flyball_hpa::assist::Way;
 use prometheus::Registry;
 use serde_json::{Value, json};
 

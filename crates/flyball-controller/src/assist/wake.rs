@@ -6,10 +6,10 @@
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::assist::mark::{self, tolerance};
 use flyball_client::api_client::Call;
 use flyball_client::api_error::{ApiError, Asked};
 use flyball_client::path;
+use flyball_hpa::assist::mark::{self, tolerance};
 use http::Method;
 use serde_json::{Map, Value, json};
 

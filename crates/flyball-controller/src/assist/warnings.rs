@@ -3,9 +3,9 @@
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::options::{Annotated, Options};
-use flyball_bridge::assist::scale_down::{SCALE_DOWN_CHART_VALUE, missing_for_scale_down};
-use flyball_bridge::assist::{LIMITED, Limit};
 use flyball_core::message::Reason;
+use flyball_hpa::assist::scale_down::{SCALE_DOWN_CHART_VALUE, missing_for_scale_down};
+use flyball_hpa::assist::{LIMITED, Limit};
 
 use super::Assistant;
 use crate::cache::hpa_cache::key_of;

@@ -7,10 +7,10 @@
 
 use flyball_api::autoscaling::is_scaling_disabled;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::lower;
 use flyball_core::behavior::stabilize::Windows;
 use flyball_core::policy::Settings;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::lower;
 
 /// The evidence that no running sync can scale a workload to zero.
 #[derive(Clone, Copy, Debug, Default)]

@@ -10,7 +10,7 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::defaults;
 use flyball_api::gates::{Gate, Gates};
 use flyball_api::selector::Selector;
-use flyball_bridge::keda::period::fields_of_period;
+use flyball_hpa::keda::period::fields_of_period;
 
 use crate::cache::consistency::ConsistencyStore;
 use crate::cache::scaled_objects::ScaledObjects;

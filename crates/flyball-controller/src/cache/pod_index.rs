@@ -5,8 +5,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use flyball_api::pod::Pod;
 use flyball_api::selector::Selector;
-use flyball_bridge::pod::PodDetail;
 use flyball_core::pod::{Phase, PodFacts};
+use flyball_hpa::pod::PodDetail;
 
 use crate::cache::labelled::{Labelled, Labels};
 use crate::cache::scrape_target::{self, Target};
@@ -27,9 +27,9 @@ pub struct IndexedPod {
 
 impl From<Pod> for IndexedPod {
     fn from(pod: Pod) -> Self {
-        let requests = flyball_bridge::pod::requests(&pod);
+        let requests = flyball_hpa::pod::requests(&pod);
         let detail = Arc::new(PodDetail::new(&pod, &requests));
-        let facts = flyball_bridge::pod::lower(&pod, Arc::new(requests));
+        let facts = flyball_hpa::pod::lower(&pod, Arc::new(requests));
         Self {
             detail,
             namespace: pod.metadata.namespace,

@@ -10,12 +10,12 @@ use std::time::Duration;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::gates::Gates;
 use flyball_api::keda::pauses::KedaPauses;
-use flyball_bridge::assist::triggers::limit_of_reads;
-use flyball_bridge::keda::period::period_source;
-use flyball_bridge::keda::{self, Owner};
 use flyball_client::api_client::ApiClient;
 use flyball_client::path;
 use flyball_clock::Clock;
+use flyball_hpa::assist::triggers::limit_of_reads;
+use flyball_hpa::keda::period::period_source;
+use flyball_hpa::keda::{self, Owner};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 

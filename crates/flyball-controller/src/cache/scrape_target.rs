@@ -13,7 +13,7 @@ use super::labelled::Labels;
 
 /// A pod whose condition `Ready` has changed later than this after its start has been ready.
 const FIRST_STATUS_MS: i64 = 5000;
-/// The node of the embedded API server (`flyball_world::pod_life`). Its pods have no container IDs, unlike any real pod that runs.
+/// The node of the embedded API server (`flyball_workloads::pod_life`). Its pods have no container IDs, unlike any real pod that runs.
 /// Their addresses are invented, and may belong to any machine in the user's network.
 const SIMULATED_NODE_ADDRESS: &str = "10.0.0.1";
 

@@ -8,9 +8,9 @@
 use std::collections::BTreeSet;
 
 use flyball_api::time::UnixMs;
-use flyball_bridge::assist::scale_down::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
-use flyball_bridge::period_events::{PERIOD_APPLIED, PERIOD_IGNORED};
 use flyball_client::token_bucket::TokenBucket;
+use flyball_hpa::assist::scale_down::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
+use flyball_hpa::period_events::{PERIOD_APPLIED, PERIOD_IGNORED};
 
 use crate::events::event::{Event, EventType, Regarding, StoredEvent};
 use crate::events::lru::Lru;

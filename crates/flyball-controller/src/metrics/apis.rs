@@ -9,13 +9,13 @@ pub(crate) mod shared_list;
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use flyball_bridge::metrics_list::{ExternalList, MetricList, PodMetricsList};
 use flyball_client::api_client::{ApiClient, Call, Rate};
 use flyball_client::api_error::{ApiError, Asked};
 use flyball_client::discovery::discover_group;
 use flyball_client::path;
 use flyball_client::rest_mapper::{MapError, Mapping, RestMapper};
 use flyball_clock::Clock;
+use flyball_hpa::metrics_list::{ExternalList, MetricList, PodMetricsList};
 use thiserror::Error;
 
 use crate::metrics::sources::Sources;
@@ -25,7 +25,7 @@ const CUSTOM: &str = "custom.metrics.k8s.io";
 /// Versions of the custom metrics API that this client reads.
 const CUSTOM_VERSIONS: [&str; 2] = ["v1beta2", "v1beta1"];
 
-use flyball_bridge::metrics_list::Samples;
+use flyball_hpa::metrics_list::Samples;
 
 use shared_external::SharedExternal;
 use shared_list::SharedLists;

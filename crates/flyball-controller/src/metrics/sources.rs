@@ -11,7 +11,7 @@
 //!
 //! `pace` says when to scrape, `targets` which addresses are allowed, `findings` when a value is missing, and `choice` which source has it.
 //! `by_rule` asks the rules of prometheus-adapter if none has.
-//! `run/tests/pod_metrics.rs` tests them together. `flyball_plane::adapter` serves the values as `custom.metrics.k8s.io`.
+//! `run/tests/pod_metrics.rs` tests them together. `flyball_apiserver::adapter` serves the values as `custom.metrics.k8s.io`.
 
 mod by_rule;
 mod catalog;
@@ -35,13 +35,13 @@ use std::time::Duration;
 
 use flyball_api::selector::Selector;
 use flyball_api::time::UnixMs;
-use flyball_bridge::metrics_list::Samples;
 use flyball_client::api_client::{ApiClient, ClientMetrics, Rate};
 use flyball_client::path;
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_core::pod::Sample;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::metrics_list::Samples;
 use flyball_manifest::adapter::AdapterConfig;
 use flyball_series::source::request::{Request, Subject};
 use flyball_series::source::{GROUP, PLURAL, VERSION};

@@ -113,7 +113,7 @@ impl MissingRights {
     /// Remembers a missing permission; returns a report if it was not missing before.
     fn refused(&self, asked: &Asked) -> Option<String> {
         // Installations from before ScaledObjects were read work as they did.
-        let right = (asked.right()).filter(|right| right.group != flyball_bridge::keda::GROUP)?;
+        let right = (asked.right()).filter(|right| right.group != flyball_hpa::keda::GROUP)?;
         let name = name(asked, right);
         let namespace = asked.namespace.clone();
         let at_ms = self.clock.now_ms();

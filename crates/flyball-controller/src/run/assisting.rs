@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use flyball_bridge::assist::Way;
 use flyball_client::api_client::ApiClient;
+use flyball_hpa::assist::Way;
 use prometheus::Registry;
 
 use super::{Loops, Parts, Setup};

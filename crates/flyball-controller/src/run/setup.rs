@@ -1,8 +1,8 @@
 //! Everything that a controller is started with. A new flag gets a field here.
 
-use flyball_bridge::assist::Way;
 use flyball_client::api_client::Rate;
 use flyball_client::transport::Transport;
+use flyball_hpa::assist::Way;
 
 use crate::cache::pod_watch::WatchedPods;
 use crate::config::Config;

@@ -6,8 +6,8 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::names::is_option;
 use flyball_api::options::scale_down::{MANAGE_SCALE_DOWN, ManagedScaleDown, disables_scale_down};
 use flyball_api::options::{Annotated, Problem};
-use flyball_bridge::period_events::ONLY_TWINS;
 use flyball_client::api_client::FIELD_MANAGER;
+use flyball_hpa::period_events::ONLY_TWINS;
 
 use super::{Loops, Parts};
 use crate::cache::hpa_cache::key_of;

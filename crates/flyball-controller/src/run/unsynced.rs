@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::time::UnixMs;
-use flyball_bridge::heartbeat::Heartbeat;
 use flyball_client::api_client::{ApiClient, Call};
 use flyball_client::api_error::{ApiError, Asked};
 use flyball_client::path;
+use flyball_hpa::heartbeat::Heartbeat;
 use prometheus::IntGauge;
 use serde::Deserialize;
 use serde_json::Value;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use flyball_bridge::write_record::{ScaleWrite, WriteRecord};
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::write_record::{ScaleWrite, WriteRecord};
 
 use super::writers::TargetWatch;
 use crate::events::reminders::Reminders;

@@ -8,11 +8,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::writer::replicas_entry;
 use flyball_client::api_client::Call;
 use flyball_client::api_error::Asked;
 use flyball_client::path;
 use flyball_clock::Clock;
+use flyball_hpa::writer::replicas_entry;
 use serde_json::Value;
 use tokio::sync::mpsc;
 use tokio_util::sync::{CancellationToken, DropGuard};

@@ -137,7 +137,7 @@ mod tests {
     #[test]
     fn a_correction_keeps_the_recommendation_before_it() {
         let hpa = HorizontalPodAutoscaler::default();
-        let policy = flyball_bridge::lower::policy(&hpa, &Settings::default());
+        let policy = flyball_hpa::lower::policy(&hpa, &Settings::default());
         let mut past = Past::default();
         for at in [1000, 2000, 3000, 4000] {
             past.recommend(&policy, 4, Instant(at));

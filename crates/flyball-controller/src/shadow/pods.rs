@@ -1,7 +1,7 @@
 //! Takes back what a decision has done to the pods, so that it can be made again with a later sync's view of them.
 
-use flyball_bridge::rescale::Rescale;
 use flyball_core::groups::{Groups, Tally};
+use flyball_hpa::rescale::Rescale;
 
 /// The pods without those that `rescale` has added, and with those that it has removed.
 pub(super) fn before(rescale: Rescale, groups: &Groups) -> Groups {

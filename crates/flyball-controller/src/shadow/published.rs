@@ -134,7 +134,7 @@ fn slot(metric: &MetricStatus) -> Slot {
 }
 
 fn average(quantity: &Quantity) -> i64 {
-    if flyball_bridge::raise::is_average_of_no_pods(quantity) {
+    if flyball_hpa::raise::is_average_of_no_pods(quantity) {
         i64::MIN
     } else {
         quantity.milli_value()
@@ -163,7 +163,7 @@ mod tests {
 
     #[test]
     fn an_average_over_zero_replicas_is_not_a_value() {
-        let average = flyball_bridge::raise::quantity(i64::MIN, "").to_string();
+        let average = flyball_hpa::raise::quantity(i64::MIN, "").to_string();
         let name = json!({"name": "queue"});
         let target = json!({"type": "AverageValue", "averageValue": "5"});
         let hpa = json!({

@@ -9,12 +9,12 @@ mod skips;
 use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscalerStatus;
-use flyball_bridge::reading::Gathered;
 use flyball_core::history::History;
 use flyball_core::outcome::Slot;
 use flyball_core::policy::Policy;
 use flyball_core::release::Release;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::reading::Gathered;
 
 use crate::shadow::cause::{Cause, Why};
 use crate::shadow::past::{self, Past};

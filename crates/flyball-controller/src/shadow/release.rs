@@ -1,8 +1,8 @@
 //! Whether the cluster's release of Kubernetes is the cause of a difference, because the shadow decides as another one.
 
-use flyball_bridge::reading::{CONTAINER_NOT_IN_METRICS, Gathered};
 use flyball_core::policy::Policy;
 use flyball_core::release::{Change, Release};
+use flyball_hpa::reading::{CONTAINER_NOT_IN_METRICS, Gathered};
 
 use crate::shadow::replay::{Question, Sight};
 

@@ -3,8 +3,6 @@
 
 use std::sync::Arc;
 
-use flyball_bridge::reading::Gathered;
-use flyball_bridge::rescale::Rescale;
 use flyball_core::conclude::conclude;
 use flyball_core::condition::{Condition, ConditionKind, ConditionState, Phrase};
 use flyball_core::decide::decide;
@@ -16,6 +14,8 @@ use flyball_core::outcome::{Slot, WriteResult};
 use flyball_core::policy::Policy;
 use flyball_core::snapshot::{Previous, Reading, ScaleView, Snapshot};
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::reading::Gathered;
+use flyball_hpa::rescale::Rescale;
 
 use crate::shadow::pods;
 use crate::shadow::published::{Influence, Published};

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use flyball_api::words::grouped;
+use flyball_text::words::grouped;
 use serde::{Deserialize, Serialize};
 
 use super::Shadow;

@@ -3,15 +3,15 @@
 
 use std::time::Duration;
 
-use flyball_bridge::metrics_list::PodMetricsList;
-use flyball_bridge::reading::Gathered;
-use flyball_bridge::{pod, reading};
 use flyball_core::conclude::conclude;
 use flyball_core::decide::decide;
 use flyball_core::groups::{Class, GroupRule, Groups, Member};
 use flyball_core::outcome::{Outcome, WriteResult};
 use flyball_core::policy::{Gate, Policy};
 use flyball_core::snapshot::{Reading, ScaleView, Snapshot};
+use flyball_hpa::metrics_list::PodMetricsList;
+use flyball_hpa::reading::Gathered;
+use flyball_hpa::{pod, reading};
 use serde_json::{Value, json};
 
 use super::cause::Cause;
@@ -158,7 +158,7 @@ impl World {
         let snapshot = Snapshot {
             now,
             scale: Ok(self.scale()),
-            previous: &flyball_bridge::lower::previous(&self.hpa.status),
+            previous: &flyball_hpa::lower::previous(&self.hpa.status),
             generation: self.hpa.metadata.generation,
             selection: Ok(()),
             readings: &[Reading::clone(&reading.as_reading())],
@@ -179,10 +179,9 @@ impl World {
 
     /// The other controller decides and writes, and the shadow sees the new status.
     fn other_syncs(&mut self) {
-        let policy = flyball_bridge::lower::policy(&self.hpa, &self.other);
+        let policy = flyball_hpa::lower::policy(&self.hpa, &self.other);
         let outcome = self.decide(&policy, &self.reading(&policy), &self.other_history);
-        let status =
-            flyball_bridge::raise::status(&outcome.status, &self.hpa.spec, &self.hpa.status);
+        let status = flyball_hpa::raise::status(&outcome.status, &self.hpa.spec, &self.hpa.status);
         if outcome.error.is_none() {
             self.replicas = outcome.status.desired;
         }
@@ -196,7 +195,7 @@ impl World {
     /// The shadow decides and writes nothing.
     fn shadow_syncs(&self) {
         let key = key_of(&self.hpa);
-        let policy = flyball_bridge::lower::policy(&self.hpa, &self.shadow.settings);
+        let policy = flyball_hpa::lower::policy(&self.hpa, &self.shadow.settings);
         let gathered = if self.reads {
             self.reading(&policy)
         } else {

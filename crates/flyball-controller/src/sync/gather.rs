@@ -10,9 +10,6 @@ use flyball_api::autoscaling::v2::{
 };
 use flyball_api::scale::Scale;
 use flyball_api::selector::{LabelSelector, Selector};
-use flyball_bridge::metrics_list::Samples;
-use flyball_bridge::reading;
-use flyball_bridge::reading::Gathered;
 use flyball_client::rest_mapper::{Mapping, RestMapper};
 use flyball_clock::Clock;
 use flyball_core::failure::{ComputeError, ScaleProblem};
@@ -20,6 +17,9 @@ use flyball_core::groups::Groups;
 use flyball_core::metric::{Aim, Metric};
 use flyball_core::policy::{Policy, Text};
 use flyball_core::time::Instant;
+use flyball_hpa::metrics_list::Samples;
+use flyball_hpa::reading;
+use flyball_hpa::reading::Gathered;
 use flyball_series::source::request::{Request, Subject};
 
 use crate::cache::hpa_cache::{Records, key_of};
@@ -32,7 +32,7 @@ use crate::schedule::lanes::{self, Backend, MetricsApi};
 use crate::sync::adapter_reads::metric_id;
 use crate::sync::all_metrics::read_all;
 
-pub(crate) use flyball_bridge::reading::{group_of, needs_pods};
+pub(crate) use flyball_hpa::reading::{group_of, needs_pods};
 
 /// How many HPAs a search for ambiguous selectors looks for; two are enough.
 const AMBIGUOUS_FROM: usize = 2;

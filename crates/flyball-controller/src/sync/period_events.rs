@@ -3,8 +3,8 @@
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::gates::Gates;
 use flyball_api::options::SYNC_PERIOD;
-use flyball_bridge::keda::period::{has_period_only_on_hpa, period_source};
-use flyball_bridge::period_events::{
+use flyball_hpa::keda::period::{has_period_only_on_hpa, period_source};
+use flyball_hpa::period_events::{
     PERIOD_APPLIED, PERIOD_GATE_ADVICE, PERIOD_GATE_IS_OFF, PERIOD_IGNORED,
 };
 

@@ -99,11 +99,11 @@ impl Gist {
 
 #[cfg(test)]
 mod tests {
-    use flyball_bridge::lower;
     use flyball_core::decide::decide;
     use flyball_core::options::{InForce, Minimum, apply};
     use flyball_core::snapshot::ScaleView;
     use flyball_core::time::Instant;
+    use flyball_hpa::lower;
 
     use super::*;
     use crate::config::Config;

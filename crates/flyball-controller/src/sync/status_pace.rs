@@ -12,7 +12,7 @@ use flyball_api::autoscaling::v2::{
 };
 use flyball_api::gates::Gates;
 use flyball_api::time::UnixMs;
-use flyball_bridge::heartbeat::Heartbeat;
+use flyball_hpa::heartbeat::Heartbeat;
 
 use crate::config::Kind;
 use crate::config::spread::{WHOLE_PPM, place_ppm};

@@ -168,7 +168,7 @@ fn the_engine_of_the_web_ui_never_panics() {
             ("service", json!({"files": [file], "load": "x3"})),
             ("explain", json!({"file": file})),
         ] {
-            let response = catch_unwind(|| flyball_page::respond(route, request));
+            let response = catch_unwind(|| flyball_panel_engine::respond(route, request));
             assert!(
                 matches!(response, Ok(Ok(_))),
                 "{route}: {response:?}\n{text}"

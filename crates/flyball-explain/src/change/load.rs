@@ -1,8 +1,8 @@
 //! More load and less load: how far one metric must move until the size is another one.
 
-use flyball_bridge::reading::Gathered;
 use flyball_core::metric::Aim;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::reading::Gathered;
 
 use super::{Change, Kind, gives};
 use crate::input::inputs::Inputs;

@@ -2,9 +2,9 @@
 
 use std::fmt::Write as _;
 
-use flyball_api::command_line::CommandLine;
-use flyball_api::screen::Screen;
-use flyball_api::words::harmless;
+use flyball_text::command_line::CommandLine;
+use flyball_text::screen::Screen;
+use flyball_text::words::harmless;
 use serde::Serialize;
 
 use crate::statement::{Id, Statement};

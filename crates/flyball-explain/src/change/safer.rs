@@ -1,8 +1,8 @@
 //! What each safer rule that is off would have made of this sync.
 
-use flyball_bridge::pod::PodDetail;
 use flyball_core::pod::PodFacts;
 use flyball_core::safer::{SaferRule, SaferRules};
+use flyball_hpa::pod::PodDetail;
 use serde::Serialize;
 
 use crate::input::inputs::Inputs;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use flyball_api::{autoscaling, list};
-use flyball_bridge::keda;
-use flyball_bridge::settings::Controller;
+use flyball_hpa::keda;
+use flyball_hpa::settings::Controller;
 use serde_json::Value;
 
 use super::Finding;

@@ -1,9 +1,9 @@
 //! Joins the diagnosis of the autoscalers with the checks of the cluster, so that the two don't contradict each other.
 
-use flyball_api::screen::Screen;
-use flyball_bridge::settings::Controller;
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
+use flyball_hpa::settings::Controller;
+use flyball_text::screen::Screen;
 use serde_json::Value;
 
 use super::{Finding, PASSED, Report, SCOPE, autoscalers, server};

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_api::words::harmless;
 use flyball_core::message::Reason;
 use flyball_core::time::Instant;
+use flyball_text::words::harmless;
 use serde_json::Value;
 
 use super::Finding;

@@ -1,9 +1,9 @@
 //! Does the API server answer, which release is it, and does its clock agree with the one of this machine?
 
 use flyball_api::time;
-use flyball_bridge::assist::Limit;
 use flyball_core::release::{self, Release};
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::assist::Limit;
 
 use super::{Finding, Trouble};
 use crate::words::span;

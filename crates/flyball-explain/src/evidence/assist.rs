@@ -3,14 +3,14 @@
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::Options;
-use flyball_bridge::assist::scale_down::missing_for_scale_down;
-use flyball_bridge::assist::triggers::{limit_of_reads, limit_of_values};
-use flyball_bridge::assist::{ASSISTED, FAILED, LIMITED, Limit, Way};
-use flyball_bridge::keda::{self, Owner};
-use flyball_bridge::lower;
-use flyball_bridge::period_events::{ONLY_TWINS, PERIOD_IGNORED, says_no_wake};
-use flyball_bridge::settings::Controller;
 use flyball_core::time::Span;
+use flyball_hpa::assist::scale_down::missing_for_scale_down;
+use flyball_hpa::assist::triggers::{limit_of_reads, limit_of_values};
+use flyball_hpa::assist::{ASSISTED, FAILED, LIMITED, Limit, Way};
+use flyball_hpa::keda::{self, Owner};
+use flyball_hpa::lower;
+use flyball_hpa::period_events::{ONLY_TWINS, PERIOD_IGNORED, says_no_wake};
+use flyball_hpa::settings::Controller;
 use serde::Deserialize as _;
 use serde_json::Value;
 

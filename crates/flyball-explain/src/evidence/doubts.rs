@@ -1,7 +1,7 @@
 //! Values that can't be right, or that mislead. These rules read the same facts from every input: the newest value of a metrics API
 //! if there is one, and else that of the status, be it from a cluster, a description or a table.
 
-use flyball_api::measure::names_time;
+use flyball_api::metric_kind::names_time;
 use flyball_core::metric::Aim;
 use flyball_core::release::Change;
 use flyball_manifest::keda::is_capped_by_partitions;

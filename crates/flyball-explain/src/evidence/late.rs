@@ -1,8 +1,8 @@
 //! Reads the event in which Flyball's controller reports late syncs, for `explain` and `doctor`.
 
-use flyball_bridge::late_syncs::LateSyncsMessage;
 use flyball_core::message::Reason;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::late_syncs::LateSyncsMessage;
 use serde_json::Value;
 
 use crate::input::rescales::last_seen;

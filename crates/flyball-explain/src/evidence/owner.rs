@@ -1,8 +1,8 @@
 //! Who owns a pod, in the eyes of the target.
 
 use flyball_api::pod::Pod;
-use flyball_bridge::pod::{PodDetail, requests};
 use flyball_core::safer::owned_pods::made_by;
+use flyball_hpa::pod::{PodDetail, requests};
 
 use crate::input::situation::Situation;
 use crate::view::View;

@@ -1,12 +1,12 @@
 //! How the scaling policies spread a change over time. The core decides one sync after another, while the total load stays the same.
 
-use flyball_bridge::reading::Gathered;
 use flyball_core::groups::{GroupRule, Groups};
 use flyball_core::history::{History, Recommendation};
 use flyball_core::metric::{Metric, Source, Target, TargetKind};
 use flyball_core::policy::{Rules, SelectPolicy};
 use flyball_core::snapshot::ScaleView;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::reading::Gathered;
 
 use crate::evidence::witness::{Steps, history};
 use crate::input::inputs::Inputs;

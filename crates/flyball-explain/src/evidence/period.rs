@@ -9,16 +9,16 @@ use std::fmt;
 use flyball_api::autoscaling::TWIN;
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, KIND};
 use flyball_api::options::{Options, SYNC_PERIOD};
-use flyball_bridge::assist::scale_down::SCALE_DOWN_MANAGED;
-use flyball_bridge::assist::{ASSISTED, Limit};
-use flyball_bridge::keda::period::{
+use flyball_core::time::{Instant, Span};
+use flyball_hpa::assist::scale_down::SCALE_DOWN_MANAGED;
+use flyball_hpa::assist::{ASSISTED, Limit};
+use flyball_hpa::keda::period::{
     has_copied_period, has_period_only_on_hpa, period_source, shows_period_writer,
 };
-use flyball_bridge::keda::{self, Owner};
-use flyball_bridge::period_events::{PERIOD_APPLIED, PERIOD_GATE_IS_OFF, PERIOD_IGNORED};
-use flyball_bridge::settings::Controller;
-use flyball_bridge::writer::Writer;
-use flyball_core::time::{Instant, Span};
+use flyball_hpa::keda::{self, Owner};
+use flyball_hpa::period_events::{PERIOD_APPLIED, PERIOD_GATE_IS_OFF, PERIOD_IGNORED};
+use flyball_hpa::settings::Controller;
+use flyball_hpa::writer::Writer;
 use serde::Deserialize as _;
 use serde_json::Value;
 

@@ -8,7 +8,6 @@ use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition as Condition, MetricStatus,
 };
 use flyball_api::quantity::Quantity;
-use flyball_bridge::lower;
 use flyball_core::behavior::bounds::Limit;
 use flyball_core::behavior::stabilize::Held;
 use flyball_core::go_amd64;
@@ -17,6 +16,7 @@ use flyball_core::policy::{Policy, Settings};
 use flyball_core::ratio::Band;
 use flyball_core::release::Change;
 use flyball_core::step::Hold;
+use flyball_hpa::lower;
 
 use crate::input::gaps::{Gap, Gaps};
 use crate::input::served::{current, entry};
@@ -321,8 +321,7 @@ impl Reading {
             return Self::Empty(name);
         };
 
-        let is_value =
-            |quantity: &&Quantity| !flyball_bridge::raise::is_average_of_no_pods(quantity);
+        let is_value = |quantity: &&Quantity| !flyball_hpa::raise::is_average_of_no_pods(quantity);
         let milli = |quantity: &Option<Quantity>| {
             quantity
                 .as_ref()

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use flyball_api::pod::admitted::{AdmittedPod, running_containers};
 use flyball_api::pod::{Pod, PodContainer};
-use flyball_bridge::metrics_list::Samples;
 use flyball_core::metric::Aim;
 use flyball_core::request::PodLevel;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::metrics_list::Samples;
 
 use crate::evidence::symptom::{AT_LIMIT, START_MAX};
 use crate::view::{MetricView, View};
@@ -27,7 +27,7 @@ pub(crate) fn resources(pod: &Pod) -> AdmittedPod {
 /// The request of a pod or of one container, in thousandths; `None` if a container has none.
 pub(crate) fn request(pod: &Pod, resource: &str, container: Option<&str>) -> Option<i64> {
     let container = container.map(Into::into);
-    flyball_bridge::pod::requests(pod)
+    flyball_hpa::pod::requests(pod)
         .of(&resource.into(), container.as_ref(), PodLevel::Honoured)
         .ok()
 }

@@ -2,10 +2,10 @@
 //!
 //! The sizes and times in such a history are placeholders. No sentence may show them.
 
-use flyball_bridge::rescale::Rescale;
 use flyball_core::history::{History, Recommendation, ScaleEvent};
 use flyball_core::outcome::{Metrics, Slot};
 use flyball_core::time::Instant;
+use flyball_hpa::rescale::Rescale;
 
 use crate::evidence::last_sync::{Cause, LastSync};
 use crate::evidence::status::{Reading, Status};

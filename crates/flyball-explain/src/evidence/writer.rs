@@ -3,7 +3,7 @@
 use flyball_api::deployer::{Deployer, Tool};
 use flyball_api::meta::ObjectMeta;
 use flyball_api::time;
-use flyball_bridge::writer::{Writer, replicas_entry};
+use flyball_hpa::writer::{Writer, replicas_entry};
 use serde::Deserialize as _;
 use serde_json::Value;
 

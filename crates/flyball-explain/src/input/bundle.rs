@@ -16,19 +16,19 @@ use flyball_api::selector::{LabelSelector, Selector};
 use flyball_api::target::{self, is_kind};
 use flyball_api::wire::nullable;
 use flyball_api::{autoscaling, list, vertical};
-use flyball_bridge::reading::group_of;
-use flyball_bridge::settings::Controller;
 use flyball_core::failure::ScaleProblem;
 use flyball_core::time::Instant;
+use flyball_hpa::reading::group_of;
+use flyball_hpa::settings::Controller;
 use flyball_manifest::nested::nested;
 use flyball_manifest::target::SimilarNames;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use thiserror::Error;
 
+use crate::input::export::{self, COLLECTED};
 use crate::input::gaps::{Gap, Gaps};
 use crate::input::rescales::Rescales;
-use crate::input::share::{self, COLLECTED};
 use crate::input::situation::{Around, Memory, Situation};
 use crate::input::unread::{NotRead, WhyNotRead, request_for_target};
 use index::{By, Index};
@@ -190,7 +190,7 @@ impl Bundle {
 
     /// The minor version of the cluster that the objects were collected from, if a file has it.
     pub fn minor_version(&self) -> Option<u8> {
-        self.of(COLLECTED).first().and_then(share::minor_version)
+        self.of(COLLECTED).first().and_then(export::minor_version)
     }
 
     /// The newest time that the objects speak of, which is close to when they were read.
@@ -560,7 +560,7 @@ fn selector_of(scale: Option<&Scale>) -> Option<Selector> {
 /// The autoscaler as the API server would store it.
 fn autoscaler(object: &Value) -> Result<HorizontalPodAutoscaler, BundleError> {
     let mut hpa = autoscaling::stored(object).map_err(|cause| unreadable(object, cause))?;
-    flyball_bridge::assist::mark::forget(&mut hpa);
+    flyball_hpa::assist::mark::forget(&mut hpa);
     Ok(hpa)
 }
 

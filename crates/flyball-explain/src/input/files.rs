@@ -14,8 +14,8 @@ use flyball_manifest::{Checker, Problem, old_deployment, upgrade};
 use read::removed_version;
 use serde_json::Value;
 
+use crate::input::export::COLLECTED;
 use crate::input::paste;
-use crate::input::share::COLLECTED;
 use crate::input::unread::{NotRead, SCALED_JOB, not_checked};
 
 /// The objects in the text of a file, whether that has manifests, a dump or pasted output.

@@ -2,7 +2,7 @@
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, MetricSpec};
 use flyball_api::selector::LabelSelector;
-use flyball_bridge::reading::group_of;
+use flyball_hpa::reading::group_of;
 use flyball_series::source::request::plural;
 use serde_json::{Value, json};
 

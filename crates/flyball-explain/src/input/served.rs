@@ -6,11 +6,11 @@ use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscaler, MetricIdentifier, MetricSpec, MetricStatus, MetricValueStatus,
 };
 use flyball_api::selector::{LabelSelector, Selector};
-use flyball_bridge::metrics_list::{ExternalList, MetricList, PodMetricsList, Samples};
-use flyball_bridge::reading::group_of;
 use flyball_core::metric::{Aim, Metric};
 use flyball_core::policy::Text;
 use flyball_core::time::Instant;
+use flyball_hpa::metrics_list::{ExternalList, MetricList, PodMetricsList, Samples};
+use flyball_hpa::reading::group_of;
 use flyball_series::source::request::plural;
 
 /// The answers, by what was asked for.

@@ -9,11 +9,11 @@ use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::options::{Annotated, Options};
 use flyball_api::pod::{Pod, PodSpec};
 use flyball_api::scale::Scale;
-use flyball_bridge::settings::Controller;
-use flyball_bridge::writer::Writer;
 use flyball_core::failure::ScaleProblem;
 use flyball_core::history::History;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::settings::Controller;
+use flyball_hpa::writer::Writer;
 
 use crate::input::rescales::Rescales;
 use crate::input::served::Served;

@@ -58,7 +58,7 @@ pub(crate) fn trust_status(bundle: &Bundle, situation: &mut Situation) {
     }
 
     let hpa = &situation.hpa;
-    let policy = flyball_bridge::lower::policy(hpa, &situation.controller.settings);
+    let policy = flyball_hpa::lower::policy(hpa, &situation.controller.settings);
     let answers = situation.answers(hpa, &policy);
     let is_direct = hpa.spec.metrics.iter().zip(answers).any(|(spec, answer)| {
         matches!(answer, Answer::Unavailable(_)) && sources.serving(spec).is_some()

@@ -1,7 +1,7 @@
 //! One autoscaler on one screen: the answer, the facts, and the next step.
 
-use flyball_api::screen::Screen;
-use flyball_api::words::harmless;
+use flyball_text::screen::Screen;
+use flyball_text::words::harmless;
 
 use super::opening::{Opening, with_short_quotes};
 use crate::change::{Kind, Next, Purpose};

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use flyball_api::screen::Screen;
+use flyball_text::screen::Screen;
 
 use crate::words::shortened;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::screen::{Emphasis, Screen};
-use flyball_api::words::{harmless, widths};
+use flyball_text::screen::{Emphasis, Screen};
+use flyball_text::words::{harmless, widths};
 
 use super::overview::Row;
 use super::scope::{self, Scope};

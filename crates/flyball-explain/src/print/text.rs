@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use flyball_api::screen::Screen;
-use flyball_api::words::harmless;
+use flyball_text::screen::Screen;
+use flyball_text::words::harmless;
 
 use super::brief::{first_paragraph, with_findings};
 use crate::change::Next;

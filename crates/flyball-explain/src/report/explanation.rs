@@ -208,8 +208,8 @@ fn state_with_doubt(doubt: &Statement) -> State {
 
 #[cfg(test)]
 mod tests {
-    use flyball_bridge::settings::Controller;
     use flyball_core::time::Instant;
+    use flyball_hpa::settings::Controller;
     use serde_json::json;
 
     use super::*;

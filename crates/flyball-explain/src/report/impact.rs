@@ -3,7 +3,7 @@
 mod age;
 mod reasons;
 
-use flyball_api::measure::kind::MetricKind;
+use flyball_api::metric_kind::kind::MetricKind;
 use flyball_core::time::Span;
 use serde_json::{Value, json};
 

@@ -3,11 +3,11 @@
 //! Only what could change this answer is listed.
 
 use flyball_api::autoscaling::TWIN;
-use flyball_api::command_line::CommandLine;
-use flyball_bridge::settings::Controller;
 use flyball_core::behavior::stabilize::Held;
 use flyball_core::step::Hold;
 use flyball_core::time::Span;
+use flyball_hpa::settings::Controller;
+use flyball_text::command_line::CommandLine;
 
 use super::Report;
 use crate::change::{Kind, Next};

@@ -9,10 +9,10 @@ use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutosca
 use flyball_api::autoscaling::{TWIN, is_scaling_disabled};
 use flyball_api::options::Annotated;
 use flyball_api::options::names::RULES;
-use flyball_bridge::options::{add_rules, in_force};
 use flyball_core::behavior::bounds::Limit;
 use flyball_core::options::messages::{replicas_without_options, what_options_require};
 use flyball_core::options::{METRICS_FAILING, OVERRIDDEN, Override, SAFER_RULES};
+use flyball_hpa::options::{add_rules, in_force};
 
 use super::explanation::Explanation;
 use super::{Report, Shown, has_values};
@@ -90,7 +90,7 @@ pub(super) fn take_from_owner(bundle: &Bundle, hpa: &mut HorizontalPodAutoscaler
     let owner = keda::owner(hpa).and_then(|name| find(name).first().copied());
     let changed = owner.and_then(|owner| {
         let annotations = serde_json::from_value(owner["metadata"]["annotations"].clone());
-        flyball_bridge::keda::with_options(hpa, &annotations.unwrap_or_default())
+        flyball_hpa::keda::with_options(hpa, &annotations.unwrap_or_default())
     });
     if let Some(changed) = changed {
         *hpa = changed;

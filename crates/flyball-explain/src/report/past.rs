@@ -35,7 +35,7 @@ mod writer;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::{PREFIX, SYNC_PERIOD};
-use flyball_bridge::settings::Controller;
+use flyball_hpa::settings::Controller;
 
 use crate::input::situation::own_period;
 use period::Period;

@@ -1,10 +1,10 @@
 //! What the records of a Flyball controller add: its flags and its history, and decisions of the past.
 
 use flyball_api::scale::{Scale, ScaleSpec, ScaleStatus};
-use flyball_bridge::raise;
-use flyball_bridge::settings::Controller;
 use flyball_core::step::Hold;
 use flyball_core::time::Instant;
+use flyball_hpa::raise;
+use flyball_hpa::settings::Controller;
 use flyball_trace::record::DecisionRecord;
 
 use super::Report;

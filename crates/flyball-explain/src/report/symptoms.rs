@@ -11,8 +11,8 @@ pub(crate) mod unready;
 use std::collections::BTreeSet;
 
 use flyball_api::pod::Pod;
-use flyball_bridge::pod::{PodDetail, requests};
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::pod::{PodDetail, requests};
 
 use super::trouble::subject::Subject;
 use crate::evidence::harm::Effect;

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use flyball_api::pod::Pod;
-use flyball_bridge::lower;
 use flyball_core::time::Instant;
+use flyball_hpa::lower;
 
 use super::Report;
 use super::verdict::Claim;

@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use flyball_api::words::harmless;
 use flyball_core::release::{Change, Release};
 use flyball_core::step::Hold;
+use flyball_text::words::harmless;
 use serde::Serialize;
 
 use super::{Options, has_values};

@@ -2,8 +2,6 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
 
-use flyball_api::screen::Screen;
-use flyball_bridge::settings::Controller;
 use flyball_core::history::{History, Recommendation};
 use flyball_core::policy::Settings;
 use flyball_core::step::Steps;
@@ -15,6 +13,8 @@ use flyball_explain::input::situation::Memory;
 use flyball_explain::print::text::detailed_text;
 use flyball_explain::report::{Options, Report};
 use flyball_explain::state::State;
+use flyball_hpa::settings::Controller;
+use flyball_text::screen::Screen;
 use flyball_trace::convert;
 use flyball_trace::inputs::{self, Summed};
 use flyball_trace::record::DecisionRecord;
@@ -123,7 +123,7 @@ fn record(objects: Vec<Value>, age: i64) -> DecisionRecord {
     let verdict = read.decide();
     let mut record = convert::record(&read.policy, at, &verdict.outcome, &Steps(verdict.steps));
     let sums = read.readings.iter().map(|reading| match reading {
-        flyball_bridge::reading::Gathered::PerPod(groups) => Summed::PerPod(groups.sums()),
+        flyball_hpa::reading::Gathered::PerPod(groups) => Summed::PerPod(groups.sums()),
         _ => unreachable!("cpu is measured in pods"),
     });
     record.inputs = Some(Box::new(inputs::Inputs {

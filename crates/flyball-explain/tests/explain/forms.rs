@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use flyball_bridge::settings::Controller;
 use flyball_explain::input::bundle::Bundle;
 use flyball_explain::input::files;
 use flyball_explain::report::{Options, Report};
+use flyball_hpa::settings::Controller;
 use flyball_manifest::resolve::read::FileOrigin;
 use proptest::prelude::*;
 use proptest::sample::select;

@@ -10,8 +10,8 @@ mod present;
 mod size;
 mod workload;
 
-use flyball_api::screen::Screen;
 use flyball_testkit::{Dice, cases};
+use flyball_text::screen::Screen;
 
 const SEED: u64 = 1;
 const SCREEN: Screen = Screen::terminal(80);

@@ -2,14 +2,14 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
 
-use flyball_bridge::settings::Controller;
 use flyball_core::time::Instant;
 use flyball_explain::input::bundle::Bundle;
+use flyball_explain::input::export::{redact, share};
 use flyball_explain::input::question::Question;
-use flyball_explain::input::share::{redact, share};
 use flyball_explain::input::situation::Memory;
 use flyball_explain::report::explanation::Explanation;
 use flyball_explain::state::State;
+use flyball_hpa::settings::Controller;
 use serde_json::{Value, json};
 
 /// Two metrics that differ only in their selector.

@@ -4,7 +4,6 @@
 
 mod world;
 
-use flyball_api::screen::Screen;
 use flyball_explain::LintFinding;
 use flyball_explain::print::brief::brief_text;
 use flyball_explain::print::summary::row_of_report;
@@ -12,6 +11,7 @@ use flyball_explain::print::table::{Listing, Table};
 use flyball_explain::report::Report;
 use flyball_explain::report::group::Group;
 use flyball_testkit::{Dice, cases};
+use flyball_text::screen::Screen;
 
 use world::{Metric, Probe, REQUEST, Rollout, Workload, World};
 

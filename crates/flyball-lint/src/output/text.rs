@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use flyball_api::screen::{Emphasis, Screen};
+use flyball_text::screen::{Emphasis, Screen};
 
 use super::harmless;
 use crate::finding::{Finding, Severity};

@@ -1,12 +1,12 @@
 //! A short sync period brings nothing, or little.
 
 use flyball_api::options::sync_period_path;
-use flyball_bridge::assist::period::assisted_period;
-use flyball_bridge::assist::triggers::{limit_of_reads, limit_of_values};
-use flyball_bridge::assist::{Limit, Way};
-use flyball_bridge::keda::Owner;
-use flyball_bridge::lower;
 use flyball_core::time::Span;
+use flyball_hpa::assist::period::assisted_period;
+use flyball_hpa::assist::triggers::{limit_of_reads, limit_of_values};
+use flyball_hpa::assist::{Limit, Way};
+use flyball_hpa::keda::Owner;
+use flyball_hpa::lower;
 use serde::Deserialize as _;
 
 use super::scale_down_not_managed::has_both_lines;

@@ -1,6 +1,6 @@
 //! KEDA divides an average by the replicas.
 
-use flyball_api::measure::divided_times;
+use flyball_api::metric_kind::divided_times;
 use flyball_explain::input::trigger::is_average;
 use serde_json::Value;
 

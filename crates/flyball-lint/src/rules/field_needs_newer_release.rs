@@ -1,6 +1,6 @@
 //! The cluster's release of Kubernetes drops a field.
 
-use flyball_bridge::release::unsupported;
+use flyball_hpa::release::unsupported;
 
 use super::{Check, Rule, Severity, Subject, Violation};
 

@@ -1,7 +1,7 @@
 //! All metrics count only work that waits.
 
-use flyball_api::measure::jobs::CountedJobs;
-use flyball_api::measure::kind::MetricKind;
+use flyball_api::metric_kind::jobs::CountedJobs;
+use flyball_api::metric_kind::kind::MetricKind;
 use serde_json::json;
 
 use super::{Check, Rule, Severity, Subject, Violation};

@@ -1,6 +1,6 @@
 //! KEDA scales a workload to zero, whatever its options say.
 
-use flyball_bridge::keda::Owner;
+use flyball_hpa::keda::Owner;
 use serde::Deserialize as _;
 
 use super::option_invalid::annotated;

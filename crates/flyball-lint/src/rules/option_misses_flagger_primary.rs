@@ -1,7 +1,7 @@
 //! Flagger doesn't copy options to the autoscaler of the pods that serve.
 
-use flyball_api::command_line::CommandLine;
 use flyball_api::options::names::is_for_flyball;
+use flyball_text::command_line::CommandLine;
 
 use super::{Check, Item, Rule, Severity, Subject, Violation};
 use crate::repository::Key;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use flyball_api::options::Problem;
 use flyball_api::simulation::annotations::{Purpose, SimulationAnnotation};
-use flyball_bridge::keda::{self, Owner};
+use flyball_hpa::keda::{self, Owner};
 use flyball_manifest::keda::SCALED_OBJECT;
 use serde::Deserialize as _;
 

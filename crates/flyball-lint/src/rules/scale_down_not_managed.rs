@@ -2,8 +2,8 @@
 
 use flyball_api::autoscaling::TWIN;
 use flyball_api::options::scale_down::{MANAGE_SCALE_DOWN, ManagedScaleDown};
-use flyball_bridge::assist::triggers::limit_of_reads;
-use flyball_bridge::keda::Owner;
+use flyball_hpa::assist::triggers::limit_of_reads;
+use flyball_hpa::keda::Owner;
 use serde::Deserialize as _;
 
 use super::option_invalid::annotated;

@@ -1,6 +1,6 @@
 //! The sync period is shorter than the time between two values of the metric.
 
-use flyball_api::measure::kind::MetricKind;
+use flyball_api::metric_kind::kind::MetricKind;
 use flyball_api::options::sync_period_path;
 use flyball_manifest::keda::Concern;
 

@@ -1,6 +1,6 @@
 //! A time has a target of type `AverageValue`.
 
-use flyball_api::measure::divided_times;
+use flyball_api::metric_kind::divided_times;
 
 use super::{Check, Rule, Severity, Subject, Violation};
 

@@ -1,8 +1,8 @@
 //! A total has a target of type `Value`.
 
-use flyball_api::measure::names_total;
-use flyball_bridge::lower;
+use flyball_api::metric_kind::names_total;
 use flyball_core::metric::Aim;
+use flyball_hpa::lower;
 use flyball_series::source::serving;
 
 use super::{Check, Rule, Severity, Subject, Violation};

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use flyball_api::command_line::CommandLine;
 use flyball_api::quantity::{Format, Quantity};
+use flyball_text::command_line::CommandLine;
 use serde_json::{Value, json};
 
 use super::http::Reference;

@@ -1,7 +1,7 @@
 //! The complete objects in the text of one file, or why it can't be used.
 
-use flyball_api::command_line::CommandLine;
 use flyball_api::{list, object};
+use flyball_text::command_line::CommandLine;
 use serde_json::Value;
 
 use crate::keda::http::HTTP_SCALED_OBJECT;

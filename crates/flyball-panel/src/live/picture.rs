@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use flyball_core::final_reason::FinalReason;
 use flyball_core::time::Instant;
-use flyball_page::otherwise::Otherwise;
+use flyball_panel_engine::otherwise::Otherwise;
 use flyball_sim::engine::recording::Decided;
 use flyball_sim::engine::run::Pods;
 use flyball_sim::output::report::SyncReport;

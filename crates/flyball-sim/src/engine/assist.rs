@@ -8,16 +8,16 @@
 use std::collections::BTreeMap;
 
 use flyball_api::options::Options;
-use flyball_bridge::assist::period::assisted_period;
-use flyball_bridge::assist::scale_up::{ScaleUpSeries, due_scale_up};
-use flyball_bridge::assist::{Limit, Way};
-use flyball_bridge::write_record::{ScaleWrite, WriteKind, WriteRecord};
-use flyball_bridge::writer::Writer;
 use flyball_core::behavior::rate::Rate;
 use flyball_core::history::{History, store_event};
 use flyball_core::outcome::{Action, Outcome};
 use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::assist::period::assisted_period;
+use flyball_hpa::assist::scale_up::{ScaleUpSeries, due_scale_up};
+use flyball_hpa::assist::{Limit, Way};
+use flyball_hpa::write_record::{ScaleWrite, WriteKind, WriteRecord};
+use flyball_hpa::writer::Writer;
 
 use crate::Second;
 use crate::engine::scale_down;

@@ -1,14 +1,14 @@
 //! What one second of a load leaves for the next: waiting work in queues, and retried requests.
-//! `flyball_world` has the rules. The results of all seconds are kept here, because samples look
+//! `flyball_workloads` has the rules. The results of all seconds are kept here, because samples look
 //! back in time.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_world::load::Load;
-use flyball_world::load::curve::Nano;
-use flyball_world::load::feedback::{Feedback, Rules};
-use flyball_world::load::jobs::{JobQueue, JobState, Metered, job_queues};
+use flyball_workloads::load::Load;
+use flyball_workloads::load::curve::Nano;
+use flyball_workloads::load::feedback::{Feedback, Rules};
+use flyball_workloads::load::jobs::{JobQueue, JobState, Metered, job_queues};
 
 use crate::Second;
 use crate::engine::queue::single_jobs::SingleJobs;

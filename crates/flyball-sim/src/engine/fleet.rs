@@ -1,5 +1,5 @@
 //! The pods of one workload: how they start, become ready and are deleted, by the rules of
-//! `flyball_world`. What they use is in `readings`.
+//! `flyball_workloads`. What they use is in `readings`.
 //!
 //! **Bound:** the history has one entry for each change of the ready pods, and ends with the run.
 
@@ -7,9 +7,9 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use flyball_core::snapshot::ScaleView;
-use flyball_world::deployment::rollout::Rollout;
-use flyball_world::pod_life::pace::Pace;
-use flyball_world::ranking::{Phase, Standing};
+use flyball_workloads::deployment::rollout::Rollout;
+use flyball_workloads::pod_life::pace::Pace;
+use flyball_workloads::ranking::{Phase, Standing};
 
 use crate::Second;
 use crate::engine::carry::{Carried, Carry};
@@ -335,7 +335,7 @@ impl<'w> Fleet<'w> {
         }));
     }
 
-    /// Deletes pods of one ReplicaSet, in the order of `flyball_world::ranking`.
+    /// Deletes pods of one ReplicaSet, in the order of `flyball_workloads::ranking`.
     fn shrink(&mut self, set: usize, count: i32, now: Second) {
         let of_set = self.pods.iter().filter(|pod| pod.set == set);
         let mut going: Vec<Pod> = of_set.copied().collect();

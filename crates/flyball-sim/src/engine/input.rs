@@ -10,8 +10,8 @@ use flyball_core::pod::{Phase, PodFacts};
 use flyball_core::policy::Text;
 use flyball_core::release::{self, Release};
 use flyball_core::snapshot::Reading;
-use flyball_world::load::curve::Nano;
-use flyball_world::load::resource_of;
+use flyball_workloads::load::curve::Nano;
+use flyball_workloads::load::resource_of;
 use serde_json::{Map, Value};
 
 use crate::Second;

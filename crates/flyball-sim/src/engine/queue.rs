@@ -1,17 +1,17 @@
-//! Finds the simulated queues that an autoscaler reads, and prepares their arrivals. `flyball_world` has the rules of a queue.
+//! Finds the simulated queues that an autoscaler reads, and prepares their arrivals. `flyball_workloads` has the rules of a queue.
 
 pub(crate) mod single_jobs;
 
 use std::sync::Arc;
 
-use flyball_api::measure::jobs::CountedJobs;
-use flyball_api::measure::kind::METRIC_KIND;
-use flyball_api::words::harmless;
+use flyball_api::metric_kind::jobs::CountedJobs;
+use flyball_api::metric_kind::kind::METRIC_KIND;
 use flyball_core::metric::{Metric, Source};
 use flyball_manifest::keda::COMPOSITE_METRIC;
-use flyball_world::load::Load;
-use flyball_world::load::curve::Nano;
-use flyball_world::load::jobs::{JobQueue, job_queues, job_queues_mut, queue_of_metric};
+use flyball_text::words::harmless;
+use flyball_workloads::load::Load;
+use flyball_workloads::load::curve::Nano;
+use flyball_workloads::load::jobs::{JobQueue, job_queues, job_queues_mut, queue_of_metric};
 use serde_json::{Value, json};
 
 use self::single_jobs::SingleJobs;

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use flyball_core::groups::{Class, Groups, Member};
 use flyball_core::pod::{Phase, PodFacts, Readiness, ReadyState, Sample};
 use flyball_core::time::Span;
-use flyball_world::load::curve::{MILLI, Nano, UNIT};
-use flyball_world::load::sample::Scrape;
+use flyball_workloads::load::curve::{MILLI, Nano, UNIT};
+use flyball_workloads::load::sample::Scrape;
 
 use crate::Second;
 use crate::engine::fleet::{Fleet, Pod};

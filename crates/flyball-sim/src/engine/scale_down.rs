@@ -4,10 +4,10 @@ use flyball_api::autoscaling::TWIN;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::options::{Annotated, Options};
-use flyball_bridge::assist::Limit;
-use flyball_bridge::assist::scale_down::{enable_scale_down, lengthen_short_window};
 use flyball_core::policy::{Policy, Settings};
 use flyball_core::time::Span;
+use flyball_hpa::assist::Limit;
+use flyball_hpa::assist::scale_down::{enable_scale_down, lengthen_short_window};
 
 use crate::Second;
 use crate::engine::setup::Setup;
@@ -46,7 +46,7 @@ pub(crate) fn policy(
     settings: &Settings,
     built_in: Second,
 ) -> Policy {
-    let mut policy = flyball_bridge::lower::policy(hpa, settings);
+    let mut policy = flyball_hpa::lower::policy(hpa, settings);
     let is_paused = || {
         Setup::of(hpa)
             .keda

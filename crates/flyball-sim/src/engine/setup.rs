@@ -4,8 +4,8 @@
 //! are stored in annotations of the HPA. Only this module knows those annotations.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::assist::Way;
 use flyball_core::release::Release;
+use flyball_hpa::assist::Way;
 use serde_json::{Value, json};
 
 use crate::engine::keda::Plan;

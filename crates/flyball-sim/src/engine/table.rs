@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_world::load::curve::{MILLI, Nano};
+use flyball_workloads::load::curve::{MILLI, Nano};
 use serde_json::{Map, Value};
 
 use crate::Second;

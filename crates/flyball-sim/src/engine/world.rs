@@ -10,10 +10,10 @@ use flyball_api::selector::Selector;
 use flyball_core::policy::{Policy, Text};
 use flyball_core::request::{PodLevel, PodRequests};
 use flyball_core::time::Instant;
-use flyball_world::deployment::rollout::Bounds;
-use flyball_world::load::Load;
-use flyball_world::load::sample::Scrape;
-use flyball_world::pod_life::pace::Pace;
+use flyball_workloads::deployment::rollout::Bounds;
+use flyball_workloads::load::Load;
+use flyball_workloads::load::sample::Scrape;
+use flyball_workloads::pod_life::pace::Pace;
 use serde_json::Value;
 
 use crate::Second;

@@ -7,10 +7,10 @@ pub mod grid;
 
 use std::fmt::{self, Write as _};
 
-use flyball_api::screen::duration::duration_in_words;
-use flyball_api::words::{grouped, harmless};
 use flyball_core::policy::Profile;
 use flyball_core::release::Release;
+use flyball_text::screen::duration::duration_in_words;
+use flyball_text::words::{grouped, harmless};
 use jiff::Timestamp;
 
 use crate::Second;

@@ -2,9 +2,9 @@
 //! them.
 
 use flyball_api::time::{self, UnixMs};
-use flyball_world::load::LOAD;
-use flyball_world::load::sample::SCRAPE;
-use flyball_world::odd::ODD_PODS;
+use flyball_workloads::load::LOAD;
+use flyball_workloads::load::sample::SCRAPE;
+use flyball_workloads::odd::ODD_PODS;
 use serde_json::{Map, Value, json};
 
 use super::{Scrape, Stage, Workload};

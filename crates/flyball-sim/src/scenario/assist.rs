@@ -3,8 +3,8 @@
 
 use flyball_api::autoscaling;
 use flyball_api::options::{Annotated, Options, PREFIX, SYNC_PERIOD};
-use flyball_bridge::assist::{Limit, Way};
 use flyball_core::time::Span;
+use flyball_hpa::assist::{Limit, Way};
 use serde_json::Value;
 
 use super::Scenario;

@@ -1,8 +1,8 @@
 //! The two times that decide most of a result, although neither manifests nor a load in short form state them: how fast the load
 //! changes, and how long a pod takes to start. The CLI and the web UI print the same list.
 
-use flyball_api::screen::duration::duration_in_words;
-use flyball_world::pod_life::probes;
+use flyball_text::screen::duration::duration_in_words;
+use flyball_workloads::pod_life::probes;
 use serde_json::Value;
 
 use super::metric::milli;

@@ -16,9 +16,9 @@ use flyball_core::policy::{self, Settings};
 use flyball_core::release::Release;
 use flyball_core::time::Span;
 use flyball_manifest::keda::{COMPOSITE_METRIC, SCALED_OBJECT};
-use flyball_world::load::curve::{Curve, MILLI};
-use flyball_world::load::{self, Load, LoadError};
-use flyball_world::pod_life::pace::Pace;
+use flyball_workloads::load::curve::{Curve, MILLI};
+use flyball_workloads::load::{self, Load, LoadError};
+use flyball_workloads::pod_life::pace::Pace;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use thiserror::Error;
@@ -172,7 +172,7 @@ fn autoscalers<'m>(
     workloads: &[Arc<Workload>],
 ) -> Result<Vec<Autoscaler>, BuildError> {
     let settings = controller.settings();
-    let usual = flyball_bridge::settings::Controller::default().sync_period;
+    let usual = flyball_hpa::settings::Controller::default().sync_period;
     let period = controller
         .sync_period
         .map_or_else(|| second(usual.whole_seconds()), |period| period.0.max(1));
@@ -187,7 +187,7 @@ fn autoscalers<'m>(
         let mut settings = settings.clone();
         if let Some(release) = named.or_else(|| Setup::of(&hpa).release) {
             settings.gates = settings.gates.in_release(release);
-            flyball_bridge::release::limit_to(&mut settings, &hpa, release);
+            flyball_hpa::release::limit_to(&mut settings, &hpa, release);
         }
         autoscaler(hpa, workloads, &settings, period)
     };
@@ -384,7 +384,7 @@ fn workload(
         selector: deployment.spec.selector(),
         labels: deployment.spec.template.metadata.labels,
         replicas: deployment.spec.replicas.unwrap_or(1),
-        requests: Arc::new(flyball_bridge::pod::requests(&pod)),
+        requests: Arc::new(flyball_hpa::pod::requests(&pod)),
         containers: Container::all(&admitted, &shares.unwrap_or_default()),
         pace: described.pace(Pace::of(annotation, template), seed),
         quota: described.quota,

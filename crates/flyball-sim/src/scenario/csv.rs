@@ -3,7 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use super::recorded::pod_amounts;
-use crate::measured::Reading;
+use crate::loads::Reading;
 
 /// Returns the text of a file that is named in a scenario.
 pub type Open<'a> = dyn Fn(&str) -> Result<String, String> + 'a;

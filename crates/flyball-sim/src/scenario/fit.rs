@@ -6,7 +6,7 @@ use super::scaled::thousandths;
 use crate::engine::demand::Demand;
 use crate::engine::run::Replay;
 use crate::engine::world::World;
-use crate::measured::replicas::{RecordedPods, value_at};
+use crate::loads::replicas::{RecordedPods, value_at};
 use crate::number::{float, integer};
 
 /// A recording contradicts a simulation whose replicas are near its own for a smaller percentage of the time,

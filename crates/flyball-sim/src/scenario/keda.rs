@@ -3,10 +3,10 @@
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::json::text;
-use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
+use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
 use flyball_api::simulation::annotations::{METRIC_NAMES, Purpose, START_TIME, annotations_for};
 use flyball_api::simulation::values::parse_start_time;
-use flyball_bridge::assist::triggers::limit_of_reads;
+use flyball_hpa::assist::triggers::limit_of_reads;
 use flyball_manifest::keda::{
     COMPOSITE_METRIC, Concern, Operator, Remark, SCALED_OBJECT, ScaledObject, Timetable,
 };

@@ -7,7 +7,7 @@
 //! | `900m..2700m`, `900m..x3` | today's amount, and another one after five minutes |
 //! | `x3..x1`, `900m..2700m..900m` | a spike: the second amount at once, and the first again after five minutes |
 //! | `x3@10s` | a rise or a spike with another time than five minutes |
-//! | `export.csv` | a measured load, see [`crate::measured`] |
+//! | `export.csv` | a measured load, see [`crate::loads`] |
 //!
 //! A name in front, as in `queue_length=40`, selects the metric.
 
@@ -20,8 +20,8 @@ use std::sync::Arc;
 
 use flyball_api::InputError;
 use flyball_api::simulation::annotations::MEAN_OF_TIMINGS;
-use flyball_api::words::harmless;
-use flyball_world::load::curve::{MILLI, amount};
+use flyball_text::words::harmless;
+use flyball_workloads::load::curve::{MILLI, amount};
 use jiff::Timestamp;
 use serde_json::{Map, Value, json};
 use thiserror::Error;
@@ -34,8 +34,8 @@ use super::scaled::{scaled, written};
 use super::unit::{SECONDS_MAX, Seconds};
 use crate::Second;
 use crate::engine::timing::LOAD_CHANGE;
-use crate::measured::replicas::RecordedPods;
-use crate::measured::{Reading, UnitCertainty};
+use crate::loads::replicas::RecordedPods;
+use crate::loads::{Reading, UnitCertainty};
 use crate::scenario::read::Document;
 
 /// The simulated time in seconds, unless the load has its own.

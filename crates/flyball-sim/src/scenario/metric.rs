@@ -1,9 +1,9 @@
 //! A metric of a manifest, by the names that loads use.
 
-use flyball_api::measure::kind::MetricKind;
+use flyball_api::metric_kind::kind::MetricKind;
 use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::selector::{LabelSelector, Selector};
-use flyball_world::load::curve::amount;
+use flyball_workloads::load::curve::amount;
 use serde::Deserialize as _;
 use serde_json::Value;
 

@@ -1,13 +1,13 @@
-//! The settings of a scenario's workload as the types of `flyball_world`. What a scenario does not
+//! The settings of a scenario's workload as the types of `flyball_workloads`. What a scenario does not
 //! set is taken from the annotations of the manifest.
 
 use flyball_api::duration::written::parse_duration;
 use flyball_api::time::{self, UnixMs};
-use flyball_world::load::sample::Scrape;
-use flyball_world::load::{Load, LoadError};
-use flyball_world::odd::OddPods;
-use flyball_world::pod_life::pace::{Pace, Places};
-use flyball_world::pod_life::spread::Readiness;
+use flyball_workloads::load::sample::Scrape;
+use flyball_workloads::load::{Load, LoadError};
+use flyball_workloads::odd::OddPods;
+use flyball_workloads::pod_life::pace::{Pace, Places};
+use flyball_workloads::pod_life::spread::Readiness;
 use serde_json::{Map, Value, json};
 
 use super::unit::{Seconds, Wait};

@@ -14,8 +14,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_api::autoscaling::TWIN;
-use flyball_api::command_line::CommandLine;
-use flyball_api::measure::divided_times;
+use flyball_api::metric_kind::divided_times;
 use flyball_api::options::names::{PAUSED_UNTIL, SCHEDULE};
 use flyball_api::pod::running::RunningPods;
 use flyball_api::simulation::annotations::{LARGEST_ZONE, Purpose, START_TIME, annotations_for};
@@ -23,6 +22,7 @@ use flyball_api::target::Reference;
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::{Resolved, Scaler};
 use flyball_manifest::{Problem, Target, keda};
+use flyball_text::command_line::CommandLine;
 use serde_json::{Value, json};
 use thiserror::Error;
 

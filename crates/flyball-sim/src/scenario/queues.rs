@@ -1,9 +1,9 @@
 //! Connects the queues of a scenario with the metrics of their autoscaler: which metric a queue is, and which jobs that counts.
 
 use flyball_api::InputError;
-use flyball_api::measure::jobs::CountedJobs;
-use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
-use flyball_api::words::harmless;
+use flyball_api::metric_kind::jobs::CountedJobs;
+use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
+use flyball_text::words::harmless;
 use serde_json::{Value, json};
 
 use super::Scenario;

@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_api::pod::admitted::AdmittedPod;
-use flyball_world::load::curve::{MILLI, Nano};
-use flyball_world::pod_life::probes;
+use flyball_workloads::load::curve::{MILLI, Nano};
+use flyball_workloads::pod_life::probes;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use super::metric::Metric;
 use super::of_manifests;
 use crate::engine::world::Container;
-use crate::measured::PodAmounts;
-use crate::measured::replicas::RecordedPods;
+use crate::loads::PodAmounts;
+use crate::loads::replicas::RecordedPods;
 use crate::number::integer;
 use crate::scenario::load_argument::Wish;
 

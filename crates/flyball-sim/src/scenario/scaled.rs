@@ -1,6 +1,6 @@
 //! Multiplies a curve by a factor: three times the traffic is the same curve with larger numbers.
 
-use flyball_world::load::curve::{MILLI, Nano, amount};
+use flyball_workloads::load::curve::{MILLI, Nano, amount};
 use serde_json::Value;
 
 /// Fields of curves that are amounts. All others are times and shapes.

@@ -1,7 +1,7 @@
 //! How large the tables of a scenario's loads will be, so that it can be refused before they take
 //! all memory.
 
-use flyball_world::load::Load;
+use flyball_workloads::load::Load;
 
 use super::Scenario;
 

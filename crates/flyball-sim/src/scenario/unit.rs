@@ -6,7 +6,7 @@ use std::fmt;
 
 use flyball_api::InputError;
 use flyball_api::duration::written::parse_duration;
-use flyball_world::pod_life::spread::Spread;
+use flyball_workloads::pod_life::spread::Spread;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{Error, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -164,7 +164,7 @@ impl Wait {
         }
     }
 
-    /// This time as `flyball_world` needs it; `None` for `never`.
+    /// This time as `flyball_workloads` needs it; `None` for `never`.
     pub(crate) fn spread(&self) -> Option<Spread> {
         Spread::new(
             self.0

@@ -96,7 +96,7 @@ fn too_new(scenario: &Scenario) -> impl Iterator<Item = Doubt> {
     workloads.flat_map(move |(index, workload)| {
         let both =
             release.and_then(|release| Some((autoscaling::stored(&workload.hpa).ok()?, release)));
-        let all = both.map(|(hpa, release)| flyball_bridge::release::unsupported(&hpa, release));
+        let all = both.map(|(hpa, release)| flyball_hpa::release::unsupported(&hpa, release));
         all.into_iter().flatten().map(move |one| {
             let path = format!("workloads[{index}].hpa.{}", one.field);
             (path, one.message, one.advice)

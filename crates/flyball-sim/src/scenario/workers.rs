@@ -3,7 +3,7 @@
 use flyball_api::InputError;
 use flyball_api::simulation::annotations::{JOBS_PER_POD, PREFETCH};
 use flyball_api::simulation::values::parse_jobs_per_pod;
-use flyball_world::load::jobs::JobVariation;
+use flyball_workloads::load::jobs::JobVariation;
 use serde_json::Value;
 
 /// How the pods work on their jobs. `None` is unknown.

@@ -1,7 +1,7 @@
 //! Formats results and values briefly, and aligns columns.
 
-use flyball_api::words;
-pub(super) use flyball_api::words::grouped;
+use flyball_text::words;
+pub(super) use flyball_text::words::grouped;
 use serde_json::{Value, json};
 
 /// The value of a field, in short form.

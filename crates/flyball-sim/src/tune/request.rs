@@ -3,8 +3,8 @@
 use flyball_api::pod::PodSpec;
 use flyball_api::pod::admitted::{AdmittedPod, may_share_namespace};
 use flyball_api::vertical::policy::changes_request;
-use flyball_world::load::curve::{MILLI, amount};
-use flyball_world::object::{items, text};
+use flyball_workloads::load::curve::{MILLI, amount};
+use flyball_workloads::object::{items, text};
 use serde_json::Value;
 
 use crate::engine::figures::capacity::NEAR_PERCENT;

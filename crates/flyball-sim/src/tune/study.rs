@@ -38,11 +38,11 @@ pub mod verdict;
 use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::measure::kind::MetricKind;
-use flyball_api::words::harmless;
+use flyball_api::metric_kind::kind::MetricKind;
 use flyball_api::{InputError, defaults};
 use flyball_core::metric::Aim;
 use flyball_core::request::{PodLevel, RequestProblem};
+use flyball_text::words::harmless;
 use serde_json::Value;
 use thiserror::Error;
 

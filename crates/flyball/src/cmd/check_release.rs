@@ -2,11 +2,11 @@
 
 use std::path::PathBuf;
 
-use flyball_api::command_line::CommandLine;
 use flyball_cluster::client::ClusterError;
 use flyball_cluster::dependents::{
     KeptMetrics, on_scale_down, on_served_metrics, switched_adapter,
 };
+use flyball_text::command_line::CommandLine;
 use thiserror::Error;
 
 use super::controller::adapter_rules;

@@ -12,7 +12,6 @@ mod rule_responses;
 
 use std::net::SocketAddr;
 
-use flyball_bridge::assist::Way;
 use flyball_client::api_client::Rate;
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
@@ -24,6 +23,7 @@ use flyball_controller::rights::{MissingRights, Reach, Role};
 use flyball_controller::run::setup::Setup;
 use flyball_controller::telemetry::admin::Readers;
 use flyball_core::release::Release;
+use flyball_hpa::assist::Way;
 use tokio::net::TcpListener;
 
 use crate::connection::KubeconfigArgs;

@@ -3,11 +3,11 @@
 mod readers;
 mod rules;
 
-use flyball_api::command_line::CommandLine;
 use flyball_cluster::client::Cluster;
 use flyball_cluster::doctor::examination::examination;
 use flyball_cluster::doctor::requests::without_connection;
 use flyball_explain::doctor::diagnosis::Examination;
+use flyball_text::command_line::CommandLine;
 use thiserror::Error;
 
 use crate::connection::ClusterArgs;

@@ -1,6 +1,6 @@
 //! `flyball metrics-server`: serves the metrics APIs behind the aggregator of any cluster. It
 //! watches the cluster's objects, and writes a file that registers it there.
-//! `flyball_plane::metrics_server` makes the responses.
+//! `flyball_apiserver::metrics_server` makes the responses.
 
 mod proxy;
 mod registration;
@@ -8,11 +8,11 @@ mod registration;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+use flyball_apiserver::metrics_server::mirror::{COLLECTIONS, Collection, Mirror};
+use flyball_apiserver::metrics_server::{Admission, MetricsConfig, MetricsServer};
 use flyball_client::api_client::{ApiClient, ClientMetrics, Rate};
 use flyball_clock::Clock;
 use flyball_controller::cache::watch::{Change, Sink, Source, Watched};
-use flyball_plane::metrics_server::mirror::{COLLECTIONS, Collection, Mirror};
-use flyball_plane::metrics_server::{Admission, MetricsConfig, MetricsServer};
 use prometheus::Registry;
 use serde_json::Value;
 use tokio_util::sync::CancellationToken;

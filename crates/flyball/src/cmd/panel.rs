@@ -6,15 +6,15 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use flyball_apiserver::Token;
 use flyball_clock::Clock;
 use flyball_cluster::collect;
 use flyball_controller::config::{Config, Detail, Mode};
 use flyball_controller::run::{Controller, Surroundings};
 use flyball_controller::sync::report::{Observer, SyncReport};
 use flyball_core::release::Release;
-use flyball_page::Preset;
 use flyball_panel::{Live, Options, Sights};
-use flyball_plane::Token;
+use flyball_panel_engine::Preset;
 use prometheus::Registry;
 use tokio::net::TcpListener;
 use tokio::sync::Notify;

@@ -6,9 +6,9 @@ use std::path::PathBuf;
 
 use flyball_api::gates::proposed::with_sync_period_field;
 use flyball_api::gates::{Gate, Gates, Settings};
+use flyball_apiserver::{Config, Exposure, Plane};
 use flyball_clock::Clock;
 use flyball_manifest::kinds::horizontal_pod_autoscaler::Release;
-use flyball_plane::{Config, Exposure, Plane};
 use thiserror::Error;
 
 use crate::{data_dir, output, signal};

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use clap::ValueEnum;
 use clap::builder::PossibleValuesParser;
 use flyball_api::InputError;
-use flyball_bridge::assist::Way;
+use flyball_hpa::assist::Way;
 use flyball_sim::Second;
 use flyball_sim::engine::figures::capacity::Yardstick;
 use flyball_sim::engine::timing::{has_means, have_different_periods};

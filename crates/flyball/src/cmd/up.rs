@@ -7,11 +7,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use flyball_api::command_line::export_commands;
 use flyball_api::gates::proposed::with_sync_period_field;
 use flyball_api::gates::{Gate, Gates};
-use flyball_api::screen::Screen;
 use flyball_api::time::UnixMs;
+use flyball_apiserver::Plane;
 use flyball_client::api_client::Rate;
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
@@ -24,9 +23,10 @@ use flyball_controller::sync::report::{Observer, SyncReport};
 use flyball_controller::telemetry::admin::Readers;
 use flyball_core::release::Release;
 use flyball_panel::Live;
-use flyball_plane::Plane;
 use flyball_sim::Second;
 use flyball_sim::scenario::Scenario;
+use flyball_text::command_line::export_commands;
+use flyball_text::screen::Screen;
 use flyball_trace::record::DecisionRecord;
 use flyball_trace::text;
 use tokio::sync::mpsc;
@@ -115,7 +115,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     let gates = args
         .autoscaler
         .gates(Gates::default().with(Gate::ConfigurableSyncPeriod, true));
-    let config = flyball_plane::Config {
+    let config = flyball_apiserver::Config {
         gates: with_sync_period_field(gates),
         ..args.server.config(Some(folder.clone()), &clock)
     };

@@ -2,6 +2,9 @@
 
 use std::io;
 
+use flyball_apiserver::adapter::AdapterError;
+use flyball_apiserver::metrics_server::MetricsServerError;
+use flyball_apiserver::{ListenError, PlaneError};
 use flyball_backtest::BacktestError;
 use flyball_client::api_error::ApiError;
 use flyball_client::transport::ConnectError;
@@ -13,9 +16,6 @@ use flyball_controller::leader::lease::UnsafeTimes;
 use flyball_explain::input::bundle::BundleError;
 use flyball_explain::replay::ReplayError;
 use flyball_lint::config::ConfigError;
-use flyball_plane::adapter::AdapterError;
-use flyball_plane::metrics_server::MetricsServerError;
-use flyball_plane::{ListenError, PlaneError};
 use flyball_sim::part::MergeError;
 use flyball_sim::scenario::BuildError;
 use flyball_sim::scenario::load_argument::WishError;

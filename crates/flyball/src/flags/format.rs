@@ -3,8 +3,8 @@
 use std::io;
 
 use clap::ValueEnum;
-use flyball_api::screen::Screen;
 use flyball_explain::print::table::Listing;
+use flyball_text::screen::Screen;
 use serde::Serialize;
 
 use crate::output;

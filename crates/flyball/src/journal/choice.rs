@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use flyball_api::command_line::CommandLine;
 use flyball_core::time::Instant;
+use flyball_text::command_line::CommandLine;
 use flyball_trace::journal::Reader;
 use flyball_trace::record::DecisionRecord;
 

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use flyball_api::screen::Emphasis;
+use flyball_text::screen::Emphasis;
 
 /// The text without control characters, except tabs, line ends, and our own colours if it `has_styles`.
 pub(super) fn printable(text: &str, has_styles: bool) -> String {

@@ -7,7 +7,7 @@ use std::os::fd::AsFd as Stream;
 use std::os::windows::io::AsHandle as Stream;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use flyball_api::screen::Screen;
+use flyball_text::screen::Screen;
 use terminal_size::{Height, Width, terminal_size_of};
 
 static PRINTED_ROWS: AtomicUsize = AtomicUsize::new(0);

@@ -2,7 +2,7 @@
 //! the clock, the duration and the queue follow from them.
 
 use flyball_api::json::annotate;
-use flyball_api::measure::kind::METRIC_KIND;
+use flyball_api::metric_kind::kind::METRIC_KIND;
 use flyball_api::options::SYNC_PERIOD;
 use flyball_api::options::names::short;
 use flyball_api::simulation::annotations::{Purpose, SimulationAnnotation};

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use flyball_bridge::assist::Way;
+use flyball_hpa::assist::Way;
 use flyball_sim::engine::figures::capacity::Yardstick;
 use flyball_sim::engine::figures::measured_cpu::set_was_at_limit;
 use flyball_sim::scenario::Scenario;

@@ -10,7 +10,7 @@ pub(super) fn built_in(name: &Path) -> Option<(&'static str, &'static str)> {
     let wanted = name.to_str()?;
     let wanted = wanted.strip_prefix("scenarios/").unwrap_or(wanted);
     let wanted = wanted.strip_suffix(".yaml").unwrap_or(wanted);
-    let mut known = flyball_page::scenarios();
+    let mut known = flyball_panel_engine::scenarios();
     known.find(|(name, _)| *name == wanted)
 }
 
@@ -21,7 +21,7 @@ pub(crate) fn is_built_in(name: &Path) -> bool {
 /// What the user may have meant by a file that can't be read.
 pub(crate) fn help_for_missing(file: &Path) -> String {
     let stem = file.file_stem().unwrap_or_default().to_string_lossy();
-    let mut names = flyball_page::scenarios().map(|(name, _)| name);
+    let mut names = flyball_panel_engine::scenarios().map(|(name, _)| name);
     match names.find(|name| !stem.is_empty() && name.contains(&*stem)) {
         Some(near) => format!("did you mean {near}?"),
         None => {
@@ -33,6 +33,8 @@ pub(crate) fn help_for_missing(file: &Path) -> String {
 
 /// The end of the help of `simulate`.
 pub(crate) fn list_of_built_in() -> String {
-    let names: Vec<_> = flyball_page::scenarios().map(|(name, _)| name).collect();
+    let names: Vec<_> = flyball_panel_engine::scenarios()
+        .map(|(name, _)| name)
+        .collect();
     format!("Built-in scenarios: {}.", names.join(", "))
 }

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use flyball_explain::evidence::period::unused::UnusedPeriods;
-use flyball_explain::input::share;
-use flyball_explain::input::share::manifests::manifests_of_bundle;
+use flyball_explain::input::export;
+use flyball_explain::input::export::manifests::manifests_of_bundle;
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::resolve::read::{FileOrigin, Manifests, is_scenario};
 use flyball_manifest::resolve::{Entry, Resolved, read as reader};
@@ -149,7 +149,7 @@ fn read_files(
             manifest_files::notes(&read.notes);
             is_manifest |= naming == FileOrigin::Named
                 || !(read.objects.is_empty() && read.templates.is_empty());
-            let stored = (read.objects.iter()).find_map(|one| share::minor_version(&one.value));
+            let stored = (read.objects.iter()).find_map(|one| export::minor_version(&one.value));
             minor_version = minor_version.or(stored);
             unused_periods.extend(UnusedPeriods::of_objects(&read.objects));
             objects.extend(manifests_of_bundle(read.objects, assumed));
@@ -242,7 +242,7 @@ fn read(file: &Path, bytes: &[u8]) -> crate::Result<Document> {
 pub(super) fn document(file: &Path, bytes: &[u8]) -> Result<Document, Refused> {
     let folder = file.parent().unwrap_or_else(|| Path::new("."));
     let open = |named: &str| match built_in(file) {
-        Some(_) => flyball_page::scenario_data(named),
+        Some(_) => flyball_panel_engine::scenario_data(named),
         None => load::text(&folder.join(named)),
     };
     Document::read(bytes, &open)

@@ -6,8 +6,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use flyball_manifest::objects::Object;
-use flyball_sim::measured::replicas::{RecordedPods, set_replicas};
-use flyball_sim::measured::{FORMATS, Reading};
+use flyball_sim::loads::replicas::{RecordedPods, set_replicas};
+use flyball_sim::loads::{FORMATS, Reading};
 use flyball_sim::scenario::load_argument::arrivals::QueueArgument;
 use flyball_sim::scenario::load_argument::doubts::{LoadDoubts, UnitDoubt};
 use flyball_sim::scenario::load_argument::{self, Wish, WishError, Wishes};

@@ -4,13 +4,13 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use flyball_api::command_line::CommandLine;
-use flyball_api::measure::kind::MetricKind;
+use flyball_api::metric_kind::kind::MetricKind;
 use flyball_manifest::objects::{AUTOSCALER, Object};
 use flyball_manifest::{Problem, keda};
 use flyball_sim::scenario::load_argument::Wish;
 use flyball_sim::scenario::of_manifests::{self, Made, Missing};
 use flyball_sim::scenario::read::Document;
+use flyball_text::command_line::CommandLine;
 use serde_json::Value;
 
 use super::load::Loads;

@@ -2,8 +2,8 @@
 
 use flyball_api::object;
 use flyball_api::options::SYNC_PERIOD;
-use flyball_bridge::settings::Controller;
 use flyball_explain::evidence::period::unused::UnusedPeriod;
+use flyball_hpa::settings::Controller;
 use serde_json::Value;
 
 use super::Source;

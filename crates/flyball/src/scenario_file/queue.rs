@@ -2,7 +2,7 @@
 
 use flyball_api::simulation::values::{parse_job_time, parse_jobs_per_pod};
 use flyball_sim::scenario::workers::GivenWorkers;
-use flyball_world::load::jobs::JobVariation;
+use flyball_workloads::load::jobs::JobVariation;
 
 /// The time of a job, and how the pods work on the jobs.
 #[derive(Clone, Copy, Debug, Default, clap::Args)]

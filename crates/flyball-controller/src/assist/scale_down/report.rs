@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::assist::scale_down::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
 use flyball_core::options::overridden;
 use flyball_core::outcome::{Action, Outcome};
 use flyball_core::step::Hold;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::assist::scale_down::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
 
 use crate::assist::Assistant;
 use crate::cache::hpa_cache::key_of;

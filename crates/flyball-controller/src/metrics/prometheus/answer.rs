@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::words::harmless;
+use flyball_text::words::harmless;
 use http::StatusCode;
 use serde::Deserialize;
 use serde_json::Value;

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_api::time::UnixMs;
-use flyball_bridge::metrics_list::Samples;
 use flyball_core::pod::Sample;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::metrics_list::Samples;
 use flyball_manifest::adapter::kinds::ObjectKind;
 use flyball_manifest::adapter::selectors::name_list;
 

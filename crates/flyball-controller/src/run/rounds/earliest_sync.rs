@@ -6,11 +6,11 @@
 use std::cmp::Reverse;
 use std::convert::identity;
 
-use flyball_bridge::lower;
 use flyball_core::behavior::stabilize::Windows;
 use flyball_core::history::History;
 use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::lower;
 
 use crate::key::ObjectKey;
 use crate::sync::reconcile::Reconciler;

@@ -214,7 +214,7 @@ async fn many_steps_share_a_write_and_a_config_map_gets_at_most_one_each_second(
     let place = HistoryPlace::beside_lease("flyball", "lease");
     let keeper = Keeper::new(&place, &server.client(&clock).with_rate(UNLIMITED), &clock);
     let settings = Config::default().settings();
-    let policy = flyball_bridge::lower::policy(&serde_json::from_value(slow()).unwrap(), &settings);
+    let policy = flyball_hpa::lower::policy(&serde_json::from_value(slow()).unwrap(), &settings);
     // 2,000 HPAs make a step within two seconds.
     let steps = (0..2000).map(async |number| {
         let key = ObjectKey::new("shop", format!("web-{number}"));

@@ -1,7 +1,7 @@
 //! Searches for the cause of a difference: it repeats the decision with other pods, at another time and with other settings.
 
-use flyball_bridge::reading::Gathered;
 use flyball_core::time::Span;
+use flyball_hpa::reading::Gathered;
 
 use super::{Common, PendingDecision, Record, SECONDS_LATE_MAX};
 use crate::shadow::cause::{Cause, Why};

@@ -42,7 +42,7 @@ impl Actor {
         }
 
         let key = key_of(hpa);
-        let mut status = flyball_bridge::raise::status(&outcome.status, &hpa.spec, &hpa.status);
+        let mut status = flyball_hpa::raise::status(&outcome.status, &hpa.spec, &hpa.status);
         let heartbeat = self.pace.heartbeat(hpa, self.clock.now_ms());
         let is_heartbeat_due = heartbeat.is_some_and(|heartbeat| heartbeat.is_due(&hpa.status));
 

@@ -58,7 +58,7 @@ fn scale(selector: &str) -> Value {
 async fn read(gatherer: &Gatherer, hpa: Value) -> (i32, Vec<String>) {
     let hpa: HorizontalPodAutoscaler = serde_json::from_value(hpa).expect("an autoscaler");
     let found = gatherer.scale(&hpa).await.expect("a scale");
-    let policy = flyball_bridge::lower::policy(&hpa, &Config::default().settings());
+    let policy = flyball_hpa::lower::policy(&hpa, &Config::default().settings());
     let selector = Selector::parse(&found.scale.status.selector).expect("a selector");
     let readings = gatherer.readings(&hpa, &policy, &selector).await;
     let words = readings.iter().map(|timed| match &timed.gathered {

@@ -8,7 +8,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use flyball_bridge::pod_load::PodLoad;
+use flyball_hpa::pod_load::PodLoad;
 
 use super::pods::{COST, Cost, Pod};
 use super::sets::Set;

@@ -7,12 +7,12 @@ use std::time::Duration;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::{BusyPods, LeastLoaded};
 use flyball_api::selector::{LabelSelector, Selector};
-use flyball_bridge::idle::load_metric;
-use flyball_bridge::metrics_list::Samples;
-use flyball_bridge::pod_load::{PodLoad, ProtectedPods};
 use flyball_core::options::messages::unknown_load;
 use flyball_core::pod::Sample;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::idle::load_metric;
+use flyball_hpa::metrics_list::Samples;
+use flyball_hpa::pod_load::{PodLoad, ProtectedPods};
 use flyball_series::source::request::{Request, Subject};
 
 use super::Marker;
@@ -209,7 +209,7 @@ impl LoadReader {
         let metrics = &self.gatherer.metrics;
         let namespace = &self.hpa.metadata.namespace;
         let metric = load_metric(&self.hpa.spec, self.order.metric.as_deref());
-        let lowered = flyball_bridge::lower::metric(&metric);
+        let lowered = flyball_hpa::lower::metric(&metric);
         let resource = lowered.resource();
         let custom = metric.pods.as_ref().filter(|_| resource.is_none());
         let (name, series) = match custom {

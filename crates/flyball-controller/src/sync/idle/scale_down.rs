@@ -1,6 +1,6 @@
 //! The steps of a sync that count busy pods and mark idle ones, before it scales down.
 
-use flyball_bridge::pod_load::ProtectedPods;
+use flyball_hpa::pod_load::ProtectedPods;
 
 use super::{ListedPods, LoadReader, Loads};
 use crate::sync::act::Actor;

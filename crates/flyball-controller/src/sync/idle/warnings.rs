@@ -1,10 +1,10 @@
 //! The warnings about a scale-down that waits for busy pods, or removes them.
 
-use flyball_bridge::pod_load::ProtectedPods;
 use flyball_core::decide::Decision;
 use flyball_core::options::busy::waited_for_busy_pods;
 use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::pod_load::ProtectedPods;
 
 use super::choice::Choice;
 use super::{ListedPods, TargetPods, not_marked};

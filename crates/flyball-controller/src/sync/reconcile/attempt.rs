@@ -11,12 +11,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_bridge::lower;
-use flyball_bridge::options::add_rules;
-use flyball_bridge::write_record::{ScaleWrite, WriteKind};
 use flyball_core::outcome::WriteResult;
 use flyball_core::policy::Policy;
 use flyball_core::snapshot::Previous;
+use flyball_hpa::lower;
+use flyball_hpa::options::add_rules;
+use flyball_hpa::write_record::{ScaleWrite, WriteKind};
 
 use super::Reconciler;
 use super::decide::{Conclusion, Draft, Facts};

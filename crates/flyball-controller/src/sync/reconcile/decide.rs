@@ -4,8 +4,6 @@
 
 use std::borrow::Cow;
 
-use flyball_bridge::options::{in_force, with_safe_replicas};
-use flyball_bridge::pod_load::ProtectedPods;
 use flyball_core::decide::{Decider, Decision};
 use flyball_core::history::History;
 use flyball_core::options::busy::with_unknown_pods;
@@ -14,6 +12,8 @@ use flyball_core::outcome::{Outcome, WriteResult};
 use flyball_core::snapshot::Snapshot;
 use flyball_core::step::Steps;
 use flyball_core::time::Instant;
+use flyball_hpa::options::{in_force, with_safe_replicas};
+use flyball_hpa::pod_load::ProtectedPods;
 use flyball_trace::inputs::Inputs;
 
 use super::attempt::Attempt;

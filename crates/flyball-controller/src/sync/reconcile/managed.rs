@@ -8,8 +8,6 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::keda::pauses::KedaPauses;
 use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::selector::Selector;
-use flyball_bridge::assist::scale_down::{enable_scale_down, keep_scale_up, lengthen_short_window};
-use flyball_bridge::lower;
 use flyball_core::condition::Condition;
 use flyball_core::failure::ComputeError;
 use flyball_core::history::History;
@@ -19,6 +17,8 @@ use flyball_core::outcome::Effect;
 use flyball_core::policy::{PolicyKind, Rules, ScalingPolicy, SelectPolicy};
 use flyball_core::snapshot::Previous;
 use flyball_core::time::Span;
+use flyball_hpa::assist::scale_down::{enable_scale_down, keep_scale_up, lengthen_short_window};
+use flyball_hpa::lower;
 
 use super::attempt::Attempt;
 use super::decide::Facts;

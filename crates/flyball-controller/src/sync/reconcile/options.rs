@@ -5,7 +5,7 @@ use std::sync::Arc;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::options::{Annotated, SYNC_PERIOD, names};
-use flyball_bridge::keda;
+use flyball_hpa::keda;
 use serde_json::{Map, Value, json};
 
 use super::Reconciler;

@@ -9,12 +9,12 @@ use std::time::Duration;
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, KIND};
 use flyball_api::options::names::OPTIONS;
-use flyball_bridge::keda::{self, Owner};
 use flyball_client::api_client::Call;
 use flyball_client::api_error::Asked;
 use flyball_client::path;
 use flyball_core::outcome::WriteResult;
 use flyball_core::release::Change;
+use flyball_hpa::keda::{self, Owner};
 use futures::future::join;
 use serde::Deserialize;
 use serde_json::value::RawValue;

@@ -9,11 +9,11 @@ use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutosca
 use flyball_api::options::Annotated;
 use flyball_api::options::names::is_for_flyball;
 use flyball_api::options::scale_down::disables_scale_down;
-use flyball_bridge::lower;
-use flyball_bridge::write_record::ScaleWrite;
-use flyball_bridge::writer::Writer;
 use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::lower;
+use flyball_hpa::write_record::ScaleWrite;
+use flyball_hpa::writer::Writer;
 
 use super::Reconciler;
 use crate::cache::hpa_cache::key_of;

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
 use flyball_api::time::Time;
-use flyball_bridge::reading::Gathered;
 use flyball_core::policy::Policy;
+use flyball_hpa::reading::Gathered;
 
 use super::Reconciler;
 use crate::config::trial::{self, Failure};

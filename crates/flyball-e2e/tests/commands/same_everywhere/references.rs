@@ -270,7 +270,8 @@ fn check_commands(case: &Case, folder: &Path, prometheus: &str) {
 
 fn check_web_ui(case: &Case) {
     let respond = |route, request| {
-        serde_json::from_str::<Value>(&flyball_page::respond(route, request).unwrap().text).unwrap()
+        serde_json::from_str::<Value>(&flyball_panel_engine::respond(route, request).unwrap().text)
+            .unwrap()
     };
     let file = |name: &str, objects: &[Value]| json!({"name": name, "base64": STANDARD.encode(text(objects))});
     let files: Vec<_> = case

@@ -230,7 +230,8 @@ fn the_totals_tune_and_the_web_ui_name_the_option() {
         let summary = run["summary"].as_str().unwrap();
         assert_eq!(summary.contains("a pause"), is_paused, "{name}: {summary}");
 
-        let response = flyball_page::respond("simulate", json!({"text": scenario.to_string()}));
+        let response =
+            flyball_panel_engine::respond("simulate", json!({"text": scenario.to_string()}));
         let response: Value = serde_json::from_str(&response.unwrap().text).unwrap();
         let outcome = &response["outcomes"][0];
         let last = outcome["otherwise"].as_array().unwrap().last().unwrap();

@@ -7,7 +7,7 @@ use flyball_api::autoscaling::{self, TWIN};
 use flyball_api::keda::{self, SCALED_OBJECT};
 use flyball_api::object;
 use flyball_api::options::SYNC_PERIOD;
-use flyball_bridge::settings::Controller;
+use flyball_hpa::settings::Controller;
 use flyball_manifest::objects::Object;
 use serde_json::Value;
 

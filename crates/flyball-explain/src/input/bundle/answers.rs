@@ -1,7 +1,7 @@
 //! Finds the answers of the metrics APIs among the objects of a bundle.
 
 use flyball_api::selector::{LabelSelector, Selector};
-use flyball_bridge::metrics_list::{MetricList, PodMetricsList};
+use flyball_hpa::metrics_list::{MetricList, PodMetricsList};
 use flyball_series::source::request::plural;
 use serde_json::{Value, json};
 

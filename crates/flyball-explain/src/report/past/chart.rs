@@ -1,7 +1,7 @@
 //! A small chart, with rows for the ready pods, the replicas and each metric. It shows dips as well as peaks.
 
-use flyball_api::screen::Screen;
-use flyball_api::screen::bar_chart::BarChart;
+use flyball_text::screen::Screen;
+use flyball_text::screen::bar_chart::BarChart;
 
 use super::history::History;
 use super::moment::{Moment, distinct_metrics};

@@ -1,6 +1,6 @@
 //! The command with which a reader goes on after a timeline.
 
-use flyball_api::command_line::CommandLine;
+use flyball_text::command_line::CommandLine;
 
 use super::concern::Concern;
 use super::facts::Facts;

@@ -2,9 +2,9 @@
 
 use std::cmp::Reverse;
 
-use flyball_api::command_line::CommandLine;
-use flyball_api::screen::Screen;
 use flyball_core::time::Span;
+use flyball_text::command_line::CommandLine;
+use flyball_text::screen::Screen;
 use serde::Serialize;
 
 use super::PastQuestion;

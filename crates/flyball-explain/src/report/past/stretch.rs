@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use flyball_bridge::lower;
 use flyball_core::behavior::stabilize::Windows;
 use flyball_core::time::Span;
+use flyball_hpa::lower;
 
 use super::history::History;
 use super::period::Period;

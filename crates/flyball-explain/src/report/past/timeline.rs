@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use flyball_api::screen::Screen;
 use flyball_core::time::Span;
+use flyball_text::screen::Screen;
 use serde::Serialize;
 use serde_json::Value;
 

@@ -1,8 +1,8 @@
 //! Prints the times of a timeline, in UTC, with as much of the date and the seconds as its length needs.
 
-use flyball_api::screen::duration::duration_in_words;
 use flyball_api::time;
 use flyball_core::time::Span;
+use flyball_text::screen::duration::duration_in_words;
 use serde::Serializer;
 
 use super::PastQuestion;

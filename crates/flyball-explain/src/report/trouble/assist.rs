@@ -1,8 +1,8 @@
 //! What a short sync period does alongside the built-in controller. Only events show that `--assist` runs.
 
 use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
-use flyball_bridge::assist::ASSISTED;
-use flyball_bridge::assist::scale_down::SCALE_DOWN_CHART_VALUE;
+use flyball_hpa::assist::ASSISTED;
+use flyball_hpa::assist::scale_down::SCALE_DOWN_CHART_VALUE;
 use serde_json::{Value, json};
 
 use super::subject::{Subject, text};

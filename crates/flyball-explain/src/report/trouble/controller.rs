@@ -1,10 +1,10 @@
 //! An autoscaler that is synced late, or not at all. A twin shows the latter by its heartbeat, and an HPA only after its spec or its load
 //! has changed.
 
-use flyball_bridge::heartbeat::Heartbeat;
 use flyball_core::behavior::bounds::Limit;
 use flyball_core::behavior::stabilize::Held;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::heartbeat::Heartbeat;
 
 use super::Finding;
 use super::period::{is_scale_up_due, status_age};

@@ -3,8 +3,8 @@
 use flyball_api::meta::ObjectMeta;
 use flyball_api::options::names::{PAUSED, PAUSED_UNTIL, SAFER_RULES, short};
 use flyball_api::{options, time};
-use flyball_bridge::keda::Owner;
 use flyball_core::options::{self as core, OVERRIDDEN, Override};
+use flyball_hpa::keda::Owner;
 use serde::Deserialize as _;
 use serde_json::Value;
 

@@ -1,8 +1,8 @@
 //! A sync period that delays a scale-up, that Flyball's controller ignores, or that is set in an unusual place.
 
 use flyball_api::options::SYNC_PERIOD;
-use flyball_bridge::period_events::{PERIOD_GATE_ADVICE, PERIOD_GATE_IS_OFF};
 use flyball_core::time::Span;
+use flyball_hpa::period_events::{PERIOD_GATE_ADVICE, PERIOD_GATE_IS_OFF};
 use serde_json::json;
 
 use super::Finding;

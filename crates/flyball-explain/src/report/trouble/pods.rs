@@ -1,11 +1,11 @@
 //! Pods of the target that stay Pending, unready or without metrics. Pods that are starting are no problem.
 
 use flyball_api::pod::Pod;
-use flyball_bridge::pod::requests;
 use flyball_core::groups::Class;
 use flyball_core::metric::Aim;
 use flyball_core::pod::ReadyState;
 use flyball_core::step::Hold;
+use flyball_hpa::pod::requests;
 
 use super::choice::Obstacle;
 use super::rollout::can_go_back;
@@ -296,7 +296,7 @@ pub(super) fn not_created(subject: &Subject<'_>) -> Option<Finding> {
 
 /// Whether the pod has long been ready, and is not terminating.
 fn is_settled(subject: &Subject<'_>, pod: &Pod) -> bool {
-    let ready = flyball_bridge::pod::lower(pod, requests(pod).into()).ready;
+    let ready = flyball_hpa::pod::lower(pod, requests(pod).into()).ready;
     pod.metadata.deletion_timestamp.is_none()
         && ready.is_some_and(|ready| {
             ready.state == ReadyState::True && subject.present.age(ready.since) >= START_MAX

@@ -127,8 +127,7 @@ pub(crate) fn unexplained<'a>(subject: &Subject<'a>) -> Option<Event<'a>> {
     let are_complete = subject.case.bundle.has_all_events()
         && writes.iter().map(|write| write.count as i64).sum::<i64>() < EVENT_BURST;
     let of_others = normal.filter(|event| {
-        event.reason.starts_with("KEDAScaleTarget")
-            || event.reason == flyball_bridge::assist::ASSISTED
+        event.reason.starts_with("KEDAScaleTarget") || event.reason == flyball_hpa::assist::ASSISTED
     });
 
     let scaled = subject.scaled_object();

@@ -2,8 +2,8 @@
 //! Flyball has decided.
 
 use flyball_api::options::scale_down::{MANAGE_SCALE_DOWN, disables_scale_down};
-use flyball_bridge::assist::scale_down::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
 use flyball_core::time::Span;
+use flyball_hpa::assist::scale_down::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
 use serde_json::Value;
 
 use super::subject::{Subject, items};

@@ -2,13 +2,13 @@
 
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition};
 use flyball_api::autoscaling::zero::reports_scaling_disabled;
-use flyball_api::command_line::patch_argument;
 pub(crate) use flyball_api::json::{items, text};
 use flyball_api::time;
-use flyball_bridge::reading::group_of;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::reading::group_of;
 use flyball_manifest::change::owner::ControllingOwner;
 use flyball_manifest::field::pointer;
+use flyball_text::command_line::patch_argument;
 use serde_json::{Value, json};
 
 use super::trial::{giving, refused};

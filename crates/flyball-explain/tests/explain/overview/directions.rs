@@ -1,12 +1,12 @@
 //! The lines "More" and "Fewer". Their values are read from the text and put into new objects, so the search isn't checked with itself.
 
-use flyball_bridge::settings::Controller;
 use flyball_core::time::Instant;
 use flyball_explain::input::bundle::Bundle;
 use flyball_explain::input::inputs::Inputs;
 use flyball_explain::input::situation::Memory;
 use flyball_explain::print::brief::{brief_text, shown_facts};
 use flyball_explain::report::{Options, Report};
+use flyball_hpa::settings::Controller;
 use flyball_testkit::{Dice, cases};
 use serde_json::{Value, json};
 

@@ -3,11 +3,11 @@
 use std::ops::Range;
 
 use flyball_api::autoscaling;
-use flyball_bridge::settings::Controller;
 use flyball_explain::report::past::PastQuestion;
 use flyball_explain::report::past::overview::PastRow;
 use flyball_explain::report::past::scrape::{Scrape, ScrapedMetric, Scrapes};
 use flyball_explain::report::past::topic::{Topic, TopicSeries};
+use flyball_hpa::settings::Controller;
 use serde_json::json;
 
 use super::workload::{CALM, NOW_MS, TARGET, Workload};

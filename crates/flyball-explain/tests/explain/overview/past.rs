@@ -1,9 +1,9 @@
 //! The table of `timeline -A`.
 
-use flyball_api::screen::Screen;
 use flyball_explain::report::past::overview::{PastOverview, PastRow};
 use flyball_explain::report::past::timeline::Timeline;
 use flyball_testkit::Dice;
+use flyball_text::screen::Screen;
 
 use super::night::{MAX, MINUTES, Night, SINCE_MS};
 use super::workload::NOW_MS;

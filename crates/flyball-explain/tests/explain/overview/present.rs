@@ -1,6 +1,5 @@
 //! The table of `explain -A` and `doctor`.
 
-use flyball_api::screen::Screen;
 use flyball_explain::doctor::diagnosis::Examination;
 use flyball_explain::print::overview::Row;
 use flyball_explain::print::scope::Scope;
@@ -9,6 +8,7 @@ use flyball_explain::print::table::{Listing, Table};
 use flyball_explain::report::group::Group;
 use flyball_explain::state::State;
 use flyball_testkit::Dice;
+use flyball_text::screen::Screen;
 
 use super::workload::{CALM, DAY, Workload};
 use super::{

@@ -1,10 +1,10 @@
 //! The size of a symptom decides its state, its rank and its words.
 
-use flyball_api::screen::Screen;
 use flyball_explain::report::group::Group;
 use flyball_explain::report::verdict::harm_of;
 use flyball_explain::state::State;
 use flyball_testkit::{Dice, cases};
+use flyball_text::screen::Screen;
 
 use super::present::{table, text_of};
 use super::workload::{CALM, DAY, Workload};

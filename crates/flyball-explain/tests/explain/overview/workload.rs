@@ -1,11 +1,11 @@
 //! The objects of one autoscaled Deployment, as the built-in controller leaves them.
 
 use flyball_api::time::Time;
-use flyball_bridge::settings::Controller;
 use flyball_core::time::Instant;
 use flyball_explain::LintFinding;
 use flyball_explain::input::bundle::Bundle;
 use flyball_explain::report::{Options, Report};
+use flyball_hpa::settings::Controller;
 use serde_json::{Value, json};
 
 pub(crate) const DAY: i64 = 86_400;

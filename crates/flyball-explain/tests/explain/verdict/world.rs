@@ -1,14 +1,14 @@
 //! A workload under load, which knows how much CPU demand it leaves unserved. The core scales it.
 
 use flyball_api::time::Time;
-use flyball_bridge::raise;
-use flyball_bridge::settings::Controller;
 use flyball_core::history::History;
 use flyball_core::time::Instant;
 use flyball_explain::input::bundle::Bundle;
 use flyball_explain::input::inputs::Inputs;
 use flyball_explain::input::situation::Memory;
 use flyball_explain::report::{Options, Report};
+use flyball_hpa::raise;
+use flyball_hpa::settings::Controller;
 use serde_json::{Value, json};
 
 /// Seconds between two steps of the world.

@@ -9,11 +9,11 @@ use flyball_api::InputError;
 use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::simulation::annotations::ACCEPTABLE_WAIT;
 use flyball_api::simulation::values::parse_wait;
-use flyball_api::words::harmless;
 use flyball_core::metric::Aim;
 use flyball_core::ratio::Band;
 use flyball_core::request::PodLevel;
-use flyball_world::load::curve::{MILLI, amount};
+use flyball_text::words::harmless;
+use flyball_workloads::load::curve::{MILLI, amount};
 use serde::Serialize;
 
 use super::old_targets::OldTargets;

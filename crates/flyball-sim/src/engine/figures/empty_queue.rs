@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use flyball_api::words::harmless;
+use flyball_text::words::harmless;
 
 use crate::Second;
 use crate::engine::queue::ReadQueue;

@@ -2,13 +2,13 @@
 
 use std::ops::RangeInclusive;
 
-use flyball_world::load::curve::MILLI;
+use flyball_workloads::load::curve::MILLI;
 
 use super::capacity::{Yardstick, limit};
 use crate::engine::demand::Demand;
 use crate::engine::run::Replay;
 use crate::engine::world::World;
-use crate::measured::replicas::{RecordedPods, value_at};
+use crate::loads::replicas::{RecordedPods, value_at};
 use crate::number::float;
 
 /// Usage in this range of the limit is at the limit. A higher load was not measured on these pods.

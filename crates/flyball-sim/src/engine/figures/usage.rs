@@ -7,7 +7,7 @@ pub mod mean;
 
 use std::ops::Range;
 
-use flyball_api::screen::duration::duration_in_words;
+use flyball_text::screen::duration::duration_in_words;
 use serde::Serialize;
 
 use super::capacity::overload_words;

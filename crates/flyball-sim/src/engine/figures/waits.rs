@@ -3,9 +3,9 @@
 use std::collections::VecDeque;
 use std::ops::Range;
 
-use flyball_api::screen::duration::duration_in_words;
-use flyball_world::load::curve::{Nano, UNIT};
-use flyball_world::load::jobs::JobState;
+use flyball_text::screen::duration::duration_in_words;
+use flyball_workloads::load::curve::{Nano, UNIT};
+use flyball_workloads::load::jobs::JobState;
 use serde::{Deserialize, Serialize};
 
 use crate::Second;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_manifest::keda::{COMPOSITE_METRIC, Operator};
-use flyball_world::load::curve::{MILLI, Nano};
+use flyball_workloads::load::curve::{MILLI, Nano};
 use jiff::Zoned;
 use serde::{Deserialize, Serialize};
 

@@ -7,9 +7,9 @@
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
-use flyball_world::draw::{Purpose, draw};
-use flyball_world::load::curve::{Nano, UNIT};
-use flyball_world::load::jobs::{JobQueue, JobVariation, Metered};
+use flyball_workloads::draw::{Purpose, draw};
+use flyball_workloads::load::curve::{Nano, UNIT};
+use flyball_workloads::load::jobs::{JobQueue, JobVariation, Metered};
 
 use crate::Second;
 use crate::number::{index, integer, signed, units};
@@ -291,8 +291,8 @@ impl SingleJobs {
 
 #[cfg(test)]
 mod tests {
-    use flyball_world::load::Load;
-    use flyball_world::load::jobs::job_queues;
+    use flyball_workloads::load::Load;
+    use flyball_workloads::load::jobs::job_queues;
     use serde_json::{Value, json};
 
     use super::*;

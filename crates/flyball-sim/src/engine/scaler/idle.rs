@@ -4,8 +4,8 @@
 use std::cmp::Reverse;
 
 use flyball_api::options::BusyPods;
-use flyball_bridge::idle::load_metric;
-use flyball_bridge::pod_load::{PodLoad, ProtectedPods};
+use flyball_hpa::idle::load_metric;
+use flyball_hpa::pod_load::{PodLoad, ProtectedPods};
 
 use crate::Second;
 use crate::engine::fleet::Fleet;
@@ -24,7 +24,7 @@ impl<'w> Idle<'w> {
     pub(super) fn of(world: &'w World, autoscaler: &'w Autoscaler) -> Option<Box<Self>> {
         let order = effective_options(&autoscaler.hpa).least_loaded?;
         let spec = load_metric(&autoscaler.hpa.spec, order.metric.as_deref());
-        let metric = flyball_bridge::lower::metric(&spec);
+        let metric = flyball_hpa::lower::metric(&spec);
         Some(Box::new(Self {
             input: Input::of_metric(world, autoscaler, &[autoscaler.target], &metric, &spec),
             target: autoscaler.target,

@@ -1,8 +1,6 @@
 //! The options in the annotations of a simulated autoscaler.
 
 use flyball_api::options::Annotated;
-use flyball_bridge::options::{add_rules, in_force, same_until};
-use flyball_bridge::pod_load::ProtectedPods;
 use flyball_core::decide::{Decider, Decision, decide_with};
 use flyball_core::history::History;
 use flyball_core::metric::Metric;
@@ -13,6 +11,8 @@ use flyball_core::safer::{SaferRule, SaferRules, container_present};
 use flyball_core::snapshot::Snapshot;
 use flyball_core::step::Recorder;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::options::{add_rules, in_force, same_until};
+use flyball_hpa::pod_load::ProtectedPods;
 
 use crate::engine::clock::start_time;
 use crate::engine::scale_down::effective_options;

@@ -1,9 +1,9 @@
 //! The result of a run in one sentence, which is the first line of the output.
 
-use flyball_api::screen::duration::duration_in_words;
 use flyball_core::final_reason::FinalReason;
 use flyball_core::request::{PodLevel, RequestProblem};
 use flyball_core::step::Hold;
+use flyball_text::screen::duration::duration_in_words;
 use flyball_trace::step::{Failure, Step};
 
 use super::{SyncReport, Syncs};

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use flyball_api::screen::bar_chart::BarChart;
+use flyball_text::screen::bar_chart::BarChart;
 
 /// One series, scaled to the size of the chart.
 pub(super) struct Chart<'a> {

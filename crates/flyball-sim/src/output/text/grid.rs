@@ -2,7 +2,7 @@
 
 pub mod brief;
 
-use flyball_api::words;
+use flyball_text::words;
 use serde_json::{Map, Value, json};
 
 use crate::engine::figures::Figures;

@@ -2,11 +2,11 @@
 
 use flyball_api::InputError;
 use flyball_api::duration::written::split_rate;
-use flyball_api::words::harmless;
+use flyball_text::words::harmless;
 use serde_json::Value;
 
 use super::{Wish, split};
-use crate::measured::Reading;
+use crate::loads::Reading;
 use crate::number::second;
 use crate::scenario::csv::Open;
 use crate::scenario::queues::queue_metric;

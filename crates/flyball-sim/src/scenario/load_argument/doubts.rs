@@ -2,12 +2,12 @@
 //!
 //! It changes no load: a user may well want to see an overload.
 
-use flyball_api::words::{grouped, harmless};
 use flyball_manifest::keda::SCALED_OBJECT;
+use flyball_text::words::{grouped, harmless};
 use serde_json::Value;
 
 use super::{Wish, curves};
-use crate::measured::UnitCertainty;
+use crate::loads::UnitCertainty;
 use crate::number::{float, integer, signed};
 use crate::scenario::keda::{is_of_scaled_object, loaded};
 use crate::scenario::metric::{Metric, milli};

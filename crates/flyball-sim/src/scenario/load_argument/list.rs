@@ -5,7 +5,7 @@
 use serde_json::Value;
 
 use super::{Shape, Wish, WishError, curves, factor_of, split};
-use crate::measured::Reading;
+use crate::loads::Reading;
 use crate::scenario::csv::Open;
 use crate::scenario::keda::{load_of_trigger, loaded};
 use crate::scenario::metric::Metric;

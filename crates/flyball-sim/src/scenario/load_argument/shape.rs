@@ -1,6 +1,6 @@
 //! How a load in short form gets from today's amount to another one: in a rise or in a spike, and in what time.
 
-use flyball_world::load::curve::amount;
+use flyball_workloads::load::curve::amount;
 use serde_json::{Value, json};
 
 use super::{WATCHED, factor, is_amount};

@@ -1,8 +1,8 @@
 //! Delays the metrics of a workload that come from a slow monitoring service.
 
-use flyball_api::measure::kind::MetricKind;
-use flyball_api::measure::scalers::MetricAge;
-use flyball_api::screen::duration::duration_in_words;
+use flyball_api::metric_kind::kind::MetricKind;
+use flyball_api::metric_kind::scalers::MetricAge;
+use flyball_text::screen::duration::duration_in_words;
 use serde_json::{Value, json};
 
 use crate::scenario::keda::loaded;

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::command_line::CommandLine;
 use flyball_api::pod::admitted::AdmittedPod;
+use flyball_text::command_line::CommandLine;
 use serde_json::{Map, Value, json};
 
 use super::{Missing, shares};

@@ -1,9 +1,9 @@
 //! The queue of a workload whose arrivals the user gives. It takes the place of the loads of its metrics.
 
-use flyball_api::measure::kind::MetricKind;
-use flyball_api::screen::duration::duration_in_words;
-use flyball_world::load::Load;
-use flyball_world::load::jobs::{JobQueue, job_queues};
+use flyball_api::metric_kind::kind::MetricKind;
+use flyball_text::screen::duration::duration_in_words;
+use flyball_workloads::load::Load;
+use flyball_workloads::load::jobs::{JobQueue, job_queues};
 use serde_json::{Value, json};
 
 use super::Missing;

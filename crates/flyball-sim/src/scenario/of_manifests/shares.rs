@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use flyball_api::object;
 use flyball_api::pod::admitted::{AdmittedPod, may_share_namespace};
 use flyball_manifest::objects::Object;
-use flyball_world::object::items;
+use flyball_workloads::object::items;
 use serde_json::Value;
 
 use crate::number::{float, integer};

@@ -1,7 +1,7 @@
 //! Explains why better settings are not advised: what the best other settings would gain, which
 //! rule holds them back, and which flag lifts that rule.
 
-use flyball_api::command_line::CommandLine;
+use flyball_text::command_line::CommandLine;
 use serde::Serialize;
 
 use super::choices::amount;

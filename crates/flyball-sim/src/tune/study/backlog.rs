@@ -1,8 +1,8 @@
 //! Finds a backlog that is given as a curve. Other settings would have left another backlog, so no run with that curve can compare them.
 
-use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
-use flyball_api::words::harmless;
+use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
 use flyball_manifest::keda::COMPOSITE_METRIC;
+use flyball_text::words::harmless;
 use serde::Serialize;
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use flyball_api::screen::duration::duration_in_words;
+use flyball_text::screen::duration::duration_in_words;
 
 use super::maximum::MaximumOutcome;
 use super::score::is_slight;

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use flyball_world::pod_life::spread::{Readiness, Spread};
+use flyball_workloads::pod_life::spread::{Readiness, Spread};
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use serde::Serialize;
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_world::load::curve::{MILLI, Nano};
+use flyball_workloads::load::curve::{MILLI, Nano};
 use serde::Serialize;
 
 use super::difference::percent_more;

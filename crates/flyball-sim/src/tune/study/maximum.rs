@@ -7,8 +7,8 @@ mod outcome;
 mod sufficient;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::measure::kind::MetricKind;
-use flyball_api::measure::names_time;
+use flyball_api::metric_kind::kind::MetricKind;
+use flyball_api::metric_kind::names_time;
 use flyball_core::metric::Aim;
 use flyball_core::ratio::Band;
 

@@ -7,10 +7,10 @@ pub mod record;
 
 use std::sync::{Arc, OnceLock};
 
-use flyball_api::measure::kind::MetricKind;
+use flyball_api::metric_kind::kind::MetricKind;
 use flyball_api::pod::availability::Availability;
-use flyball_api::screen::duration::duration_in_words;
 use flyball_core::request::PodLevel;
+use flyball_text::screen::duration::duration_in_words;
 
 use super::difference::Difference;
 use super::limits::adds_overload;

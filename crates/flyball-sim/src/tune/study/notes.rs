@@ -1,9 +1,9 @@
 //! What the user should know besides the advice, and where the text says it.
 
-use flyball_api::command_line::CommandLine;
 use flyball_api::options::names::PAUSED;
-use flyball_api::screen::duration::duration_in_words;
-use flyball_api::words::harmless;
+use flyball_text::command_line::CommandLine;
+use flyball_text::screen::duration::duration_in_words;
+use flyball_text::words::harmless;
 use serde_json::Value;
 
 use super::backlog::assumed_kind;

@@ -13,10 +13,10 @@ pub(super) mod text;
 
 use std::sync::Arc;
 
-use flyball_api::measure::jobs::QueueObstacle;
-use flyball_api::measure::kind::MetricKind;
-use flyball_api::words::harmless;
-use flyball_world::load::jobs::JobVariation;
+use flyball_api::metric_kind::jobs::QueueObstacle;
+use flyball_api::metric_kind::kind::MetricKind;
+use flyball_text::words::harmless;
+use flyball_workloads::load::jobs::JobVariation;
 use serde::Serialize;
 use serde_json::Value;
 

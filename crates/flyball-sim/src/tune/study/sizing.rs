@@ -8,8 +8,8 @@ mod pods;
 use std::sync::OnceLock;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::words::harmless;
 use flyball_core::metric::{Aim, Metric};
+use flyball_text::words::harmless;
 use rayon::iter::{IntoParallelRefIterator as _, ParallelIterator as _};
 
 use super::limits::adds_overload;

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::screen::duration::duration_in_words;
-use flyball_world::load::curve::{MILLI, Nano};
+use flyball_text::screen::duration::duration_in_words;
+use flyball_workloads::load::curve::{MILLI, Nano};
 use serde::Serialize;
 
 use super::difference::overloaded;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use flyball_api::screen::Screen;
+use flyball_text::screen::Screen;
 use serde_json::{Value, json};
 
 use super::*;

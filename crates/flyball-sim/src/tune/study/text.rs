@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use flyball_api::screen::Screen;
-use flyball_api::screen::duration::duration_in_words;
-use flyball_api::words::{self, harmless};
 use flyball_manifest::change::keda::path_in_scaled_object;
+use flyball_text::screen::Screen;
+use flyball_text::screen::duration::duration_in_words;
+use flyball_text::words::{self, harmless};
 use serde_json::Value;
 
 use super::difference::{Difference, overloaded, percent_more};

@@ -1,8 +1,8 @@
 //! The settings that are listed alongside the advice, each with the rule that keeps it from being
 //! advised.
 
-use flyball_api::screen::duration::duration_in_words;
 use flyball_core::policy::{Gate, Profile};
+use flyball_text::screen::duration::duration_in_words;
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use serde::Serialize;
 use serde_json::{Value, json};

@@ -1,5 +1,5 @@
 //! Serves the values of MetricSources and rules as the custom and external metrics APIs, and keeps the credentials of that server up to date. It must not
-//! depend on the Lease: while no replica serves, no namespace of the cluster can be deleted. `flyball_plane::adapter` makes the responses.
+//! depend on the Lease: while no replica serves, no namespace of the cluster can be deleted. `flyball_apiserver::adapter` makes the responses.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -8,6 +8,12 @@ use std::time::Duration;
 
 use flyball_api::InputError;
 use flyball_api::selector::Selector;
+use flyball_apiserver::adapter::extension::{
+    Described, Extension, RuleReadings, RuleRefusal, extended_adapter,
+};
+use flyball_apiserver::adapter::{
+    Adapter, Credentials, Metric, Provider, Reading, Readings, Reviewer,
+};
 use flyball_client::api_client::{ApiClient, Call, ClientMetrics, Rate};
 use flyball_client::api_error::Asked;
 use flyball_client::transport::Transport;
@@ -15,10 +21,6 @@ use flyball_clock::Clock;
 use flyball_controller::metrics::rules::Rules;
 use flyball_controller::metrics::sources;
 use flyball_controller::metrics::sources::{Sources, not_ready_gauge};
-use flyball_plane::adapter::extension::{
-    Described, Extension, RuleReadings, RuleRefusal, extended_adapter,
-};
-use flyball_plane::adapter::{Adapter, Credentials, Metric, Provider, Reading, Readings, Reviewer};
 use flyball_series::source::request::{Request, Subject};
 use flyball_series::source::{API_VERSION, KIND};
 use futures::future::BoxFuture;

@@ -10,11 +10,11 @@ pub(super) mod pod_metrics;
 use std::time::Duration;
 
 use flyball_api::gates::{Gates, Settings};
-use flyball_bridge::settings::Controller;
 use flyball_controller::config::Config;
 use flyball_core::policy::{Options, Profile};
 use flyball_core::release::Release;
 use flyball_core::safer::SaferRule;
+use flyball_hpa::settings::Controller;
 
 use crate::go_flag;
 use crate::release::{self, Choice, Named};

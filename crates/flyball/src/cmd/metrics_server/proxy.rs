@@ -7,10 +7,10 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use flyball_apiserver::adapter::FrontProxy;
+use flyball_apiserver::metrics_server::Admission;
 use flyball_client::api_client::{ApiClient, Call};
 use flyball_client::api_error::{ApiError, Asked};
-use flyball_plane::adapter::FrontProxy;
-use flyball_plane::metrics_server::Admission;
 use serde_json::Value;
 use thiserror::Error;
 

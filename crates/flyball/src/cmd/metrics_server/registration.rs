@@ -6,7 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
-use flyball_plane::metrics_server::VERSIONS;
+use flyball_apiserver::metrics_server::VERSIONS;
 use serde_json::{Value, json};
 
 /// The name of the file.

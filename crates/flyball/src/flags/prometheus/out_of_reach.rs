@@ -1,8 +1,8 @@
 //! What to type if Prometheus is out of reach, for the failure that was seen.
 
-use flyball_api::command_line::CommandLine;
 use flyball_backtest::BacktestError;
 use flyball_controller::metrics::prometheus::QueryError;
+use flyball_text::command_line::CommandLine;
 
 use super::{ADDRESS_VARIABLE, TOKEN_VARIABLE, service};
 

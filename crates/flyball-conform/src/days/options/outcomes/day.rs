@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use anyhow::Result;
 use flyball_api::autoscaling::TWIN;
-use flyball_bridge::assist::Way;
 use flyball_clock::Clock;
 use flyball_controller::config::{self, Config};
 use flyball_controller::run::setup::Setup;
 use flyball_core::release::{Change, Release};
+use flyball_hpa::assist::Way;
 use flyball_sim::engine::world::START;
 use flyball_testkit::Dice;
 use serde_json::{Value, json};

@@ -2,7 +2,7 @@
 
 use flyball_api::options::SYNC_PERIOD;
 use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
-use flyball_bridge::assist::Way;
+use flyball_hpa::assist::Way;
 use flyball_testkit::{Fault, Reply, Request, Server, Watch};
 
 use super::super::backends;

@@ -1,8 +1,8 @@
 //! Traps around what metrics say: values of zero, totals, and percentages that are cut.
 
-use flyball_bridge::settings::Controller;
 use flyball_core::metric::Aim;
 use flyball_core::policy::Profile;
+use flyball_hpa::settings::Controller;
 
 use crate::evidence::keda;
 use crate::input::served::Answer;

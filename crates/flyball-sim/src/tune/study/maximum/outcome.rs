@@ -1,8 +1,8 @@
 //! Checks in a run whether a higher maximum brings each metric to its target. A policy, a quota or another metric can prevent that.
 
-use flyball_api::screen::duration::duration_in_words;
-use flyball_api::words::harmless;
 use flyball_core::ratio::Band;
+use flyball_text::screen::duration::duration_in_words;
+use flyball_text::words::harmless;
 
 use crate::engine::demand::Demand;
 use crate::engine::figures;

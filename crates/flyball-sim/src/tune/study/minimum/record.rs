@@ -1,10 +1,10 @@
 //! Whether a record of CPU usage can show that a lower minimum is safe.
 
 use flyball_api::json::items;
-use flyball_world::load::curve::{Nano, UNIT};
+use flyball_workloads::load::curve::{Nano, UNIT};
 use serde_json::Value;
 
-use crate::measured::replicas::{RecordedPods, value_at};
+use crate::loads::replicas::{RecordedPods, value_at};
 
 /// Samples are at most a minute apart, give or take the jitter of a scrape. With means of five minutes, a quarter of the lower minimums
 /// did harm in a later week.

@@ -2,7 +2,7 @@
 
 use flyball_manifest::change::keda::place_in_scaled_object;
 use flyball_manifest::keda::SCALED_OBJECT;
-use flyball_world::load::jobs::JobVariation;
+use flyball_workloads::load::jobs::JobVariation;
 use serde_json::{Value, json};
 
 use super::QueueStudy;

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use flyball_api::measure::kind::{METRIC_KIND, MetricKind};
-use flyball_api::screen::duration::duration_in_words;
-use flyball_world::load::jobs::{JobQueue, JobVariation};
-use flyball_world::pod_life::pace::Pace;
-use flyball_world::pod_life::probes;
-use flyball_world::pod_life::spread::{Readiness, Spread};
+use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
+use flyball_text::screen::duration::duration_in_words;
+use flyball_workloads::load::jobs::{JobQueue, JobVariation};
+use flyball_workloads::pod_life::pace::Pace;
+use flyball_workloads::pod_life::probes;
+use flyball_workloads::pod_life::spread::{Readiness, Spread};
 use serde::Serialize;
 use serde_json::Value;
 

@@ -1,7 +1,7 @@
 //! What the user should know besides the advice for a queue.
 
-use flyball_api::screen::duration::duration_in_words;
-use flyball_api::words::harmless;
+use flyball_text::screen::duration::duration_in_words;
+use flyball_text::words::harmless;
 
 use super::QueueStudy;
 use super::facts::Guess;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use flyball_world::load::jobs::{JobQueue, JobVariation, job_queues_mut};
+use flyball_workloads::load::jobs::{JobQueue, JobVariation, job_queues_mut};
 
 use super::QueueStudy;
 use super::facts::Guess;

@@ -1,6 +1,6 @@
 //! The words and the table for the results of a queue: the wait and the cost.
 
-use flyball_api::screen::duration::duration_in_words;
+use flyball_text::screen::duration::duration_in_words;
 
 use super::QueueSummary;
 use crate::engine::figures::usage::Usage;

@@ -1,6 +1,6 @@
 //! A suggested CPU request in words.
 
-use flyball_api::words::harmless;
+use flyball_text::words::harmless;
 
 use super::{Candidate, Sizing};
 use crate::number::float;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use flyball_world::load::curve::{MILLI, Nano};
+use flyball_workloads::load::curve::{MILLI, Nano};
 
 use crate::Second;
 use crate::engine::demand::Demand;

@@ -1,6 +1,6 @@
 //! The flags that make `flyball controller` work alongside the built-in controller, and not in its place.
 
-use flyball_bridge::assist::Way;
+use flyball_hpa::assist::Way;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct AssistArgs {

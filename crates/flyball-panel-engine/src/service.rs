@@ -1,0 +1,332 @@
+//! Makes a scenario of dropped files, as `flyball simulate FILES --load EXPORT` does, and checks
+//! them as `flyball lint` does. It reports what it has read and what it has assumed.
+
+use std::io;
+
+use flyball_api::InputError;
+use flyball_api::metric_kind::kind::MetricKind;
+use flyball_api::simulation::annotations::ACCEPTABLE_WAIT;
+use flyball_api::simulation::values::{parse_job_time, parse_jobs_per_pod, parse_wait};
+use flyball_explain::input::export::manifests::manifests_of_bundle;
+use flyball_manifest::change::owner::copy_owner;
+use flyball_manifest::objects::Object;
+use flyball_manifest::resolve::read::FileOrigin;
+use flyball_manifest::resolve::{Resolved, read as reader};
+use flyball_manifest::yaml;
+use flyball_sim::loads::Reading;
+use flyball_sim::scenario::assumptions::Assumption;
+use flyball_sim::scenario::fit::RecordingFit;
+use flyball_sim::scenario::load_argument::arrivals::QueueArgument;
+use flyball_sim::scenario::load_argument::doubts::LoadDoubts;
+use flyball_sim::scenario::load_argument::{Wish, Wishes};
+use flyball_sim::scenario::measured_cpu::MeasuredCpu;
+use flyball_sim::scenario::of_manifests::{self, Missing};
+use flyball_sim::scenario::read::{Document, Refused};
+use flyball_sim::scenario::recorded::recorded_pods;
+use flyball_sim::scenario::unit::Seconds;
+use flyball_sim::scenario::workers::GivenWorkers;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::file::{self, File};
+use crate::prepared;
+
+/// The longest part of an export that is simulated: a week, in seconds.
+const SECONDS_MAX: i32 = 604_800;
+
+/// The files, and the flags of `flyball simulate` for loads.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct Question {
+    files: Vec<File>,
+    /// As `--load`, in addition to the exports among the files.
+    load: Option<String>,
+    column: Option<String>,
+    unit: Option<String>,
+    factor: Option<f64>,
+    /// As the flags for a queue. With the time of a job, `load` or the export is its arrivals.
+    job_time: Option<String>,
+    jobs_per_pod: Option<String>,
+    wait: Option<String>,
+}
+
+/// The response.
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct ServiceResponse {
+    /// What each file was taken for.
+    roles: Vec<Role>,
+    /// The scenario as YAML; `None` if there are problems.
+    text: Option<String>,
+    /// Whether its load is the recorded cpu of pods, which can't exceed their limits.
+    is_recorded: bool,
+    /// The time of second 0 in milliseconds since 1970, if an export has dates.
+    start_ms: Option<i64>,
+    /// Why the replicas of an export speak against the simulation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contradiction: Option<String>,
+    /// Whether a metric of the manifests is a backlog, so that the fields for a queue apply.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    has_backlog: bool,
+    understood: Vec<String>,
+    assumed: Vec<String>,
+    problems: Vec<String>,
+    /// As `flyball lint -o json` prints it; null without manifests.
+    lint: Value,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+enum Role {
+    Scenario,
+    Manifests,
+    Load,
+}
+
+impl Role {
+    fn of(file: &File) -> Self {
+        if reader::is_scenario(file.text.as_bytes()) {
+            Self::Scenario
+        } else if reader::mentions_kind(&file.text) {
+            Self::Manifests
+        } else {
+            Self::Load
+        }
+    }
+}
+
+type Problems = Vec<String>;
+
+/// Reads the files.
+pub(crate) fn read(question: &Question) -> ServiceResponse {
+    let mut answer = ServiceResponse {
+        roles: question.files.iter().map(Role::of).collect(),
+        lint: question.lint(),
+        ..ServiceResponse::default()
+    };
+    match answer.document(question) {
+        Ok(document) if answer.roles.contains(&Role::Scenario) => {
+            answer.text = Some(document.text());
+        }
+        Ok(document) => answer.text = Some(yaml::write(document.value())),
+        Err(problems) => answer.problems = problems,
+    }
+    answer
+}
+
+impl Question {
+    fn with(&self, role: Role) -> impl Iterator<Item = &File> {
+        self.files.iter().filter(move |file| Role::of(file) == role)
+    }
+
+    fn open(&self, name: &str) -> Result<String, String> {
+        let found = self.files.iter().find(|file| file.name == name);
+        let text = found.map(|file| file.text.clone());
+        text.ok_or_else(|| "it is not among the files; add it".to_owned())
+    }
+
+    /// The queue whose arrivals are the only one of these `loads`; `None` without the time of a job.
+    fn queue(&self, loads: &[String]) -> Result<Option<QueueArgument>, Problems> {
+        let Some(job_ms) = parsed(
+            "the time of a job",
+            self.job_time.as_deref(),
+            parse_job_time,
+        )?
+        else {
+            return Ok(None);
+        };
+        let [arrivals] = loads else {
+            let why = "a queue needs its arrivals: give either the jobs per second, such as 2..10, or one export with them";
+            return Err(vec![why.to_owned()]);
+        };
+
+        Ok(Some(QueueArgument {
+            arrivals: arrivals.clone(),
+            job_ms,
+            workers: GivenWorkers {
+                jobs_per_pod: parsed(
+                    "the jobs per pod",
+                    self.jobs_per_pod.as_deref(),
+                    parse_jobs_per_pod,
+                )?,
+                ..GivenWorkers::default()
+            },
+        }))
+    }
+
+    fn lint(&self) -> Value {
+        let names = self.with(Role::Manifests).map(|file| file.name.clone());
+        let names: Vec<_> = names.collect();
+        if names.is_empty() {
+            return Value::Null;
+        }
+        let read = |name: &str| self.open(name).map(Vec::from).map_err(io::Error::other);
+        let report = flyball_lint::lint(&names, &read, &flyball_lint::config::Config::default());
+        flyball_lint::output::json::json(&report)
+    }
+}
+
+impl ServiceResponse {
+    fn document(&mut self, question: &Question) -> Result<Document, Problems> {
+        let open = |name: &str| question.open(name);
+        if let Some(file) = question.with(Role::Scenario).next() {
+            let read = Document::read(file.text.as_bytes(), &open);
+            let document = read.map_err(|refused| sentences(&file.name, &refused))?;
+            self.understood.extend_from_slice(document.notes());
+            return self.finish(&file.name, document);
+        }
+
+        let objects = self.objects(question)?;
+        let wishes = self.wishes(question, &objects)?;
+        let mut made =
+            of_manifests::scenario(&objects, &wishes).map_err(|missing| match missing {
+                Missing::Refused(problems) => {
+                    let problems = problems.iter();
+                    problems
+                        .map(|(name, it)| file::sentence(name, it))
+                        .collect()
+                }
+                missing => vec![missing.to_string()],
+            })?;
+        self.assumed.extend_from_slice(&made.notes);
+
+        // "Better settings" is about the first autoscaler.
+        if let Some(first) = Resolved::of_objects(&objects).scalers.first() {
+            copy_owner(
+                &objects[first.manifest].value,
+                &mut made.scenario["workloads"][0]["hpa"],
+            );
+        }
+
+        let document = made.document(&wishes);
+        let mut document = document.map_err(|refused| sentences("the scenario", &refused))?;
+
+        if let Some(wait) = parsed("the acceptable wait", question.wait.as_deref(), parse_wait)? {
+            let path = format!("workloads[0].hpa.metadata.annotations.{ACCEPTABLE_WAIT}");
+            document
+                .set(&path, format!("{wait}s").into())
+                .map_err(|why| vec![why])?;
+        }
+
+        let rise = Assumption::of_load(document.value());
+        self.assumed.extend(rise.map(|it| it.text));
+        self.assumed
+            .extend(LoadDoubts::of(document.value(), &wishes).warnings);
+
+        let document = self.finish("the scenario", document)?;
+        self.contradiction = contradiction(&document, &wishes);
+        Ok(document)
+    }
+
+    fn objects(&mut self, question: &Question) -> Result<Vec<Object>, Problems> {
+        let mut objects = Vec::new();
+        for File { name, text } in question.with(Role::Manifests) {
+            // People drop whole folders, too.
+            let read = reader::objects(name, text.as_bytes(), FileOrigin::Found);
+            let read = read.map_err(|problems| sentences(name, &Refused(problems)))?;
+            self.assumed.extend([read.templates, read.notes].concat());
+            objects.extend(manifests_of_bundle(read.objects, &mut self.assumed));
+        }
+        Ok(objects)
+    }
+
+    fn wishes(&mut self, question: &Question, objects: &[Object]) -> Result<Vec<Wish>, Problems> {
+        let exports = question.with(Role::Load).map(|file| file.name.clone());
+        let mut texts: Vec<_> = exports.collect();
+        let mut reading = Reading::default();
+        if !texts.is_empty() {
+            reading.columns.extend(question.column.clone());
+            reading.unit.clone_from(&question.unit);
+            reading.factor = question.factor.filter(|factor| *factor > 0.0);
+        }
+
+        texts.extend(question.load.clone());
+        let today = of_manifests::today(objects);
+        let hpa = &today["workloads"][0]["hpa"];
+        let mut metrics = hpa["spec"]["metrics"].as_array().into_iter().flatten();
+        self.has_backlog = metrics.any(|it| MetricKind::of(it, hpa) == MetricKind::Backlog);
+
+        let queue = question.queue(&texts)?;
+        if texts.is_empty() {
+            texts.push("x3".to_owned());
+            self.assumed
+                .push("there is no load yet: the traffic triples".to_owned());
+        }
+
+        let open = |name: &str| question.open(name);
+        let wishes = match queue {
+            Some(queue) => queue.wish(&today, &reading, &open).map(|it| vec![it]),
+            None => Wishes::new(&texts, &reading, &open)
+                .for_manifests(&today)
+                .map_err(InputError::new),
+        };
+        let wishes = wishes.map_err(|error| vec![error.to_string()])?;
+
+        for wish in &wishes {
+            let mut notes = wish.notes().cloned();
+            self.understood.extend(notes.next());
+            self.assumed.extend(notes);
+        }
+
+        self.is_recorded = MeasuredCpu::of(objects, &wishes, reading.factor.is_some()).is_some();
+        self.start_ms = wishes.iter().find_map(Wish::start_ms);
+        Ok(wishes)
+    }
+
+    /// Checks the scenario, shortens it to what the web UI can run, and describes its workloads.
+    fn finish(&mut self, name: &str, mut document: Document) -> Result<Document, Problems> {
+        let scenario = document.scenario();
+        let scenario = scenario.map_err(|refused| sentences(name, &refused))?;
+        if scenario.duration.0 > SECONDS_MAX {
+            let week = Seconds(SECONDS_MAX).to_string().into();
+            document.set("duration", week).map_err(|why| vec![why])?;
+            self.assumed.push(
+                "only the first seven days are simulated; flyball simulate takes all".to_owned(),
+            );
+        }
+        let scaled = scenario.workloads.iter().filter(|it| !it.hpa.is_null());
+        let described = scaled.map(|workload| describe(&workload.deployment, &workload.hpa));
+        self.understood.splice(0..0, described);
+
+        let startup = Assumption::of_startup(document.value());
+        let advice = "set the real start-up time if you know it";
+        self.assumed
+            .extend(startup.map(|it| format!("{}; {advice}", it.text)));
+        Ok(document)
+    }
+}
+
+/// The value of a field that may be empty.
+fn parsed<T>(
+    what: &str,
+    text: Option<&str>,
+    parse: fn(&str) -> Result<T, InputError>,
+) -> Result<Option<T>, Problems> {
+    text.map(parse)
+        .transpose()
+        .map_err(|why| vec![format!("{what}: {why}")])
+}
+
+fn contradiction(document: &Document, wishes: &[Wish]) -> Option<String> {
+    let pods = wishes.iter().find_map(recorded_pods)?;
+    RecordingFit::of(&pods, &prepared::world(document).ok()?)?.contradiction()
+}
+
+fn sentences(file: &str, Refused(problems): &Refused) -> Problems {
+    problems.iter().map(|it| file::sentence(file, it)).collect()
+}
+
+fn title(object: &Value) -> String {
+    let [kind, name] = [&object["kind"], &object["metadata"]["name"]].map(Value::as_str);
+    format!("{} {}", kind.unwrap_or_default(), name.unwrap_or_default())
+}
+
+fn describe(workload: &Value, hpa: &Value) -> String {
+    let replicas = |field: &Value| field.as_i64().unwrap_or(1);
+    format!(
+        "{} is scaled between {} and {} replicas, and starts with {}",
+        title(workload),
+        replicas(&hpa["spec"]["minReplicas"]),
+        replicas(&hpa["spec"]["maxReplicas"]),
+        replicas(&workload["spec"]["replicas"]),
+    )
+}

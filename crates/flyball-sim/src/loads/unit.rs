@@ -1,0 +1,339 @@
+//! Converts a series from the unit of its file to that of its metric: cores, bytes, or an amount
+//! per second.
+
+mod arrivals;
+
+use flyball_workloads::load::curve::{Nano, UNIT};
+
+use super::UnitCertainty;
+use super::join::{span, step};
+use super::name::{PERCENT, Topic, Words, is_in};
+use super::number::Suffix;
+use super::per_pod::peak;
+use super::{MeasuredError, Reading, Remarks, Sample, Series, file};
+
+/// Words of a value that may be that of one pod.
+pub(super) const AVERAGE: &str = "avg average mean per-pod";
+
+/// How values become those of the metric.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Rule {
+    Times(Nano),
+    DividedBy(Nano),
+    /// Each value counts the events since the sample before it.
+    PerInterval,
+    /// Each value counts the events of so many milliseconds.
+    PerPeriod(i64),
+    /// Each value counts all events so far.
+    Counter,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Unit {
+    name: &'static str,
+    /// The words for it in a heading.
+    words: &'static str,
+    topic: Topic,
+    rule: Rule,
+}
+
+const fn unit(name: &'static str, words: &'static str, topic: Topic, rule: Rule) -> Unit {
+    Unit {
+        name,
+        words,
+        topic,
+        rule,
+    }
+}
+
+const COUNTER: Unit = unit("counter", "", Topic::Unknown, Rule::Counter);
+
+#[rustfmt::skip]
+const UNITS: [Unit; 19] = [
+    unit("millicores", "millicores millicore milli mcores mcore mcpu m-cpu millicpu m mc", Topic::Cpu, Rule::DividedBy(1000)),
+    unit("microcores", "microcores micro-cores usec", Topic::Cpu, Rule::DividedBy(1_000_000)),
+    unit("nanocores", "nanocores nanocore nano n ns nanoseconds", Topic::Cpu, Rule::DividedBy(1_000_000_000)),
+    unit("cores", "cores", Topic::Cpu, Rule::Times(1)),
+    unit("percent", "", Topic::Unknown, Rule::DividedBy(100)),
+    unit("fraction", "", Topic::Unknown, Rule::Times(1)),
+    unit("KiB", "kib ki kibibytes", Topic::Memory, Rule::Times(1 << 10)),
+    unit("MiB", "mib mi mebibytes", Topic::Memory, Rule::Times(1 << 20)),
+    unit("GiB", "gib gi gibibytes", Topic::Memory, Rule::Times(1 << 30)),
+    unit("kB", "kb kilobytes", Topic::Memory, Rule::Times(1000)),
+    unit("MB", "mb megabytes", Topic::Memory, Rule::Times(1_000_000)),
+    unit("GB", "gb gigabytes", Topic::Memory, Rule::Times(1_000_000_000)),
+    unit("bytes", "bytes", Topic::Memory, Rule::Times(1)),
+    unit("per-second", "per-second per-sec per-s rps qps tps", Topic::Requests, Rule::Times(1)),
+    unit("per-minute", "per-minute per-min per-m rpm", Topic::Requests, Rule::DividedBy(60)),
+    unit("per-hour", "per-hour per-h", Topic::Requests, Rule::DividedBy(3600)),
+    unit("per-day", "", Topic::Requests, Rule::DividedBy(86_400)),
+    unit("per-interval", "", Topic::Requests, Rule::PerInterval),
+    COUNTER,
+];
+
+/// What a metric measures. Only `cpu` and `memory` have a unit that is known.
+pub(super) fn topic(metric: &str) -> Topic {
+    match metric {
+        "cpu" => Topic::Cpu,
+        "memory" => Topic::Memory,
+        _ => Topic::Requests,
+    }
+}
+
+/// Converts a series whose samples are in the order of time.
+pub(super) fn convert(
+    series: Series,
+    reading: &Reading,
+    remarks: &mut Remarks,
+) -> Result<Vec<Sample>, MeasuredError> {
+    let words = series.name.words();
+    let mut units = Vec::new();
+    let mut doubts = Vec::new();
+    if let Some(name) = &reading.unit {
+        if series.suffix == Suffix::Unit {
+            let option = reading.option("unit", name);
+            let why = format!("the values have their own unit; leave out {option}");
+            return Err(file(why));
+        }
+        units.push(named(name, reading)?);
+    } else if reading.is_of_arrivals {
+        units.extend(arrivals::shown_unit(&series, reading)?);
+        if units.is_empty() && reading.factor.is_none() && series.suffix != Suffix::Unit {
+            arrivals::assume_rate(&series, reading, remarks);
+        }
+    } else {
+        units.extend(of_heading(&words, &reading.metric).filter(|_| series.suffix != Suffix::Unit));
+        if is_named_counter(&series, &words) {
+            if grows_like_counter(&series) {
+                units.push(COUNTER);
+            } else {
+                doubts.push(format!(
+                    "{} has the name of a counter, but falls too often, so its values are \
+                     read as they are; if it is a counter, add {}",
+                    series.name.metric,
+                    reading.option("unit", "counter")
+                ));
+            }
+        } else if units.is_empty() {
+            doubts.extend(doubt_interval(&series, &words, reading));
+            doubts.extend(doubt_cores(&series, reading));
+            doubts.extend(doubt_fraction(&series, &words, reading));
+        }
+    }
+
+    if reading.unit.is_none() && reading.factor.is_none() {
+        doubts.extend(doubt_topic(&series, &words, reading));
+
+        if !doubts.is_empty() {
+            remarks.unit = UnitCertainty::Doubted;
+        } else if units.is_empty() && series.suffix != Suffix::Unit {
+            remarks.unit = remarks.unit.max(UnitCertainty::Assumed);
+        }
+    }
+    for doubt in doubts {
+        remarks.warn(Some(doubt));
+    }
+
+    let mut samples = series.samples;
+    for unit in units {
+        remarks.note(match unit.rule {
+            Rule::Times(1) | Rule::PerPeriod(1000) => continue,
+            Rule::PerPeriod(ms) => format!("converted from counts for {}", span(ms)),
+            Rule::Counter => "converted from a counter to its increase per second".to_owned(),
+            _ => format!("converted from {}", unit.name),
+        });
+        samples = unit.rule.apply(samples);
+    }
+    Ok(samples)
+}
+
+fn named(name: &str, reading: &Reading) -> Result<Unit, MeasuredError> {
+    let wanted = topic(&reading.metric);
+    let fitting = UNITS.into_iter().filter(|unit| {
+        let both = [wanted, unit.topic];
+        !(both.contains(&Topic::Cpu) && both.contains(&Topic::Memory))
+    });
+    let lower = name.to_lowercase();
+    let is_named = |unit: &Unit| unit.name.eq_ignore_ascii_case(name) || is_in(unit.words, &lower);
+    fitting.clone().find(is_named).ok_or_else(|| {
+        let names: Vec<&str> = fitting.map(|unit| unit.name).collect();
+        let option = reading.option("unit", name);
+        let names = names.join(", ");
+        file(format!("{option}: use one of {names}"))
+    })
+}
+
+/// The unit in a heading, unless the metric has the same.
+fn of_heading(words: &Words, metric: &str) -> Option<Unit> {
+    let mut units = UNITS.into_iter();
+    let unit = units.find(|unit| unit.topic == topic(metric) && words.has(unit.words))?;
+    (!Words::of(metric).has(unit.words)).then_some(unit)
+}
+
+/// Whether a metric is CPU or memory.
+pub(super) fn is_resource(metric: &str) -> bool {
+    topic(metric) != Topic::Requests
+}
+
+/// Whether the file says that a series is a percentage, although the metric is not one.
+pub(super) fn is_percent(series: &Series, metric: &str) -> bool {
+    let words = series.name.words();
+    let is_named =
+        series.suffix == Suffix::None && words.has(PERCENT) && of_heading(&words, metric).is_none();
+
+    (series.suffix == Suffix::Percent || is_named) && !Words::of(metric).has(PERCENT)
+}
+
+/// Whether the unit is a part of some other amount.
+pub(super) fn is_share(reading: &Reading) -> bool {
+    let unit = reading.unit.as_ref();
+    unit.is_some_and(|unit| is_in("percent fraction", &unit.to_lowercase()))
+}
+
+/// Whether a series is CPU, and nothing shows its unit.
+pub(super) fn is_bare_cpu(series: &Series) -> bool {
+    let words = series.name.words();
+
+    words.topic() == Topic::Cpu
+        && series.suffix == Suffix::None
+        && of_heading(&words, "cpu").is_none()
+        && !is_named_counter(series, &words)
+}
+
+/// Functions such as `rate` remove the name of a counter, but not from the heading of a panel.
+fn is_named_counter(series: &Series, words: &Words) -> bool {
+    let is_named = series.name.metric.ends_with("_total")
+        || words.has("cumulative total-request-count total-requests usage-seconds");
+    is_named && !words.has("rate irate increase m millicores mcores")
+}
+
+/// Whether it falls only when it is reset, and seldom. A queue that is emptied now and then can look the same. Seconds of cpu are no
+/// queue, so their container may restart often, and soon after its start.
+fn grows_like_counter(series: &Series) -> bool {
+    let mut rises = 0;
+    let mut resets = 0;
+    let mut dips = 0;
+    for pair in series.samples.windows(2) {
+        if pair[1].value >= pair[0].value {
+            rises += 1;
+        } else if pair[1].value < pair[0].value / 2 {
+            resets += 1;
+        } else {
+            dips += 1;
+        }
+    }
+    if series.name.metric.ends_with("_seconds_total") {
+        dips <= rises / 5 && resets <= 1 + rises / 2
+    } else {
+        dips == 0 && resets <= 1 + rises / 20
+    }
+}
+
+pub(super) fn has_plain_integers(series: &Series) -> bool {
+    let mut samples = series.samples.iter();
+    series.suffix == Suffix::None && samples.all(|sample| sample.value % UNIT == 0)
+}
+
+/// A warning if cpu has no unit and no fractions, which measured cores always have.
+fn doubt_cores(series: &Series, reading: &Reading) -> Option<String> {
+    let is_large = series.samples.iter().any(|one| one.value >= 10 * UNIT);
+    let is_cpu = topic(&reading.metric) == Topic::Cpu && reading.factor.is_none();
+    (is_cpu && is_large && has_plain_integers(series)).then(|| {
+        format!(
+            "the values are read as cores, but all are whole numbers; if they are \
+             millicores or percent, add {}",
+            reading.option("unit", "UNIT")
+        )
+    })
+}
+
+/// A warning if CPU has the name and the size of a fraction, such as the JVM's CPU load.
+fn doubt_fraction(series: &Series, words: &Words, reading: &Reading) -> Option<String> {
+    let is_named =
+        words.has("ratio fraction") || words.has("cpu-load") && peak(&series.samples) <= UNIT;
+    let is_cpu = reading.factor.is_none() && reading.metric == "cpu" && is_bare_cpu(series);
+
+    (is_named && is_cpu).then(|| {
+        format!(
+            "{} is read as cores; if it is the part of its request that a pod uses, add {} and {} with the column of the pods",
+            series.name.metric,
+            reading.option("unit", "fraction"),
+            reading.option("replicas", "COLUMN")
+        )
+    })
+}
+
+/// A warning if a column of requests may count those of each interval.
+fn doubt_interval(series: &Series, words: &Words, reading: &Reading) -> Option<String> {
+    let seconds = step(&series.samples) / 1000;
+    let is_of_requests = match words.topic() {
+        Topic::Unknown => Words::of(&reading.metric).topic() == Topic::Requests,
+        topic => topic == Topic::Requests,
+    };
+    let is_count = is_of_requests
+        && !words.has("rate irate throughput per rps qps tps rpm")
+        && has_plain_integers(series);
+    (is_count && seconds > 1).then(|| {
+        format!(
+            "{} is read as requests per second; if it counts those of {seconds} s, add {}",
+            series.name.metric,
+            reading.option("unit", "per-interval")
+        )
+    })
+}
+
+/// A warning if the name of a series says that it is something else than the load.
+fn doubt_topic(series: &Series, words: &Words, reading: &Reading) -> Option<String> {
+    let name = &series.name.metric;
+    let metric = &reading.metric;
+    let factor = reading.option("factor", "N");
+    match (words.topic(), Words::of(metric).topic()) {
+        (Topic::Requests, Topic::Cpu) => Some(format!(
+            "{name} is not cpu, but is read as cores; add {factor} with the cores for one request per second"
+        )),
+        (Topic::Cpu, Topic::Cpu) | (Topic::Memory, Topic::Memory)
+            if words.has(AVERAGE) && series.name.pod().is_none() && reading.replicas.is_none() =>
+        {
+            Some(format!(
+                "{name} is read as the sum of all pods; if it is that of one pod, add {} with the column or the number of the pods",
+                reading.option("replicas", "COLUMN")
+            ))
+        }
+        (Topic::Unknown, _) | (_, Topic::Unknown | Topic::Other) => None,
+        (found, wanted) if found == wanted => None,
+        _ => Some(format!(
+            "{name} does not seem to be {metric}; export that, or convert it with {factor}"
+        )),
+    }
+}
+
+impl Rule {
+    fn apply(self, samples: Vec<Sample>) -> Vec<Sample> {
+        let (times, divisor) = match self {
+            Self::Times(factor) => (factor, 1),
+            Self::DividedBy(divisor) => (1, divisor),
+            Self::PerInterval => (1000, step(&samples).max(1).into()),
+            Self::PerPeriod(ms) => (1000, ms.into()),
+            Self::Counter => return samples.windows(2).filter_map(increase).collect(),
+        };
+        let converted = samples.into_iter().map(|sample| Sample {
+            value: sample.value.saturating_mul(times) / divisor,
+            ..sample
+        });
+        converted.collect()
+    }
+}
+
+/// The increase per second between two samples. A counter that decreases was reset to zero.
+fn increase(pair: &[Sample]) -> Option<Sample> {
+    let passed_ms = Nano::from(pair[1].at_ms - pair[0].at_ms);
+    let grown = if pair[1].value >= pair[0].value {
+        pair[1].value - pair[0].value
+    } else {
+        pair[1].value
+    };
+    (passed_ms > 0).then(|| Sample {
+        at_ms: pair[1].at_ms,
+        value: grown.saturating_mul(1000) / passed_ms,
+    })
+}
