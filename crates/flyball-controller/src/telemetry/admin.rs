@@ -155,7 +155,8 @@ impl Admin {
             _ if reads_pages => self.page(path),
             _ => text(
                 StatusCode::FORBIDDEN,
-                "served here: /metrics, /healthz, /readyz; other pages only on loopback, so use `kubectl port-forward`",
+                "served here: /metrics, /healthz, /readyz; other pages only on loopback, so use `kubectl port-forward`, or start \
+                 the controller with --decision-readers=any",
             ),
         }
     }

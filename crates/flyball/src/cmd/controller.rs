@@ -57,7 +57,7 @@ pub(crate) struct Args {
     /// Who may read /decisions and /shadow at --admin-address. They show names, replica counts and loads. Use `any`, or
     /// `loopback` for this machine or
     /// `kubectl port-forward`
-    #[arg(long, value_name = "WHO", default_value = "any", value_parser = readers)]
+    #[arg(long, value_name = "WHO", default_value = "loopback", value_parser = readers)]
     decision_readers: Readers,
 
     /// Requests per second of each client; below zero for no limit
@@ -207,6 +207,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     output::log(output::Voice::Service, args.v);
     let stop = signal::stop_token()?;
     let transport = args.cluster.transport()?;
+    let pod_metrics = args.pod_metrics.settings()?;
 
     let listener = TcpListener::from_std(socket::bind(args.admin_address)?)?;
     output::to_stderr(format_args!(
@@ -235,7 +236,6 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
         Mode::Shadow => None,
     };
     let journal = args.record.journal()?;
-    let pod_metrics = args.pod_metrics.settings()?;
 
     let mut setup = args.setup(release?);
     setup.twin_search = Some(cluster.transport().clone());
@@ -402,6 +402,16 @@ mod tests {
         let library = Config::default();
         assert_eq!(format!("{flags:?}"), format!("{library:?}"));
         assert_eq!(rate, (library.rate.per_second, library.rate.burst));
+    }
+
+    #[test]
+    fn decisions_are_served_only_on_loopback_unless_more_is_asked_for() {
+        for (flag, readers) in [
+            ("--admin-address=0.0.0.0:8357", Readers::Loopback),
+            ("--decision-readers=any", Readers::Any),
+        ] {
+            assert_eq!(parse(&[flag]).unwrap().decision_readers, readers);
+        }
     }
 
     #[test]

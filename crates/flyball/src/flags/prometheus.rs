@@ -118,10 +118,10 @@ impl PrometheusArgs {
         error.with_steps(&steps.unwrap_or_default())
     }
 
-    /// The token of the environment is not sent to another server than that of the environment, or together with another login.
+    /// The token of the environment is only sent to the address of the environment, and not together with another login.
     fn access_to(&self, url: &str) -> PrometheusAccess {
         let mut access = self.access.clone();
-        let is_meant = variable(ADDRESS_VARIABLE).is_none_or(|address| address == url);
+        let is_meant = variable(ADDRESS_VARIABLE).is_some_and(|address| address == url);
 
         let has_other_login =
             access.has_login() || url.contains('@') || self.signing_region(url).is_some();
@@ -150,10 +150,7 @@ impl PrometheusArgs {
                 "--prometheus-aws-region can't be combined with a token or a password: remove one";
             return Err(UsageError(why.to_owned()).into());
         }
-        if !has_scheme(url) && (region.is_some() || access.has_credentials(url)) {
-            let why = "credentials are not sent to an address without a scheme: begin that of Prometheus with https://, or with http:// if it has no TLS";
-            return Err(UsageError(why.to_owned()).into());
-        }
+        require_scheme(url, region.is_some() || access.has_credentials(url))?;
 
         let mut transport = access.transport(url)?;
         if let Some(region) = region {
@@ -233,6 +230,15 @@ fn has_scheme(address: &str) -> bool {
     address.contains("://")
 }
 
+/// An address without a scheme means `http://`, and credentials go without TLS only if the user has typed that.
+fn require_scheme(url: &str, has_credentials: bool) -> Result<(), UsageError> {
+    if has_credentials && !has_scheme(url) {
+        let why = "credentials are not sent to an address without a scheme: begin that of Prometheus with https://, or with http:// if it has no TLS";
+        return Err(UsageError(why.to_owned()));
+    }
+    Ok(())
+}
+
 fn region(text: &str) -> Result<String, &'static str> {
     let region = Some(text.to_ascii_lowercase()).filter(|it| is_region(it));
     region.ok_or("must be a region of AWS, such as eu-west-1")
@@ -300,16 +306,20 @@ impl PrometheusAccess {
 
     /// The controller's client for the server at `url`. It does not connect yet.
     pub(crate) fn client(&self, url: &str) -> crate::Result<Prometheus> {
+        require_scheme(url, self.has_credentials(url))?;
         let transport = self.transport(url)?;
-
-        // Released values of the chart may have such an address, so it is not refused.
-        if !has_scheme(url) && self.has_credentials(url) {
-            tracing::warn!(
-                address = self.endpoint(url).address(),
-                "the address of Prometheus has no scheme, so its credentials are sent without TLS; begin it with https:// or http://"
-            );
-        }
         self.with_headers(Prometheus::through(transport, "", Clock::system()))
+    }
+
+    /// The same settings without the token, the client certificate and the headers, for a server that these don't belong to.
+    pub(crate) fn without_credentials(&self) -> Self {
+        Self {
+            prometheus_token: None,
+            prometheus_cert: None,
+            key: None,
+            prometheus_header: Vec::new(),
+            ..self.clone()
+        }
     }
 
     fn transport(&self, url: &str) -> crate::Result<Transport> {

@@ -114,12 +114,11 @@ fn each_refusal_names_the_flag_that_gets_past_it() {
 
     // The token belongs to the address of the environment.
     let variables = [token, ("FLYBALL_PROMETHEUS", &prometheus.address)];
-    let (_, _, error) = typed_with(
-        &prometheus,
-        &format!("{line} --prometheus {grafana}"),
-        &variables,
-    );
-    assert!(error.contains("denied"), "{error}");
+    for variables in [&variables[..], &[token]] {
+        let line = format!("{line} --prometheus {grafana}");
+        let (_, _, error) = typed_with(&prometheus, &line, variables);
+        assert!(error.contains("denied"), "{error}");
+    }
 }
 
 #[test]

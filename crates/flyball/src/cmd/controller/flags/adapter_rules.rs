@@ -10,7 +10,7 @@ use crate::go_flag;
 pub(crate) struct AdapterRulesArgs {
     /// Use the rules of prometheus-adapter for metrics that no MetricSource has: its config.yaml, its ConfigMap, or the values of its chart.
     /// They query the server `main`. The file is read again every 10 seconds
-    #[arg(long, value_name = "FILE", requires = "pod_metrics_prometheus")]
+    #[arg(long, value_name = "FILE", requires = "pod_metrics")]
     pub(crate) adapter_config: Option<PathBuf>,
 
     /// Start even if some rules of --adapter-config are invalid. Only the metrics of the invalid rules then fail
