@@ -21,6 +21,7 @@ use crate::field::pointer;
 use crate::keda::{Concern, Remark, SCALED_OBJECT, ScaledObject};
 use crate::objects::AUTOSCALER;
 use owner::ControllingOwner;
+use patch::Patch;
 
 const PERIOD: &str = "spec.syncPeriodSeconds";
 
@@ -111,7 +112,12 @@ impl Change {
         })
     }
 
-    /// The patch for `kubectl patch --type merge`.
+    /// The patch to print.
+    pub fn patch(&self) -> Patch {
+        Patch::between(&self.old, &self.new)
+    }
+
+    /// The patch for `kubectl patch --type merge`. It can have all triggers with their credentials.
     pub fn merge_patch(&self) -> Value {
         patch::merge_patch(&self.old, &self.new)
     }
@@ -135,20 +141,18 @@ impl Change {
         }
         command = command.fixed("patch").arg(self.object());
 
-        // A merge patch replaces a whole list, so it would have all metrics, or all triggers or containers with their addresses and passwords.
-        let merge = self.merge_patch();
-        let with_lists = ["metrics", "triggers", "template"];
-        if with_lists
-            .iter()
-            .all(|field| merge["spec"][field].is_null())
-        {
-            command.fixed("--type=merge -p").arg(patch_argument(&merge))
-        } else {
-            let operations = json!(json_patch::diff(&self.old, &self.new));
-            command
-                .fixed("--type=json -p")
-                .arg(patch_argument(&operations))
-        }
+        let patch = match self.patch() {
+            // All metrics would make a long command.
+            Patch::Merge(merge) if merge["spec"]["metrics"].is_array() => {
+                Patch::json(&self.old, &self.new)
+            }
+            patch => patch,
+        };
+        let flags = match patch {
+            Patch::Merge(_) => "--type=merge -p",
+            Patch::Json(_) => "--type=json -p",
+        };
+        command.fixed(flags).arg(patch_argument(patch.value()))
     }
 }
 

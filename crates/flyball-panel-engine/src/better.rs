@@ -17,8 +17,8 @@ use serde_json::Value;
 
 use crate::answer::{Figures, Question};
 use crate::control::{self, Changes};
+use crate::patch;
 use crate::prepared::Prepared;
-use crate::{link, patch};
 
 /// The response.
 #[derive(Debug, Serialize)]
@@ -108,7 +108,6 @@ fn found(question: &Question) -> Result<Found, InputError> {
     let record = CpuRecord::of_workload(&document.value()["workloads"][0], None);
     let suggestion = suggest(&study, &mut verdict, None, Some(record));
 
-    let is_from_link = link::has_left_out_fields(&document.value()["workloads"][0]);
     let setting = |fields: &BTreeMap<String, Value>, usage: &Usage| {
         let change = Change {
             old: written.clone(),
@@ -118,7 +117,7 @@ fn found(question: &Question) -> Result<Found, InputError> {
             changes: control::tuned(&question.changes, fields),
             fields: fields.clone(),
             figures: Figures::of(usage.clone()),
-            patch: patch::text(&change, is_from_link),
+            patch: patch::text(&change),
             drawback: None,
         })
     };

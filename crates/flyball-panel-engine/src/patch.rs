@@ -2,20 +2,21 @@
 
 use flyball_manifest::change::Change;
 use flyball_manifest::change::keda::KedaMetrics;
+use flyball_manifest::change::patch::has_private_list;
 use flyball_manifest::yaml;
 use flyball_sim::scenario::keda::is_of_scaled_object;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 const FOR_KEDA: &str = "# KEDA overwrites its HPA. Set these fields in your ScaledObject:\n";
-const FOR_A_LINK: &str = "# A link lacks parts of the triggers, and a patch would remove those. Set these fields by hand:\n";
+const FOR_TRIGGERS: &str =
+    "# A merge patch would replace all triggers. Set these fields in your ScaledObject:\n";
 
 /// The change as a merge patch in YAML.
 ///
-/// Such a patch replaces whole lists, so it needs all the triggers of a ScaledObject. Those of a link have lost their addresses and
-/// credentials, and a scenario made from manifests has only KEDA's HPA. Then, and if an operator would undo the change, the text has
-/// only comments, which can do no harm.
-pub(crate) fn text(change: &Change, is_from_link: bool) -> String {
+/// Such a patch would need all the triggers of a ScaledObject with their credentials, and a scenario made from manifests has only KEDA's
+/// HPA. Then, and if an operator would undo the change, the text has only comments, which can do no harm.
+pub(crate) fn text(change: &Change) -> String {
     let is_of_keda = is_of_scaled_object(&change.old);
     let mut fields = change.paths();
     if is_of_keda {
@@ -33,7 +34,7 @@ pub(crate) fn text(change: &Change, is_from_link: bool) -> String {
     let heading = match change.obstacle() {
         Some(obstacle) => format!("# {}\n", obstacle.replace(char::is_control, " ")),
         None if is_of_keda => FOR_KEDA.to_owned(),
-        None if is_from_link && patch["spec"]["triggers"].is_array() => FOR_A_LINK.to_owned(),
+        None if has_private_list(&patch) => FOR_TRIGGERS.to_owned(),
         None => return yaml::write(&json!({"spec": patch["spec"]})),
     };
 

@@ -241,17 +241,42 @@ fn changes_nothing(patch: &str) -> bool {
 }
 
 #[test]
-fn the_patch_for_a_link_does_not_replace_the_triggers() {
+fn the_patch_for_a_trigger_names_only_the_changed_field() {
     let scenario = scenario_of(WORKER, 90);
-    let whole = patch_of(&scenario);
-    assert!(whole.contains("serverAddress"), "{whole}");
 
-    let patch = patch_of(&linked(&scenario));
-    assert!(changes_nothing(&patch), "{patch}");
-    assert!(
-        patch.contains("spec.triggers[0].metadata.threshold: \"80\""),
-        "{patch}"
-    );
+    for patch in [patch_of(&scenario), patch_of(&linked(&scenario))] {
+        assert!(
+            changes_nothing(&patch) && !patch.contains("secret"),
+            "{patch}"
+        );
+        assert!(
+            patch.contains("spec.triggers[0].metadata.threshold: \"80\""),
+            "{patch}"
+        );
+    }
+}
+
+#[test]
+fn a_link_has_the_name_of_a_metric_but_not_the_url_that_it_is_made_of() {
+    let (start, _) = WORKER.split_once("  - type: prometheus").unwrap();
+    let queue =
+        "{queueURL: 'https://sqs.example/secret/mail', queueLength: '5', awsRegion: secret}";
+    let manifests = format!("{start}  - {{type: aws-sqs-queue, metadata: {queue}}}\n");
+    let scenario = scenario_of(&manifests, 40).replace("s0-prometheus", "s0-aws-sqs-mail");
+
+    let link = linked(&scenario);
+
+    assert!(!link.contains("secret"), "{link}");
+    assert!(results(&link) == results(&scenario));
+}
+
+#[test]
+fn a_shared_scenario_has_the_changes_of_the_controls() {
+    let request = json!({"text": RAMP, "changes": {"tolerance": 0.25}});
+
+    let shared = respond("export/link", request).unwrap().text;
+
+    assert!(shared.contains("tolerance: 0.25"), "{shared}");
 }
 
 #[test]

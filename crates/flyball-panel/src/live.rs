@@ -15,6 +15,7 @@ use std::time::Duration;
 use axum::http::HeaderMap;
 use flyball_api::InputError;
 use flyball_apiserver::Token;
+use flyball_explain::input::export::messages::cleaned_record;
 use flyball_explain::print::summary::{WebRow as Row, headline};
 use flyball_explain::report::Report;
 use flyball_explain::report::group::Group;
@@ -158,7 +159,8 @@ impl Live {
     }
 
     /// Adds a decision, including its steps. With its inputs, the page shows the answer of `flyball explain` for it.
-    pub fn decided(&self, mut record: DecisionRecord) {
+    pub fn decided(&self, record: DecisionRecord) {
+        let mut record = cleaned_record(&record).unwrap_or(record);
         let own = Arc::new(Latest::new(record.clone()));
         record.inputs = None;
         let mut decisions = self.decisions();

@@ -11,7 +11,6 @@ use axum::response::{IntoResponse as _, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router, middleware};
 use flyball_apiserver::Token;
-use flyball_manifest::keda::SCALED_OBJECT;
 use flyball_panel_engine::{Preset, Refusal};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -53,7 +52,7 @@ pub struct Options {
     pub is_recorded: bool,
     /// Whether [`Sights::own`] was made of the user's manifests.
     pub is_service: bool,
-    /// With it, only requests that show it get the whole manifests of [`Sights::own`].
+    /// With it, only requests that show it get [`Sights::own`].
     pub token: Option<Token>,
 }
 
@@ -62,7 +61,7 @@ pub struct Options {
 struct Panel {
     /// For requests with the token, or for all if there is none.
     whole: Arc<Offer>,
-    /// For other users of the machine.
+    /// For other users of the machine: only the built-in scenarios.
     public: Arc<Offer>,
     token: Option<Token>,
     live: Option<Live>,
@@ -92,7 +91,7 @@ pub async fn serve(listener: TcpListener, sights: Sights, options: &Options) -> 
 
 fn router(sights: Sights, options: &Options) -> Router {
     let panel = Panel {
-        public: Offer::new(sights.own.as_ref().and_then(reduced), options),
+        public: Offer::new(None, options),
         whole: Offer::new(sights.own, options),
         token: options.token.clone(),
         live: sights.live,
@@ -143,24 +142,13 @@ impl Offer {
         let about = json!({
             "address": options.page_url,
             "own": own.as_ref().map(|own| &own.name),
-            "recorded": options.is_recorded,
-            "is_service": options.is_service,
+            "recorded": own.is_some() && options.is_recorded,
+            "is_service": own.is_some() && options.is_service,
         });
         let presets = flyball_panel_engine::presets(own);
 
         Arc::new(Self { presets, about })
     }
-}
-
-/// The scenario as a link has it: with only the fields that a simulation reads. There is none for a ScaledObject, because a patch
-/// for it has all its triggers, and would remove what is left out of them.
-fn reduced(own: &Preset) -> Option<Preset> {
-    let link = flyball_panel_engine::respond("export/link", json!({"text": own.text})).ok()?;
-
-    (!link.text.contains(SCALED_OBJECT)).then(|| Preset {
-        name: own.name.clone(),
-        text: link.text,
-    })
 }
 
 /// Passes a request to the engine.

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, SyncSender, TrySendError, sync_channel};
 
 use flyball_controller::telemetry::admin::client::PageError;
+use flyball_explain::input::export::messages::cleaned_record;
 use flyball_trace::journal::Writer;
 use flyball_trace::record::DecisionRecord;
 use thiserror::Error;
@@ -110,10 +111,16 @@ impl Journal {
 
     /// Writes a record soon.
     pub(crate) fn write(&self, record: &DecisionRecord) {
-        if let Err(TrySendError::Full(_)) = self.0.try_send((record.at_ms, record.to_json_line())) {
+        if let Err(TrySendError::Full(_)) = self.0.try_send((record.at_ms, line(record))) {
             tracing::warn!("a decision is not recorded, because the disk is too slow");
         }
     }
+}
+
+/// The record as one line of JSON, without the credentials and addresses in its errors.
+fn line(record: &DecisionRecord) -> String {
+    let cleaned = cleaned_record(record);
+    cleaned.as_ref().unwrap_or(record).to_json_line()
 }
 
 fn write_all(folder: &Path, mut writer: Writer, records: &Receiver<(i64, String)>) {

@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 pub(crate) use flyball_text::words::harmless;
 pub(crate) use terminal::{free_rows, has_scrolled, is_piped, screen, stderr_screen, visible_rows};
 
+use flyball_explain::input::export::messages::without_credentials;
 use flyball_manifest::Problem;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -175,9 +176,9 @@ pub(crate) fn log(voice: Voice, verbosity: u8) {
         .try_init();
 }
 
-/// Writes a field of the log. Each entry stays one line, whatever is in it.
+/// Writes a field of the log. Each entry stays one line, whatever is in it. The errors of other programs can have passwords.
 fn log_field(line: &mut Writer<'_>, field: &Field, value: &dyn fmt::Debug) -> fmt::Result {
-    let value = harmless(&format!("{value:?}"));
+    let value = harmless(&without_credentials(&format!("{value:?}")));
     match field.name() {
         "message" => line.write_str(&value),
         // Entries of the crate `log` have their place in the source in such fields.

@@ -4,6 +4,7 @@ use flyball_api::object;
 use flyball_client::path::collection;
 use flyball_explain::doctor::{Finding, Trouble};
 use flyball_explain::input::api_service::{api_service_advice, serving_advice};
+use flyball_explain::input::export::messages::without_secrets;
 use flyball_manifest::adapter::AdapterConfig;
 use serde_json::Value;
 
@@ -88,7 +89,7 @@ pub(crate) async fn of_rules(cluster: &Cluster, lists: &[&Value]) -> Vec<Finding
             id,
             text: format!(
                 "Flyball's metrics server reports: {}.",
-                problem["message"].as_str()?
+                without_secrets(problem["message"].as_str()?)
             ),
             next: Some(next.to_owned()),
         })

@@ -1,6 +1,7 @@
 //! Why something was not read, in a form that many autoscalers can share.
 
 use flyball_client::api_error::ApiError;
+use flyball_explain::input::export::messages::without_secrets;
 use flyball_explain::input::unanswered::{OWN_TIMEOUT, is_timeout};
 use flyball_explain::input::unread::unread_resource;
 use serde_json::Value;
@@ -20,7 +21,7 @@ impl Failure {
     pub(crate) fn of_status(status: &Value) -> Self {
         Self {
             code: status["code"].as_u64().map(|code| code as u16),
-            message: status["message"].as_str().unwrap_or_default().to_owned(),
+            message: without_secrets(status["message"].as_str().unwrap_or_default()),
         }
     }
 

@@ -44,7 +44,8 @@ pub(super) fn difference(
     let selector = scale["status"]["selector"].as_str().unwrap_or_default();
     let questions = Question::all(&serde_json::from_value(hpa.clone())?, selector);
     let answers = questions.iter().map(|question| metrics(state, question));
-    let bundle = Bundle::new(answers.chain([hpa, scale, target, pods]).map(share));
+    let objects: Vec<_> = answers.chain([hpa, scale, target, pods]).collect();
+    let bundle = Bundle::new(share(&objects));
     let controller = Controller {
         settings: then.settings.clone(),
         ..Controller::default()

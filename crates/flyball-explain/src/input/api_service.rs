@@ -3,6 +3,8 @@
 use flyball_api::object;
 use serde_json::Value;
 
+use super::export::messages::without_secrets;
+
 /// Whether Flyball's chart has registered this APIService.
 pub fn is_of_flyball(api_service: &Value) -> bool {
     is_preview(api_service)
@@ -70,7 +72,7 @@ pub fn api_service_advice(api_service: &Value) -> Option<String> {
     let cause = ["reason", "message"]
         .iter()
         .filter_map(|field| failed[field].as_str());
-    let cause = cause.collect::<Vec<_>>().join(": ");
+    let cause = without_secrets(&cause.collect::<Vec<_>>().join(": "));
     Some(format!(
         "The APIService {name} is not available ({cause}). {step}"
     ))

@@ -60,7 +60,7 @@ pub enum BundleError {
     },
 }
 
-/// Objects by kind. Lists are taken apart.
+/// Objects by kind. Lists are taken apart, and messages lose their credentials and addresses, because reports quote them.
 #[derive(Clone, Debug, Default)]
 pub struct Bundle {
     kinds: BTreeMap<String, Vec<Value>>,
@@ -121,7 +121,8 @@ impl Bundle {
     }
 
     fn add(&mut self, document: Value) {
-        for object in list::objects(document) {
+        for mut object in list::objects(document) {
+            export::messages::clean_object(&mut object);
             let kind = text(&object, "/kind");
             if Gaps::of_object(&object).has(Gap::Status) {
                 self.manifests.insert(manifests::key(&object), object);

@@ -1,9 +1,15 @@
-//! Objects for a colleague: only the fields that decide about replicas, and on request with other names.
+//! Decides what may leave the machine, because people pass on reports, JSON, bundles, links and scenarios.
 //!
-//! Both work with lists of what may stay. A field or a word that is not listed never does.
+//! - An object keeps only the fields that `fields.rs` lists, and only the labels that a selector uses.
+//! - A message of another program loses its credentials and addresses (`messages.rs`). A diagnosis only ever sees that form.
+//! - On request, each word that is not listed is replaced (`rename.rs`).
+//!
+//! A patch has only what changes, which `flyball_manifest::change::patch` sees to.
 
 mod fields;
+mod labels;
 pub mod manifests;
+pub mod messages;
 pub mod parse;
 mod rename;
 mod scaled_object;
@@ -28,13 +34,25 @@ pub fn minor_version(object: &Value) -> Option<u8> {
         .ok()
 }
 
-/// The object or list with only the fields that an explanation or a simulation reads.
-#[expect(
-    clippy::needless_pass_by_value,
-    reason = "the signature is released, and the whole object is not needed afterwards"
-)]
-pub fn share(object: Value) -> Value {
-    fields::allowed(&object, "")
+/// The objects and lists of a bundle, with only what an explanation or a simulation reads.
+pub fn share(objects: &[Value]) -> Vec<Value> {
+    let mut shared: Vec<_> = objects.iter().map(|one| fields::allowed(one, "")).collect();
+    labels::drop_unselected(&mut shared);
+    shared
+}
+
+/// The same for the workloads of a scenario, which must stay valid manifests. A ScaledObject keeps its triggers, because only a
+/// simulation shows which of their fields it needs.
+pub fn share_scenario(scenario: &mut Value) {
+    for workload in scenario["workloads"].as_array_mut().into_iter().flatten() {
+        for part in ["deployment", "hpa"] {
+            if let Some(manifest) = workload.get_mut(part).filter(|it| it.is_object()) {
+                *manifest = fields::allowed_in_scenario(manifest);
+                manifests::complete_containers(manifest);
+            }
+        }
+    }
+    labels::drop_unselected(std::slice::from_mut(scenario));
 }
 
 /// Replaces every word that a user may have chosen, also in messages. The same word gets the same new word everywhere, so

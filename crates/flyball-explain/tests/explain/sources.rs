@@ -95,7 +95,7 @@ fn an_autoscaler_alone_is_explained_as_far_as_its_status_allows() {
 
 #[test]
 fn metrics_of_one_name_get_their_own_answers_also_after_their_selectors_are_redacted() {
-    let mut objects: Vec<_> = collected([Ok(40), Ok(70)]).into_iter().map(share).collect();
+    let mut objects = share(&collected([Ok(40), Ok(70)]));
     assert_eq!(explained(objects.clone()).to, Some(7));
     redact(&mut objects);
     assert!(!json!(objects).to_string().contains("refunds"));

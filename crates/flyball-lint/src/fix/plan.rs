@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use flyball_api::gates::{Gate, Gates};
 use flyball_manifest::Checker;
-use flyball_manifest::change::patch::merge_patch;
+use flyball_manifest::change::patch::Patch;
 use flyball_manifest::objects::Contents;
 use rayon::prelude::*;
 use serde_json::Value;
@@ -163,10 +163,10 @@ impl Trial<'_> {
                 let used = overlay.files.iter().filter_map(|file| changes.get(file));
                 let found = overlay.refused(checker, &used.flatten().collect::<Vec<_>>());
                 for (change, why) in found {
-                    let patch = merge_patch(&change.old, &change.new);
+                    let patch = Patch::between(&change.old, &change.new).sentence();
                     refused
                         .entry(change.key.clone())
-                        .or_insert_with(|| format!("{why}. As a merge patch: {patch}"));
+                        .or_insert_with(|| format!("{why}. {patch}"));
                 }
             }
         }

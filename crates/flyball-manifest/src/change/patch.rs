@@ -2,7 +2,62 @@
 
 use std::collections::BTreeSet;
 
-use serde_json::Value;
+use serde_json::{Value, json};
+
+/// A patch that anyone may see, because it has only what changes, apart from an HPA's metrics and policies.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Patch {
+    /// For `kubectl patch --type merge`.
+    Merge(Value),
+    /// For `kubectl patch --type json`.
+    Json(Value),
+}
+
+impl Patch {
+    /// A merge patch, unless that [has a private list](has_private_list).
+    pub fn between(old: &Value, new: &Value) -> Self {
+        let merge = merge_patch(old, new);
+        if has_private_list(&merge) {
+            Self::json(old, new)
+        } else {
+            Self::Merge(merge)
+        }
+    }
+
+    /// The JSON patch that does the same to `old` as the spec of a merge patch.
+    pub fn in_place_of(merge: &Value, old: &Value) -> Self {
+        let mut new = old.clone();
+        json_patch::merge(&mut new["spec"], &merge["spec"]);
+        Self::json(old, &new)
+    }
+
+    pub(super) fn json(old: &Value, new: &Value) -> Self {
+        Self::Json(json!(json_patch::diff(old, new)))
+    }
+
+    /// The patch itself.
+    pub const fn value(&self) -> &Value {
+        let (Self::Merge(value) | Self::Json(value)) = self;
+        value
+    }
+
+    /// The patch with its type, for a user who has to apply it by hand.
+    pub fn sentence(&self) -> String {
+        match self {
+            Self::Merge(patch) => format!("As a merge patch: {patch}"),
+            Self::Json(patch) => format!("As a JSON patch: {patch}"),
+        }
+    }
+}
+
+/// A merge patch replaces whole lists. Those of an HPA are harmless, but triggers and containers have addresses and passwords.
+pub fn has_private_list(merge: &Value) -> bool {
+    let mut fields = merge.as_object().into_iter().flatten();
+    fields.any(|(name, value)| match value {
+        Value::Array(_) => !["metrics", "policies"].contains(&name.as_str()),
+        _ => has_private_list(value),
+    })
+}
 
 /// The patch that makes `new` of `old` with `kubectl patch --type merge`. Null removes a field.
 pub fn merge_patch(old: &Value, new: &Value) -> Value {

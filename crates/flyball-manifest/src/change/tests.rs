@@ -131,3 +131,31 @@ fn a_change_that_keda_would_refuse_has_an_obstacle() {
         "{obstacle}"
     );
 }
+
+#[test]
+fn a_printed_patch_never_has_the_rest_of_a_trigger_or_a_container() {
+    let metrics = |size: i32| json!({"metrics": [{"size": size}]});
+    let triggers = |size: i32| json!({"triggers": [{"size": size, "host": "secret"}]});
+    let template =
+        |size: i32| json!({"template": {"containers": [{"size": size, "env": "secret"}]}});
+
+    for (old, new, expected) in [
+        (
+            metrics(1),
+            metrics(2),
+            r#"As a merge patch: {"metrics":[{"size":2}]}"#,
+        ),
+        (
+            triggers(1),
+            triggers(2),
+            r#"As a JSON patch: [{"op":"replace","path":"/triggers/0/size","value":2}]"#,
+        ),
+        (
+            template(1),
+            template(2),
+            r#"As a JSON patch: [{"op":"replace","path":"/template/containers/0/size","value":2}]"#,
+        ),
+    ] {
+        assert_eq!(Patch::between(&old, &new).sentence(), expected);
+    }
+}

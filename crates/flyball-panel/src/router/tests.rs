@@ -357,7 +357,7 @@ async fn a_response_for_a_hundred_pods_every_three_seconds_is_small() {
 }
 
 #[tokio::test]
-async fn only_a_request_with_the_token_gets_whole_manifests() {
+async fn only_a_request_with_the_token_gets_the_own_scenario() {
     const PASSWORD: &str = "made-up-password";
     let token = Token::generate().unwrap();
 
@@ -371,7 +371,7 @@ async fn only_a_request_with_the_token_gets_whole_manifests() {
 
     for (scenario, shown, first, has_password) in [
         (&scenario, token.text(), "own", true),
-        (&scenario, "another", "own", false),
+        (&scenario, "another", "article-ramp", false),
         (&broken, token.text(), "own", true),
         (&broken, "another", "article-ramp", false),
     ] {

@@ -1,4 +1,4 @@
-// The token with which `flyball panel FILES` gives out the user's whole manifests. It must not stay in the address, because people share it.
+// The token with which `flyball panel FILES` gives out the user's manifests. It must not stay in the address, because people share it.
 
 import { IS_STATIC } from './engine'
 

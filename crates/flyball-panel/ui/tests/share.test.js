@@ -115,6 +115,19 @@ test('a link opens although the page was about to write its own address', async 
   await visit('#service', look, { at: PLACES.web })
 })
 
+test('no saved file has the environment of the manifests', async () => {
+  await visit('#service', async (page) => {
+    await give(page, { 'own.yaml': PRIVATE })
+    await link(page)
+    const buttons = await page.locator('dialog .buttons button').all()
+    assert.equal(buttons.length, 5)
+    for (const button of buttons) {
+      const [saved] = await Promise.all([page.waitForEvent('download'), button.click()])
+      assert.doesNotMatch(fs.readFileSync(await saved.path(), 'utf8'), /hunter2|example\/web/)
+    }
+  })
+})
+
 test('what is shown can be saved', async () => {
   const look = async (/** @type {Page} */ page) => {
     await link(page)

@@ -15,7 +15,8 @@ use crate::{output, progress};
 /// Print an autoscaler with its workload, pods and metrics, as input for `flyball explain -f FILE` and `flyball simulate FILE`.
 ///
 /// The output has the autoscaler, its target, its pods and their metrics, with only the fields that explanations and
-/// simulations read: no environment variables, arguments, images or volumes. Secrets are never read.
+/// simulations read: no environment variables, arguments, images or volumes. Messages have no credentials or addresses.
+/// Secrets are never read.
 #[derive(Debug, clap::Args)]
 #[command(mut_arg("autoscaler", |name| name.required(true)))]
 pub(crate) struct Args {
@@ -84,8 +85,5 @@ async fn read(cluster: &Cluster, args: &Args) -> crate::Result<Vec<Value>> {
         set_minor_version(&mut collected, minor);
     }
 
-    Ok([collected]
-        .into_iter()
-        .chain(objects.into_iter().map(share))
-        .collect())
+    Ok([vec![collected], share(&objects)].concat())
 }

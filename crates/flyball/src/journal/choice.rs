@@ -1,8 +1,11 @@
 //! Which recorded decisions a command reads. It keeps none of them in memory.
+//!
+//! Earlier releases have recorded errors with their credentials and addresses, so those are removed here, too.
 
 use std::path::PathBuf;
 
 use flyball_core::time::Instant;
+use flyball_explain::input::export::messages::cleaned_record;
 use flyball_text::command_line::CommandLine;
 use flyball_trace::journal::Reader;
 use flyball_trace::record::DecisionRecord;
@@ -145,7 +148,7 @@ impl Choice {
             .records
             .each(self.since.map(|since| since.0), |record| {
                 if self.is_wanted(&record) {
-                    visit(record);
+                    visit(cleaned_record(&record).unwrap_or(record));
                 }
             });
         unreadable.map_err(|source| self.source.unreadable(source))
@@ -154,7 +157,8 @@ impl Choice {
     /// The last decision until the end.
     pub(crate) fn newest(&self) -> Result<Option<DecisionRecord>, JournalError> {
         let newest = self.records.newest(|record| self.is_wanted(record));
-        newest.map_err(|source| self.source.unreadable(source))
+        let newest = newest.map_err(|source| self.source.unreadable(source))?;
+        Ok(newest.map(|record| cleaned_record(&record).unwrap_or(record)))
     }
 
     /// The error if there is none of these decisions.

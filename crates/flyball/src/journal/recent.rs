@@ -24,7 +24,7 @@ struct Lines {
 impl Recent {
     /// Keeps a decision.
     pub(crate) fn add(&self, record: &DecisionRecord) {
-        let line = record.to_json_line().into_boxed_str();
+        let line = super::line(record).into_boxed_str();
         let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         kept.bytes += line.len();
         kept.lines.push_back(line);

@@ -1,17 +1,19 @@
-//! The fields of each kind that a bundle has. If an explanation or a simulation begins to read another field, add it here.
+//! The fields of each kind that a bundle, a link or a shared scenario has. If an explanation or a simulation begins to read another field, add it here.
 //!
 //! `words.txt` and `phrases.txt` list what `--redact` keeps. If an explanation begins to read another message, add it there.
 
+use flyball_api::autoscaling::annotations::decides;
 use flyball_api::json::annotate;
 use flyball_api::list;
 use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
 use flyball_api::options::names;
-use flyball_api::simulation::annotations::{LARGEST_ZONE, SimulationAnnotation};
+use flyball_api::simulation::annotations::{LARGEST_ZONE, Purpose, SimulationAnnotation};
 use flyball_hpa::keda::period::fields_of_period;
-use flyball_manifest::keda::ScaledObject;
+use flyball_manifest::keda::{ANNOTATION_PREFIX, ScaledObject};
 use serde_json::{Map, Value};
 
 use self::Keep::{Conditions, Fields, Pairs, Plain, Selector};
+use super::messages::clean_object;
 use crate::input::REVISION;
 use crate::input::trigger::trigger_without_secrets;
 
@@ -30,6 +32,10 @@ pub(super) enum Keep {
     Hidden,
     /// These annotations: Flyball's options, those that a simulation reads, and KEDA's pauses.
     Options,
+    /// The annotations that change the simulation of a scenario.
+    Simulated,
+    /// Everything below it.
+    Whole,
     /// Of a manager's fields, those that show who has set a sync period.
     PeriodWriter,
     /// A KEDA trigger.
@@ -313,6 +319,19 @@ const STRATEGY: Keep = Fields(&[
     ),
 ]);
 const CLAIM: Keep = Fields(&[("storageClassName", Plain), ("resources", RESOURCES)]);
+const WORKLOAD_SPEC: Keep = Fields(&[
+    ("replicas minReadySeconds podManagementPolicy", Plain),
+    ("progressDeadlineSeconds", Plain),
+    ("strategy", STRATEGY),
+    ("volumeClaimTemplates", Fields(&[("spec", CLAIM)])),
+    (
+        "persistentVolumeClaimRetentionPolicy",
+        Fields(&[("whenScaled", Plain)]),
+    ),
+    ("selector", Selector),
+    ("workloadRef", REFERENCE),
+    ("template", TEMPLATE),
+]);
 /// Of any kind that can be scaled, and of its scale.
 const WORKLOAD: Keep = Fields(&[
     (
@@ -327,22 +346,7 @@ const WORKLOAD: Keep = Fields(&[
             ),
         ]),
     ),
-    (
-        "spec",
-        Fields(&[
-            ("replicas minReadySeconds podManagementPolicy", Plain),
-            ("progressDeadlineSeconds", Plain),
-            ("strategy", STRATEGY),
-            ("volumeClaimTemplates", Fields(&[("spec", CLAIM)])),
-            (
-                "persistentVolumeClaimRetentionPolicy",
-                Fields(&[("whenScaled", Plain)]),
-            ),
-            ("selector", Selector),
-            ("workloadRef", REFERENCE),
-            ("template", TEMPLATE),
-        ]),
-    ),
+    ("spec", WORKLOAD_SPEC),
     (
         "status",
         Fields(&[
@@ -408,6 +412,37 @@ const STATUS: Keep = Fields(&[
 /// A response of a metrics API has the selector of its request.
 const LIST: Keep = Fields(&[("metadata", METADATA), ("selector", Selector)]);
 
+const SCENARIO_METADATA: Keep =
+    Fields(&[("name namespace", Plain), ("annotations", Keep::Simulated)]);
+const SCENARIO_SCALED_OBJECT: Keep = Fields(&[
+    ("minReplicaCount maxReplicaCount idleReplicaCount", Plain),
+    (
+        "pollingInterval cooldownPeriod initialCooldownPeriod",
+        Plain,
+    ),
+    ("scaleTargetRef", REFERENCE),
+    ("triggers fallback advanced", Keep::Whole),
+]);
+
+/// The allowed fields of a manifest in a scenario.
+pub(super) fn allowed_in_scenario(manifest: &Value) -> Value {
+    let spec = match manifest["kind"].as_str() {
+        // It can have any API version, and each of its fields is a setting.
+        Some("HorizontalPodAutoscaler") => Keep::Whole,
+        Some("ScaledObject") => SCENARIO_SCALED_OBJECT,
+        _ => WORKLOAD_SPEC,
+    };
+
+    let rules = [
+        ("apiVersion", Plain),
+        ("kind", Plain),
+        ("metadata", SCENARIO_METADATA),
+        ("spec", spec),
+    ];
+    let kept = rules.map(|(name, keep)| Some((name, keep.of(manifest.get(name)?)?)));
+    kept.into_iter().flatten().collect()
+}
+
 /// The allowed fields of an object or a list. `listed` is its kind if it names none.
 pub(super) fn allowed(object: &Value, listed: &str) -> Value {
     let kind = object["kind"].as_str().unwrap_or(listed);
@@ -448,6 +483,7 @@ pub(super) fn allowed(object: &Value, listed: &str) -> Value {
     }
 
     let mut kept = kept.into();
+    clean_object(&mut kept);
     if let Some(kinds) = metric_kinds(object) {
         annotate(&mut kept, METRIC_KIND, kinds);
     }
@@ -514,6 +550,7 @@ impl Keep {
         };
 
         match (self, value) {
+            (Self::Whole, _) => Some(value.clone()),
             (_, Value::Array(items)) => Some(items.iter().filter_map(|it| self.of(it)).collect()),
             (Plain | Selector, Value::String(_) | Value::Number(_) | Value::Bool(_)) => {
                 Some(value.clone())
@@ -532,6 +569,11 @@ impl Keep {
                     SimulationAnnotation::named(name).is_some_and(|it| it.purpose.is_simulated());
                 let is_pause = PAUSES.split_whitespace().any(|pause| pause == name);
                 (is_simulated || is_pause || names::is_option(name)).then_some(Plain)
+            }),
+            (Self::Simulated, Value::Object(fields)) => each(fields, &|name| {
+                let is_listed = SimulationAnnotation::named(name)
+                    .is_some_and(|it| it.purpose != Purpose::Query);
+                (is_listed || decides(name) || name.starts_with(ANNOTATION_PREFIX)).then_some(Plain)
             }),
             (Self::KedaConditions, Value::Object(_))
                 if value["reason"] == "ScaledObjectCheckFailed" =>

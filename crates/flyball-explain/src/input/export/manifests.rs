@@ -50,18 +50,21 @@ pub fn manifests_of_bundle(mut objects: Vec<Object>, notes: &mut Vec<String>) ->
     });
 
     for object in &mut objects {
-        for list in ["containers", "initContainers"] {
-            let place = format!("/spec/template/spec/{list}");
-            let containers = object.value.pointer_mut(&place);
-            let containers = containers.and_then(Value::as_array_mut);
-            containers.into_iter().flatten().for_each(complete);
-        }
+        complete_containers(&mut object.value);
     }
     objects.push(autoscaler);
     objects
 }
 
-/// Adds what a server requires of a container and a bundle leaves out. No simulation reads it.
+/// Adds what a server requires of a workload's containers and a bundle leaves out. No simulation reads it.
+pub(super) fn complete_containers(workload: &mut Value) {
+    for list in ["containers", "initContainers"] {
+        let containers = workload.pointer_mut(&format!("/spec/template/spec/{list}"));
+        let containers = containers.and_then(Value::as_array_mut);
+        containers.into_iter().flatten().for_each(complete);
+    }
+}
+
 fn complete(container: &mut Value) {
     let Some(fields) = container.as_object_mut() else {
         return;

@@ -243,8 +243,8 @@ fn a_bundle_has_no_other_fields_and_the_same_explanation_also_without_its_names(
         let mut shared = objects;
         for object in &mut shared {
             add_fields(object, "");
-            *object = share(object.take());
         }
+        let mut shared = share(&shared);
         assert!(
             !json!(shared).to_string().contains("private"),
             "seed {seed}"
@@ -264,12 +264,16 @@ fn no_marker_is_left_in_any_text() {
         let mut objects = cluster(random);
         for object in &mut objects {
             add_markers(object, random);
-            *object = share(object.take());
         }
+        let mut objects = share(&objects);
         redact(&mut objects);
         let text = json!(objects).to_string();
         assert!(!is_marked(&text), "seed {seed}: {text}");
     }
+}
+
+fn share_one(object: Value) -> Value {
+    share(&[object]).remove(0)
 }
 
 fn pod() -> Value {
@@ -291,12 +295,13 @@ fn pod() -> Value {
 #[test]
 fn nothing_is_shared_that_does_not_decide_about_replicas() {
     assert_eq!(
-        share(json!({"kind": "List", "items": [pod()]}))["items"][0],
+        share_one(json!({"kind": "List", "selector": "app=checkout", "items": [pod()]}))["items"]
+            [0],
         json!({
             "apiVersion": "v1", "kind": "Pod",
             "metadata": {
                 "name": "checkout-7b9d-0", "namespace": "acme",
-                "labels": {"app": "checkout", "acme.example/team": "payments"},
+                "labels": {"app": "checkout"},
             },
             "spec": {"containers": [{
                 "name": "app", "resources": {"requests": {"cpu": "250m"}}, "readinessProbe": {"periodSeconds": 5},
@@ -307,12 +312,55 @@ fn nothing_is_shared_that_does_not_decide_about_replicas() {
 }
 
 #[test]
+fn a_label_stays_only_if_a_selector_uses_it_or_it_names_a_revision() {
+    let labels =
+        json!({"a": "1", "b": "1", "c": "1", "d": "1", "customer": "1", "pod-template-hash": "1"});
+    let template = json!({"metadata": {"labels": labels}});
+    let expression = json!({"matchExpressions": [{"key": "b", "operator": "Exists"}]});
+
+    let shared = share(&[
+        json!({"kind": "Pod", "metadata": {"labels": labels}}),
+        json!({"kind": "Deployment", "spec": {"selector": {"matchLabels": {"a": "1"}}, "template": template}}),
+        json!({"kind": "PodDisruptionBudget", "spec": {"selector": expression}}),
+        json!({"kind": "Scale", "status": {"selector": "c in (1,2),!d"}}),
+    ]);
+
+    let kept = json!({"a": "1", "b": "1", "c": "1", "d": "1", "pod-template-hash": "1"});
+    assert_eq!(shared[0]["metadata"]["labels"], kept);
+    assert_eq!(shared[1]["spec"]["template"]["metadata"]["labels"], kept);
+}
+
+#[test]
+fn pods_of_an_earlier_template_are_still_told_apart_without_their_version() {
+    use flyball_api::pod::running::RunningPods;
+
+    let metadata =
+        |version: &str| json!({"name": "web", "labels": {"app": "web", "version": version}});
+    let pod = |version: &str| json!({"kind": "Pod", "metadata": metadata(version), "status": {"phase": "Running"}});
+    let spec = json!({"selector": {"matchLabels": {"app": "web"}}, "template": {"metadata": metadata("private-2")}});
+    let workload = json!({"kind": "Deployment", "spec": spec});
+
+    for (versions, has_own_pod) in [
+        (["private-1"; 2], false),
+        (["private-1", "private-2"], true),
+    ] {
+        let [one, other] = versions.map(pod);
+        let shared = share(&[workload.clone(), one, other]);
+
+        let usual = RunningPods::new(&shared[1..]).usual(&shared[0]);
+        assert_eq!(usual.is_some(), has_own_pod);
+        assert!(!json!(shared).to_string().contains("private"));
+    }
+}
+
+#[test]
 fn the_same_word_gets_the_same_name_everywhere() {
     let hpa = json!({
         "kind": "HorizontalPodAutoscaler", "metadata": {"name": "checkout"},
         "status": {"conditions": [{"message": "New size: 3; reason: checkout 471100 above target"}]},
     });
-    let mut objects = [share(pod()), hpa];
+    let scale = json!({"kind": "Scale", "status": {"selector": "app,acme.example/team"}});
+    let mut objects = share(&[pod(), hpa, scale]);
     redact(&mut objects);
     let text = serde_json::to_string(&objects).unwrap();
     for word in ["checkout", "acme", "payments", "team", "471100"] {
@@ -337,7 +385,7 @@ fn the_reason_why_keda_refuses_a_trigger_stays_without_its_message() {
     let ready = json!({"type": "Ready", "reason": "ScaledObjectCheckFailed", "message": "amqp://a:secret@b"});
 
     let shared =
-        share(json!({"kind": "ScaledObject", "status": {"conditions": [ready]}})).to_string();
+        share_one(json!({"kind": "ScaledObject", "status": {"conditions": [ready]}})).to_string();
 
     assert!(
         shared.contains("CheckFailed") && !shared.contains("secret"),
@@ -349,7 +397,7 @@ fn the_reason_why_keda_refuses_a_trigger_stays_without_its_message() {
 fn the_kind_of_a_metric_is_shared_and_follows_its_new_name() {
     use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
 
-    let mut objects = [share(json!({
+    let mut objects = [share_one(json!({
         "kind": "HorizontalPodAutoscaler",
         "metadata": {"annotations": {METRIC_KIND: "acme_orders=backlog"}},
         "spec": {"metrics": [{"external": {"metric": {"name": "acme_orders"}}}]},
@@ -372,7 +420,7 @@ fn a_limit_range_keeps_its_amounts_also_without_its_name() {
     let collected = json!({"kind": COLLECTED, "metadata": {"name": "web"}});
     let hpa = json!({"kind": "HorizontalPodAutoscaler", "metadata": {"name": "web"}});
 
-    let mut bundle = [collected, hpa, share(range)];
+    let mut bundle = [collected, hpa, share_one(range)];
     redact(&mut bundle);
     let text = json!({"kind": "List", "items": bundle}).to_string();
     let manifests =
@@ -389,7 +437,7 @@ fn a_workload_keeps_its_revision_and_its_strategy_also_without_its_name() {
         json!({"type": "RollingUpdate", "rollingUpdate": {"maxSurge": "50%", "maxUnavailable": 0}});
     let metadata = json!({"name": "private", "annotations": annotations});
 
-    let mut bundle = [share(
+    let mut bundle = [share_one(
         json!({"kind": "Deployment", "metadata": metadata, "spec": {"strategy": strategy}}),
     )];
     redact(&mut bundle);

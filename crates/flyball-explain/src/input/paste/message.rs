@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::event::Event;
 use super::failure::SUMMARY;
+use crate::input::export::messages::without_secrets;
 
 /// How the controller's messages begin, or the parts of them that people quote.
 const OF_CONTROLLER: [&str; 15] = [
@@ -128,7 +129,7 @@ impl KedaError {
         (!message.is_empty()).then_some(Self {
             name: name.filter(|_| names_keda),
             namespace,
-            message,
+            message: without_secrets(&message),
             names_keda,
         })
     }

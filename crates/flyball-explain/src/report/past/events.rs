@@ -10,6 +10,7 @@ use super::PastQuestion;
 use super::line::Line;
 use super::period::Period;
 use super::times;
+use crate::input::export::messages::without_secrets;
 use crate::input::rescales::Write;
 use crate::words::shortened;
 
@@ -51,7 +52,7 @@ impl PastEvent {
         Some(Self {
             period: Period::new(since_ms.min(until_ms), until_ms),
             count: count.or_else(|| event["count"].as_u64()).unwrap_or(1),
-            message: text("/message").unwrap_or_default().trim().to_owned(),
+            message: without_secrets(text("/message").unwrap_or_default().trim()),
             new_size: write.map(|write| write.size),
             reason: text("/reason")?.to_owned(),
             kind: text("/involvedObject/kind")?.to_owned(),

@@ -150,7 +150,7 @@ fn any_keda_error(subject: &Subject<'_>) -> Option<Finding> {
     let error = Beside::of(subject.hpa).keda_error?;
     if !error.names_keda {
         let text = format!("The text has a network error (\"{}\").", error.message);
-        let advice = "Check that address from the pod that has logged the error. A Service in \
+        let advice = "Check the address in that error from the pod that has logged it. A Service in \
                       another namespace resolves only as NAME.NAMESPACE. This lists the Services:";
         let next = Next::new(Id::NetworkError, advice).run(&["kubectl", "get", "services", "-A"]);
         return Some(Finding::new(

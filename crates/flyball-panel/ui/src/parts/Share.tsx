@@ -4,8 +4,7 @@ import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 
 import { destination, fragment } from '../address'
-import type { Answer } from '../api'
-import { IS_STATIC, ask, send } from '../engine'
+import { IS_STATIC, send } from '../engine'
 import { download, toPng, toSvg } from '../picture'
 import { autoscaler, hosting, isLive, question, scene } from '../state'
 import { capital } from '../words'
@@ -75,7 +74,7 @@ function Files() {
     ['SVG', 'autoscaler.svg', async () => toSvg().text],
   ]
   const files: typeof pictures = [
-    ['Scenario (YAML)', 'scenario.yaml', async () => (await ask<Answer>('simulate', question())).text],
+    ['Scenario (YAML)', 'scenario.yaml', () => send('export/link', question())],
     ['Autoscaler (YAML)', 'hpa.yaml', () => send('export/hpa', question())],
     ['Syncs (CSV)', 'syncs.csv', () => send('export/csv', question())],
   ]
@@ -96,7 +95,8 @@ function Files() {
       </div>
       {!isLive.value && (
         <p class="why">
-          The scenario has your whole manifests, and runs with <code>flyball simulate</code>.
+          The scenario has the same fields as a link, and runs with <code>flyball simulate</code>. The autoscaler is
+          your whole manifest.
         </p>
       )}
       <p role="alert" class="refused">

@@ -206,7 +206,7 @@ fn of_manifest(
         Err(instead) => return Ok(instead),
     };
 
-    let patch = format!("As a merge patch: {}", change.merge_patch());
+    let patch = change.patch().sentence();
     match written {
         Some(written) => in_file(args, written, change.new, patch, earlier),
         None => Ok(Delivery::Unwritten {

@@ -1,0 +1,107 @@
+//! Errors as Go's libraries and KEDA's scalers word them.
+
+use super::*;
+
+#[test]
+fn an_error_keeps_all_but_its_credentials_and_addresses() {
+    for (error, expected) in [
+        (
+            "http://me:pw@prom.bank.example:9090/api/v1/query?query=up: dial tcp 10.4.7.19:9090: i/o timeout",
+            "http://[hidden]@[address]:9090/api/v1/query: dial tcp [address]:9090: i/o timeout",
+        ),
+        (
+            r#"Get "http://mq:15672/api/queues/shop/mail": dial tcp: lookup mq on 10.96.0.10:53: no such host"#,
+            r#"Get "http://[address]:15672": dial tcp: lookup [address] on [address]:53: no such host"#,
+        ),
+        (
+            r#"parse "amqp://me:p/w d@mq/": invalid port ":p" after host"#,
+            r#"parse "amqp://[hidden]@[address]": invalid port ":[hidden]" after host"#,
+        ),
+        (
+            "redis://:p@w@a:1,b:6379/0, then https://sqs.example/4711/mail?X-Amz-Algorithm=a.",
+            "redis://[hidden]@[address]:6379, then https://[address].",
+        ),
+        (
+            "invalid DSN me:p/w@tcp(db:3306)/shop",
+            "invalid DSN [hidden]@tcp([address]:3306)/shop",
+        ),
+        (
+            "failed to connect to `host=db user=me password='p w' database=shop`: timeout",
+            "failed to connect to `host=[address] user=[hidden] password=[hidden] database=shop`: timeout",
+        ),
+        (
+            "Endpoint=sb://a.servicebus.windows.net/;SharedAccessKeyName=keda;SharedAccessKey=a+b=",
+            "Endpoint=sb://[address]",
+        ),
+        (
+            "Server=db;User Id=me;Pwd=pw;AccountKey=a+b==",
+            "Server=[address];User Id=[hidden];Pwd=[hidden];AccountKey=[hidden]",
+        ),
+        (
+            r#"401: {"client_secret": "pw", "code":401}"#,
+            r#"401: {"client_secret": "[hidden]", "code":401}"#,
+        ),
+        (
+            "header Bearer a1b2c3d4, Basic bWUpwWQ, password: otter-41, eyJa.eyJb.c, AKIAAAAAAAAAAAAAAAAA",
+            "header Bearer [hidden], Basic [hidden], password: [hidden], [hidden], [hidden]",
+        ),
+        (
+            "x509: certificate is valid for a.bank.example, b, not mq",
+            "x509: certificate is valid for [address], not [address]",
+        ),
+        (
+            "read tcp [fd00::7]:4711->10.0.0.2:53: reset by fd00::8",
+            "read tcp [address]:4711->[address]:53: reset by [address]",
+        ),
+        (
+            "dial tcp redis:6379: refused; can't connect to db.bank.example; kafka.bank.example:9092 and mq.shop.svc are down",
+            "dial tcp [address]:6379: refused; can't connect to [address]; [address]:9092 and [address] are down",
+        ),
+    ] {
+        assert_eq!(without_secrets(error), expected);
+        assert_eq!(without_secrets(expected), expected);
+    }
+}
+
+#[test]
+fn what_only_looks_like_a_credential_or_an_address_stays() {
+    for message in [
+        "dial tcp 127.0.0.1:6379, [::1]:6379 and http://localhost:80/apis/a/v1: connection refused",
+        "the server could not find the requested resource (get pods.metrics.k8s.io)",
+        r#"deployments/scale.apps "web" not found; no matches for kind "Rollout" in group "argoproj.io""#,
+        r#"User "system:serviceaccount:a:b" or "me@example.com" cannot get resource "pods""#,
+        "unable to get external metric shop/pubsub.googleapis.com|subscription|num_undelivered_messages/nil",
+        "&LabelSelector{MatchLabels:map[string]string{scaledobject.keda.sh/name: web,},MatchExpressions:[]LabelSelectorRequirement{},}",
+        "unable to get metric job:requests:rate5m: no metrics returned from custom metrics API",
+        "exceeded quota: team, requested: requests.cpu=500m, used: requests.cpu=3.5",
+        "the schedule requires at least 5 until 2026-03-01T12:30:00Z; paused at 12:30",
+        "invalid token: expired; credentials: NoCredentialProviders; token /var/run/token2",
+        r#"secret "rabbit-v2" not found; DNS lookup failed: horizontal.go:275"#,
+        r#"admission webhook "validate.kyverno.svc" denied the change to spec.replicas"#,
+    ] {
+        assert_eq!(without_secrets(message), message);
+    }
+}
+
+#[test]
+fn a_log_keeps_the_addresses() {
+    assert_eq!(
+        without_credentials("Get https://me:pw@prom:9090/?key=a&query=up: EOF"),
+        "Get https://[hidden]@prom:9090/?[hidden]: EOF"
+    );
+}
+
+#[test]
+fn each_message_of_an_object_is_cleaned() {
+    let conditions = json!([{"message": r#"Get "http://private""#}]);
+    let mut object = json!({
+        "message": "http://private",
+        "note": "http://private",
+        "metadata": {"annotations": {CONDITIONS: conditions.to_string()}},
+        "status": {"conditions": conditions},
+    });
+
+    clean_object(&mut object);
+
+    assert_eq!(object.to_string().matches("http://[address]").count(), 4);
+}
