@@ -221,16 +221,19 @@ def backtest(cases: list[Case], args: argparse.Namespace, folder: Path) -> dict[
     return {row["name"]: row for row in report["autoscalers"]}
 
 
-def patched(worker: Worker, patch: Json | None) -> Settings:
-    spec = patch["spec"] if patch else {}
+def patched(worker: Worker, patch: Json | list[Json] | None) -> Settings:
+    today = worker.settings
+    if isinstance(patch, list):
+        # A JSON patch. The manifest has no `advanced`, so only the threshold is below a field of the spec.
+        spec = {operation["path"].split("/")[-1]: operation["value"] for operation in patch}
+    else:
+        spec = patch["spec"] if patch else {}
+
     behavior = spec.get("advanced", {}).get("horizontalPodAutoscalerConfig", {}).get("behavior", {})
     policies = behavior.get("scaleUp", {}).get("policies", [])
-    today = worker.settings
 
     return Settings(
-        threshold=float(spec["triggers"][0]["metadata"][worker.target_field])
-        if "triggers" in spec
-        else today.threshold,
+        threshold=float(spec.get(worker.target_field, today.threshold)),
         minimum=spec.get("minReplicaCount", today.minimum),
         maximum=spec.get("maxReplicaCount", today.maximum),
         down_window=behavior.get("scaleDown", {}).get("stabilizationWindowSeconds"),

@@ -176,8 +176,9 @@ def remove_autoscalers(cluster: Cluster, queues: dict[str, Queue]) -> None:
     until("no HPAs", lambda: not cluster.api("GET", HPAS)["items"])
 
 
-def patched(cluster: Cluster, manifest: Object, patch: Object) -> Object:
-    flags = ["--local", "--type=merge", f"--patch={json.dumps(patch)}", "--filename=-", "--output=json"]
+def patched(cluster: Cluster, manifest: Object, patch: Object | list[Object]) -> Object:
+    kind = "json" if isinstance(patch, list) else "merge"
+    flags = ["--local", f"--type={kind}", f"--patch={json.dumps(patch)}", "--filename=-", "--output=json"]
     return dict(json.loads(cluster.tool("kubectl", "patch", *flags, text=json.dumps(manifest))))
 
 

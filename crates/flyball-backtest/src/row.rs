@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 
+use flyball_manifest::change::patch::{Patch, has_private_list};
 use flyball_sim::engine::figures::capacity::Line;
 use flyball_sim::engine::figures::cost::Requested;
 use flyball_sim::engine::figures::usage::{Usage, waits};
@@ -85,7 +86,11 @@ pub struct Row {
     /// Whether today's settings have more than a little overload.
     #[serde(default)]
     pub(crate) overloaded: bool,
+    /// A merge patch; in a report, a JSON patch if a trigger changes.
     pub(crate) patch: Option<Value>,
+    /// In that case the merge patch, which has all triggers with their credentials.
+    #[serde(skip)]
+    private_patch: Option<Value>,
     /// What each field of the patch gains, such as `target 50 -> 66: 13% less cost`.
     #[serde(default)]
     pub(crate) gains: Vec<String>,
@@ -179,6 +184,7 @@ impl Row {
             searched: false,
             overloaded: false,
             patch: None,
+            private_patch: None,
             gains: Vec::new(),
             held_back: None,
             queue_scenario: None,
@@ -197,9 +203,27 @@ impl Row {
         self.outcome
     }
 
-    /// The advice as a patch for `kubectl patch --type merge` and kustomize.
+    /// The advice as a patch that anyone may see: a merge patch, or a list of JSON patch operations.
     pub const fn patch(&self) -> Option<&Value> {
         self.patch.as_ref()
+    }
+
+    /// If that is no merge patch, the one for `kubectl patch --type merge` and kustomize. Only the user may see it.
+    pub const fn private_patch(&self) -> Option<&Value> {
+        self.private_patch.as_ref()
+    }
+
+    /// The row as a report has it.
+    pub(crate) fn published(mut self, subject: &Subject) -> Self {
+        if let Some(whole) = self.patch.take_if(|patch| has_private_list(patch)) {
+            self.patch = Some(
+                Patch::in_place_of(&whole, &subject.manifest)
+                    .value()
+                    .clone(),
+            );
+            self.private_patch = Some(whole);
+        }
+        self
     }
 
     /// A name for a file about it, without an extension. It is never a path.

@@ -233,7 +233,9 @@ impl Backtest {
     /// Ends the run.
     pub fn report(self) -> Report {
         self.finished.close();
-        let mut rows: Vec<Row> = self.subjects.into_iter().filter_map(|(_, it)| it).collect();
+        let published =
+            |(subject, row): (Arc<Subject>, Option<Row>)| Some(row?.published(&subject));
+        let mut rows: Vec<Row> = self.subjects.into_iter().filter_map(published).collect();
         rows.sort_by(Row::order);
         let grid = self.source.grid;
         Report {

@@ -26,10 +26,10 @@ pub(crate) struct Suggested {
     pub patch: Option<Value>,
 }
 
-/// The patches of the suggestions, for `kubectl patch` and kustomize, each with the name of its folder.
-pub fn suggested_patches(row: &Row) -> impl Iterator<Item = (&'static str, &Value)> {
-    let all = [("minimums", &row.minimum), ("requests", &row.request)].into_iter();
-    all.filter_map(|(folder, it)| Some((folder, it.as_ref()?.patch.as_ref()?)))
+/// The folder for each kind of suggestion, with the row's patch for `kubectl patch` and kustomize if it has one.
+pub fn suggested_patches(row: &Row) -> [(&'static str, Option<&Value>); 2] {
+    let all = [("minimums", &row.minimum), ("requests", &row.request)];
+    all.map(|(folder, it)| (folder, it.as_ref().and_then(|it| it.patch.as_ref())))
 }
 
 impl Judge<'_> {

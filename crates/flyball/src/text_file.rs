@@ -10,6 +10,23 @@ use flyball_manifest::text::saved_like;
 pub(crate) use flyball_manifest::text::plain;
 pub(crate) use write::write;
 
+/// The same as [`write()`] for a file that only its owner may read. On Windows, it gets the permissions of its folder.
+pub(crate) fn write_private(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    #[cfg(unix)]
+    {
+        use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
+
+        let is_new = !path.exists();
+        let mut options = fs::File::options();
+        let file = options.append(true).create(true).mode(0o600).open(path)?;
+        file.set_permissions(fs::Permissions::from_mode(0o600))?;
+        if is_new {
+            return write(path, bytes).inspect_err(|_| drop(fs::remove_file(path)));
+        }
+    }
+    write(path, bytes)
+}
+
 /// Replaces the text `old` of a file, as [`plain`] returned it, with `new`. After an error, the file is as before.
 pub(crate) fn change(path: &Path, old: &str, new: &str) -> io::Result<()> {
     let bytes = fs::read(path)?;

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use flyball_manifest::yaml;
 use flyball_text::words::{grouped, harmless};
+use serde_json::Value;
 
 use super::{HEADS, cells, cost, heading, legend, missing, notes_of, overload, svg, totals};
 use crate::row::Figures;
@@ -121,8 +122,12 @@ fn section(report: &Report, row: &Row) -> String {
     }
 
     let patch = |it: &Option<Suggested>| it.as_ref()?.patch.as_ref().map(yaml::write);
+    let title = match row.patch() {
+        Some(Value::Array(_)) => "Patch, for kubectl patch --type json",
+        _ => "Patch",
+    };
     for (title, yaml) in [
-        ("Patch", row.patch().map(yaml::write)),
+        (title, row.patch().map(yaml::write)),
         ("Patch for the minimum", patch(&row.minimum)),
         ("Patch for the CPU request", patch(&row.request)),
         ("Command for advice on the queue", row.queue_command.clone()),

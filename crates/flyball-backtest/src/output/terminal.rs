@@ -133,10 +133,12 @@ fn queue_patch(report: &Report, screen: Screen) -> String {
         return String::new();
     };
 
-    let title = screen.paragraph(
-        "",
-        "The patch, for `kubectl patch --type merge`; --patches DIR writes it:",
-    );
+    let title = if patch.is_array() {
+        "The patch, for `kubectl patch --type json`; --patches DIR writes a merge patch:"
+    } else {
+        "The patch, for `kubectl patch --type merge`; --patches DIR writes it:"
+    };
+    let title = screen.paragraph("", title);
     let lines: String = yaml::write(patch)
         .lines()
         .map(|it| harmless(it) + "\n")

@@ -304,13 +304,15 @@ fn explain_tune_and_backtest_name_the_same_object_and_field() {
 
         match row.expected {
             Expected::Target => {
-                let old = &objects[1]["spec"]["triggers"][0]["metadata"];
-                let new = patch["spec"]["triggers"][0]["metadata"]
-                    .as_object()
-                    .into_iter()
-                    .flatten();
-                let changed: Vec<_> = new.filter(|(name, value)| old[name] != **value).collect();
-                let [(field, _)] = changed[..] else {
+                let operations = patch.as_array().into_iter().flatten();
+                let changed: Vec<_> = operations
+                    .filter_map(|one| {
+                        one["path"]
+                            .as_str()?
+                            .strip_prefix("/spec/triggers/0/metadata/")
+                    })
+                    .collect();
+                let [field] = changed[..] else {
                     panic!("{all}")
                 };
 

@@ -4,12 +4,18 @@ use std::fs;
 use std::path::Path;
 
 use flyball_backtest::suggestion::suggested_patches;
-use flyball_backtest::{Backtest, Report, output as render};
+use flyball_backtest::{Backtest, Outcome, Report, output as render};
 use flyball_manifest::yaml;
+use serde_json::Value;
 
 use super::Args;
 use crate::exit::Context as _;
 use crate::{output, text_file};
+
+/// The first line of each patch. A file without it is never removed.
+const OWN_PATCH: &str =
+    "# Written by flyball backtest. A later run replaces or removes this file.\n";
+const PRIVATE_PATCH: &str = "# It has all triggers, with any credentials that are in them.\n";
 
 /// Makes the folders, and fails now if a file can't be written after a long run.
 pub(super) fn prepare(args: &Args) -> crate::Result<()> {
@@ -48,22 +54,48 @@ pub(super) fn of_report(args: &Args, report: &Report) -> crate::Result<()> {
     let Some(folder) = &args.patches else {
         return Ok(());
     };
-    for row in report.rows() {
-        if let Some(patch) = row.patch() {
-            let file = folder.join(format!("{}.yaml", row.file_name()));
-            write(&file, &yaml::write(patch))?;
+
+    // Without a replay, this run can't say that earlier advice is wrong.
+    let judged = report.rows().iter();
+    for row in judged.filter(|row| row.outcome() != Outcome::Unknown) {
+        let name = format!("{}.yaml", row.file_name());
+        match row.private_patch() {
+            Some(patch) => write_private_patch(&folder.join(&name), patch)?,
+            None => replace_patch(folder, &name, row.patch())?,
         }
 
         // These need a decision of their own, so a loop over the others must not find them.
-        for (name, patch) in suggested_patches(row) {
-            let folder = folder.join(name);
-            fs::create_dir_all(&folder).with_context(|| unwritable(&folder))?;
-
-            let file = folder.join(format!("{}.yaml", row.file_name()));
-            write(&file, &yaml::write(patch))?;
+        for (subfolder, patch) in suggested_patches(row) {
+            replace_patch(&folder.join(subfolder), &name, patch)?;
         }
     }
     Ok(())
+}
+
+/// Without a `patch`, it removes that of an earlier run.
+fn replace_patch(folder: &Path, name: &str, patch: Option<&Value>) -> crate::Result<()> {
+    let file = folder.join(name);
+    if let Some(patch) = patch {
+        fs::create_dir_all(folder).with_context(|| unwritable(folder))?;
+        return write(&file, &format!("{OWN_PATCH}{}", yaml::write(patch)));
+    }
+
+    // Git on Windows can have changed the line ends.
+    if fs::read(&file).is_ok_and(|text| text.starts_with(OWN_PATCH.trim_end().as_bytes())) {
+        let stays = || {
+            format!(
+                "{} has advice that no longer holds, and can't be removed",
+                file.display()
+            )
+        };
+        fs::remove_file(&file).with_context(|| output::harmless(&stays()))?;
+    }
+    Ok(())
+}
+
+fn write_private_patch(file: &Path, patch: &Value) -> crate::Result<()> {
+    let text = format!("{OWN_PATCH}{PRIVATE_PATCH}{}", yaml::write(patch));
+    text_file::write_private(file, text.as_bytes()).with_context(|| unwritable(file))
 }
 
 pub(super) fn prints_csv(args: &Args) -> bool {

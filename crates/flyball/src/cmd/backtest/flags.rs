@@ -111,7 +111,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "FILE|-")]
     pub(super) csv: Option<PathBuf>,
 
-    /// Also write a patch for each advised change; suggestions go into DIR/minimums and DIR/requests
+    /// Also write a patch for each advised change, and remove those that this run withdraws; suggestions go into DIR/minimums and DIR/requests
     #[arg(long, value_name = "DIR")]
     pub(super) patches: Option<PathBuf>,
 
