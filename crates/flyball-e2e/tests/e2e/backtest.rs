@@ -6,6 +6,7 @@ mod live;
 mod pods;
 mod requests;
 mod same_change;
+mod secrets;
 mod server;
 mod services;
 mod timeline;
@@ -102,7 +103,7 @@ fn advice_leaves_alone_what_the_record_cannot_show() {
         [&worker["kind"], &worker["searched"]],
         [&json!("ScaledObject"), &json!(false)]
     );
-    assert_eq!(worker["patch"]["spec"]["minReplicaCount"], Value::Null);
+    assert!(!worker["patch"].to_string().contains("minReplicaCount"));
 }
 
 #[test]
