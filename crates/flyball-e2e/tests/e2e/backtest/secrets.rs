@@ -49,7 +49,7 @@ const RUNS: &[(&str, &str)] = &[
     ("simulate shop/web --load cpu=2 --load jobs=5 --log all", "web"),
     ("tune shop/mail --load cpu=2 --load s1-rabbitmq-mail=5 --candidates 10 --point 1", "/spec/triggers/0"),
     ("tune overlay --load cpu=2 --load s1-rabbitmq-mail=5 --candidates 10 --point 1", "/spec/triggers/0"),
-    ("merge part.json", "averageUtilization"),
+    ("merge part.json", "pod_seconds"),
     ("backtest -A -f keda.json --since 49h --search-time 0s --report out/report.html --csv out/table.csv \
       --patches out/patches --scenarios out/scenarios", "mail"),
     ("shadow report -f shadow.json", "web"),
