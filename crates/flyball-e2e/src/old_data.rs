@@ -16,6 +16,7 @@ pub fn unpack(folder: &Path) {
         "28c8dc36.tar.gz",
         "3dea3657.tar.gz",
         "d2967a1c.tar.gz",
+        "3222fa05.tar.gz",
     ] {
         let mut tar = Command::new("tar");
         tar.args(["--extract", "--gzip", "--file"])

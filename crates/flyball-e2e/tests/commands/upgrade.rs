@@ -136,6 +136,10 @@ fn a_bundle_of_an_earlier_version_gets_the_same_answer() {
             "d2967a1c/bundle.json",
             json!({"from": 6, "to": 6, "hold": "bound-min"}),
         ),
+        (
+            "3222fa05/bundle.json",
+            json!({"from": 6, "to": 6, "hold": "stabilization-window"}),
+        ),
     ] {
         let arguments = ["explain", "-f", bundle, "-o", "json"];
 

@@ -31,7 +31,7 @@ fn the_records_of_each_release_replay_without_a_difference() {
 
     for release in [
         "9bcad23", "c36b3652", "bb5ceff8", "6cb816d3", "a92ff04f", "db70f4c6", "28c8dc36",
-        "3dea3657", "d2967a1c",
+        "3dea3657", "d2967a1c", "3222fa05",
     ] {
         let mut all = written(&files, &format!("{release}/records.jsonl"));
         all.retain(|record| release != "c36b3652" || !CORRECTED.contains(&name(record)));

@@ -31,7 +31,7 @@ fn a_data_directory_of_an_earlier_version_keeps_every_object() {
 #[test]
 fn a_data_directory_of_a_later_release_keeps_its_workloads_and_autoscalers() {
     for release in [
-        "6cb816d3", "a92ff04f", "db70f4c6", "28c8dc36", "3dea3657", "d2967a1c",
+        "6cb816d3", "a92ff04f", "db70f4c6", "28c8dc36", "3dea3657", "d2967a1c", "3222fa05",
     ] {
         let cluster = cluster();
         fs::remove_dir_all(cluster.data()).unwrap();
