@@ -14,6 +14,7 @@ use std::str::FromStr;
 use flyball_api::InputError;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_core::behavior::rate::Rate;
+use flyball_core::behavior::stabilize::Windows;
 use flyball_core::history::History;
 use flyball_core::policy::{Behavior, Policy, Rules, SelectPolicy};
 use flyball_core::release::{Change, Release};
@@ -31,6 +32,9 @@ pub const FAILED: &str = "FailedAssist";
 
 /// **Bound:** sizes at which a policy is compared with the default.
 const SIZES_MAX: usize = 1000;
+
+/// With a shorter scale-down window, the sync of a wake can scale to zero while Flyball removes its mark.
+const WINDOW_AT_ZERO_MIN: Span = Span::seconds(30);
 
 /// What Flyball does when a scale-up is due.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,6 +69,8 @@ pub enum Limit {
     NoScaleUp,
     /// Its scale-up policies or window are stricter than the default, and a write would break them.
     StrictScaleUp,
+    /// It can scale to zero so soon after a wake that the [`mark`] could leave it there.
+    ShortWindowAtZero,
     /// The built-in controller does not sync after a change of the spec.
     NoWake,
     /// No metric has a free field for the [`mark`].
@@ -94,7 +100,10 @@ impl Limit {
         } else if up.is_some_and(|up| up.select == SelectPolicy::Disabled) {
             Some(Self::NoScaleUp)
         } else {
-            (way == Way::Write && is_strict(policy)).then_some(Self::StrictScaleUp)
+            match way {
+                Way::Write => is_strict(policy).then_some(Self::StrictScaleUp),
+                Way::Wake => reaches_zero_soon(policy).then_some(Self::ShortWindowAtZero),
+            }
         }
     }
 
@@ -145,6 +154,9 @@ impl Limit {
             Self::StrictScaleUp => {
                 "use --assist=wake on Kubernetes 1.37 or later, or remove behavior.scaleUp"
             }
+            Self::ShortWindowAtZero => {
+                "set behavior.scaleDown.stabilizationWindowSeconds to 30 or more"
+            }
             Self::NoWake => {
                 "before Kubernetes 1.37, let Flyball manage scale-down, which is safer than --assist=write: that takes the chart value \
                  assist.manageScaleDown, the annotation autoscaling.flyball.dev/manage-scale-down, and \
@@ -188,6 +200,12 @@ impl fmt::Display for Limit {
                  or window are stricter than the default, and the built-in controller \
                  would not count Flyball's scaling actions",
             ),
+            Self::ShortWindowAtZero => write!(
+                f,
+                "--assist does not wake the built-in controller, because with minReplicas 0 \
+                 and a scale-down window below {} s, a wake could leave the workload at zero",
+                WINDOW_AT_ZERO_MIN.whole_seconds()
+            ),
             Self::NoWake => f.write_str(NO_WAKE),
             Self::NoRoomForMark => f.write_str(
                 "--assist can't wake the built-in controller, because the field that it \
@@ -224,6 +242,14 @@ impl fmt::Display for Limit {
             ),
         }
     }
+}
+
+/// Whether the built-in controller may scale to zero soon after a scale-up.
+fn reaches_zero_soon(policy: &Policy) -> bool {
+    let down = policy.behavior.as_ref().map(|behavior| &behavior.down);
+    let scales_down = down.is_none_or(|down| down.select != SelectPolicy::Disabled);
+
+    policy.min() == 0 && scales_down && Windows::of_policy(policy).down < WINDOW_AT_ZERO_MIN
 }
 
 /// Whether the rules for scaling up allow less than the default at any size, or later.
@@ -306,6 +332,27 @@ mod tests {
                 (expected, None),
                 "{up}"
             );
+        }
+    }
+
+    #[test]
+    fn a_workload_that_may_soon_be_at_zero_is_not_woken() {
+        let window = |seconds| json!({"stabilizationWindowSeconds": seconds});
+        let disabled = json!({"stabilizationWindowSeconds": 0, "selectPolicy": "Disabled"});
+
+        for (minimum, down, is_left_out) in [
+            (0, window(29), true),
+            (0, window(30), false),
+            (0, json!({}), false),
+            (0, disabled, false),
+            (1, window(0), false),
+        ] {
+            let policy = policy(json!({"minReplicas": minimum, "behavior": {"scaleDown": down}}));
+            let limit = |way| Limit::of_spec(&policy, FAST, BUILT_IN, way);
+
+            let expected = is_left_out.then_some(Limit::ShortWindowAtZero);
+            assert_eq!(limit(Way::Wake), expected, "{minimum} {down}");
+            assert_eq!(limit(Way::Write), None);
         }
     }
 
