@@ -47,7 +47,7 @@ pub enum Source {
     LeaseNamespace,
     /// Kubernetes itself: every authenticated user has the ClusterRole `system:discovery`.
     Kubernetes,
-    /// The user: for kinds that are not part of Kubernetes, and for some flags.
+    /// The user: for some flags, and for kinds that are not part of Kubernetes if the role lists its kinds.
     User,
 }
 
@@ -129,7 +129,7 @@ pub const RIGHTS: &[Right] = &[
             "statefulsets/scale",
         ],
         verbs: &["get", "update"],
-        purpose: "Reads and sets the replicas of Kubernetes' own workloads. Other kinds need the same verbs on their scale.",
+        purpose: "Reads and sets the replicas of Kubernetes' own workloads.",
         without: NO_KIND,
         ..ROW
     },
@@ -212,7 +212,7 @@ pub const RIGHTS: &[Right] = &[
         resources: &["*/scale"],
         verbs: &["get", "update"],
         source: Source::User,
-        purpose: "Scales targets of other kinds.",
+        purpose: "Reads and sets the replicas of every kind of target, as the built-in controller may.",
         without: NO_KIND,
         ..ROW
     },

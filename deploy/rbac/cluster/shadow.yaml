@@ -26,14 +26,6 @@ rules:
 - apiGroups: [""]
   resources: [pods]
   verbs: [list, watch]
-# Reads and sets the replicas of Kubernetes' own workloads. Other kinds need the same verbs on their scale.
-- apiGroups: [apps]
-  resources: [deployments/scale, replicasets/scale, statefulsets/scale]
-  verbs: [get]
-# The same for ReplicationControllers.
-- apiGroups: [""]
-  resources: [replicationcontrollers/scale]
-  verbs: [get]
 # Reads metrics of the types Resource and ContainerResource.
 - apiGroups: [metrics.k8s.io]
   resources: [pods]
@@ -46,6 +38,10 @@ rules:
 - apiGroups: [external.metrics.k8s.io]
   resources: ["*"]
   verbs: [list]
+# Reads and sets the replicas of every kind of target, as the built-in controller may.
+- apiGroups: ["*"]
+  resources: ["*/scale"]
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -24,18 +24,10 @@ rules:
 - apiGroups: [""]
   resources: [pods]
   verbs: [list, watch]
-# Reads and sets the replicas of Kubernetes' own workloads. Other kinds need the same verbs on their scale.
-- apiGroups: [apps]
-  resources: [deployments/scale, replicasets/scale, statefulsets/scale]
-  verbs: [get, update]
 # Reads the replicas of many targets with one request, from 20 autoscalers on (--shared-reads-from).
 - apiGroups: [apps]
   resources: [deployments, replicasets, statefulsets]
   verbs: [list, watch]
-# The same for ReplicationControllers.
-- apiGroups: [""]
-  resources: [replicationcontrollers/scale]
-  verbs: [get, update]
 # Reads metrics of the types Resource and ContainerResource.
 - apiGroups: [metrics.k8s.io]
   resources: [pods]
@@ -52,6 +44,10 @@ rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create, patch]
+# Reads and sets the replicas of every kind of target, as the built-in controller may.
+- apiGroups: ["*"]
+  resources: ["*/scale"]
+  verbs: [get, update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -23,7 +23,7 @@ fn the_chart_gives_the_rights_of_the_table() {
     for (mode, role) in MODES {
         let rows = RIGHTS
             .iter()
-            .filter(|right| right.source == Source::Files && !is_scale(right));
+            .filter(|right| right.source == Source::Files && !right.is_scale());
         let rows = rows.filter(|right| mode != "shadow" || right.kind != Some(Kind::Twin));
         text += &template(mode, rows, role);
     }
@@ -36,13 +36,6 @@ fn the_chart_gives_the_rights_of_the_table() {
     );
 
     expect_test::expect_file![file].assert_eq(&text);
-}
-
-fn is_scale(right: &Right) -> bool {
-    right
-        .resources
-        .iter()
-        .all(|resource| resource.ends_with("/scale"))
 }
 
 fn template<'r>(name: &str, rows: impl Iterator<Item = &'r Right>, role: Role) -> String {

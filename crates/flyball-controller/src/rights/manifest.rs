@@ -44,6 +44,13 @@ fn no_file_gives_a_right_to_secrets_or_to_everything() {
     }
 }
 
+impl Right {
+    pub(super) fn is_scale(&self) -> bool {
+        let mut resources = self.resources.iter();
+        resources.all(|resource| resource.ends_with("/scale"))
+    }
+}
+
 impl Role {
     fn account(self) -> &'static str {
         match self {
@@ -141,7 +148,15 @@ fn granted(kind: &str, metadata: &str, rules: &str, role: Role) -> [String; 2] {
 }
 
 fn rules(source: Source, role: Role) -> String {
-    let rows = RIGHTS.iter().filter(|right| right.source == source);
+    // One rule for the scale of every kind takes the place of those for single kinds.
+    let is_granted = |right: &&Right| {
+        if right.is_scale() {
+            right.group == "*" && source == Source::Files
+        } else {
+            right.source == source
+        }
+    };
+    let rows = RIGHTS.iter().filter(is_granted);
     rows.map(|right| rule(right, role)).collect()
 }
 
@@ -164,7 +179,7 @@ pub(super) fn rule(right: &Right, role: Role) -> String {
 
 fn list(words: &[&str]) -> String {
     let quoted = words.iter().map(|word| match *word {
-        "" | "*" => format!("{word:?}"),
+        _ if word.is_empty() || word.starts_with('*') => format!("{word:?}"),
         word => word.to_owned(),
     });
     format!("[{}]", quoted.collect::<Vec<_>>().join(", "))

@@ -25,8 +25,8 @@ const REMEMBERED_MAX: usize = 200;
 /// is gone. The longest sync period is an hour.
 const FORGOTTEN_AFTER: Duration = Duration::from_hours(2);
 
-const OTHER_KINDS: &str = "Add the kind to the chart's value rbac.scaledRefKinds, or give the \
-                           controller a role with get and update on its scale";
+const OTHER_KINDS: &str = "List it with your other kinds in the chart's value rbac.scaledRefKinds, or \
+                           give the controller a role with get and update on its scale";
 
 /// Finds missing permissions in the responses to the controller's requests. Cheap to clone; clones
 /// share their state.

@@ -44,7 +44,7 @@ fn a_controller_of_one_namespace_needs_only_a_role_in_it() {
 fn scales_with(files: &[&str], flags: &[&str]) {
     let _alone = ALONE.lock().unwrap_or_else(PoisonError::into_inner);
     let (cluster, _metrics) = prepared();
-    let account = Account::new(&cluster, "flyball-controller", files, "get,update");
+    let account = Account::new(&cluster, "flyball-controller", files);
     let _controller = account.controller(flags);
     cluster.have_size("3");
     // Above its maximum, a target is scaled down without reading metrics, just as it was scaled up
@@ -61,7 +61,7 @@ fn scales_with(files: &[&str], flags: &[&str]) {
 fn a_shadow_reads_and_writes_nothing() {
     let _alone = ALONE.lock().unwrap_or_else(PoisonError::into_inner);
     let (cluster, _metrics) = prepared();
-    let account = Account::new(&cluster, "flyball-shadow", &["cluster/shadow"], "get");
+    let account = Account::new(&cluster, "flyball-shadow", &["cluster/shadow"]);
     let _shadow = account.controller(&["--mode=shadow"]);
     account.uses_its_permissions_and_no_others();
     for request in account.requests() {
@@ -148,7 +148,7 @@ impl Cluster {
     }
 }
 
-/// A ServiceAccount with the permissions of files in `deploy/rbac`, and those for a custom kind.
+/// A ServiceAccount with the permissions of files in `deploy/rbac`.
 struct Account<'a> {
     cluster: &'a Cluster,
     name: String,
@@ -159,7 +159,7 @@ struct Account<'a> {
 
 impl<'a> Account<'a> {
     /// The objects get other names, because other tests use the same files.
-    fn new(cluster: &'a Cluster, name: &str, files: &[&str], to_widgets: &str) -> Self {
+    fn new(cluster: &'a Cluster, name: &str, files: &[&str]) -> Self {
         let home = cluster.genuine_namespace().unwrap_or_default();
         let own = format!("{name}-{home}");
         let mut roles = Vec::new();
@@ -179,16 +179,6 @@ impl<'a> Account<'a> {
                     .map(str::to_owned),
             );
         }
-        let widgets = format!("widgets-{own}");
-        cluster.ok(&format!(
-            "create clusterrole {widgets} --verb={to_widgets} \
-             --resource=widgets.shop.example.com/scale"
-        ));
-        cluster.ok(&format!(
-            "create clusterrolebinding {widgets} --clusterrole={widgets} \
-             --serviceaccount={home}:{own}"
-        ));
-        roles.push(format!("clusterrole/{widgets}"));
         let token = cluster.ok(&format!("create token {own}"));
         let admin = std::fs::read_to_string(cluster.data().join("kubeconfig")).unwrap();
         let mut config: Value = serde_json::from_str(&admin).unwrap();
@@ -302,10 +292,15 @@ impl Right {
             "" => text("resource").to_owned(),
             subresource => format!("{}/{subresource}", text("resource")),
         };
+        let is_its_resource = match self.resource.strip_prefix('*') {
+            Some(end) => resource.ends_with(end),
+            None => self.resource == resource,
+        };
+
         object.is_object()
             && request["verb"] == *self.verb
-            && text("apiGroup") == self.group
-            && (self.resource == "*" || self.resource == resource)
+            && (self.group == "*" || self.group == text("apiGroup"))
+            && is_its_resource
             && (self.names.is_empty() || self.names.iter().any(|name| name == text("name")))
     }
 }
