@@ -34,10 +34,14 @@ def block(page: str, heading: str, language: str = "sh") -> str:
     return str(re.findall(rf"```{language}\n(.*?)```", below, re.DOTALL)[0])
 
 
+def section(page: str, heading: str) -> str:
+    """The text between a heading and the next one."""
+    return (DOCS / page).read_text().split(f"# {heading}\n")[1].split("\n##")[0]
+
+
 def blocks(page: str, heading: str, language: str = "sh") -> list[str]:
     """All code blocks in this language between a heading and the next one."""
-    section = (DOCS / page).read_text().split(f"# {heading}\n")[1].split("\n##")[0]
-    found = re.findall(rf"```{language}\n(.*?)```", section, re.DOTALL)
+    found = re.findall(rf"```{language}\n(.*?)```", section(page, heading), re.DOTALL)
     assert found, f"{page} has no such block below {heading!r}"
     return found
 

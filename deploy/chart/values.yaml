@@ -4,14 +4,15 @@
 #   twin     scales the HPAs that `flyball adopt` hands to it; all other HPAs stay with the built-in autoscaler
 #   replace  scales every HPA; the built-in autoscaler must be off
 #   metrics  only serves the values of MetricSources and rules to it, and may not scale; implies podMetrics.enabled and podMetrics.serve.enabled
-mode: shadow
+# If empty, an install is a shadow, and an upgrade of any other mode stops.
+mode: ""
 
 # Only for a parent chart with `condition: flyball.enabled`.
 enabled: true
 
 assist:
   # What happens when a scale-up is due (docs/assist.md):
-  #   wake   the built-in autoscaler syncs at once; needs Kubernetes 1.37
+  #   wake   the built-in autoscaler syncs at once; before Kubernetes 1.37, this needs manageScaleDown
   #   write  Flyball raises the replica count itself
   way: wake
   # Scale down the autoscalers that ask for it, so that busy pods stay (docs/queue-workers.md). They also scale up sooner before
@@ -24,9 +25,9 @@ replace:
   # Let each HPA have its own sync period (docs/sync-period.md). This turns the feature gate HPAConfigurableSyncPeriod on, unless
   # featureGates or extraArgs turns it off. The modes assist and twin need no gate.
   syncPeriods: false
-  # Whether an upgrade may change a release from this mode to shadow, which is the only way out of it. Nothing scales then,
-  # until the built-in controller is on again.
-  allowShadow: true
+  # Lets an upgrade change a release from this mode to shadow, which is the only way out of it. Nothing scales then, until
+  # the built-in controller is on again. Set it with --set for that one command, and not in a file.
+  allowShadow: false
 
 image:
   registry: ""
@@ -82,7 +83,7 @@ podMetrics:
   enabled: false
   # Also scrape pods with hostNetwork, whose ports are those of their node. With networkPolicy, allow the nodes in its `egress`.
   hostNetwork: false
-  # Servers that MetricSources may query, such as {main: "http://prometheus.monitoring:9090"}.
+  # Servers that MetricSources may query, such as {main: "http://prometheus.monitoring:9090"}. A password in a URL goes into a Secret.
   prometheus: {}
   # The rules of prometheus-adapter, for metrics that no MetricSource has. They query the server `main`, and need `serve`. Give either
   # the `rules` of its chart, such as {default: true, custom: [...]}, or with --set-file its ConfigMap: docs/prometheus-adapter.md.
@@ -124,10 +125,10 @@ crds:
   keep: true
 
 # `helm uninstall` and `helm rollback` first hand the twins that would lose their controller back to the built-in kind, and stop if that
-# fails. `helm upgrade` refuses such a change.
+# fails, or if an option holds a twin's replicas. `helm upgrade` refuses such a change.
 returnTwins: true
 # Helm stops if autoscalers would lose their scale-down (assist.manageScaleDown), their MetricSources, or the metrics that Flyball serves.
-# If null, it is the same as returnTwins.
+# It also stops an uninstall or a rollback that would leave the mode replace. If null, it is the same as returnTwins.
 checkDependents: null
 
 # The chart's Jobs.
@@ -146,16 +147,9 @@ rbac:
   create: true
   # Who may see or change the workloads of a namespace may do so with its twins.
   aggregateToDefaultRoles: true
-  # What may be scaled. Another kind with a scale subresource needs an entry, such as {apiGroup: argoproj.io, kind: rollouts}.
-  scaledRefKinds:
-    - apiGroup: apps
-      kind: deployments
-    - apiGroup: apps
-      kind: replicasets
-    - apiGroup: apps
-      kind: statefulsets
-    - apiGroup: ""
-      kind: replicationcontrollers
+  # The kinds that may be scaled, such as {apiGroup: argoproj.io, kind: rollouts}. If empty, these are all kinds, as for the built-in
+  # controller. A release with watchNamespace and without crds.install gets only Kubernetes' own kinds, except in the mode replace.
+  scaledRefKinds: []
 
 # For autoscalers with the annotation autoscaling.flyball.dev/scale-down-order: a scale-down removes the pods with the least load.
 # Flyball gets the permission to patch pods. Only for the modes assist, twin and replace.
@@ -217,8 +211,12 @@ tolerations: []
 affinity: {}
 # Replicas are spread over zones and nodes, if empty.
 topologySpreadConstraints: []
-# system-cluster-critical is a good choice where the namespace may use it. If empty, podMetrics.serve brings its own class.
+# An existing class, such as system-cluster-critical where the namespace may use it.
 priorityClassName: ""
+priorityClass:
+  # Without priorityClassName, Flyball gets its own class if autoscalers depend on it, so that workloads can't preempt it.
+  # The class belongs to no namespace.
+  create: true
 revisionHistoryLimit: 10
 
 additionalLabels: {}

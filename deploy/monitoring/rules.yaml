@@ -141,7 +141,7 @@ groups:
           summary: Flyball keeps failing to {{ if eq $labels.operation "write" }}write{{ else }}read the scale of{{ end }} {{ $value }} objects.
           description: >-
             Their workloads may not scale. The log names each object with "Request keeps failing", and `flyball explain -A` shows the
-            errors. Check admission policies and webhooks, and Flyball's permissions: rbac.scaledRefKinds must have each target's kind.
+            errors. Check admission policies and webhooks, and Flyball's permissions: if you set rbac.scaledRefKinds, it must have each target's kind.
 
       # If no controller runs at all, FlyballAbsent fires.
       - alert: FlyballScaleDownNotManaged

@@ -4,4 +4,3 @@ mode: replace
 
 replace:
   syncPeriods: true
-  allowShadow: true

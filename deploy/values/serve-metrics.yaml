@@ -4,7 +4,3 @@ podMetrics:
   enabled: true
   serve:
     enabled: true
-
-replace:
-  # Without a goal, the mode is shadow. That must not end all scaling where Flyball has replaced the built-in controller.
-  allowShadow: false

@@ -89,6 +89,8 @@ pub(crate) fn rendered(values: &str) -> Result<String> {
         .args(["template", "flyball"])
         .arg(project::root().join("deploy/chart"))
         .args(["--namespace=flyball", "--no-hooks", "--set-json", NAMESPACE])
+        // The mode assist wakes the built-in controller, and Helm assumes an earlier release.
+        .arg("--kube-version=1.37.0")
         .arg(format!("--set=image.repository=flyball,{values}"));
     let text = project::stdout(&mut command)?;
     let is_helms = |line: &&str| {

@@ -37,8 +37,9 @@ def replace() -> None:
         delete_leader()
         shop.fall(load)
 
-    release.remove()
+    release.install("Replace the built-in controller", "--set mode=shadow,replace.allowShadow=true")
     shell(f"{HERE}/node builtin on")
+    release.remove()
 
 
 def hpa_spec() -> object:

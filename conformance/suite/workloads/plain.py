@@ -17,17 +17,23 @@ class Workload:
         self.namespace = namespace
         self.deployment = f"/apis/apps/v1/namespaces/{namespace}/deployments"
         self.path = f"/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers/{name}"
-        labels = {"app": name}
+        self.deploy()
+        until(f"pods of {name}", lambda: self.scale()["status"]["replicas"] == 2)
+
+    def deploy(self) -> None:
+        labels = {"app": self.name}
         template = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "app", "image": "app"}]}}
         spec = {"replicas": 2, "selector": {"matchLabels": labels}, "template": template}
-        cluster.api("POST", self.deployment, {"metadata": {"name": name}, "spec": spec})
-        until(f"pods of {name}", lambda: self.scale()["status"]["replicas"] == 2)
+        self.cluster.api("POST", self.deployment, {"metadata": {"name": self.name}, "spec": spec})
+
+    def reference(self) -> Object:
+        return {"apiVersion": "apps/v1", "kind": "Deployment", "name": self.name}
 
     def manifest(self, target: Object | None = None, **spec: object) -> Object:
         """An HPA on the queue of the same name, by default with a target of 10 for each pod."""
         target = target or {"type": "AverageValue", "averageValue": "10"}
         metric = {"type": "External", "external": {"metric": {"name": self.name}, "target": target}}
-        reference = {"apiVersion": "apps/v1", "kind": "Deployment", "name": self.name}
+        reference = self.reference()
         return {
             "apiVersion": "autoscaling/v2",
             "kind": "HorizontalPodAutoscaler",

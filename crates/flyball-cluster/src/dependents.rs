@@ -3,7 +3,9 @@
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::keda;
+use flyball_api::options::names::SCALE_DOWN_METRIC;
 use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
+use flyball_controller::config::Kind;
 use flyball_series::source::request::Request;
 use flyball_series::source::{API_VERSION, KIND, MetricSource, PLURAL, serving};
 use serde::Deserialize as _;
@@ -40,6 +42,17 @@ impl KeptMetrics<'_> {
     }
 }
 
+/// Whether the release has the mode `replace`, so that all HPAs depend on it. For upgrades, `deploy/chart/templates/upgrade-check.yaml`
+/// has the same rule.
+pub async fn replaces_built_in(
+    cluster: &Cluster,
+    home: &str,
+    release: &str,
+) -> Result<bool, ClusterError> {
+    let controllers = Arguments::of_release(cluster, home, release).await?;
+    Ok(controllers.iter().any(|one| one.has("--take-over")))
+}
+
 /// The Service of an adapter whose APIServices point at the release's `service`, and would be left without a server.
 pub async fn switched_adapter(
     cluster: &Cluster,
@@ -72,12 +85,7 @@ pub async fn on_served_metrics(
     kept: KeptMetrics<'_>,
 ) -> Result<Vec<String>, ClusterError> {
     let objects = watched(cluster, home, release, SERVES, SOURCES).await?;
-    let (sources, autoscalers): (Vec<_>, Vec<_>) =
-        objects.iter().partition(|one| one["kind"] == KIND);
-    let sources: Vec<_> = sources
-        .into_iter()
-        .flat_map(MetricSource::deserialize)
-        .collect();
+    let (sources, autoscalers) = sources_and_autoscalers(&objects);
     let controllers = Arguments::of_release(cluster, home, release).await?;
     let has_rules = controllers.iter().any(|one| one.has(HAS_RULES));
     if sources.is_empty() && !has_rules {
@@ -125,6 +133,46 @@ pub async fn on_served_metrics(
         })
     };
     Ok(autoscalers.into_iter().filter(depends).map(title).collect())
+}
+
+/// Those that use a MetricSource which the release reads. For upgrades, `deploy/chart/templates/pod-metrics-check.yaml` has the same rule.
+pub async fn on_sources(
+    cluster: &Cluster,
+    home: &str,
+    release: &str,
+    kind: Kind,
+) -> Result<Vec<String>, ClusterError> {
+    let objects = watched(cluster, home, release, "--pod-metrics", SOURCES).await?;
+    let (sources, autoscalers) = sources_and_autoscalers(&objects);
+
+    let depends = |object: &&Value| {
+        let hpa = HorizontalPodAutoscaler::deserialize(*object).unwrap_or_default();
+        let namespace = &hpa.metadata.namespace;
+
+        let specs = hpa.spec.metrics.iter();
+        let requests = specs.filter_map(|spec| Request::of(spec, namespace));
+        let of_load = hpa.metadata.annotations.get(SCALE_DOWN_METRIC);
+        let mut used = requests
+            .map(|request| request.metric)
+            .chain(of_load.map(|name| name.trim()));
+
+        let is_of_source = |name: &str| {
+            let own = sources
+                .iter()
+                .filter(|one| one.metadata.namespace == *namespace);
+            own.flat_map(|one| &one.spec.metrics)
+                .any(|metric| metric.name == name)
+        };
+        hpa.api_version == kind.api_version() && used.any(is_of_source)
+    };
+    Ok(autoscalers.into_iter().filter(depends).map(title).collect())
+}
+
+fn sources_and_autoscalers(objects: &[Value]) -> (Vec<MetricSource>, Vec<&Value>) {
+    let (sources, autoscalers): (Vec<_>, Vec<_>) =
+        objects.iter().partition(|one| one["kind"] == KIND);
+    let sources = sources.into_iter().flat_map(MetricSource::deserialize);
+    (sources.collect(), autoscalers)
 }
 
 /// Flyball's own controller needs no API for a metric. In place of the built-in one, it writes the value into the status. A managed

@@ -4,6 +4,7 @@
 //! handover can end at any request, and the next one goes on from there.
 
 mod copy;
+mod held;
 pub mod release;
 #[cfg(test)]
 mod tests;
@@ -18,6 +19,7 @@ use flyball_client::api_client::FIELD_MANAGER;
 use flyball_client::path::{collection, segment};
 use flyball_controller::config::Kind;
 use flyball_controller::config::trial::{self, Failure};
+use flyball_explain::doctor::scalers::argo_cd::argo_cd_advice;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 use thiserror::Error;
@@ -59,6 +61,11 @@ pub enum HandoverError {
         /// The name of the Canary.
         canary: String,
     },
+    /// Argo CD may reset the replicas that Flyball writes; with the advice.
+    #[error(
+        "{0} stays. {1} Once Argo CD ignores Flyball's changes, repeat this command with --force"
+    )]
+    MayBeReset(String, String),
     /// The other kind has a different autoscaler of the same name.
     #[error("{0} exists already and has a different spec or other options: delete one of the two")]
     Differs(String),
@@ -129,6 +136,7 @@ pub struct Handover<'a> {
     to: Kind,
     /// Names the trial of this run, so that the result of an earlier one does not count.
     trial: String,
+    is_forced: bool,
 }
 
 impl<'a> Handover<'a> {
@@ -147,7 +155,14 @@ impl<'a> Handover<'a> {
             from,
             to,
             trial,
+            is_forced: false,
         }
+    }
+
+    /// With `true`, the user has confirmed that Argo CD leaves Flyball's changes of the replicas alone.
+    #[must_use]
+    pub fn forced(self, is_forced: bool) -> Self {
+        Self { is_forced, ..self }
     }
 
     /// Asks the server whether it would accept the new autoscaler, and changes nothing. No controller tries it.
@@ -163,7 +178,7 @@ impl<'a> Handover<'a> {
         let new = self.counterpart(&old, "?dryRun=All").await?;
         Ok(Done {
             line: format!("{} would become {}", self.id(self.from), self.id(self.to)),
-            warning: self.warning(&old, &new).await,
+            warning: self.warning(&old, &new),
         })
     }
 
@@ -181,7 +196,7 @@ impl<'a> Handover<'a> {
             self.check_is_free(&old).await?;
             let new = self.counterpart(&old, "").await?;
             match self.replace(&old, &new).await {
-                Ok(()) => return self.done(self.warning(&old, &new).await).await,
+                Ok(()) => return self.done(self.warning(&old, &new)).await,
                 Err(HandoverError::Cluster(ClusterError::Conflict(_))) => {}
                 Err(error @ HandoverError::Unserved(..)) if self.take_back(&new).await => {
                     return Err(error);
@@ -215,7 +230,7 @@ impl<'a> Handover<'a> {
         Ok(())
     }
 
-    /// Fails if another controller owns or needs the old autoscaler.
+    /// Fails if another controller owns or needs the old autoscaler, or would work against the new one.
     async fn check_is_free(&self, old: &Value) -> Result<(), HandoverError> {
         let object = self.id(self.from);
         let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
@@ -231,6 +246,12 @@ impl<'a> Handover<'a> {
         if ManagedScaleDown::of(&options).is_some() {
             let why = "a twin ignores the annotation manage-scale-down, and never scales down with selectPolicy Disabled";
             return Err(HandoverError::Unable(self.id(self.to), why.to_owned()));
+        }
+
+        if !self.is_forced
+            && let Some(advice) = self.argo_cd_advice(old).await
+        {
+            return Err(HandoverError::MayBeReset(object, advice));
         }
 
         // Discovery first, because few users have permission to list a kind that is not installed.
@@ -252,6 +273,29 @@ impl<'a> Handover<'a> {
             let canary = text(&canary["metadata"]["name"]);
             Err(HandoverError::Needed { object, canary })
         })
+    }
+
+    /// The advice for a target that Argo CD deploys. There is none if the user may not read the target.
+    async fn argo_cd_advice(&self, old: &Value) -> Option<String> {
+        let hpa = HorizontalPodAutoscaler::deserialize(old).ok()?;
+        argo_cd_advice([&self.read_target(&hpa, "").await.ok()??])
+    }
+
+    /// The autoscaler's target, or a `subresource` of it such as `/scale`; `None` if the target doesn't exist.
+    async fn read_target(
+        &self,
+        autoscaler: &HorizontalPodAutoscaler,
+        subresource: &str,
+    ) -> Result<Option<Value>, ClusterError> {
+        let target = &autoscaler.spec.scale_target_ref;
+        let (group, _) = target.api_version.split_once('/').unwrap_or_default();
+        let Some(kind) = self.cluster.mapping(group, &target.kind).await? else {
+            return Ok(None);
+        };
+
+        let all = collection(&kind.group, &kind.version, &self.namespace, &kind.resource);
+        let path = format!("{all}/{}{subresource}", segment(&target.name));
+        self.read_if_present(&path).await
     }
 
     /// Creates the new one, unless it exists, and checks that it has the same spec.
@@ -473,7 +517,11 @@ impl<'a> Handover<'a> {
     }
 
     async fn find(&self, kind: Kind) -> Result<Option<Value>, ClusterError> {
-        match self.cluster.read(&self.path(kind)).await {
+        self.read_if_present(&self.path(kind)).await
+    }
+
+    async fn read_if_present(&self, path: &str) -> Result<Option<Value>, ClusterError> {
+        match self.cluster.read(path).await {
             Ok(found) => Ok(Some(found)),
             Err(ClusterError::Missing(_)) => Ok(None),
             Err(error) => Err(error),

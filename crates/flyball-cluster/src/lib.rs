@@ -9,7 +9,7 @@ pub mod dependents;
 pub mod diagnosis;
 pub mod doctor;
 pub mod handover;
-mod helm_release;
+pub mod helm_release;
 pub mod lease;
 pub mod lint;
 pub mod list;

@@ -7,6 +7,7 @@
 mod arguments;
 mod files;
 mod format;
+pub(crate) mod hook_job;
 mod lookup;
 pub(crate) mod names;
 pub(crate) mod prometheus;

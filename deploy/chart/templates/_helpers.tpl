@@ -57,22 +57,53 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- toJson $names -}}
 {{- end -}}
 
-{{/* Kinds that may be scaled, as rules. `kind` is a resource, as in KEDA's chart; the name of a kind works, too. */}}
+{{/* upgrade-check.yaml refuses an upgrade in which this default would change the mode. */}}
+{{- define "flyball.mode" -}}
+{{- .Values.mode | default "shadow" -}}
+{{- end -}}
+
+{{/* Empty unless the values are those for a user who only administers namespaces. That user can't grant a permission that they lack. */}}
+{{- define "flyball.isOfNamespaceAdmin" -}}
+{{- if and .Values.watchNamespace (not .Values.crds.install) }}true{{ end -}}
+{{- end -}}
+
+{{/* Rules for the kinds that may be scaled. It takes a dict with `root` and `verbs`.
+`kind` is a resource, as in KEDA's chart; the name of a kind works, too. */}}
 {{- define "flyball.scales" -}}
-{{- $onlyWakes := and (include "flyball.assist.wakes" .) (not (include "flyball.assist.managesScaleDown" .)) -}}
+{{- $root := .root -}}
+{{- $builtIn := list (dict "apiGroup" "apps" "kind" "deployments") (dict "apiGroup" "apps" "kind" "replicasets")
+  (dict "apiGroup" "apps" "kind" "statefulsets") (dict "apiGroup" "" "kind" "replicationcontrollers") -}}
+{{- $kinds := $root.Values.rbac.scaledRefKinds -}}
+
+{{- /* --reuse-values carries over the defaults of an earlier chart, which had this list, and no `priorityClass`. */ -}}
+{{- $isEarlierDefault := and (deepEqual $kinds $builtIn) (not (hasKey $root.Values "priorityClass")) -}}
+{{- if or (not $kinds) $isEarlierDefault -}}
+  {{- $isLimited := and (include "flyball.isOfNamespaceAdmin" $root) (ne (include "flyball.mode" $root) "replace") -}}
+  {{- $kinds = ternary $builtIn (list (dict "apiGroup" "*" "kind" "*")) (not (empty $isLimited)) -}}
+{{- end -}}
+
 # What may be scaled: rbac.scaledRefKinds.
-{{- range .Values.rbac.scaledRefKinds }}
+{{- range $kinds }}
 {{- $resource := lower .kind }}
 {{- if not (or (hasSuffix "s" $resource) (eq $resource "*")) }}{{ $resource = printf "%ss" $resource }}{{ end }}
 - apiGroups: [{{ .apiGroup | quote }}]
   resources: [{{ printf "%s/scale" $resource | quote }}]
-  verbs: {{ ternary "[get]" "[get, update]" (or (eq $.Values.mode "shadow") ($onlyWakes | empty | not)) }}
+  verbs: {{ $.verbs }}
 {{- end }}
+{{- end -}}
+
+{{/* The name of the release's own PriorityClass; nothing unless autoscalers depend on Flyball. Releases in several namespaces can have one name. */}}
+{{- define "flyball.ownPriorityClass" -}}
+{{- $scales := or (has (include "flyball.mode" .) (list "twin" "replace")) (include "flyball.assist.managesScaleDown" .) -}}
+{{- $isWanted := and (dig "priorityClass" "create" true .Values.AsMap) (not .Values.priorityClassName) -}}
+{{- if and $isWanted (or $scales (include "flyball.servingPort" .)) (.Capabilities.APIVersions.Has "scheduling.k8s.io/v1") -}}
+{{- include "flyball.fullname" . }}-{{ .Release.Namespace }}
+{{- end -}}
 {{- end -}}
 
 {{/* Empty in the modes that scale nothing. */}}
 {{- define "flyball.hasLease" -}}
-{{- if not (has .Values.mode (list "shadow" "metrics")) }}true{{ end -}}
+{{- if not (has (include "flyball.mode" .) (list "shadow" "metrics")) }}true{{ end -}}
 {{- end -}}
 
 {{- define "flyball.adminPort" -}}
@@ -80,7 +111,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
 {{- define "flyball.rules" -}}
-{{- if eq .Values.mode "metrics" -}}
+{{- if eq (include "flyball.mode" .) "metrics" -}}
 # Finds the pods of a workload, and their addresses.
 - apiGroups: [""]
   resources: [pods]
@@ -91,10 +122,11 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
 {{- define "flyball.controllerRules" -}}
-{{ include (printf "flyball.rights.%s" .Values.mode) . }}
-{{ include "flyball.scales" . }}
-{{- /* A user who only administers namespaces may lack this permission, and then can't grant it. */}}
-{{- if and (ne .Values.mode "twin") (or .Values.crds.install (not .Values.watchNamespace)) }}
+{{- $onlyWakes := and (include "flyball.assist.wakes" .) (not (include "flyball.assist.managesScaleDown" .)) -}}
+{{- $onlyReads := or (eq (include "flyball.mode" .) "shadow") (not (empty $onlyWakes)) -}}
+{{ include (printf "flyball.rights.%s" (include "flyball.mode" .)) . }}
+{{ include "flyball.scales" (dict "root" . "verbs" (ternary "[get]" "[get, update]" $onlyReads)) }}
+{{- if and (ne (include "flyball.mode" .) "twin") (not (include "flyball.isOfNamespaceAdmin" .)) }}
 # Reports twins that no controller scales.
 - apiGroups: [autoscaling.flyball.dev]
   resources: [horizontalpodautoscalers]

@@ -5,8 +5,8 @@
   weight      Jobs with a lower weight run first
   retries     how often a failed pod is replaced
   roles       a list of dicts with `suffix`, `namespaces` (none for the whole cluster) and `rules`, which names a template
-  containers  the arguments of each container, by its name
-  files       optional: texts by their names, which the containers find in /var/run/flyball
+  args        of its container. Unless it is offline, it also gets --job, to find out whether Helm has created it
+  files       optional: texts by their names, which the container finds in /var/run/flyball
   offline     optional: it sends no request, so it opts out of the mesh of its namespace
   deadline    optional: the seconds after which it fails. Helm leaves a failed Job behind, so it is deleted an hour later */}}
 {{- define "flyball.hookJob" -}}
@@ -100,20 +100,22 @@ spec:
       tolerations: {{- toYaml . | nindent 8 }}
       {{- end }}
       containers:
-        {{- range $container, $args := .containers }}
-        - name: {{ $container | quote }}
+        - name: {{ .suffix }}
           image: {{ include "flyball.image" $root | quote }}
           imagePullPolicy: {{ $values.image.pullPolicy }}
-          args: {{ toJson $args }}
+          {{- if .offline }}
+          args: {{ toJson .args }}
+          {{- else }}
+          args: {{ append .args (printf "--job=%s/%s" $home $name) | toJson }}
+          {{- end }}
           {{- with $own.env }}
           env: {{- toYaml . | nindent 12 }}
           {{- end }}
           resources: {{- include "flyball.resources" $root | nindent 12 }}
           securityContext: {{- toYaml $values.securityContext | nindent 12 }}
-          {{- if $.files }}
+          {{- if .files }}
           volumeMounts: [{name: files, mountPath: /var/run/flyball, readOnly: true}]
           {{- end }}
-        {{- end }}
       {{- if .files }}
       volumes: [{name: files, configMap: {name: {{ $name }}}}]
       {{- end }}
@@ -164,4 +166,8 @@ metadata:
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [list]
+# The Job's field manager shows who has created it.
+- apiGroups: [batch]
+  resources: [jobs]
+  verbs: [get]
 {{- end -}}

@@ -3,7 +3,7 @@ One warning for each value that is set but has no effect, as a list in JSON. Suc
 `--reuse-values` carries them from one mode to the next. A release of an earlier chart can lack any of them.
 */}}
 {{- define "flyball.ignoredValues" -}}
-{{- $mode := .Values.mode -}}
+{{- $mode := include "flyball.mode" . -}}
 {{- /* The path of each ignored value, and what it needs. */ -}}
 {{- $needs := dict -}}
 
@@ -49,6 +49,7 @@ One warning for each value that is set but has no effect, as a list in JSON. Suc
   {{- if (.Values.requestsPerSecond).adapters -}}
     {{- $_ := set $needs "requestsPerSecond.adapters" $controller -}}
   {{- end -}}
+  {{- /* --reuse-values can carry over a default with Kubernetes' own kinds. */ -}}
   {{- range .Values.rbac.scaledRefKinds -}}
     {{- if not (has .apiGroup (list "apps" "")) -}}
       {{- $_ := set $needs "rbac.scaledRefKinds" $controller -}}

@@ -21,7 +21,7 @@ because it is also the first step of splitting a release. It lists HPAs only whe
 {{- define "flyball.abandonedNamespaces" -}}
 {{- $names := list -}}
 {{- $kept := include "flyball.watchedNamespaces" . | fromJsonArray -}}
-{{- if and .Release.IsUpgrade (eq .Values.mode "replace") $kept (not (has "" $kept)) -}}
+{{- if and .Release.IsUpgrade (eq (include "flyball.mode" .) "replace") $kept (not (has "" $kept)) -}}
 {{- range (lookup "apps/v1" "Deployment" .Release.Namespace "").items -}}
 {{- $isOwn := eq (dig "metadata" "labels" "app.kubernetes.io/instance" "" .) $.Release.Name -}}
 {{- range ternary (include "flyball.namespacesOf" . | fromJsonArray) list $isOwn -}}

@@ -1,13 +1,13 @@
 {{/* What other templates need for pod metrics. A release of an earlier chart has no such values, so each has its default here, too. */}}
 
 {{- define "flyball.readsSources" -}}
-{{- if or (.Values.podMetrics).enabled (eq .Values.mode "metrics") }}true{{ end -}}
+{{- if or (.Values.podMetrics).enabled (eq (include "flyball.mode" .) "metrics") }}true{{ end -}}
 {{- end -}}
 
 {{/* The port of the metrics APIs; nothing unless they are served. */}}
 {{- define "flyball.servingPort" -}}
 {{- $serve := (.Values.podMetrics).serve | default dict -}}
-{{- if or $serve.enabled (eq .Values.mode "metrics") }}{{ $serve.port | default 10250 }}{{ end -}}
+{{- if or $serve.enabled (eq (include "flyball.mode" .) "metrics") }}{{ $serve.port | default 10250 }}{{ end -}}
 {{- end -}}
 
 {{/* The names of the APIServices that a serving release has, as a list in JSON. */}}
@@ -58,7 +58,7 @@
 
 {{/* Two shadows would each have half of the comparison, but an API needs two servers. */}}
 {{- define "flyball.replicas" -}}
-{{- if and (eq .Values.mode "shadow") (not (include "flyball.servingPort" .)) }}1{{ else }}{{ .Values.replicaCount }}{{ end -}}
+{{- if and (eq (include "flyball.mode" .) "shadow") (not (include "flyball.servingPort" .)) }}1{{ else }}{{ .Values.replicaCount }}{{ end -}}
 {{- end -}}
 
 {{- define "flyball.podMetricsArgs" -}}

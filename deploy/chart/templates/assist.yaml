@@ -5,12 +5,12 @@
 
 {{- /* Empty unless Flyball wakes the built-in controller. */}}
 {{- define "flyball.assist.wakes" -}}
-{{- if and (eq .Values.mode "assist") (eq (include "flyball.assist.way" .) "wake") }}true{{ end -}}
+{{- if and (eq (include "flyball.mode" .) "assist") (eq (include "flyball.assist.way" .) "wake") }}true{{ end -}}
 {{- end -}}
 
 {{- /* Empty unless Flyball manages scale-down. */}}
 {{- define "flyball.assist.managesScaleDown" -}}
-{{- if and (eq .Values.mode "assist") (.Values.assist).manageScaleDown }}true{{ end -}}
+{{- if and (eq (include "flyball.mode" .) "assist") (.Values.assist).manageScaleDown }}true{{ end -}}
 {{- end -}}
 
 {{- define "flyball.rights.assist" -}}
@@ -57,11 +57,18 @@ dyn({{ . }}.spec).?metrics.orValue([]).map(metric,
 ])
 {{- end -}}
 
+{{- /* Empty unless Flyball has no way to scale up sooner on this release of Kubernetes. */}}
+{{- define "flyball.assist.cannotWake" -}}
+{{- $isOlder := semverCompare "<1.37.0-0" .Capabilities.KubeVersion.Version -}}
+{{- if and $isOlder (include "flyball.assist.wakes" .) (not (include "flyball.assist.managesScaleDown" .)) }}true{{ end -}}
+{{- end -}}
+
+{{- if and (include "flyball.assist.cannotWake" .) (not (.Values.idlePodsFirst).enabled) }}
+{{- fail (printf "assist.way=wake needs Kubernetes 1.37 or later, and would do nothing on %s. Add `--values deploy/values/react-sooner-before-1.37.yaml`, and follow docs/assist.md. `--set assist.way=write` works, too, but the built-in controller can then remove the early pods while they are busy. If you run `helm template` for a later release, name it with --kube-version" .Capabilities.KubeVersion.Version) }}
+{{- end }}
+
 {{- if and (include "flyball.assist.wakes" .) (dig "assist" "admissionPolicy" true .Values.AsMap) }}
 {{- $name := printf "%s-wake-%s" (include "flyball.fullname" .) .Release.Namespace }}
-{{- if semverCompare "<1.30.0-0" .Capabilities.KubeVersion.Version }}
-{{- fail "assist.way: waking needs Kubernetes 1.37 or later; set it to write" }}
-{{- end }}
 # RBAC can only allow every change of an autoscaler. This allows the account to set and remove the mark, and nothing else.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

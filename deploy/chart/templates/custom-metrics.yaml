@@ -87,17 +87,6 @@ spec:
   caBundle: {{ . }}
   {{- end }}
 {{- end }}
-{{- if not $.Values.priorityClassName }}
----
-# Before all workloads, after the cluster's own pods. Some clusters allow the system classes only in kube-system.
-apiVersion: scheduling.k8s.io/v1
-kind: PriorityClass
-metadata:
-  name: {{ $name }}
-  labels: {{- include "flyball.labels" $ | nindent 4 }}
-value: 1000000000
-description: Flyball serves custom.metrics.k8s.io, which autoscalers and the deletion of namespaces need.
-{{- end }}
 {{- if $.Values.rbac.create }}
 ---
 # Asks whether a caller may read a metric.

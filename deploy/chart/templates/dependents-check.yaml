@@ -1,5 +1,5 @@
-{{- /* Stops a Helm command after which autoscalers would lose their metrics, or never scale down again. Templates check an upgrade:
-this one for scale-down, and serving-check.yaml for metrics.
+{{- /* Stops a Helm command after which autoscalers would lose their controller or their metrics, or never scale down again. Templates check
+an upgrade: this one for scale-down, serving-check.yaml for metrics, and upgrade-check.yaml for the mode replace.
 An uninstall and a rollback render no template, so crates/flyball-cluster/src/dependents.rs checks them in a Job. */}}
 {{- define "flyball.scaleDownNamespacesOf" -}}
 {{- ternary (include "flyball.namespacesOf" .) "[]" (has "--manage-scale-down" (first .spec.template.spec.containers).args) -}}
@@ -39,6 +39,7 @@ An uninstall and a rollback render no template, so crates/flyball-cluster/src/de
 
 {{- if include "flyball.checksDependents" . }}
 {{- $serves := include "flyball.servingPort" . }}
+{{- $replaces := eq (include "flyball.mode" .) "replace" }}
 {{- $deployment := include (print .Template.BasePath "/deployment.yaml") . | fromYaml }}
 {{- $kept := include "flyball.scaleDownNamespacesOf" $deployment | fromJsonArray }}
 
@@ -50,8 +51,8 @@ An uninstall and a rollback render no template, so crates/flyball-cluster/src/de
 {{- $job := dict "root" . "weight" -10 "retries" 0 "roles" (list $find $read) }}
 {{- $args := list "check-release" .Release.Name (print "--namespace=" .Release.Namespace) (print "--service=" (include "flyball.servingName" .)) }}
 
-{{- if or $serves $kept }}
-{{- include "flyball.hookJob" (merge (dict "suffix" "check" "event" "pre-delete" "containers" (dict "check" $args)) $job) }}
+{{- if or $serves $kept $replaces }}
+{{- include "flyball.hookJob" (merge (dict "suffix" "check" "event" "pre-delete" "args" $args) $job) }}
 {{- end }}
 
 {{- range $kept }}
@@ -67,13 +68,16 @@ An uninstall and a rollback render no template, so crates/flyball-cluster/src/de
 {{- $args = append $args (print "--keeps-sources=" .) }}
 {{- end }}
 {{- end }}
+{{- if $replaces }}
+{{- $args = append $args "--keeps-hpas" }}
+{{- end }}
 {{- if include "flyball.hasRules" . }}
 {{- $args = append $args "--keeps-rules" }}
 {{- end }}
 {{- if include "flyball.twinNamespacesOf" $deployment | fromJsonArray }}
 {{- $args = append $args "--keeps-twins" }}
 {{- end }}
-{{- include "flyball.hookJob" (merge (dict "suffix" "check-back" "event" "pre-rollback" "containers" (dict "check" $args)) $job) }}
+{{- include "flyball.hookJob" (merge (dict "suffix" "check-back" "event" "pre-rollback" "args" $args) $job) }}
 {{- end }}
 
 {{- if and .Release.IsUpgrade (not (has "" $kept)) }}

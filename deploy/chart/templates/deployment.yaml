@@ -50,7 +50,7 @@ spec:
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.priorityClassName | default (and $servingPort (include "flyball.servingName" .)) }}
+      {{- with .Values.priorityClassName | default (include "flyball.ownPriorityClass" .) }}
       priorityClassName: {{ . }}
       {{- end }}
       securityContext: {{- include "flyball.podSecurityContext" . | nindent 8 }}
@@ -63,7 +63,7 @@ spec:
             - --admin-address={{ .Values.bindAddress }}:{{ include "flyball.adminPort" . }}
             - --decision-readers={{ .Values.decisionReaders | default "loopback" }}
             {{- if not (include "flyball.hasLease" .) }}
-            - --mode={{ .Values.mode }}
+            - --mode={{ include "flyball.mode" . }}
             {{- else }}
             - --leader-elect-resource-namespace={{ .Release.Namespace }}
             - --leader-elect-resource-name={{ include "flyball.fullname" . }}
@@ -74,14 +74,14 @@ spec:
             - --keep-history
             {{- end }}
             {{- end }}
-            {{- if eq .Values.mode "twin" }}
+            {{- if eq (include "flyball.mode" .) "twin" }}
             - --kinds=twin
-            {{- else if eq .Values.mode "assist" }}
+            {{- else if eq (include "flyball.mode" .) "assist" }}
             - --assist={{ include "flyball.assist.way" . }}
             {{- if include "flyball.assist.managesScaleDown" . }}
             - --manage-scale-down
             {{- end }}
-            {{- else if eq .Values.mode "replace" }}
+            {{- else if eq (include "flyball.mode" .) "replace" }}
             - --take-over
             {{- end }}
             {{- /* After an upgrade with --reuse-values, the values may be missing. */}}
@@ -95,17 +95,17 @@ spec:
             {{- if eq (toString .Values.yieldToAdapters) "false" }}
             - --yield-to-adapters=false
             {{- end }}
-            {{- if ne .Values.mode "assist" }}
+            {{- if ne (include "flyball.mode" .) "assist" }}
             - --concurrent-horizontal-pod-autoscaler-syncs=20
             {{- end }}
-            {{- if has .Values.mode (list "twin" "replace") }}
+            {{- if has (include "flyball.mode" .) (list "twin" "replace") }}
             - --spread=100
             {{- end }}
             {{- with $namespaces }}
             - --namespaces={{ join "," . }}
             {{- end }}
             {{- /* The flag can be repeated, and the last setting of a gate wins. */}}
-            {{- if and (eq .Values.mode "replace") (.Values.replace).syncPeriods }}
+            {{- if and (eq (include "flyball.mode" .) "replace") (.Values.replace).syncPeriods }}
             - --feature-gates=HPAConfigurableSyncPeriod=true
             {{- end }}
             {{- with .Values.featureGates }}

@@ -60,7 +60,7 @@ metadata:
     {{- with .additionalLabels }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- $rules := $.Files.Get "files/rules.yaml" | fromYaml }}
 {{- range (first $rules.groups).rules }}
-{{- if and (eq $.Values.mode "metrics") (eq (toString .alert) "FlyballAbsent") }}
+{{- if and (eq (include "flyball.mode" $) "metrics") (eq (toString .alert) "FlyballAbsent") }}
 {{- $_ := set . "expr" `absent(flyball_metric_sources_not_ready{job="flyball"})` }}
 {{- $_ := set . "annotations" (dict "summary" "No replica of Flyball serves metrics." "description" "Check its pods, and `kubectl get apiservices`.") }}
 {{- end }}

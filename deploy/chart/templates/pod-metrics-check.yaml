@@ -1,11 +1,12 @@
 {{- /* Refuses an upgrade that turns MetricSources off while Flyball's own controller needs them. A shadow scales nothing, so it needs none.
-It lists MetricSources only where the running controller reads them, and autoscalers only if there are any. */}}
+It lists MetricSources only where the running controller reads them, and autoscalers only if there are any.
+For rollbacks, crates/flyball-cluster/src/dependents.rs has the same rule. */}}
 {{- define "flyball.sourceNamespacesOf" -}}
 {{- ternary (include "flyball.namespacesOf" .) "[]" (has "--pod-metrics" (first .spec.template.spec.containers).args) -}}
 {{- end -}}
 
 {{- $deployment := include (print .Template.BasePath "/deployment.yaml") . | fromYaml }}
-{{- $lacksSources := and (ne .Values.mode "shadow") (not (has "--pod-metrics" (first $deployment.spec.template.spec.containers).args)) }}
+{{- $lacksSources := and (ne (include "flyball.mode" .) "shadow") (not (has "--pod-metrics" (first $deployment.spec.template.spec.containers).args)) }}
 {{- if and .Release.IsUpgrade $lacksSources (include "flyball.checksDependents" .) (.Capabilities.APIVersions.Has "metrics.flyball.dev/v1") }}
 
 {{- $namespaces := list }}
@@ -16,7 +17,7 @@ It lists MetricSources only where the running controller reads them, and autosca
 {{- end }}
 
 {{- $kinds := dict "autoscaling/v2" "HorizontalPodAutoscaler" "keda.sh/v1alpha1" "ScaledObject" }}
-{{- if eq .Values.mode "twin" }}
+{{- if eq (include "flyball.mode" .) "twin" }}
 {{- $kinds = dict "autoscaling.flyball.dev/v2" "HorizontalPodAutoscaler" }}
 {{- end }}
 

@@ -25,7 +25,7 @@ rules:
 - apiGroups: [metrics.flyball.dev]
   resources: [metricsources]
   verbs: [list, watch]
-{{- if or (ne $.Values.mode "shadow") (include "flyball.servingPort" $) }}
+{{- if or (ne (include "flyball.mode" $) "shadow") (include "flyball.servingPort" $) }}
 # Reports how many pods answered.
 - apiGroups: [metrics.flyball.dev]
   resources: [metricsources/status]

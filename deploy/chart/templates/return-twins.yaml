@@ -10,6 +10,7 @@ A rollback runs the hooks of its target, which were rendered before the twins ex
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers/status]
   verbs: [patch]
+{{ include "flyball.scales" (dict "root" . "verbs" "[get]") }}
 {{- end -}}
 
 {{- if .Values.returnTwins }}
@@ -17,18 +18,14 @@ A rollback runs the hooks of its target, which were rendered before the twins ex
 {{- $kept := include "flyball.twinNamespaces" . | fromJsonArray }}
 {{- $role := dict "suffix" "" "namespaces" $namespaces "rules" "flyball.rights.returnTwins" }}
 {{- $hasRoles := or .Values.rbac.create (.Values.hooks).serviceAccountName }}
-{{- $job := dict "root" . "weight" 0 "retries" 2 }}
+{{- $read := dict "suffix" "-read" "namespaces" (list .Release.Namespace) "rules" "flyball.rights.readRelease" }}
+{{- $job := dict "root" . "weight" 0 "retries" 2 "roles" (list $role $read) }}
 
 {{- /* The Job needs the image, so other releases have none: they can be uninstalled even if their pods never ran. */}}
-{{- $deletesTwins := and .Values.crds.install (not .Values.crds.keep) (ne .Values.mode "metrics") }}
-{{- if or $kept (and $hasRoles (or (eq .Values.mode "twin") $deletesTwins)) }}
-{{- $containers := dict }}
-{{- range $namespaces }}
-{{- $_ := set $containers . (list "adopt" "--to=native" "--all" (print "--namespace=" .)) }}
-{{- else }}
-{{- $_ := set $containers "return" (list "adopt" "--to=native" "--all-namespaces") }}
-{{- end }}
-{{- include "flyball.hookJob" (merge (dict "suffix" "return" "event" "pre-delete" "roles" (list $role) "containers" $containers) $job) }}
+{{- $deletesTwins := and .Values.crds.install (not .Values.crds.keep) (ne (include "flyball.mode" .) "metrics") }}
+{{- if or $kept (and $hasRoles (or (eq (include "flyball.mode" .) "twin") $deletesTwins)) }}
+{{- $scope := ternary "--all-namespaces" (print "--in-namespaces=" (join "," $namespaces)) (empty $namespaces) }}
+{{- include "flyball.hookJob" (merge (dict "suffix" "return" "event" "pre-delete" "args" (list "adopt" "--to=native" $scope)) $job) }}
 {{- end }}
 
 {{- if and $hasRoles (not (has "" $kept)) }}
@@ -36,7 +33,6 @@ A rollback runs the hooks of its target, which were rendered before the twins ex
 {{- range $kept }}
 {{- $args = append $args (print "--except=" .) }}
 {{- end }}
-{{- $read := dict "suffix" "-read" "namespaces" (list .Release.Namespace) "rules" "flyball.rights.readRelease" }}
-{{- include "flyball.hookJob" (merge (dict "suffix" "rollback" "event" "pre-rollback" "roles" (list $role $read) "containers" (dict "return" $args)) $job) }}
+{{- include "flyball.hookJob" (merge (dict "suffix" "rollback" "event" "pre-rollback" "args" $args) $job) }}
 {{- end }}
 {{- end }}

@@ -10,7 +10,7 @@ failed one. Later, the old pods keep serving. */}}
 {{- $_ := set $job "files" (dict "rules.yaml" .) }}
 {{- $args = list "check-release" $.Release.Name (print "--namespace=" $.Release.Namespace) "--starts-with=/var/run/flyball/rules.yaml" }}
 {{- end }}
-{{- include "flyball.hookJob" (set $job "containers" (dict "check" $args)) }}
+{{- include "flyball.hookJob" (set $job "args" $args) }}
 
 {{- end }}
 {{- end }}

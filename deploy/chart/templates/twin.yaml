@@ -1,4 +1,4 @@
-{{- if and .Values.crds.install (ne .Values.mode "metrics") }}
+{{- if and .Values.crds.install (ne (include "flyball.mode" .) "metrics") }}
 {{- $definition := .Files.Get "files/twin.yaml" | fromYaml }}
 {{- $metadata := dict "labels" (include "flyball.labels" . | fromYaml) }}
 {{- if .Values.crds.keep }}
@@ -6,7 +6,7 @@
 {{- end }}
 {{ toYaml (merge (dict "metadata" $metadata) $definition) }}
 {{- end }}
-{{- if and .Values.rbac.create .Values.rbac.aggregateToDefaultRoles (not .Values.watchNamespace) (ne .Values.mode "metrics") }}
+{{- if and .Values.rbac.create .Values.rbac.aggregateToDefaultRoles (not .Values.watchNamespace) (ne (include "flyball.mode" .) "metrics") }}
 ---
 # Whoever may see the workloads of a namespace may see its twins.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,29 +1,47 @@
-{{- /* Refuses an upgrade that takes the controller away from twins. It is no hook, because Argo CD would run that at every sync.
-It lists twins only where the running controller scales them, so it needs no permission beyond those of that controller. */}}
-{{- $twin := "autoscaling.flyball.dev/v2" }}
-{{- $kept := include "flyball.twinNamespaces" . | fromJsonArray }}
-{{- if and .Release.IsUpgrade .Values.returnTwins (.Capabilities.APIVersions.Has $twin) (not (has "" $kept)) }}
+{{- /* The arguments of the release's running controller, with a space between them; nothing in an install. */}}
+{{- define "flyball.runningArgs" -}}
+{{- if .Release.IsUpgrade -}}
+{{- range (lookup "apps/v1" "Deployment" .Release.Namespace "").items -}}
+{{- $isOwn := eq (dig "metadata" "labels" "app.kubernetes.io/instance" "" .) $.Release.Name -}}
+{{- $args := join " " (first .spec.template.spec.containers).args -}}
+{{- if and $isOwn (hasPrefix "controller " $args) }}{{ print $args " " }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
 
-{{- $scaled := list }}
-{{- range (lookup "apps/v1" "Deployment" .Release.Namespace "").items }}
-{{- if eq (dig "metadata" "labels" "app.kubernetes.io/instance" "" .) $.Release.Name }}
-{{- $scaled = concat $scaled (include "flyball.twinNamespacesOf" . | fromJsonArray) }}
+{{- /* The mode of that controller. The chart gives each mode one of these flags, before those of extraArgs. */}}
+{{- define "flyball.runningMode" -}}
+{{- $modes := dict "--mode=shadow" "shadow" "--mode=metrics" "metrics" "--kinds" "twin" "--assist" "assist" "--take-over" "replace" -}}
+{{- include "flyball.runningArgs" . | regexFind (keys $modes | join "|") | get $modes -}}
+{{- end -}}
+
+{{- /* The mode that this upgrade leaves, if any. */}}
+{{- define "flyball.endingMode" -}}
+{{- $running := include "flyball.runningMode" . -}}
+{{- if ne $running (include "flyball.mode" .) }}{{ $running }}{{ end -}}
+{{- end -}}
+
+{{- /* What to append to `--set mode=...`, so that a command for the mode metrics still serves them. */}}
+{{- define "flyball.valuesToServe" -}}
+{{- if eq (include "flyball.mode" .) "metrics" }},podMetrics.enabled=true,podMetrics.serve.enabled=true{{ end -}}
+{{- end -}}
+
+{{- /* Refuses an upgrade without a mode. Keeping the running one would not be enough, because the other values of its goal are missing, too.
+Helm renders templates in reverse alphabetical order, so this refusal comes before those that would only name a consequence. */}}
+{{- if and .Release.IsUpgrade (not .Values.mode) }}
+{{- $running := include "flyball.runningMode" . }}
+{{- if ne $running "shadow" }}
+{{- $now := ternary "Helm can't see the running one" (print "the release has the mode " $running) (empty $running) }}
+{{- fail (printf "this upgrade names no mode, and %s. Repeat this command with `--values` for the file of your goal in deploy/values, or with `--set mode=%s`. To see the values that the release has now, run `helm get values %s --namespace %s`" $now ($running | default "MODE") .Release.Name .Release.Namespace) }}
 {{- end }}
 {{- end }}
 
-{{- $commands := list }}
-{{- range $scaled }}
-{{- range (lookup $twin "HorizontalPodAutoscaler" . "").items }}
-{{- /* An outdated twin scales nothing, and `adopt` doesn't return it. */}}
-{{- $isOutdated := dig "status" "conditions" list . | toJson | contains `"type":"Outdated"` }}
-{{- if not (or $isOutdated (has .metadata.namespace $kept)) }}
-{{- $commands = append $commands (print "flyball adopt --to native --all --namespace " .metadata.namespace) }}
-{{- end }}
-{{- end }}
-{{- end }}
-
-{{- if $commands }}
-{{- $why := printf "after this upgrade, no controller would scale some twins. Keep your namespaces, and add `--set mode=twin%s` at the end. Or return the twins first:" (include "flyball.valuesToServe" .) }}
-{{- fail (prepend (uniq $commands) $why | join "\n    ") }}
-{{- end }}
+{{- /* Refuses an upgrade out of the mode replace, except for the way back through shadow. All other modes need the built-in controller,
+which is off. */}}
+{{- $isWayBack := and (eq (include "flyball.mode" .) "shadow") (.Values.replace).allowShadow }}
+{{- if and (not $isWayBack) (eq (include "flyball.endingMode" .) "replace") }}
+{{- $serve := include "flyball.valuesToServe" . }}
+{{- $hasPeriods := include "flyball.runningArgs" . | contains "--feature-gates=HPAConfigurableSyncPeriod=true" }}
+{{- $keep := print "mode=replace" (ternary ",replace.syncPeriods=true" "" $hasPeriods) $serve }}
+{{- fail (printf "this upgrade would change the mode from replace to %s, so no HPA would scale while the built-in controller is off. To keep the mode, repeat this command with `--set %s` at the end. To leave it, repeat this command with `--set mode=shadow,replace.allowShadow=true%s` at the end, turn the built-in controller on, and then run the command without that flag" (include "flyball.mode" .) $keep $serve) }}
 {{- end }}

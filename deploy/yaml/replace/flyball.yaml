@@ -1,5 +1,19 @@
 # Written by `cargo xtask chart`; docs/install.md says how to use it.
 ---
+# Before all workloads, after the cluster's own pods. Some clusters allow the system classes only in kube-system.
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: flyball-flyball
+  labels:
+    app.kubernetes.io/name: flyball
+    app.kubernetes.io/instance: flyball
+    app.kubernetes.io/component: controller
+    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/part-of: flyball
+value: 1000000000
+description: Autoscalers depend on Flyball, so the pods that they add must not preempt it.
+---
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -86,17 +100,8 @@ rules:
   resources: [events]
   verbs: [create, patch]
 # What may be scaled: rbac.scaledRefKinds.
-- apiGroups: ["apps"]
-  resources: ["deployments/scale"]
-  verbs: [get, update]
-- apiGroups: ["apps"]
-  resources: ["replicasets/scale"]
-  verbs: [get, update]
-- apiGroups: ["apps"]
-  resources: ["statefulsets/scale"]
-  verbs: [get, update]
-- apiGroups: [""]
-  resources: ["replicationcontrollers/scale"]
+- apiGroups: ["*"]
+  resources: ["*/scale"]
   verbs: [get, update]
 # Reports twins that no controller scales.
 - apiGroups: [autoscaling.flyball.dev]
@@ -253,6 +258,7 @@ spec:
       serviceAccountName: flyball
       automountServiceAccountToken: true
       enableServiceLinks: false
+      priorityClassName: flyball-flyball
       securityContext:
         runAsGroup: 65532
         runAsNonRoot: true

@@ -27,7 +27,10 @@ def argo_cd_resets_replicas(app: App, mode: Mode, follows_advice: bool) -> None:
     with app.flyball(mode):
         app.await_built_in_sync()
         if is_twin:
-            assert "managedFieldsManagers" in app.adopt()
+            assert "managedFieldsManagers" in app.cluster.run(
+                "flyball", "adopt", app.name, f"-n={app.namespace}", code=6
+            )
+            app.adopt("--force")
         before = len(app.replicas)
         app.metric = lambda: 120
         time.sleep(100)

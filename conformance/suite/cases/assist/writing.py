@@ -59,7 +59,10 @@ def waking_is_not_tried(assist: Assist) -> None:
     workload = Workload(assist.cluster, "woken", "woken")
     assist.queues["woken"] = 20
     workload.create(workload.manifest())
-    release = Release(assist.cluster, "flyball-wake").install("mode=assist,crds.install=false")
+    # The chart refuses this way here, unless Flyball has something else to do.
+    release = Release(assist.cluster, "flyball-wake").install(
+        "mode=assist,idlePodsFirst.enabled=true,crds.install=false"
+    )
     flyball = release.start(only="woken")
     workload.await_event("AssistLimited", "set the chart value assist.manageScaleDown=true")
     assert flyball.assist_total('autoscalers{state="left_out"}') == 1

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from suite.case import Setup, case
 from suite.chart import MISSING_IMAGE, Release, prepare_release, served_apis
-from suite.manual import COMPARE, MANAGE, SERVE, WAKE, WORKERS, block, install_command
+from suite.manual import COMPARE, MANAGE, REPLACE, SERVE, WAKE, WORKERS, block, install_command
 from suite.objects import TWIN, TWINS
 from suite.timing import until
 from suite.workloads.plain import Workload
@@ -21,7 +21,7 @@ def fail_to_pull(release: Release, goal: str, flags: str = "") -> None:
 
 
 @case(INSTALLS, "ci", goal=[COMPARE])
-@case(INSTALLS, "long", goal=[WAKE])
+@case(INSTALLS, "long", goal=[WAKE], releases=["1.37"])
 def it_can_be_uninstalled(release: Release, goal: str) -> None:
     """No autoscaler depends on Flyball with these goals."""
     fail_to_pull(release, goal)
@@ -49,7 +49,7 @@ def an_invalid_rule_registers_no_api(release: Release) -> None:
     release.helm("uninstall")
 
 
-@case(INSTALLS, "long", goal=[MANAGE, WORKERS, SERVE])
+@case(INSTALLS, "long", goal=[MANAGE, WORKERS, SERVE, REPLACE])
 def the_manual_has_a_way_out_if_a_check_needs_the_image(release: Release, goal: str) -> None:
     fail_to_pull(release, goal, "--rollback-on-failure")
     assert not served_apis(release.cluster)
@@ -74,7 +74,7 @@ def a_failed_change_of_the_goal_can_be_undone(release: Release) -> None:
     release.helm("uninstall")
 
 
-@case(INSTALLS, "long")
+@case(INSTALLS, "long", releases=["1.37"])
 def a_reader_can_go_from_goal_to_goal(release: Release) -> None:
     for goal in (COMPARE, WAKE, MANAGE, WORKERS, SERVE, COMPARE):
         release.cluster.shell(install_command(goal))

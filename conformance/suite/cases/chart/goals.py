@@ -71,12 +71,13 @@ def a_shadow_is_upgraded_scales_twins_replaces_the_controller_and_is_removed(rel
     follow(release, REPLACE)
     assert "--feature-gates=HPAConfigurableSyncPeriod=true" in flags(release)
 
+    release.cluster.shell(f"{install_command(REPLACE)} --set mode=shadow,replace.allowShadow=true")
     remove(release)
 
 
-@case(GOALS, "long")
+@case(GOALS, "long", releases=["1.37"])
 def reacting_sooner_wakes_the_built_in_controller(release: Release) -> None:
-    """`assist/recipes` checks the scale-up, which needs Kubernetes 1.37."""
+    """`assist/recipes` checks the scale-up."""
     release.cluster.shell("kubectl create deployment mail --image=mail; kubectl autoscale deployment mail --max=5")
     release.cluster.shell(react_sooner(WAKE))
     assert "--assist=wake" in flags(release)
@@ -115,7 +116,7 @@ def no_helm_command_strands_a_twin_or_changes_its_replicas(release: Release) -> 
     release.helm("upgrade", "deploy/chart", "--reuse-values", "--set=mode=twin", "--wait")
     cluster.shell(adopt)
 
-    refusal = release.helm("upgrade", "deploy/chart", "--values=my-values.yaml", code=1)
+    refusal = release.helm("upgrade", "deploy/chart", "--values=my-values.yaml", "--set=mode=shadow", code=1)
     assert "flyball adopt --to native --all --namespace default" in refusal, refusal
 
     release.helm("rollback", 1, "--wait")

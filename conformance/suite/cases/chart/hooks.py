@@ -5,7 +5,7 @@ import re
 from suite.case import Setup, case
 from suite.chart import CHART, Release, prepare_release
 from suite.cluster import Cluster
-from suite.objects import MANAGED, SOURCES, Object
+from suite.objects import MANAGED, NATIVE, SOURCES, TWIN, Object
 from suite.timing import until
 from suite.workloads.plain import Workload
 
@@ -102,6 +102,26 @@ def served_queries(release: Release) -> None:
         release.cluster.shell(unconfine)
 
     release.cluster.shell(f"kubectl delete metricsource/web; {ROLLBACK}; {UNINSTALL}; kubectl delete hpa/web")
+
+
+@case(HOOKS, "long", mode=["twin", "replace"])
+def a_rollback_to_a_controller_without_metric_sources(release: Release, mode: str) -> None:
+    cluster = release.cluster
+    cluster.shell(f"{INSTALL},mode={mode}")
+    cluster.shell(f"{UPGRADE} podMetrics.enabled=true")
+
+    metric = {"metric": {"name": "load"}, "target": {"type": "AverageValue", "averageValue": "1"}}
+    create_hpa(cluster, TWIN if mode == "twin" else NATIVE, "web", {}, metrics=[{"type": "Pods", "pods": metric}])
+    source = {"apiVersion": "metrics.flyball.dev/v1", "kind": "MetricSource", "metadata": {"name": "web"}}
+    spec = {"prometheus": "main", "metrics": [{"name": "load", "query": "load"}]}
+    until("a source", lambda: cluster.api("POST", SOURCES, source | {"spec": spec}))
+
+    cluster.shell(ROLLBACK, succeeds=False)
+    log = release.hook_log("flyball-check-back")
+    assert "MetricSources of these autoscalers: default/web." in log, log
+
+    cluster.shell(f"helm rollback flyball 2 -n flyball --no-hooks; kubectl delete metricsource/web; {ROLLBACK}")
+    cluster.shell(f"kubectl delete hpa,fhpa --all; {UNINSTALL} --no-hooks")
 
 
 @case(HOOKS, "ci")

@@ -202,8 +202,11 @@ def paused(process: "subprocess.Popen[bytes]") -> Iterator[None]:
 def assist(trial: Trial) -> None:
     """It wakes where that works. Elsewhere the chart says what to use, and that works."""
     can_wake = trial.minor >= 37
-    assert ("assist.way=write" in trial.install("assist")) != can_wake
-    if not can_wake:
+    if can_wake:
+        trial.install("assist")
+    else:
+        refusal = trial.upgrade("assist")
+        assert "Error" in refusal and "assist.way=write" in refusal, refusal
         assert "WARNING" not in trial.install("assist", ",assist.way=write")
 
     workload = trial.on_queue("assisted")
@@ -253,7 +256,7 @@ def twin(trial: Trial) -> None:
     api("DELETE", f"{TWINS}/twin")
 
     # Assist mode follows the cluster's release by itself.
-    assert "--profile" not in trial.install("assist")
+    assert "--profile" not in trial.install("assist", ",assist.way=write")
 
 
 @case(MODES, "ci", releases=[OLDEST])

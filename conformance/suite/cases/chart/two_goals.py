@@ -106,10 +106,13 @@ def no_goal_leaves_replace_except_through_shadow(release: Release) -> None:
     cluster.shell(install_command(REPLACE))
 
     upgrade = "helm upgrade flyball deploy/chart -n flyball"
+    for file in ("pod-metrics", "serve-metrics"):
+        refusal = cluster.shell(f"{upgrade} --values deploy/values/{file}.yaml --values my-values.yaml", succeeds=False)
+        assert "--set mode=replace" in refusal, refusal
+
     for command in (
         f"{upgrade} --reuse-values --set mode=twin",
-        f"{upgrade} --values deploy/values/pod-metrics.yaml --values my-values.yaml",
-        f"{upgrade} --values deploy/values/serve-metrics.yaml --values my-values.yaml",
+        f"{upgrade} --reuse-values --set mode=shadow",
         *map(install_command, (WAKE, MANAGE, WORKERS, SERVE, AS_TWINS, COMPARE)),
     ):
         refusal = cluster.shell(command, succeeds=False)
@@ -127,8 +130,8 @@ def no_goal_leaves_replace_except_through_shadow(release: Release) -> None:
     web.await_size(3)
 
     for way_back in (
-        f"{install_command(REPLACE)} --set mode=shadow {DRY_RUN}",
-        f"{upgrade} --reuse-values --set mode=shadow {DRY_RUN}",
+        f"{install_command(REPLACE)} {leave} {DRY_RUN}",
+        f"{upgrade} --reuse-values {leave} {DRY_RUN}",
         f"{install_command(COMPARE)} {leave}",
     ):
         assert "No HPA scales until" in cluster.shell(way_back)

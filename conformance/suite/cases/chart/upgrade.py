@@ -97,20 +97,30 @@ def marked(cluster: Cluster) -> list[str]:
     return [item["metadata"]["name"] for item in items if is_marked(item)]
 
 
-def await_work(fleet: Fleet) -> None:
+def await_work(fleet: Fleet, release: Release, mode: str) -> None:
     """Waits until the running version has synced, and every scaling action that was then due has happened."""
-    for name in QUEUES:
-        fleet.queues.await_reads(name)
+
+    def syncs() -> float:
+        return release.leader().total("horizontal_pod_autoscaler_controller_reconciliations_total")
+
+    if mode == "shadow":
+        # It reads each queue only once.
+        enough = syncs() + len(QUEUES)
+        until("syncs of the shadow", lambda: syncs() >= enough)
+    else:
+        for name in QUEUES:
+            fleet.queues.await_reads(name)
+
     fleet.await_scaling(*fleet.members.values())
 
 
-def longest_delay(fleet: Fleet, user: str, since: float, period: int) -> float:
+def longest_delay(fleet: Fleet, user: str, since: float) -> float:
     """The most seconds by which a read of a queue came later than one period after the last."""
     delays = []
     for name in QUEUES:
         reads = zip(fleet.queues.reads, fleet.queues.read_times, strict=False)
         times = [since, *(at for read, at in reads if read == (name, user) and at > since), time.time()]
-        delays += [later - earlier - period for earlier, later in itertools.pairwise(times)]
+        delays += [later - earlier - PERIOD for earlier, later in itertools.pairwise(times)]
     return max(delays)
 
 
@@ -137,21 +147,21 @@ def upgrade_and_go_back(cluster: Cluster, mode: str) -> None:
     began = time.time()
     fleet.move()
     for words in steps(values):
-        await_work(fleet)
+        await_work(fleet, release, mode)
         # The replicas are replaced in the middle of a scale-up.
         fleet.scale_up(fleet.members["tracked"])
         release.helm(*words)
         release.roll_out(*LONG_LEASE)
         fleet.check()
 
-    await_work(fleet)
+    await_work(fleet, release, mode)
     until("more than 20 scaling actions", lambda: fleet.scalings > 20)
     fleet.settle()
 
     # For docs/benchmarks.md. The delay depends on the machine.
-    period = BUILT_IN_SECONDS if mode == "shadow" else PERIOD
-    delay = longest_delay(fleet, release.user, began, period)
-    print(f"{mode}: {fleet.scalings} scaling actions; the latest sync was {delay:.1f} s late")
+    if mode != "shadow":
+        delay = longest_delay(fleet, release.user, began)
+        print(f"{mode}: {fleet.scalings} scaling actions; the latest sync was {delay:.1f} s late")
 
     until(f"no marks; there were {marked(cluster)}", lambda: not marked(cluster))
 

@@ -61,7 +61,7 @@ def the_api_server_accepts_every_mode_and_option(cluster: Cluster) -> None:
 
 
 @case(RENDERING, "long")
-def the_account_may_scale_every_built_in_kind_and_its_lease_has_the_priority_of_an_election(cluster: Cluster) -> None:
+def the_account_may_scale_every_kind_and_its_lease_has_the_priority_of_an_election(cluster: Cluster) -> None:
     objects = render(cluster, "--set=mode=replace,crds.install=false,fullnameOverride=own", "--no-hooks")
     cluster.tool("kubectl", "apply", "-f=-", text=objects)
     account = "--as=system:serviceaccount:default:own"
@@ -71,8 +71,43 @@ def the_account_may_scale_every_built_in_kind_and_its_lease_has_the_priority_of_
     request = ["kubectl", "get", "--raw=/apis/coordination.k8s.io/v1/namespaces/default/leases/own", account, "-v=8"]
     until("the priority of an election", lambda: header in cluster.run(*request, code=None))
 
-    for kind in ("deployments", "replicasets", "statefulsets", "replicationcontrollers"):
+    for kind in ("deployments", "replicasets", "statefulsets", "replicationcontrollers", "rollouts.argoproj.io"):
         cluster.tool("kubectl", "auth", "can-i", "update", kind, "--subresource=scale", account)
+
+
+@case(RENDERING, "long")
+def only_a_list_or_the_values_for_a_namespace_admin_limit_the_kinds(cluster: Cluster) -> None:
+    names = ["deployments", "replicasets", "statefulsets", "replicationcontrollers"]
+    kinds = [{"apiGroup": "" if name == names[-1] else "apps", "kind": name} for name in names]
+    listed = f"--set-json=rbac.scaledRefKinds={json.dumps(kinds)}"
+    of_admin = "watchNamespace=default,crds.install=false"
+
+    for flags, expected in (
+        (["--set=mode=twin"], ["*"]),
+        ([f"--set=mode=twin,{of_admin}"], names),
+        ([f"--set=mode=replace,{of_admin}"], ["*"]),
+        (["--set=mode=replace", listed], names),
+        # The defaults of an earlier chart.
+        (["--set=mode=replace,priorityClass=null", listed], ["*"]),
+    ):
+        assert re.findall(r'"(.+)/scale"', render(cluster, "--no-hooks", *flags)) == expected, flags
+
+
+@case(RENDERING, "long")
+def flyball_has_a_priority_class_if_autoscalers_depend_on_it(cluster: Cluster) -> None:
+    for values, is_needed in (
+        ("mode=shadow", False),
+        ("mode=assist,assist.way=write", False),
+        ("mode=assist,assist.manageScaleDown=true", True),
+        ("mode=twin", True),
+        ("mode=replace", True),
+        ("mode=metrics", True),
+        (SERVING, True),
+    ):
+        objects = render(cluster, f"--set={values}")
+
+        assert ("kind: PriorityClass" in objects) == is_needed, values
+        assert ("priorityClassName: flyball-default" in objects) == is_needed, values
 
 
 @case(RENDERING, "long")
@@ -132,11 +167,13 @@ def values_leave_out_what_a_team_does_not_want(cluster: Cluster) -> None:
     usual_objects = render(cluster, usual)
 
     for values, unwanted in (
-        ("mode=metrics", "/scale"),
+        ("mode=metrics", "verbs: [get, update]"),
         ("mode=metrics", "leases"),
         ("mode=metrics,podMetrics.serve.preview=true", "group: custom.metrics.k8s.io"),
         ("mode=metrics,podMetrics.serve.certManager.enabled=true", "kind: Secret"),
         ("rbac.create=false", "rbac.authorization.k8s.io"),
+        ("priorityClass.create=false", "riorityClass"),
+        ("priorityClassName=own", "kind: PriorityClass"),
     ):
         objects = render(cluster, usual, f"--set={values}")
 
@@ -146,6 +183,8 @@ def values_leave_out_what_a_team_does_not_want(cluster: Cluster) -> None:
 
 @case(RENDERING, "long")
 def wrong_values_are_refused_with_their_path(cluster: Cluster) -> None:
+    template = ("helm", "template", CHART, "--kube-version=1.36.0", "--set=image.repository=flyball")
+
     for values, expected in (
         ("mode=shade", "'/mode'"),
         ("replicaCount=two", "'/replicaCount'"),
@@ -154,11 +193,12 @@ def wrong_values_are_refused_with_their_path(cluster: Cluster) -> None:
         ("podMetrics.serve.enabled=true", "without podMetrics.enabled"),
         ("mode=metrics,podMetrics.serve.secretName=own", "also set caBundle"),
         ("mode=metrics,hostNetwork=true", "the kubelet's port"),
+        ("mode=assist", "needs Kubernetes 1.37"),
         ("watchNamespace=Shop", "'/watchNamespace'"),
         ("rbac.scaledRefKinds[0].kind=rollouts", "'/rbac/scaledRefKinds/0'"),
         ("image.repository=", "image.repository: there is no public image"),
     ):
-        refusal = cluster.run("helm", "template", CHART, "--set=image.repository=flyball", f"--set={values}", code=1)
+        refusal = cluster.run(*template, f"--set={values}", code=1)
         assert expected in refusal, f"{values}: {refusal}"
 
 
@@ -178,7 +218,7 @@ def a_value_gets_a_warning_only_where_it_is_ignored(cluster: Cluster) -> None:
         ("assist.way=write", "mode=twin", "mode=assist"),
         ("replace.syncPeriods=true", "mode=shadow", "mode=replace"),
         ("idlePodsFirst.enabled=true", "mode=metrics", "mode=assist"),
-        ("history.enabled=true", "mode=assist", "mode=replace"),
+        ("history.enabled=true", "mode=assist,assist.way=write", "mode=replace"),
         ("replicaCount=3", "mode=shadow", "mode=metrics"),
         ("podDisruptionBudget.minAvailable=1", "mode=shadow", "mode=twin"),
         ("featureGates=HPAScaleToZero=true", "mode=metrics", "mode=twin"),
@@ -203,10 +243,12 @@ def the_mode_metrics_ignores_further_kinds_to_scale(cluster: Cluster) -> None:
 @case(RENDERING, "long")
 def no_values_file_gets_a_warning(cluster: Cluster) -> None:
     for file in sorted((ROOT / "deploy/values").iterdir()):
-        assert ignored(cluster, f"--values={file}") == [], file.name
+        # Without a cluster, Helm assumes a release of Kubernetes that can't be woken.
+        rendered = render(cluster, f"--values={file}", "--kube-version=1.37.0")
+        assert "WARNING" not in rendered, file.name
 
 
 @case(RENDERING, "long")
 def missing_values_get_no_warning(cluster: Cluster) -> None:
-    for name in ("assist", "replace", "idlePodsFirst", "history", "podMetrics", "podDisruptionBudget"):
+    for name in ("assist", "replace", "idlePodsFirst", "history", "podMetrics", "podDisruptionBudget", "priorityClass"):
         assert ignored(cluster, f"--set={name}=null") == [], name

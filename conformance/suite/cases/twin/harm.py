@@ -23,7 +23,7 @@ def helm_strands_twins(app: App) -> None:
 
     with app.flyball("twin"):
         app.adopt()
-        assert "flyball adopt --to native" in release.helm("upgrade", CHART, values, code=1)
+        assert "flyball adopt --to native" in release.helm("upgrade", CHART, f"{values},mode=shadow", code=1)
 
         release.helm("rollback")
         assert [hook.process.returncode for hook in release.containers] == [0, 0], "both hooks must succeed"

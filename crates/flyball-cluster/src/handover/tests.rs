@@ -349,7 +349,7 @@ async fn options_are_neither_lost_nor_ended_without_a_word() {
     scene.change(Kind::Twin, pause).await;
     assert_eq!(scene.hand_to(Kind::Twin).await.unwrap().warning, None);
     let warning = scene.hand_to(Kind::Native).await.unwrap().warning.unwrap();
-    assert!(warning.ends_with("at once: paused"), "{warning}");
+    assert!(warning.ends_with("ignores: paused"), "{warning}");
 }
 
 #[tokio::test(start_paused = true)]

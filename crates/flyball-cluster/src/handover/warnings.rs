@@ -3,9 +3,7 @@
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::deployer::Deployer;
 use flyball_api::options::names::{is_option, short};
-use flyball_client::path::{collection, segment};
 use flyball_controller::config::Kind;
-use flyball_explain::doctor::scalers::argo_cd::argo_cd_advice;
 use serde::Deserialize as _;
 use serde_json::Value;
 
@@ -13,7 +11,7 @@ use super::{Handover, copy};
 
 impl Handover<'_> {
     /// One line for each warning about the handover of `old`.
-    pub(super) async fn warning(&self, old: &Value, new: &Value) -> Option<String> {
+    pub(super) fn warning(&self, old: &Value, new: &Value) -> Option<String> {
         // An HPA that existed before may lack the options, so they are taken from the old one.
         let copied = if copy::has_period_field(new) {
             copy::with_same_spec(old, self.to)
@@ -28,7 +26,6 @@ impl Handover<'_> {
             ended,
             self.tolerance_ends(old, new),
             undone,
-            self.replicas_are_reset(old).await,
             self.is_needless(old),
             self.is_not_assisted(new),
         ]
@@ -46,28 +43,6 @@ impl Handover<'_> {
                 self.id(self.to)
             )
         })
-    }
-
-    /// The advice for a target that Argo CD deploys. There is none if the user may not read the target.
-    async fn replicas_are_reset(&self, old: &Value) -> Option<String> {
-        if self.to != Kind::Twin {
-            return None;
-        }
-
-        let target = HorizontalPodAutoscaler::deserialize(old)
-            .ok()?
-            .spec
-            .scale_target_ref;
-        let (group, _) = target.api_version.split_once('/').unwrap_or_default();
-        let kind = self.cluster.mapping(group, &target.kind).await.ok()??;
-        let all = collection(&kind.group, &kind.version, &self.namespace, &kind.resource);
-        let workload = self
-            .cluster
-            .read(&format!("{all}/{}", segment(&target.name)))
-            .await
-            .ok()?;
-
-        argo_cd_advice([&workload])
     }
 
     fn is_not_assisted(&self, new: &Value) -> Option<String> {
@@ -89,7 +64,7 @@ impl Handover<'_> {
         })
     }
 
-    /// This is no reason to refuse, because `helm uninstall` must be able to hand all twins back.
+    /// An option that holds no replicas is no reason to refuse, because `helm uninstall` must be able to return twins.
     fn options_end(&self, new: &HorizontalPodAutoscaler) -> Option<String> {
         let names = new.metadata.annotations.keys();
         let names: Vec<_> = names
@@ -98,8 +73,7 @@ impl Handover<'_> {
             .collect();
         (self.to == Kind::Native && !names.is_empty()).then(|| {
             format!(
-                "{} has options that the built-in controller ignores, so it may change \
-                 the replicas at once: {}",
+                "{} has options that the built-in controller ignores: {}",
                 self.id(self.to),
                 names.join(", "),
             )

@@ -4,13 +4,17 @@ use std::path::PathBuf;
 
 use flyball_cluster::client::ClusterError;
 use flyball_cluster::dependents::{
-    KeptMetrics, on_scale_down, on_served_metrics, switched_adapter,
+    KeptMetrics, on_scale_down, on_served_metrics, on_sources, replaces_built_in, switched_adapter,
 };
+use flyball_cluster::helm_release::JobCreator;
+use flyball_controller::config::Kind;
 use flyball_text::command_line::CommandLine;
 use thiserror::Error;
 
 use super::controller::adapter_rules;
 use crate::connection::KubeconfigArgs;
+use crate::flags::hook_job::{HookJobArgs, NOTHING_TO_DO};
+use crate::output;
 
 /// Fail if autoscalers depend on a Helm release
 #[derive(Debug, clap::Args)]
@@ -38,6 +42,10 @@ pub(crate) struct Args {
     #[arg(long, value_name = "NAMESPACE")]
     keeps_sources: Vec<String>,
 
+    /// It goes on scaling all HPAs
+    #[arg(long)]
+    keeps_hpas: bool,
+
     /// It goes on scaling twins
     #[arg(long)]
     keeps_twins: bool,
@@ -51,6 +59,9 @@ pub(crate) struct Args {
     starts_with: Option<PathBuf>,
 
     #[command(flatten)]
+    job: HookJobArgs,
+
+    #[command(flatten)]
     cluster: KubeconfigArgs,
 }
 
@@ -60,6 +71,12 @@ const AFTER_ROLLBACK: &str = "If this is a rollback, first roll back to the runn
 
 #[derive(Debug, Error)]
 enum Needed {
+    #[error(
+        "Flyball has the mode replace, so no HPA would scale afterwards while the built-in controller is off. First roll back to \
+         the running revision with --no-hooks, so that Helm accepts an upgrade. Then upgrade with \
+         `--set mode=shadow,replace.allowShadow=true`, and turn the built-in controller on. With Argo CD, set `mode: shadow`"
+    )]
+    Replaces,
     #[error(
         "these autoscalers would lose the metrics that Flyball serves: {}. First give them another adapter, replace those \
          metrics, or delete the autoscalers. Without any metric, one would scale on 80% CPU. \
@@ -71,6 +88,11 @@ enum Needed {
          anyway, give Helm --no-hooks. {AFTER_ROLLBACK}", .0.join(", ")
     )]
     ScaleDown(Vec<String>),
+    #[error(
+        "Flyball would no longer read the MetricSources of these autoscalers: {}. Roll back to the running revision with --no-hooks. \
+         Then set the values that you want with `helm upgrade`, and keep podMetrics.enabled=true", .0.join(", ")
+    )]
+    Sources(Vec<String>),
     #[error("the APIServices of an adapter still point at Flyball; first run `{0}`")]
     Switched(String),
     #[error(
@@ -93,6 +115,14 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     }
 
     let cluster = args.cluster.connect().await?;
+    if args.job.creator(&cluster).await? == Some(JobCreator::Kubectl) {
+        output::to_stderr(NOTHING_TO_DO);
+        return Ok(());
+    }
+
+    if !args.keeps_hpas && replaces_built_in(&cluster, &args.namespace, &args.release).await? {
+        return Err(Needed::Replaces.into());
+    }
 
     let names = on_scale_down(&cluster, &args.namespace, &args.release, &args.except)
         .await
@@ -121,6 +151,21 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
             .map_err(Needed::UnknownMetrics)?;
         if !names.is_empty() {
             return Err(Needed::Metrics(names).into());
+        }
+    }
+
+    let goes_on_scaling = args.keeps_twins || args.keeps_hpas || !args.except.is_empty();
+    if goes_on_scaling && args.keeps_sources.is_empty() {
+        let kind = if args.keeps_twins {
+            Kind::Twin
+        } else {
+            Kind::Native
+        };
+        let names = on_sources(&cluster, &args.namespace, &args.release, kind)
+            .await
+            .map_err(Needed::UnknownMetrics)?;
+        if !names.is_empty() {
+            return Err(Needed::Sources(names).into());
         }
     }
     Ok(())

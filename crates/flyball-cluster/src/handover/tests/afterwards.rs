@@ -170,7 +170,7 @@ async fn a_twin_returns_with_a_warning_if_the_server_drops_its_tolerance() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn adopt_and_doctor_say_what_argo_cd_must_ignore_if_its_manifest_has_replicas() {
+async fn adopt_refuses_and_doctor_says_what_argo_cd_must_ignore_if_its_manifest_has_replicas() {
     for (spec, is_advised) in [(json!({"replicas": 2}), true), (json!({}), false)] {
         let scene = Scene::new().await;
         let _controller = scene.controller(BOTH).await;
@@ -185,16 +185,17 @@ async fn adopt_and_doctor_say_what_argo_cd_must_ignore_if_its_manifest_has_repli
             .unwrap();
 
         let of_doctor = scene.doctor().await;
-        let of_adopt = scene
-            .hand_to(Kind::Twin)
-            .await
-            .unwrap()
-            .warning
-            .unwrap_or_default();
+        let of_adopt = scene.hand_to(Kind::Twin).await.err().unwrap_or_default();
 
         for said in [of_doctor, of_adopt] {
             assert_eq!(said.contains("add flyball"), is_advised, "{said}");
         }
+        assert_eq!(scene.get(Kind::Twin).await.is_none(), is_advised);
+
+        let kinds = (Kind::Native, Kind::Twin);
+        let confirmed = Handover::new(&scene.cluster, "default".into(), "web".into(), kinds);
+        confirmed.forced(true).perform().await.unwrap();
+        assert_eq!(scene.get(Kind::Native).await, None);
     }
 }
 

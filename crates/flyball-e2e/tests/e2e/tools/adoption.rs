@@ -99,6 +99,29 @@ fn an_autoscaler_becomes_a_twin_and_native_again_while_its_target_is_not_written
 }
 
 #[test]
+fn no_twin_returns_while_a_pause_holds_the_replicas_of_one() {
+    let cluster = Cluster::with_web();
+    cluster.apply(&workload_with("api", Some(3), Place::Twin));
+    let _controller = cluster.serve_both_kinds();
+    cluster.adopt(&["hpa/web"]);
+    cluster.ok("annotate fhpa web autoscaling.flyball.dev/paused=down");
+    let reported = ".status.conditions[?(@.type==\"ScalingOverridden\")].type";
+    cluster.until_field("fhpa/web", reported, "ScalingOverridden");
+    cluster.ok("scale deploy web --replicas=14");
+
+    for strategy in ["--dry-run=server", "--dry-run=none"] {
+        let (code, _, error) = run(&mut cluster.adopting(&["-A", "--to=native", strategy]));
+
+        assert_eq!(code, Some(6), "{error}");
+        assert!(error.contains("fhpa/web in default:"), "{error}");
+        assert!(!cluster.has("hpa/api") && !cluster.has("hpa/web"));
+    }
+
+    cluster.adopt(&["-A", "--to=native", "--force"]);
+    assert!(!cluster.has("fhpa/api") && !cluster.has("fhpa/web"));
+}
+
+#[test]
 fn without_a_controller_the_old_autoscaler_stays_and_a_killed_run_is_continued() {
     let cluster = Cluster::with_web();
     let first = Process::start(&mut cluster.adopting(&["hpa/web"]), &cluster.path("adopt"));
