@@ -61,13 +61,32 @@
 {{- if and (eq (include "flyball.mode" .) "shadow") (not (include "flyball.servingPort" .)) }}1{{ else }}{{ .Values.replicaCount }}{{ end -}}
 {{- end -}}
 
+{{/* The URLs of Prometheus that have credentials, by their names, in JSON. They go into a Secret, because many users may read pods. */}}
+{{- define "flyball.privateUrls" -}}
+{{- $urls := dict -}}
+{{- range $name, $url := (.Values.podMetrics).prometheus -}}
+  {{- if and (contains "@" $url) (include "flyball.readsSources" $) -}}
+    {{- if not (regexMatch "^(?i)https?://" $url) -}}
+      {{- fail (printf "podMetrics.prometheus.%s has credentials, so begin it with https://, or with http:// if the server has no TLS" $name) -}}
+    {{- end -}}
+    {{- $_ := set $urls $name $url -}}
+  {{- end -}}
+{{- end -}}
+{{- toJson $urls -}}
+{{- end -}}
+
 {{- define "flyball.podMetricsArgs" -}}
 - --pod-metrics
 {{- if (.Values.podMetrics).hostNetwork }}
 - --pod-metrics-host-network
 {{- end }}
+{{- $private := include "flyball.privateUrls" . | fromJson }}
 {{- range $name, $url := (.Values.podMetrics).prometheus }}
+{{- if hasKey $private $name }}
+- --pod-metrics-prometheus-file={{ $name }}=/var/run/flyball/prometheus/{{ $name }}
+{{- else }}
 - {{ printf "--pod-metrics-prometheus=%s=%s" $name $url | quote }}
+{{- end }}
 {{- end }}
 {{- with (.Values.podMetrics).namespaceLabels }}
 - --pod-metrics-other-namespace-labels={{ join "," . }}

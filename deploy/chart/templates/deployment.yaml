@@ -1,5 +1,6 @@
 {{- $namespaces := include "flyball.namespaces" . | fromJsonArray }}
 {{- $servingPort := include "flyball.servingPort" . }}
+{{- $privateUrls := include "flyball.privateUrls" . | fromJson }}
 {{- $rulesKey := "metrics.flyball.dev/adapter-rules" }}
 {{- /* `helm template` prints no notes, but it keeps comments. */}}
 {{- range include "flyball.ignoredValues" . | fromJsonArray }}
@@ -28,6 +29,10 @@ spec:
       {{- /* Each pod has its own rules. With an invalid one, the rollout stops, and the old pods can still restart. */}}
       {{- if and (include "flyball.hasRules" .) (not (include "flyball.rulesConfigMap" .)) }}
       {{- $_ := set $annotations $rulesKey (include "flyball.rulesFile" .) }}
+      {{- end }}
+      {{- /* Pods read the Secret only at their start. A whole checksum would let readers of pods test guesses of a password. */}}
+      {{- with $privateUrls }}
+      {{- $_ := set $annotations "metrics.flyball.dev/prometheus-checksum" (toJson . | sha256sum | trunc 4) }}
       {{- end }}
       {{- with $annotations }}
       annotations: {{- toYaml . | nindent 8 }}
@@ -154,6 +159,11 @@ spec:
           {{- $secret := ((.Values.podMetrics).serve).secretName | default (include "flyball.servingName" .) }}
           {{- $mounts = append $mounts (dict "name" "serving" "mountPath" "/var/run/flyball/serving" "readOnly" true) }}
           {{- $volumes = append $volumes (dict "name" "serving" "secret" (dict "secretName" $secret)) }}
+          {{- end }}
+          {{- if $privateUrls }}
+          {{- $secret := print (include "flyball.fullname" .) "-prometheus" }}
+          {{- $mounts = append $mounts (dict "name" "prometheus-urls" "mountPath" "/var/run/flyball/prometheus" "readOnly" true) }}
+          {{- $volumes = append $volumes (dict "name" "prometheus-urls" "secret" (dict "secretName" $secret)) }}
           {{- end }}
           {{- if include "flyball.hasRules" . }}
           {{- $mounts = append $mounts (dict "name" "rules" "mountPath" "/var/run/flyball/rules" "readOnly" true) }}
