@@ -61,7 +61,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     let mut options = args.options(&clock, &format!("{server:?} {address} {profile:?}"))?;
     options.profile = profile.map(str::to_owned);
 
-    super::tune::warn_of_unmatched(&args.keep, &subjects.iter().map(manifest_of));
+    super::tune::check_kept(&args.keep, &subjects.iter().map(manifest_of))?;
 
     let all = subjects.len();
     let context = || output::harmless(&address);

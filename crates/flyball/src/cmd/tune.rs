@@ -30,7 +30,7 @@ use serde_json::Value;
 
 use self::delivery::Delivery;
 use self::suggestion::Suggested;
-use crate::exit::{Context as _, FileError, Unexpected};
+use crate::exit::{Context as _, FileError, Unexpected, UsageError};
 use crate::flags::OutputArgs;
 use crate::scenario_file::{self, Origin, ScenarioArgs, Source, WeightArgs};
 use crate::{manifest_files, output, progress, text_file};
@@ -136,20 +136,18 @@ pub(super) fn field(text: &str) -> Result<String, &'static str> {
         .ok_or("write the path in the autoscaler, such as spec.minReplicas")
 }
 
-/// Warns about each path of `--keep` that protects nothing in these HPAs and ScaledObjects.
-pub(super) fn warn_of_unmatched<'m>(
+/// Refuses a path of `--keep` that protects nothing in these HPAs and ScaledObjects. The field that was meant would be changed.
+pub(super) fn check_kept<'m>(
     paths: &[String],
     manifests: &(impl Iterator<Item = &'m Value> + Clone),
-) {
-    for path in paths {
-        if !manifests
-            .clone()
-            .any(|manifest| keeps_a_field(path, manifest))
-        {
-            output::to_stderr(output::harmless(&format!(
-                "warning: --keep {path} matches no field that advice can change; check its spelling"
-            )));
-        }
+) -> Result<(), UsageError> {
+    let is_known = |path: &str| manifests.clone().any(|it| keeps_a_field(path, it));
+
+    match paths.iter().find(|path| !is_known(path)) {
+        Some(path) => Err(UsageError(output::harmless(&format!(
+            "--keep {path} matches no field that advice can change; correct its spelling, or leave it out"
+        )))),
+        None => Ok(()),
     }
 }
 
@@ -192,7 +190,7 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
         return Err(Unexpected(format!("nothing was tuned: {DOUBTED_UNIT}")).into());
     }
 
-    warn_of_unmatched(&args.keep, &sources.iter().filter_map(Source::manifest));
+    check_kept(&args.keep, &sources.iter().filter_map(Source::manifest))?;
 
     // A full search needs no study, so the study's error has to wait.
     let study = Study::of_scenarios(&scenarios, &goal(args, sources.first()));

@@ -299,22 +299,28 @@ fn flags_take_the_name_of_a_trigger_and_a_rate_asks_for_its_capacity() {
 }
 
 #[test]
-fn a_kept_path_that_matches_nothing_gets_a_warning() {
+fn a_kept_path_that_matches_nothing_is_refused() {
     let [web, ..] = counting_running_jobs(60);
     let repository = Repository::new(&[("web.yaml", &web)]);
 
-    for (path, is_warned) in [
+    for (path, is_refused) in [
         ("spec.triggers[0].metadata.queueLength", false),
+        ("spec.maxreplicacount", true),
         ("spec.triggers[0].metadata.length", true),
     ] {
+        repository.write("web.yaml", &web);
         let ended = repository.flyball(&format!(
-            "tune web.yaml --arrivals 1 --job-time 2s --keep {path}"
+            "tune web.yaml --arrivals 1 --job-time 2s --keep {path} --write"
         ));
+
         assert_eq!(
             ended.error.contains("matches no field"),
-            is_warned,
+            is_refused,
             "{ended:?}"
         );
+        if is_refused {
+            assert_eq!((ended.code, repository.read("web.yaml")), (2, web.clone()));
+        }
     }
 }
 
