@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::edit::Editor;
 use super::node::{Node, Place, Unreadable};
-use super::version::{self, Target};
+use super::version::{self, Difference, Target};
 use super::{
     AutoscalerNode, Checker, Fault, KIND, Problem, Report, advice, autoscalers, documents,
     first_beta, unreadable,
@@ -19,8 +19,8 @@ pub struct Converted {
     pub text: String,
     /// Documents that are no manifests, see [`Report::skipped`].
     pub skipped: Vec<Problem>,
-    /// What is lost or changed: the name of the autoscaler, and a sentence.
-    pub losses: Vec<(String, String)>,
+    /// What changes besides the version, with the name of the autoscaler.
+    pub differences: Vec<(String, Difference)>,
 }
 
 impl Checker {
@@ -30,7 +30,7 @@ impl Checker {
     /// The problems that the file has independently of the version.
     pub fn convert(&self, bytes: &[u8], target: Target) -> Result<Converted, Report> {
         let mut text = String::new();
-        let mut losses = Vec::new();
+        let mut differences = Vec::new();
         let mut wanted = Vec::new();
         let documents = documents(bytes)?;
         let mut refused = Report::of(&documents);
@@ -54,8 +54,8 @@ impl Checker {
             }
             for found in &found {
                 match self.object_in(target, found) {
-                    Ok((object, lost)) => {
-                        losses.extend(lost.into_iter().map(|what| (found.name(), what)));
+                    Ok((object, changes)) => {
+                        differences.extend(changes.into_iter().map(|what| (found.name(), what)));
                         editor.change(found.node, &object);
                         wanted.push((found.node.at, object));
                     }
@@ -73,20 +73,20 @@ impl Checker {
             Ok(Converted {
                 text,
                 skipped,
-                losses,
+                differences,
             })
         } else {
             Err(refused)
         }
     }
 
-    /// An autoscaler in the version `target`, with what is lost. If it is invalid, its problems,
+    /// An autoscaler in the version `target`, with what changes. If it is invalid, its problems,
     /// except for a removed version. All fields that depend on feature gates are allowed.
     fn object_in(
         &self,
         target: Target,
         found: &AutoscalerNode<'_>,
-    ) -> Result<(Value, Vec<String>), Vec<Problem>> {
+    ) -> Result<(Value, Vec<Difference>), Vec<Problem>> {
         let is_known = found.kind == KIND && version::is_known(found.api_version);
         if let Some(problem) = found.version_problem().filter(|_| !is_known) {
             return Err(vec![problem]);
@@ -138,12 +138,12 @@ impl Checker {
             return Err(problems);
         }
 
-        let (object, lost) = convert(target)?;
+        let (object, changes) = convert(target)?;
         if target == Target::Twin {
             problems = found.definition_problems(object.clone(), &[]);
         }
         if problems.is_empty() {
-            Ok((object, lost))
+            Ok((object, changes))
         } else {
             Err(problems)
         }

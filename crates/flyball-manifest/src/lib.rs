@@ -50,7 +50,7 @@ pub use autoscaler::is_autoscaler;
 pub use convert::Converted;
 pub use first_beta::upgrade;
 pub use node::{Node, Place};
-pub use version::Target;
+pub use version::{Difference, Target};
 
 /// The largest file in bytes: five times the largest bundles of CustomResourceDefinitions that are
 /// applied as one file.

@@ -9,6 +9,9 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::defaults::complete_behavior;
 use flyball_api::gates::{Gate, Gates};
 use flyball_api::meta::ObjectMeta;
+use flyball_api::options::names::OPTIONS;
+use flyball_api::options::scale_down::{MANAGE_SCALE_DOWN, ManagedScaleDown};
+use flyball_api::options::{Annotated, SYNC_PERIOD};
 use serde::de::{DeserializeOwned, Error as _};
 use serde_json::{Error, Value, json};
 
@@ -41,6 +44,15 @@ impl Target {
     }
 }
 
+/// What a conversion changes besides the version, as a sentence.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Difference {
+    /// The same setting is written in another way.
+    Form(String),
+    /// The autoscaler can scale differently.
+    Loss(String),
+}
+
 /// Whether objects of this version can be read.
 pub(super) fn is_known(api_version: &str) -> bool {
     let removed = REMOVED.iter().map(|(version, _)| *version);
@@ -49,7 +61,7 @@ pub(super) fn is_known(api_version: &str) -> bool {
         .any(|known| known == api_version)
 }
 
-/// Converts a valid object of a known version to `target`, and reports what is lost.
+/// Converts a valid object of a known version to `target`, and reports what changes.
 ///
 /// # Errors
 /// The object can't be read, so it is not valid.
@@ -58,36 +70,80 @@ pub(super) fn convert(
     api_version: &str,
     target: Target,
     gates: Gates,
-) -> serde_json::Result<(Value, Vec<String>)> {
+) -> serde_json::Result<(Value, Vec<Difference>)> {
     let mut object = source.clone();
-    let mut losses = Vec::new();
+    let mut differences = Vec::new();
     if api_version == first_beta::VERSION {
         first_beta::to_second(&mut object);
+        if !source["metadata"]["annotations"][BEHAVIOR].is_null() {
+            differences.push(Difference::Loss(format!(
+                "the annotation {BEHAVIOR} is lost; first write its settings into spec.behavior"
+            )));
+        }
     }
     match (api_version == V1, target) {
         (true, Target::V1) => {}
-        (true, _) => object = from_first(&object, &mut losses)?,
-        (false, Target::V1) => object = to_first(&object, &mut losses)?,
-        (false, _) => drop_annotations(&mut object, &mut losses),
+        (true, _) => object = from_first(&object, &mut differences)?,
+        (false, Target::V1) => object = to_first(&object, &mut differences)?,
+        (false, _) => drop_annotations(&mut object, &mut differences),
     }
 
     let has_period = target == Target::Twin || gates.enabled(Gate::ConfigurableSyncPeriod);
-    let spec = object::child(&mut object, "spec");
-    if !has_period && spec.remove(PERIOD).is_some() {
-        losses.push(format!(
-            "spec.{PERIOD} is left out, because it needs the feature gate \
-             HPAConfigurableSyncPeriod in {}",
-            target.api_version()
-        ));
+    if !has_period && let Some(period) = object::child(&mut object, "spec").remove(PERIOD) {
+        differences.extend(annotate_period(&mut object, &period));
     }
 
     if target == Target::Twin {
-        spec.values_mut().for_each(quote_fractions);
+        object::child(&mut object, "spec")
+            .values_mut()
+            .for_each(quote_fractions);
     }
+    differences.extend(match (api_version == TWIN, target == Target::Twin) {
+        (false, true) => unmanaged_scale_down(&object),
+        (true, false) => ignored_options(&object),
+        _ => None,
+    });
+
     if source.get("apiVersion").is_some() {
         object["apiVersion"] = target.api_version().into();
     }
-    Ok((object, losses))
+    Ok((object, differences))
+}
+
+/// Most servers don't know the field, so the period becomes an annotation, as with `flyball adopt`.
+fn annotate_period(object: &mut Value, period: &Value) -> Option<Difference> {
+    let seconds = period.as_i64()?;
+    object["metadata"]["annotations"][SYNC_PERIOD] = seconds.to_string().into();
+
+    Some(Difference::Form(format!(
+        "spec.{PERIOD} becomes the annotation {SYNC_PERIOD}, which needs Flyball in the mode assist or replace"
+    )))
+}
+
+/// Only assist mode manages the scale-down that `selectPolicy: Disabled` takes from the controller.
+fn unmanaged_scale_down(twin: &Value) -> Option<Difference> {
+    ManagedScaleDown::of(&Annotated::of(&read("v2", twin).ok()?))?;
+
+    Some(Difference::Loss(format!(
+        "the twin would never scale down, because it ignores the annotation {MANAGE_SCALE_DOWN}; \
+         first remove that, and `selectPolicy: Disabled`"
+    )))
+}
+
+/// Flyball's controller always scales a twin, but an HPA only in some modes.
+fn ignored_options(hpa: &Value) -> Option<Difference> {
+    let annotations = &hpa["metadata"]["annotations"];
+    let set = OPTIONS
+        .iter()
+        .filter(|name| **name != MANAGE_SCALE_DOWN && !annotations[name].is_null());
+    let set: Vec<_> = set.copied().collect();
+
+    (!set.is_empty()).then(|| {
+        Difference::Loss(format!(
+            "Kubernetes' controller ignores {}; unless Flyball has replaced that controller, the HPA would scale differently",
+            set.join(", ")
+        ))
+    })
 }
 
 /// CustomResourceDefinitions accept integers and strings for quantities. No other value of the spec
@@ -122,7 +178,7 @@ pub(super) fn has_unread_metrics(source: &Value) -> bool {
 }
 
 /// Converts version 1 to version 2.
-fn from_first(source: &Value, losses: &mut Vec<String>) -> serde_json::Result<Value> {
+fn from_first(source: &Value, differences: &mut Vec<Difference>) -> serde_json::Result<Value> {
     let first: v1::HorizontalPodAutoscaler = read("v1", source)?;
     let has_target = first.spec.target_cpu_utilization_percentage.is_some();
     let annotated = |key: &str| first.metadata.annotations.contains_key(key);
@@ -134,9 +190,9 @@ fn from_first(source: &Value, losses: &mut Vec<String>) -> serde_json::Result<Va
         second.spec.metrics.clear();
     }
     if behavior && second.spec.behavior.is_none() {
-        losses.push(format!(
+        differences.push(Difference::Form(format!(
             "the annotation {BEHAVIOR} is invalid and is left out, as on a server"
-        ));
+        )));
     }
     let spec = json!(second.spec);
     let status = json!(second.status);
@@ -145,17 +201,17 @@ fn from_first(source: &Value, losses: &mut Vec<String>) -> serde_json::Result<Va
 }
 
 /// Converts version 2 to version 1.
-fn to_first(source: &Value, losses: &mut Vec<String>) -> serde_json::Result<Value> {
+fn to_first(source: &Value, differences: &mut Vec<Difference>) -> serde_json::Result<Value> {
     let mut second: HorizontalPodAutoscaler = read("v2", source)?;
     // A server does not add defaults to the annotation, so it must have them.
     if let Some(behavior) = &mut second.spec.behavior {
         complete_behavior(behavior);
-        losses.push(format!(
+        differences.push(Difference::Form(format!(
             "spec.behavior is stored with its defaults in the annotation {BEHAVIOR}"
-        ));
+        )));
     }
     let first = between::from_v2(&second);
-    losses.extend(changed_metrics(&second, &first));
+    differences.extend(changed_metrics(&second, &first));
     let spec = json!(first.spec);
     let status = json!(first.status);
     let annotations = &first.metadata.annotations;
@@ -166,14 +222,14 @@ fn to_first(source: &Value, losses: &mut Vec<String>) -> serde_json::Result<Valu
 fn changed_metrics(
     second: &HorizontalPodAutoscaler,
     first: &v1::HorizontalPodAutoscaler,
-) -> Vec<String> {
-    let mut losses = Vec::new();
+) -> Vec<Difference> {
+    let mut differences = Vec::new();
     let before = &second.spec.metrics;
     let after = between::to_v2(first.clone()).spec.metrics;
     if first.metadata.annotations.contains_key(METRICS) {
-        losses.push(format!(
+        differences.push(Difference::Form(format!(
             "spec.metrics are stored in the annotation {METRICS}, except for a cpu utilization"
-        ));
+        )));
     }
 
     for (index, metric) in before.iter().enumerate() {
@@ -185,28 +241,28 @@ fn changed_metrics(
                 .resource
                 .as_ref()
                 .is_some_and(|source| source.name == "cpu");
-        losses.push(if is_gone {
+        differences.push(Difference::Loss(if is_gone {
             format!("spec.metrics[{index}] is lost: {V1} can only have one cpu utilization")
         } else {
             format!(
                 "spec.metrics[{index}].target changes its type or value if you convert it \
                  back: {V1} derives the type from the values"
             )
-        });
+        }));
     }
 
-    if losses.len() < 2 && after.len() == before.len() && after != *before {
-        losses.push(
+    if differences.len() < 2 && after.len() == before.len() && after != *before {
+        differences.push(Difference::Form(
             "the order of spec.metrics changes if you convert it back: the cpu utilization is \
              then the last"
                 .to_owned(),
-        );
+        ));
     }
-    losses
+    differences
 }
 
 /// Removes the annotations of version 1, which servers don't keep on objects of version 2.
-fn drop_annotations(object: &mut Value, losses: &mut Vec<String>) {
+fn drop_annotations(object: &mut Value, differences: &mut Vec<Difference>) {
     let metadata = object::child(object, "metadata");
     let Some(Value::Object(annotations)) = metadata.get_mut("annotations") else {
         return;
@@ -220,13 +276,13 @@ fn drop_annotations(object: &mut Value, losses: &mut Vec<String>) {
     annotations.retain(|key, _| {
         let is_kept = kept.annotations.contains_key(key);
         if !is_kept {
-            losses.push(format!(
+            differences.push(Difference::Form(format!(
                 "the annotation {key} is left out, because only {V1} uses it"
-            ));
+            )));
         }
         is_kept
     });
-    if annotations.is_empty() && !losses.is_empty() {
+    if annotations.is_empty() && !differences.is_empty() {
         metadata.remove("annotations");
     }
 }

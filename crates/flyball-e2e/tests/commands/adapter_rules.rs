@@ -107,6 +107,16 @@ fn names_that_are_older_than_the_metric_are_given_as_the_cause() {
 }
 
 #[test]
+fn a_metric_without_a_source_is_only_accepted_with_a_flag() {
+    let command = format!("{CONVERT} --allow-loss");
+    let (succeeds, printed) = with_files(&command, MANIFESTS.as_bytes(), "open_carts");
+    assert!(
+        succeeds && printed.contains("in --series-names"),
+        "{printed}"
+    );
+}
+
+#[test]
 fn a_file_past_the_limit_is_refused_as_too_large() {
     let long = "a".repeat(16 << 20);
     for (rules, series) in [

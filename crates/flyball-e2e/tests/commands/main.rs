@@ -10,6 +10,7 @@ mod advice;
 mod annotations;
 mod capacity;
 mod command_line;
+mod conversions;
 mod diagnosis;
 mod exports;
 mod first_minute;

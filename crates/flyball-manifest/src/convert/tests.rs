@@ -8,15 +8,15 @@ use super::*;
 use crate::kinds::horizontal_pod_autoscaler::{self, Release};
 use crate::schema::Gvk;
 
-/// The converted text, and what is lost.
+/// The converted text, and what changes.
 #[track_caller]
 fn converted(text: &str, target: Target) -> (String, Vec<String>) {
     let converted = Checker::new(Gates::default()).convert(text.as_bytes(), target);
     let converted = converted.expect("the manifest is valid");
     let losses = converted
-        .losses
+        .differences
         .into_iter()
-        .map(|(object, what)| format!("{object}: {what}"));
+        .map(|(_, difference)| format!("{difference:?}"));
     (converted.text, losses.collect())
 }
 
@@ -94,15 +94,16 @@ fn json_stays_json() {
 }
 
 #[test]
-fn a_sync_period_is_left_out_if_the_version_does_not_have_it() {
+fn a_sync_period_becomes_an_annotation_if_the_version_does_not_have_it() {
     let without = SECOND.replace("autoscaling/v2", "autoscaling.flyball.dev/v2");
     let twin = without.replace("  maxReplicas", "  syncPeriodSeconds: 5\n  maxReplicas");
-    check(
-        Target::V2,
-        &twin,
-        SECOND,
-        &["spec.syncPeriodSeconds is left out"],
-    );
+    for target in [Target::V2, Target::V1] {
+        let (text, reported) = converted(&twin, target);
+        assert_reported(&reported, &[r#"Form("spec.syncPeriodSeconds becomes"#]);
+
+        let annotations = &stored(&text)["metadata"]["annotations"];
+        assert_eq!(annotations[flyball_api::options::SYNC_PERIOD], "5");
+    }
     check(Target::Twin, &twin, &twin, &[]);
     let gates = Gates::default().with(Gate::ConfigurableSyncPeriod, true);
     let kept = Checker::new(gates)

@@ -5,14 +5,15 @@ mod adapter;
 use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
-use flyball_manifest::{Report, Target};
+use flyball_manifest::{Difference, Report, Target};
 use flyball_render::sharing::patched_folder;
+use thiserror::Error;
 
-use crate::exit::{ManifestsRefused, UsageError};
+use crate::exit::{ManifestsRefused, UsageError, exit_code};
 use crate::manifest_files::{self, RenderArgs, Skipped};
 use crate::output;
 
-/// Convert the HorizontalPodAutoscalers in manifests to another version, and report what is lost. Or make their MetricSources
+/// Convert the HorizontalPodAutoscalers in manifests to another version, if they scale as before. Or make their MetricSources
 /// from the rules of prometheus-adapter
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
@@ -21,8 +22,12 @@ pub(crate) struct Args {
     #[arg(long, value_enum, value_name = "VERSION")]
     to: Version,
 
-    /// End with an error if something would be lost or changed
+    /// Convert even if an autoscaler could scale differently, or a metric gets no MetricSource
     #[arg(long)]
+    allow_loss: bool,
+
+    /// Also refuse changes that don't affect scaling, such as a field that becomes an annotation
+    #[arg(long, conflicts_with = "allow_loss")]
     strict: bool,
 
     #[command(flatten)]
@@ -50,6 +55,13 @@ impl From<Version> for Target {
     }
 }
 
+/// What would be lost has been printed.
+#[derive(Debug, Error)]
+#[error("nothing was converted, because scaling would change; --allow-loss converts anyway")]
+struct WouldLose;
+
+exit_code!(Object: WouldLose);
+
 /// Prints nothing if any file has a problem.
 pub(crate) fn run(args: &Args) -> crate::Result<()> {
     if args.adapter.adapter_config.is_some() && args.to != Version::Metricsources {
@@ -59,6 +71,7 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
     let checker = args.manifests.checker();
     let mut text = String::new();
     let mut problems = 0;
+    let mut has_loss = false;
     let mut skipped = Skipped::default();
 
     for path in args.manifests.files() {
@@ -71,14 +84,19 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
         let mut found = Vec::new();
         match converted {
             Ok(converted) => {
-                if args.strict {
-                    problems += converted.losses.len();
-                }
-                for (object, what) in &converted.losses {
+                // MetricSources leave the autoscalers as they are.
+                let differences = converted.differences.iter();
+                for (object, difference) in
+                    differences.filter(|_| args.to != Version::Metricsources)
+                {
+                    let (Difference::Form(what) | Difference::Loss(what)) = difference;
                     output::to_stderr(format_args!(
                         "{file}: {}",
                         output::harmless(&format!("{object}: {what}"))
                     ));
+
+                    has_loss |= matches!(difference, Difference::Loss(_));
+                    problems += usize::from(args.strict);
                 }
                 join(&mut text, &converted.text);
                 args.manifests
@@ -103,8 +121,12 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
         return Err(ManifestsRefused { problems }.into());
     }
 
+    if has_loss && !args.allow_loss {
+        return Err(WouldLose.into());
+    }
+
     if let Some(config) = &args.adapter.adapter_config {
-        return args.adapter.print_sources(config, &text, args.strict);
+        return args.adapter.print_sources(config, &text, args.allow_loss);
     }
     output::verbatim(&text)?;
     Ok(())

@@ -8,8 +8,9 @@ use flyball_manifest::objects::Contents;
 use flyball_manifest::yaml;
 use serde::Deserialize as _;
 
+use super::WouldLose;
 use crate::adapter_files::{RULES_HELP, read_file};
-use crate::exit::{ManifestsRefused, UsageError};
+use crate::exit::UsageError;
 use crate::output;
 
 #[derive(Debug, clap::Args)]
@@ -37,12 +38,12 @@ pub(super) struct AdapterArgs {
 }
 
 impl AdapterArgs {
-    /// Prints the sources for the autoscalers in `manifests`. Fails if a metric gets none; with `is_strict`, nothing is printed then.
+    /// Prints the sources for the autoscalers in `manifests`. Unless it `allows_loss`, it prints none if a metric gets none.
     pub(super) fn print_sources(
         &self,
         config: &Path,
         manifests: &str,
-        is_strict: bool,
+        allows_loss: bool,
     ) -> crate::Result<()> {
         let mut config = read_file(config, RULES_HELP, AdapterConfig::read)?;
         if let Some(file) = &self.series_names {
@@ -51,13 +52,6 @@ impl AdapterArgs {
         }
 
         let translation = config.translate(&self.autoscalers(manifests)?, &self.prometheus_name);
-        let problems = translation.failures.len();
-        if problems == 0 || !is_strict {
-            for source in translation.sources.values() {
-                output::verbatim(&format!("---\n{}", yaml::write(source)))?;
-            }
-        }
-
         for note in &translation.notes {
             output::to_stderr(format_args!("note: {}", output::harmless(note)));
         }
@@ -65,8 +59,12 @@ impl AdapterArgs {
             output::to_stderr(output::harmless(failure));
         }
 
-        if problems > 0 {
-            return Err(ManifestsRefused { problems }.into());
+        if !translation.failures.is_empty() && !allows_loss {
+            return Err(WouldLose.into());
+        }
+
+        for source in translation.sources.values() {
+            output::verbatim(&format!("---\n{}", yaml::write(source)))?;
         }
         Ok(())
     }
