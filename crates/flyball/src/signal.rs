@@ -1,5 +1,5 @@
 //! Ctrl-C and SIGTERM. A server gets them as one token: the first asks everything to end, and the second ends the process at once.
-//! Any other command ends at once, but removes its temporary copies first.
+//! Any other command ends at once, but first completes the file that it is writing, and removes its temporary copies.
 
 #[cfg(unix)]
 mod unix;
@@ -7,7 +7,7 @@ mod unix;
 mod windows;
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::{Arc, LazyLock, Once};
+use std::sync::{Arc, LazyLock, Mutex, Once};
 
 use flyball_render::private_folder::remove_all_before_exit;
 use tokio_util::sync::CancellationToken;
@@ -26,6 +26,22 @@ static HAS_TOKEN: AtomicBool = AtomicBool::new(false);
 /// The number of the signal that has arrived; 0 if none has.
 static ARRIVED: LazyLock<Arc<AtomicUsize>> = LazyLock::new(Arc::default);
 
+/// Held while a signal must not end the process.
+static BUSY: Mutex<()> = Mutex::new(());
+
+/// A signal that arrives during `work` ends the process afterwards. So `work` must not wait for another process.
+pub(crate) fn uninterrupted<T>(work: impl FnOnce() -> T) -> T {
+    clean_up_on_signal();
+
+    let busy = BUSY.lock();
+    let result = work();
+    drop(busy);
+
+    // Otherwise the next call could take the lock before the thread that has got the signal.
+    end_if_signalled();
+    result
+}
+
 /// From now on, a signal removes the temporary copies before it ends the process.
 pub(crate) fn clean_up_on_signal() {
     static START: Once = Once::new();
@@ -42,6 +58,7 @@ pub(crate) fn end_if_signalled() {
     let signal = ARRIVED.load(Ordering::SeqCst);
 
     if signal != 0 && !HAS_TOKEN.load(Ordering::SeqCst) {
+        let _busy = BUSY.lock();
         remove_all_before_exit();
         system::end_by(signal as i32);
     }

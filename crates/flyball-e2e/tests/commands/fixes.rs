@@ -198,3 +198,49 @@ fn if_the_disk_is_full_the_file_stays_as_it_is_also_with_a_hard_link() {
         fs::hard_link(&file, folder.path().join(format!("link-{links}"))).unwrap();
     }
 }
+
+#[cfg(unix)]
+#[test]
+fn an_interrupt_leaves_only_whole_files() {
+    use std::os::unix::process::ExitStatusExt as _;
+    use std::time::Duration;
+
+    use flyball_e2e::deadline::until;
+    use flyball_e2e::process::{Process, flyball};
+    use flyball_e2e::repository::{Repository, WEB};
+
+    const FILES: usize = 300;
+    let manifest = |number: usize| WEB.replace("web", &format!("web-{number}"));
+    let old = |number| manifest(number).replace("autoscaling/v2", "autoscaling/v2beta2");
+
+    for signal in ["INT", "TERM"] {
+        let repository = Repository::new(&[]);
+        for number in 0..FILES {
+            repository.write(&format!("all/{number}.yaml"), &old(number));
+        }
+
+        let mut command = flyball();
+        command
+            .args(["lint", "--fix", "--write", "all"])
+            .current_dir(repository.at(""));
+        let process = Process::start(&mut command, &repository.at("../log"));
+        until(Duration::from_mins(1), || {
+            let log = process.stderr();
+            log.contains("changed").then_some(()).ok_or(log)
+        });
+        process.signal(signal);
+
+        // On a fast disk, it may have finished.
+        let status = process.wait();
+        assert!(
+            status.signal().is_some() || status.code() == Some(1),
+            "{status}"
+        );
+
+        assert_eq!(fs::read_dir(repository.at("all")).unwrap().count(), FILES);
+        for number in 0..FILES {
+            let text = repository.read(&format!("all/{number}.yaml"));
+            assert!(text == old(number) || text == manifest(number), "{text}");
+        }
+    }
+}

@@ -1,4 +1,4 @@
-//! The one way in which commands write a user's file. It must never leave a file cut off.
+//! The one way in which commands write a user's file. It must never leave a file cut off, or a temporary file behind.
 
 #[cfg(unix)]
 mod replace;
@@ -7,20 +7,24 @@ use std::fs::{self, File};
 use std::io::{self, Seek as _, SeekFrom, Write as _};
 use std::path::Path;
 
+use crate::signal;
+
 /// Creates or replaces a file. It keeps its owner, its permissions and all links to it. After an error, such as a full
 /// disk, it is as before.
 pub(crate) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     match fs::metadata(path) {
-        Ok(old) if old.is_file() => {}
+        Ok(old) if old.is_file() => signal::uninterrupted(|| change(path, bytes)),
         // A pipe or a terminal, or a link to a file that is not there yet.
-        Ok(_) => return fs::write(path, bytes),
-        Err(_) if path.is_symlink() => return fs::write(path, bytes),
-        Err(_) => {
+        Ok(_) => fs::write(path, bytes),
+        Err(_) if path.is_symlink() => fs::write(path, bytes),
+        Err(_) => signal::uninterrupted(|| {
             let written = File::create_new(path)?.write_all(bytes);
-            return written.inspect_err(|_| drop(fs::remove_file(path)));
-        }
+            written.inspect_err(|_| drop(fs::remove_file(path)))
+        }),
     }
+}
 
+fn change(path: &Path, bytes: &[u8]) -> io::Result<()> {
     // This fails for a file that is read-only, which renaming would replace.
     let file = File::options().write(true).open(path)?;
 
