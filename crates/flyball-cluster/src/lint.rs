@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use flyball_client::path::{collection, with_query};
 use flyball_explain::evidence::period::unused::has_period_annotation;
+use flyball_explain::input::unread::unread_resource;
 use serde_json::Value;
 
 use crate::client::{Cluster, ClusterError};
@@ -38,7 +39,8 @@ const RESOURCES: [Resource; 12] = [
 /// All objects of a namespace, or of the cluster, as JSON, one in each line.
 ///
 /// # Errors
-/// The autoscalers can't be listed. If another resource can't, `skipped` gets its name and the reason.
+/// The autoscalers can't be listed. If another resource can't, a mark stands in for its objects, and `skipped` gets
+/// its name and the reason.
 pub async fn objects(
     cluster: &Cluster,
     namespace: Option<&str>,
@@ -52,8 +54,16 @@ pub async fn objects(
         has_periods |= has_period_annotation(&item);
         let _ = writeln!(items, "{item}");
     };
-    let skip = |resource: Resource, error| skipped(resource.short_name(), error);
+    let mut failures = Vec::new();
+    let skip = |resource, error| failures.push((resource, error));
     list::autoscalers_with(cluster, namespace, &RESOURCES, add, skip).await?;
+
+    for (resource, error) in failures {
+        if resource.may_exist(cluster).await {
+            let _ = writeln!(items, "{}", unread_resource(resource.short_name()));
+            skipped(resource.short_name(), error);
+        }
+    }
 
     match pods.read(cluster).await {
         Ok(pods) => items.extend(pods.iter().map(|pod| pod.to_string() + "\n")),

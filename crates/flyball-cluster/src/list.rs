@@ -1,7 +1,7 @@
 //! Lists the autoscalers of a cluster, and the objects around them, in pages. Every command does that here.
 
 use flyball_api::simulation::kinds::SimulatedKind;
-use flyball_client::path::collection;
+use flyball_client::path::{collection, with_query};
 use serde_json::Value;
 
 use crate::client::{Cluster, ClusterError};
@@ -71,6 +71,22 @@ impl Resource {
             "" => self.name.to_owned(),
             group => format!("{}.{group}", self.name),
         }
+    }
+
+    /// False for an extension that the cluster doesn't have. The server refuses to list that, too, if the user has no role for it.
+    pub(crate) async fn may_exist(self, cluster: &Cluster) -> bool {
+        let group = flyball_api::target::group(self.api_version);
+        !group.contains('.') || !matches!(cluster.mapping(group, self.kind).await, Ok(None))
+    }
+
+    /// Asks for one object, to see whether the list can be read.
+    pub(crate) async fn try_list(
+        self,
+        cluster: &Cluster,
+        namespace: Option<&str>,
+    ) -> Result<(), ClusterError> {
+        let path = with_query(self.path(namespace), &[("limit", "1")]);
+        cluster.read(&path).await.map(drop)
     }
 
     fn path(self, namespace: Option<&str>) -> String {

@@ -27,6 +27,7 @@ const SCHEMA: u32 = 1;
 const DELAYED: &str = Id::ScaleUpDelayed.as_str();
 const WARNING: &str = "autoscaler-warning";
 const UNKNOWN: &str = "autoscaler-unknown";
+const NOT_CHECKED: &str = "not-checked";
 const SCOPE: &str = "scope";
 
 const PASSED: &str = "Checked";
@@ -74,13 +75,23 @@ impl Finding {
         }
     }
 
+    /// Something could not be checked, so the result is no pass. The text also says what to do.
+    pub fn not_checked(text: impl Into<String>) -> Self {
+        Self::fine(NOT_CHECKED, text)
+    }
+
+    /// Whether it is such a finding.
+    pub fn is_not_checked(&self) -> bool {
+        self.id == NOT_CHECKED
+    }
+
     fn section(&self) -> &'static str {
         let [problems, delayed, warnings, unknown, healthy, scope] = SECTIONS;
         match self.id {
             _ if self.is_problem() => problems,
             DELAYED => delayed,
             WARNING | diagnosis::RULE_WARNING | "replicas" | "vertical" => warnings,
-            UNKNOWN => unknown,
+            UNKNOWN | NOT_CHECKED => unknown,
             SCOPE => scope,
             _ => healthy,
         }

@@ -64,6 +64,8 @@ pub struct Report {
     templates: Vec<Arc<str>>,
     /// The targets that are not among the objects, and the ScaledJobs.
     unchecked: Vec<NotRead>,
+    /// The resources that could not be read although a rule needs them, each with the file that says so.
+    needed: BTreeSet<(Arc<str>, String)>,
 }
 
 /// A document that can't be read.
@@ -166,6 +168,10 @@ pub fn lint_deployed(
         .findings
         .retain(|finding| !config.excludes(&finding.file));
     report.sort();
+
+    for (file, resource) in std::mem::take(&mut report.needed) {
+        rules::folder_not_checked::add_unread(&mut report, config, &file, &resource);
+    }
     report
 }
 
@@ -347,7 +353,9 @@ impl Report {
                 subject.now_ms = config.now_ms;
                 subject.release = config.release.unwrap_or_default();
 
-                let found = found(&subject);
+                let mut found = found(&subject);
+                let unread = unchecked::drop_unproven(&subject, &mut found)
+                    .or_else(|| unchecked::unread_target(&subject));
                 let absent = unchecked::absent_target(&subject, &found);
 
                 let placed = found.into_iter().filter_map(|(rule, found)| {
@@ -359,17 +367,25 @@ impl Report {
                     })
                 });
                 let target = subject.target.as_ref().map(|target| target.item);
-                (placed.collect::<Vec<_>>(), (target, absent))
+                (placed.collect::<Vec<_>>(), (target, (absent, unread)))
             });
 
-            let (placed, (targets, absent)): (Vec<_>, (Vec<_>, Vec<_>)) = checked.unzip();
+            let (placed, (targets, gaps)): (Vec<_>, (Vec<_>, Vec<_>)) = checked.unzip();
             let targets: Vec<_> = targets.into_iter().flatten().collect();
-            (placed, (repository.namesake_notes(&targets), absent))
+            (placed, (repository.namesake_notes(&targets), gaps))
         });
 
-        let (checked, (notes, absent)): (Vec<_>, (Vec<_>, Vec<_>)) = checked.unzip();
-        self.unchecked
-            .extend(absent.into_iter().flatten().flatten());
+        let (checked, (notes, gaps)): (Vec<_>, (Vec<_>, Vec<_>)) = checked.unzip();
+        let (absent, unread): (Vec<_>, Vec<_>) = gaps.into_iter().flatten().unzip();
+
+        let unlisted = repositories
+            .iter()
+            .flat_map(|(_, one)| unchecked::unread_autoscalers(one));
+        let marks = unread.into_iter().flatten().chain(unlisted);
+        self.needed
+            .extend(marks.map(|mark| (mark.file.clone(), mark.name().to_owned())));
+
+        self.unchecked.extend(absent.into_iter().flatten());
         self.notes
             .extend(notes.into_iter().flatten().collect::<BTreeSet<_>>());
         self.autoscalers = checked.iter().map(Vec::len).sum();

@@ -13,6 +13,7 @@ use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::pod::running::RunningPods;
 use flyball_explain::evidence::period::unused::{UnusedPeriod, UnusedPeriods};
 use flyball_explain::input::export::COLLECTED;
+use flyball_explain::input::unread;
 use flyball_manifest::change::owner::ControllingOwner;
 use flyball_manifest::keda::{self, Concern, Remark, SCALED_OBJECT, ScaledObject};
 use flyball_manifest::nested::nested;
@@ -424,6 +425,11 @@ impl Repository {
             .all(key)
             .iter()
             .map(|number| &self.items[*number])
+    }
+
+    /// The mark that the objects of a resource such as `pods` could not be read. Their absence is then no evidence.
+    pub(crate) fn unread(&self, resource: &str) -> Option<&Item> {
+        self.all(&Key::object(unread::KIND, resource)).next()
     }
 
     /// Objects that name exactly this namespace, in any folder.

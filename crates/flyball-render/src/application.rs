@@ -147,7 +147,7 @@ fn parameters(generator: &Value, tree: &Tree) -> Option<Vec<Parameters>> {
 }
 
 /// The fields of an element, with dots in the names of nested ones.
-fn flat(element: &Value) -> Parameters {
+pub(crate) fn flat(element: &Value) -> Parameters {
     let mut parameters = Parameters::new();
 
     for (name, value) in element.as_object().into_iter().flatten() {

@@ -10,11 +10,13 @@ use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::resolve::read::mentions_autoscaler;
 use serde_json::Value;
 
+use crate::dependencies;
 use crate::options::{NAMESPACE, RELEASE};
 use crate::private_folder::PrivateFolder;
 use crate::release::Release;
 use crate::tool::Tool;
 use crate::tree::{self, CHART, Tree};
+use crate::values::Values;
 use crate::{NotRendered, Options};
 
 /// The APIs that charts ask for, with their kinds. Without a cluster, Helm knows no kinds and no extensions.
@@ -114,7 +116,7 @@ pub(crate) fn files(folder: &Path, tree: &Tree) -> Result<Vec<PathBuf>, NotRende
 }
 
 impl Chart<'_> {
-    fn description(&self, folder: &Path) -> Value {
+    pub(crate) fn description(&self, folder: &Path) -> Value {
         let file = self.tree.inside(&folder.join(CHART));
         let text = file
             .map(|file| self.options.text(&file))
@@ -137,11 +139,10 @@ impl Chart<'_> {
 
     /// The first template that can have an autoscaler.
     pub(crate) fn autoscaler_template(&self) -> Option<Template> {
-        let folders = ["templates", "charts"].map(|name| self.tree.inside(&self.folder.join(name)));
-        let all = folders
-            .iter()
-            .flatten()
-            .filter_map(|folder| files(folder, self.tree).ok());
+        let own = ["templates", "charts"].map(|name| self.tree.inside(&self.folder.join(name)));
+        let linked = dependencies::local(self, self.folder).unwrap_or_default();
+        let folders = own.into_iter().flatten().chain(linked);
+        let all = folders.filter_map(|folder| files(&folder, self.tree).ok());
         let mut templates = all
             .flatten()
             .filter(|file| file.iter().any(|step| step == "templates"));
@@ -155,15 +156,51 @@ impl Chart<'_> {
 
     /// Files with other values than the defaults.
     pub(crate) fn other_values(&self) -> Vec<String> {
+        self.other_values_files()
+            .map(|file| self.tree.name(&file))
+            .collect()
+    }
+
+    /// The first of them that turns autoscaling on.
+    pub(crate) fn other_values_with_autoscaling(&self) -> Option<String> {
+        let mut files = self.other_values_files().peekable();
+        files.peek()?;
+
+        let usual = self.values();
+        let found = files.find(|file| {
+            let mut values = usual.clone();
+            if let Ok(real) = self.tree.inside(file) {
+                values.add_file(&real, self.options);
+            }
+            values.turn_on_autoscaling()
+        });
+        found.map(|file| self.tree.name(&file))
+    }
+
+    /// Its default values, with those of the user.
+    pub(crate) fn values(&self) -> Values {
+        let mut values = Values::default();
+        let defaults = self.tree.inside(&self.folder.join("values.yaml"));
+        for file in defaults.iter().chain(&self.options.values) {
+            values.add_file(file, self.options);
+        }
+
+        let settings = self.options.set.iter().flat_map(|flag| flag.split(','));
+        for (path, value) in settings.filter_map(|one| one.split_once('=')) {
+            values.set(path, value);
+        }
+        values
+    }
+
+    fn other_values_files(&self) -> impl Iterator<Item = PathBuf> {
         let all = tree::files(&[self.folder.to_owned()]).into_iter();
-        let others = all.filter(|file| {
+        all.filter(|file| {
             let is_yaml = file.extension().is_some_and(|ending| ending != "json");
             let is_part = FOLDERS
                 .iter()
                 .any(|name| file.starts_with(self.folder.join(name)));
             is_values(file) && is_yaml && !is_part && *file != self.folder.join("values.yaml")
-        });
-        others.map(|file| self.tree.name(&file)).collect()
+        })
     }
 
     /// The objects that would be deployed.
@@ -173,7 +210,8 @@ impl Chart<'_> {
 
         let failed = |error: io::Error| helm.failure(error.to_string());
         let scratch = PrivateFolder::new().map_err(failed)?;
-        let arguments = self.arguments(release, &scratch).map_err(failed)?;
+        let mut arguments = self.arguments(release, &scratch).map_err(failed)?;
+        arguments.push(dependencies::complete(self, &scratch)?.into());
         let output = format!("\n{}", helm.run(&arguments)?);
 
         let mut objects = Vec::new();
@@ -204,6 +242,7 @@ impl Chart<'_> {
         Ok(objects)
     }
 
+    /// All but the last one, which is the chart's folder.
     fn arguments(
         &self,
         release: Option<&Release>,
@@ -245,11 +284,7 @@ impl Chart<'_> {
         }
         all.extend(["--".to_owned(), name.clone()]);
 
-        Ok(all
-            .into_iter()
-            .map(OsString::from)
-            .chain([self.folder.into()])
-            .collect())
+        Ok(all.into_iter().map(OsString::from).collect())
     }
 
     /// The file of a source such as `shop/charts/db/templates/a.yaml`, which has names and aliases of charts, not of folders.
@@ -265,9 +300,9 @@ impl Chart<'_> {
             let name = aliased
                 .and_then(|one| one["name"].as_str())
                 .unwrap_or(alias);
-            let charts = fs::read_dir(folder.join("charts")).ok()?.flatten();
-            let charts = charts.map(|entry| entry.path());
-            folder = charts
+            let linked = dependencies::local(self, &folder).ok()?;
+            folder = dependencies::vendored(&folder)
+                .chain(linked)
                 .filter(|chart| self.description(chart)["name"] == name)
                 .min()?;
             rest = inner;

@@ -104,15 +104,15 @@ impl Cluster {
         self.groups.push(objects);
     }
 
-    /// Records that it was not rendered as it is deployed. The first cause that hides an autoscaler is kept.
-    fn set_unchecked(&mut self, note: String, has_autoscaler: bool) {
+    /// Records that it was not rendered as it is deployed. The first cause that fails a check is kept.
+    fn set_unchecked(&mut self, note: String, fails_check: bool) {
         if !self.notes.contains(&note) {
             self.notes.insert(0, note.clone());
         }
 
         self.unchecked = match self.unchecked.take() {
             kept @ Some(Cause::AutoscalerNotRendered(_)) => kept,
-            _ if has_autoscaler => Some(Cause::AutoscalerNotRendered(note)),
+            _ if fails_check => Some(Cause::AutoscalerNotRendered(note)),
             _ => Some(Cause::NotRead(note)),
         };
     }
@@ -183,7 +183,12 @@ impl Cluster {
         let has_autoscaler = !overlay.is_component() && overlay.has_autoscaler(options);
         cluster.lacks_objects |=
             has_autoscaler && !cluster.has_autoscaler() && cluster.unreadable.is_empty();
-        cluster.set_unchecked(note, has_autoscaler);
+
+        let is_named = !overlay.is_component() && overlay.folder == overlay.tree.folder;
+        cluster.set_unchecked(
+            note,
+            has_autoscaler || is_named || overlay.has_autoscaled_chart(),
+        );
         cluster
     }
 
@@ -245,9 +250,17 @@ impl Cluster {
             Ok(objects) => {
                 cluster.is_whole = true;
                 cluster.add(objects);
-                if let Some(template) = template.filter(|_| !cluster.has_autoscaler()) {
+                if !cluster.has_autoscaler() {
                     let has_values = release.is_some() || chart.options.has_values();
-                    cluster.note_turned_off(template, &advice(), has_values);
+                    if let Some(template) = template {
+                        cluster.note_turned_off(template, &advice(), has_values);
+                    }
+                    if !has_values && let Some(file) = chart.other_values_with_autoscaling() {
+                        let note = format!(
+                            "{file} turns autoscaling on, but the chart was rendered without it; give it with --values"
+                        );
+                        cluster.set_unchecked(note, true);
+                    }
                 }
                 cluster.doubt_release();
                 return cluster;
@@ -267,7 +280,12 @@ impl Cluster {
 
         let note = format!("the chart {} was not checked: {why}", title(&cluster));
         cluster.lacks_objects |= template.is_some();
-        cluster.set_unchecked(note, cluster.lacks_objects);
+
+        let fails_check = cluster.lacks_objects
+            || chart.folder == chart.tree.folder
+            || chart.values().turn_on_autoscaling()
+            || chart.other_values_with_autoscaling().is_some();
+        cluster.set_unchecked(note, fails_check);
         cluster
     }
 

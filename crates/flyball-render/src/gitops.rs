@@ -1,7 +1,7 @@
 //! What Flux, Argo CD and Helmfile add to the folders of a repository. Only the local values of an Application or a HelmRelease are applied.
 //! The rest is named, and the objects that it may change are not checked.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use flyball_manifest::objects::{Contents, Object};
@@ -14,6 +14,8 @@ use crate::kustomization::Kustomization;
 use crate::patched::Patched;
 use crate::release::Release;
 use crate::tree::{self, CHART, Tree};
+use crate::unchecked::Warning;
+use crate::values::Values;
 
 /// The objects of these tools in a repository.
 #[derive(Debug, Default)]
@@ -23,10 +25,38 @@ pub(crate) struct GitOps {
     /// The releases and Applications that are not checked as they are installed, with their places.
     pub unchecked: Vec<String>,
     pub applications: Applications,
+    /// The installations whose values turn autoscaling on.
+    pub autoscaled: Vec<Autoscaled>,
+    /// The real paths of the files of values that these tools name.
+    pub values_files: BTreeSet<PathBuf>,
     /// For the real path of a chart, the Applications and HelmReleases that install it with known values.
     releases: BTreeMap<PathBuf, Vec<Release>>,
     /// For the real path of a folder, who changes which of its objects.
     changes: BTreeMap<PathBuf, Vec<(String, Patched)>>,
+}
+
+/// An installation of a chart with values that turn autoscaling on.
+#[derive(Debug)]
+pub(crate) struct Autoscaled {
+    /// The real path of the chart, if it is in the named folder.
+    pub chart: Option<PathBuf>,
+    /// What to report unless that chart is rendered.
+    pub warning: Warning,
+}
+
+/// The warnings for a file that the user has named. No chart is rendered for it.
+pub(crate) fn unrendered_in(file: &Path, tree: &Tree, options: &Options) -> Vec<Warning> {
+    let real = tree.folder.join(file.file_name().unwrap_or_default());
+    if !is_mentioned(&options.text(&real)) {
+        return Vec::new();
+    }
+
+    let gitops = GitOps::of(&[&real], Vec::new(), tree, options);
+    gitops
+        .autoscaled
+        .into_iter()
+        .map(|one| one.warning)
+        .collect()
 }
 
 /// Whether a text can have objects of Flux or Argo CD, or releases of Helmfile.
@@ -68,6 +98,7 @@ impl GitOps {
         for object in &helm_releases {
             let is_patched = patched.iter().any(|one| one.covers(object));
             gitops.add_helm_release(object, is_patched, tree, options);
+            gitops.add_values_of_helm_release(object, tree, options);
         }
         gitops
     }
@@ -78,6 +109,7 @@ impl GitOps {
         let text = options.text(file);
         if is_helmfile(&text) {
             self.add_helmfile(file, &text, tree, options);
+            self.add_values_of_helmfile(file, &text, tree, options);
         }
 
         for object in Contents::read(&tree.name(file), text.as_bytes()).objects {
@@ -97,6 +129,7 @@ impl GitOps {
                 "Application" | "ApplicationSet" if version.starts_with("argoproj.io/") => {
                     for application in Application::all(&object, tree) {
                         self.add_application(&application, tree, options);
+                        self.add_values_of_application(&application, &object.file, tree, options);
                     }
                 }
                 _ => continue,
@@ -154,6 +187,97 @@ impl GitOps {
 
         if !is_checked {
             self.unchecked.push(who);
+        }
+    }
+
+    /// Reads the values that the repository has, even if others are missing.
+    fn add_values_of_application(
+        &mut self,
+        application: &Application,
+        file: &str,
+        tree: &Tree,
+        options: &Options,
+    ) {
+        for source in application.sources() {
+            let helm = &source["helm"];
+            let files = list(&helm["valueFiles"]).filter_map(|entry| {
+                let entry = entry.as_str()?;
+                let path = if entry.starts_with(['$', '/']) {
+                    tree.root.join(entry.split_once('/')?.1)
+                } else {
+                    folder(&source["path"], tree)?.join(entry)
+                };
+                tree.inside(&path).ok()
+            });
+
+            let mut values = self.read_values(files, options);
+            match &helm["valuesObject"] {
+                Value::Null => values.add_text(helm["values"].as_str().unwrap_or_default()),
+                object => values.add(object),
+            }
+            for parameter in list(&helm["parameters"]) {
+                let text = |field: &str| parameter[field].as_str().unwrap_or_default();
+                values.set(text("name"), text("value"));
+            }
+
+            let chart = local_chart(&source["path"], tree);
+            self.add_if_autoscaled(&values, chart, file, &application.title());
+        }
+    }
+
+    fn add_values_of_helm_release(&mut self, object: &Object, tree: &Tree, options: &Options) {
+        let spec = &object.value["spec"];
+        let chart = &spec["chart"]["spec"];
+
+        let files = list(&chart["valuesFiles"]).filter_map(|file| folder(file, tree));
+        let mut values = self.read_values(files, options);
+        values.add(&spec["values"]);
+
+        let chart = local_chart(&chart["chart"], tree);
+        self.add_if_autoscaled(&values, chart, &object.file, &title(object));
+    }
+
+    /// Only for a helmfile that is plain YAML.
+    fn add_values_of_helmfile(&mut self, file: &Path, text: &str, tree: &Tree, options: &Options) {
+        let name = tree.name(file);
+        let real = |path: &Value| tree.inside(&tree::parent(file).join(path.as_str()?)).ok();
+
+        let (documents, _) = Contents::documents(&name, text.as_bytes());
+        for release in documents.iter().flat_map(|one| list(&one["releases"])) {
+            let mut values = self.read_values(list(&release["values"]).filter_map(real), options);
+            list(&release["values"]).for_each(|inline| values.add(inline));
+
+            let who = format!(
+                "the release {}",
+                release["name"].as_str().unwrap_or_default()
+            );
+            let chart = real(&release["chart"]).filter(|it| it.starts_with(&tree.folder));
+            self.add_if_autoscaled(&values, chart, &name, &who);
+        }
+    }
+
+    fn read_values(&mut self, files: impl Iterator<Item = PathBuf>, options: &Options) -> Values {
+        let mut values = Values::default();
+        for file in files {
+            values.add_file(&file, options);
+            self.values_files.insert(file);
+        }
+        values
+    }
+
+    fn add_if_autoscaled(
+        &mut self,
+        values: &Values,
+        chart: Option<PathBuf>,
+        file: &str,
+        who: &str,
+    ) {
+        if values.turn_on_autoscaling() {
+            let message = format!(
+                "{who} has values that turn autoscaling on, but its chart was not rendered"
+            );
+            let warning = Warning::new(file, &message);
+            self.autoscaled.push(Autoscaled { chart, warning });
         }
     }
 

@@ -9,6 +9,7 @@ mod application;
 mod argo;
 mod chart;
 pub mod cluster;
+mod dependencies;
 mod error;
 mod gitops;
 mod kustomization;
@@ -23,6 +24,7 @@ mod survey;
 mod tool;
 mod tree;
 pub mod unchecked;
+mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -38,7 +40,7 @@ pub use options::Options;
 use survey::Survey;
 pub use tree::files;
 use tree::{CHART, KUSTOMIZATIONS, Tree};
-use unchecked::{Cause, Unchecked};
+use unchecked::{Cause, Unchecked, Warning};
 
 /// What some paths would deploy.
 #[derive(Debug, Default)]
@@ -51,6 +53,8 @@ pub struct Reading {
     pub notes: Vec<String>,
     /// What belongs to no cluster, and was not checked.
     unchecked: Vec<Unchecked>,
+    /// The files that define an autoscaler, or turn one on, which was not rendered.
+    skipped: Vec<Warning>,
     /// The first folder that the user has named.
     first_folder: Option<String>,
     has_chart: bool,
@@ -77,8 +81,7 @@ impl Reading {
                 files.retain(|file| !is_excluded(&tree.name(file)));
                 Survey::new(&tree, files, options).read(&mut reading);
                 if path.is_dir() {
-                    let programs = programs::with_autoscalers(&tree, options, is_excluded);
-                    reading.unchecked.extend(programs);
+                    programs::add(&mut reading, &tree, options, is_excluded);
                 }
                 reading
                     .first_folder
@@ -91,6 +94,8 @@ impl Reading {
                 let cause = Cause::NotRead(note);
                 reading.unchecked.push(Unchecked { name, cause });
             } else {
+                let skipped = gitops::unrendered_in(path, &tree, options);
+                reading.skipped.extend(skipped);
                 reading.files.push(path.clone());
             }
         }

@@ -11,11 +11,13 @@ use flyball_manifest::resolve::read::mentions_autoscaler;
 use serde_json::{Value, json};
 
 use crate::cluster::is_autoscaler;
+use crate::gitops::list;
 use crate::kustomization::{Kustomization, Role};
 use crate::patched::Patched;
 use crate::private_folder::PrivateFolder;
 use crate::tool::Tool;
 use crate::tree::{self, Tree};
+use crate::values::Values;
 use crate::{NotRendered, Options};
 
 /// The annotation in which kustomize names the file of an object.
@@ -157,6 +159,14 @@ impl Overlay<'_> {
                 contents.objects.iter().any(is_autoscaler)
                     || !is_parsed && mentions_autoscaler(&options.text(file))
             })
+    }
+
+    /// Whether the values of one of its `helmCharts` turn autoscaling on.
+    pub(crate) fn has_autoscaled_chart(&self) -> bool {
+        let mut charts = self
+            .kustomizations()
+            .flat_map(|one| list(&one.copy["helmCharts"]));
+        charts.any(|chart| Values::of(&chart["valuesInline"]).turn_on_autoscaling())
     }
 
     /// Whether objects come from elsewhere than its files.
@@ -456,7 +466,7 @@ fn replicas_setter<'k>(
     names: [Option<&str>; 2],
 ) -> Option<(&'k Object, String)> {
     kustomizations.iter().find_map(|one| {
-        let entries = |field: &str| crate::gitops::list(&one.value[field]);
+        let entries = |field: &str| list(&one.value[field]);
         let count = entries("replicas")
             .position(|entry| names.iter().flatten().any(|name| entry["name"] == *name));
         let patch = || {

@@ -1,4 +1,4 @@
-//! Temporary folders for copies of the user's files, which can have secrets. Only the user can read them.
+//! Temporary folders for files that can have secrets, such as copies of the user's. Only the user can read them.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -25,10 +25,14 @@ pub fn remove_all_before_exit() {
 
 /// A folder that is removed when it is dropped.
 #[derive(Debug)]
-pub(crate) struct PrivateFolder(PathBuf);
+pub struct PrivateFolder(PathBuf);
 
 impl PrivateFolder {
-    pub(crate) fn new() -> io::Result<Self> {
+    /// A new, empty one.
+    ///
+    /// # Errors
+    /// The folder for temporary files is missing or not writable.
+    pub fn new() -> io::Result<Self> {
         // On Windows, each user has a private folder for temporary files.
         let builder = &mut tempfile::Builder::new();
         #[cfg(unix)]
@@ -36,6 +40,7 @@ impl PrivateFolder {
 
         let mut existing = existing();
         let path = builder
+            .prefix("flyball-")
             .tempdir_in(std::env::temp_dir().canonicalize()?)?
             .keep();
         existing.insert(path.clone());
@@ -43,7 +48,7 @@ impl PrivateFolder {
     }
 
     /// Its real path.
-    pub(crate) fn path(&self) -> &Path {
+    pub fn path(&self) -> &Path {
         &self.0
     }
 

@@ -1,12 +1,12 @@
-//! Programs that probably create autoscalers, such as those of Terraform and Pulumi. They are not run, only named in a note.
+//! Programs that probably create autoscalers, such as those of Terraform and Pulumi. They are not run, only named.
 
 use std::path::{Path, PathBuf};
 
 use flyball_manifest::resolve::read::mentions_autoscaler;
 
-use crate::Options;
 use crate::tree::{self, Tree};
-use crate::unchecked::{Cause, Unchecked};
+use crate::unchecked::{Cause, Warning};
+use crate::{Options, Reading};
 
 const IN_CLUSTER: &str = "after deploying them, run `flyball lint -A`";
 const CODE: &[&str] = &["ts", "js", "py", "go", "java", "cs"];
@@ -32,12 +32,13 @@ const TOOLS: [(&str, &[&str], Option<&str>, &str); 6] = [
 /// Folders with the code of others.
 const DEPENDENCIES: [&str; 5] = [".terraform", "vendor", "venv", ".venv", "imports"];
 
-/// The files of these tools in the named folder that mention an autoscaler.
-pub(crate) fn with_autoscalers(
+/// Adds the files of these tools in the named folder that mention an autoscaler.
+pub(crate) fn add(
+    reading: &mut Reading,
     tree: &Tree,
     options: &Options,
     is_excluded: &dyn Fn(&str) -> bool,
-) -> Vec<Unchecked> {
+) {
     let is_wanted = |file: &Path| {
         let has_tool = TOOLS.iter().any(|(_, endings, mark, _)| {
             tree::has_ending(file, endings) || mark.is_some_and(|mark| file.ends_with(mark))
@@ -51,7 +52,7 @@ pub(crate) fn with_autoscalers(
     let mut files = Vec::new();
     tree::walk(&tree.folder, &is_wanted, &mut files);
 
-    let found = TOOLS.iter().flat_map(|(tool, endings, mark, advice)| {
+    for (tool, endings, mark, advice) in TOOLS {
         let marked = files
             .iter()
             .filter(|file| mark.is_some_and(|mark| file.ends_with(mark)));
@@ -61,19 +62,21 @@ pub(crate) fn with_autoscalers(
                 && (mark.is_none() || folders.iter().any(|folder| file.starts_with(folder)))
         };
 
-        let own = files
-            .iter()
-            .filter(is_own)
-            .filter(|file| creates_autoscaler(&options.text(file)));
-        let names: Vec<_> = own
-            .map(|file| tree.name(file))
-            .filter(|name| !is_excluded(name))
-            .collect();
+        let mut names = Vec::new();
+        for file in files.iter().filter(is_own) {
+            let name = tree.name(file);
+            let text = options.text(file);
+            if creates_autoscaler(&text) && !is_excluded(&name) {
+                reading.skipped.extend(Warning::of_source(&name, &text));
+                names.push(name);
+            }
+        }
 
         let why = format!("these {tool} files probably have autoscalers, which were not checked");
-        Cause::Shared { why, advice }.of(names)
-    });
-    found.collect()
+        reading
+            .unchecked
+            .extend(Cause::Shared { why, advice }.of(names));
+    }
 }
 
 fn creates_autoscaler(text: &str) -> bool {

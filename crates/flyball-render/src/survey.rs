@@ -14,7 +14,8 @@ use crate::kustomization::{Kustomization, Role};
 use crate::overlay::{Kustomizations, Overlay};
 use crate::patched::Patched;
 use crate::tree::{self, CHART, KUSTOMIZATIONS, Tree};
-use crate::unchecked::Cause;
+use crate::unchecked::{Cause, Warning};
+use crate::values::Values;
 use crate::{Options, Reading};
 
 /// The files of a folder, by their real paths.
@@ -121,9 +122,13 @@ impl<'s> Survey<'s> {
         }
         let gitops = GitOps::of(&deploying, self.patched(), tree, options);
 
+        let mut unrendered = BTreeSet::new();
         for (folder, mut cluster) in self.clusters(&scaling, &gitops) {
             cluster.is_named = folder == tree.folder;
             cluster.respect(&folder, &gitops);
+            if matches!(cluster.unchecked, Some(Cause::NotRead(_))) {
+                unrendered.insert(folder.clone());
+            }
             if cluster.is_named && self.charts.contains(&folder) {
                 cluster.notes.extend(self.other_values_note(&cluster));
             }
@@ -142,11 +147,32 @@ impl<'s> Survey<'s> {
             }
         }
 
+        let autoscaled = gitops.autoscaled.iter();
+        let hidden =
+            autoscaled.filter(|one| one.chart.as_ref().is_none_or(|it| unrendered.contains(it)));
+        reading
+            .skipped
+            .extend(hidden.map(|one| one.warning.clone()));
+
+        // With downloads, kustomize gives its charts their values.
+        let is_applied = |file: &PathBuf| {
+            gitops.values_files.contains(file) || options.allows_downloads && used.contains(file)
+        };
+        let others = self.files.iter().filter(|file| !is_applied(file));
+        reading
+            .skipped
+            .extend(others.filter_map(|file| self.unused_values(file)));
+
         reading.applications.append(gitops.applications);
         reading.has_chart |= !self.charts.is_empty();
         reading.notes.extend(self.notes.iter().cloned());
 
         let templates = self.templates.iter().filter(|file| scaling.contains(file));
+        let sources = templates.clone();
+        reading.skipped.extend(
+            sources.filter_map(|file| Warning::of_source(&tree.name(file), &options.text(file))),
+        );
+
         let templates = templates.map(|file| tree.name(file)).collect();
         for (why, names, advice) in [
             (
@@ -170,6 +196,27 @@ impl<'s> Survey<'s> {
                 .unchecked
                 .extend(Cause::Shared { why, advice }.of(names));
         }
+    }
+
+    /// The warning for a file of values that turns autoscaling on, as one for Terraform or a pipeline does. A chart looks after those
+    /// in its own folder, and the user's values take the place of all.
+    fn unused_values(&self, file: &Path) -> Option<Warning> {
+        let path = file.strip_prefix(&self.tree.folder).ok()?;
+        if !path.to_string_lossy().contains("values")
+            || self.options.has_values()
+            || self.charts.iter().any(|chart| file.starts_with(chart))
+        {
+            return None;
+        }
+
+        let mut values = Values::default();
+        values.add_file(file, self.options);
+
+        let message = "these values turn autoscaling on, but no chart was rendered with them; \
+                       name their chart, and give them with --values";
+        values
+            .turn_on_autoscaling()
+            .then(|| Warning::new(&self.tree.name(file), message))
     }
 
     /// The objects that any kustomization may change.

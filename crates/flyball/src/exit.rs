@@ -36,6 +36,7 @@ exit_code!(Unexpected: Unexpected);
 exit_code!(Usage: UsageError);
 exit_code!(Address: AddressError);
 exit_code!(Object: FileError, ManifestsRefused);
+exit_code!(NotChecked: NotChecked);
 
 /// Why a command has failed, with its exit code.
 #[derive(Debug)]
@@ -152,9 +153,14 @@ pub(crate) struct ManifestsRefused {
     pub(crate) problems: usize,
 }
 
+/// A check has found nothing wrong, but has not seen every autoscaler. The text says what to do.
+#[derive(Debug, Error)]
+#[error("{0}")]
+pub(crate) struct NotChecked(pub(crate) String);
+
 /// What each code means, from 0 on, for the manual.
 #[cfg(test)]
-pub(crate) const CODES: [&str; 7] = [
+pub(crate) const CODES: [&str; 8] = [
     "success. `explain` succeeds even if it finds a problem. Ctrl-C, SIGTERM and a closed pipe are not failures",
     "`lint` has findings at or above --fail-on (by default, errors), the proposal of `backtest --with` is worse, \
      a file can't be written, or an unexpected error occurred",
@@ -167,6 +173,7 @@ pub(crate) const CODES: [&str; 7] = [
      found problems",
     "the object: it does not exist or can't be read, the server refuses the change, `validate` or another command has found problems \
      in a manifest, a scenario or a part, `timeline` or `replay` finds no decision, or `replay` computes a different decision",
+    "not checked: `lint`, `validate` or `doctor` has found nothing wrong, but could not check every autoscaler",
 ];
 
 /// The short form, for the help of each command.
@@ -184,6 +191,7 @@ pub(crate) enum Exit {
     DataDir = 4,
     Cluster = 5,
     Object = 6,
+    NotChecked = 7,
 }
 
 impl From<Exit> for ExitCode {

@@ -1,10 +1,13 @@
-"""`explain` and `doctor` as another user."""
+"""`explain`, `doctor` and `lint` as another user."""
 
 import subprocess
 
 from suite.case import case
+from suite.cluster import ROOT
 from suite.timing import until
 from suite.workloads.apps import APPS, App
+
+ROLE = "deploy/rbac/cli/role.yaml"
 
 
 @case(APPS, "ci")
@@ -22,3 +25,24 @@ def a_user_who_may_not_read_pods_is_not_reassured(app: App) -> None:
     for command in ("explain", "doctor"):
         output = as_guest(command).stdout
         assert "1 autoscaler: 1 not known" in output, output
+    assert as_guest("doctor").returncode == 7
+
+
+@case(APPS, "ci")
+def a_check_without_permissions_fails_until_the_user_gets_the_role_that_it_names(app: App) -> None:
+    def as_job(command: str) -> "subprocess.CompletedProcess[str]":
+        return app.cluster.execute("flyball", command, "-n", app.namespace, "--as=job")
+
+    app.deploy(2).autoscale()
+    app.run("kubectl", "create", "role", "job", "--verb=get,list", "--resource=hpa")
+    app.run("kubectl", "create", "rolebinding", "job", "--role=job", "--user=job")
+    until("the permissions", lambda: as_job("explain").returncode == 0)
+
+    for command in ("lint", "doctor"):
+        done = as_job(command)
+        output = " ".join((done.stdout + done.stderr).split())
+        assert done.returncode == 7 and ROLE in output and "there is no" not in output, output
+
+    app.run("kubectl", "apply", "-f", str(ROOT / ROLE))
+    app.run("kubectl", "create", "rolebinding", "cli", "--clusterrole=flyball-cli", "--user=job")
+    until("both to pass", lambda: as_job("lint").returncode == as_job("doctor").returncode == 0)

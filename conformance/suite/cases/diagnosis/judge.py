@@ -90,6 +90,8 @@ class Planted:
             self.errors.append(f"the overview lists it under {heading!r}" + (f":\n{overview}" if is_changing else ""))
 
         codes = {"fault": [5], "warning": [0, 5], "delay": [0], "healthy": [0]}[level]
+        if self.heading(doctor) == "Not known" and level != "fault":
+            codes = [7]
         if code not in codes:
             self.errors.append(f"doctor exits with {code}: " + unwrapped(doctor))
 

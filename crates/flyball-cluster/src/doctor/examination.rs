@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use flyball_api::autoscaling::TWIN;
 use flyball_api::selector::Selector;
+use flyball_api::target::group;
 use flyball_client::path::{collection, with_query};
 use flyball_controller::config::Kind;
 use flyball_controller::rights::{RIGHTS, Source};
@@ -10,7 +12,7 @@ use flyball_core::release::Release;
 use flyball_core::time::Instant;
 use flyball_explain::doctor::apis::{self, Api};
 use flyball_explain::doctor::diagnosis::{
-    Examination, assisted_periods, doctor_options, doctor_release, shared_targets,
+    Examination, assisted_periods, doctor_options, doctor_release, not_understood, shared_targets,
 };
 use flyball_explain::doctor::rights::{self, Right, User};
 use flyball_explain::doctor::scalers::argo_cd::argo_cd_advice;
@@ -37,6 +39,8 @@ use crate::collect::collected::Collected;
 use crate::collect::reader::Reader;
 use crate::collect::sources::uses_flyball;
 use crate::diagnosis::{compare_statuses, diagnose};
+use crate::list::TWINS;
+use crate::unchecked::not_listed;
 
 /// Requests that are sent at the same time.
 const AT_ONCE: usize = 16;
@@ -67,6 +71,8 @@ struct Inventory {
     argo_cd_targets: Vec<Value>,
     /// Whether a target has pods that should have metrics by now.
     expects_usage: bool,
+    /// The autoscalers that have no row, because one of their objects can't be understood.
+    skipped: i64,
 }
 
 /// What one autoscaler adds to the inventory.
@@ -188,6 +194,8 @@ pub async fn examination(
     match found {
         Ok(found) => {
             unread.extend(found.collected.scope().unread);
+            unread.extend(examiner.unread_twins().await);
+            findings.extend((found.skipped > 0).then(|| not_understood(found.skipped)));
             findings.extend(Sources::among(&found.around).findings());
             findings.extend(
                 adapter::findings(cluster, &servers, found.collected.autoscalers(), &silent).await,
@@ -319,14 +327,26 @@ impl Examiner<'_> {
                 .collect(),
             argo_cd_targets: Vec::new(),
             expects_usage: false,
+            skipped: 0,
             collected,
         };
         for one in explained {
+            found.skipped += i64::from(one.row.is_none());
             found.rows.extend(one.row);
             found.argo_cd_targets.extend(one.argo_cd_target);
             found.expects_usage |= one.expects_usage;
         }
         found
+    }
+
+    /// The list of the autoscalers leaves out twins that the user may not read.
+    async fn unread_twins(&self) -> Option<NotRead> {
+        self.groups.get(group(TWIN))?;
+
+        match TWINS.try_list(self.cluster, self.only()).await {
+            Ok(()) | Err(ClusterError::Missing(_)) => None,
+            Err(error) => Some(not_listed(TWINS.short_name(), &error)),
+        }
     }
 
     /// What a controller has reported about late syncs. A missing permission for events is a finding of its own.

@@ -236,14 +236,14 @@ const CHART_FILES: [(&str, &str); 3] = [
 ];
 
 #[test]
-fn without_helm_a_chart_is_skipped_and_a_named_template_is_refused() {
+fn without_helm_a_chart_is_not_checked_and_a_named_template_is_refused() {
     let chart = tempfile::tempdir().unwrap();
     std::fs::create_dir(chart.path().join("templates")).unwrap();
     for (name, text) in CHART_FILES {
         std::fs::write(chart.path().join(name), text).unwrap();
     }
     let (code, out, err) = run(flyball().arg("validate").arg(chart.path()).env("PATH", ""));
-    assert_eq!((code, out.as_str()), (Some(0), ""), "{err}");
+    assert_eq!((code, out.as_str()), (Some(7), ""), "{err}");
     assert!(err.contains("was not checked: helm was not found"), "{err}");
     let template = chart.path().join("templates/hpa.yaml");
     let (code, out, _) = run(flyball().arg("validate").arg(template).env("PATH", ""));

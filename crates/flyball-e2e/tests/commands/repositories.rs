@@ -2,6 +2,7 @@
 
 mod findings;
 mod plain;
+mod unchecked;
 mod untidy;
 
 use flyball_e2e::repository::{Repository, WEB};

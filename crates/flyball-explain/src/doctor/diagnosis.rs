@@ -7,6 +7,7 @@ use flyball_text::screen::Screen;
 use serde_json::Value;
 
 use super::{Finding, PASSED, Report, SCOPE, autoscalers, server};
+use crate::input::unread::{GET_PERMISSIONS, OTHER_AUTOSCALERS, WhyNotRead};
 use crate::print::overview::Row;
 use crate::print::scope::Scope;
 use crate::print::table::{Listing, Table};
@@ -50,6 +51,14 @@ pub fn assisted_periods(autoscalers: &[Value], around: &[Value]) -> Vec<Finding>
     super::assist::needed_flags(autoscalers, around)
 }
 
+/// The finding for autoscalers that got no diagnosis.
+pub fn not_understood(autoscalers: i64) -> Finding {
+    Finding::not_checked(format!(
+        "{} could not be checked, because an object is invalid. `flyball lint --live` says which.",
+        count(autoscalers, "autoscaler")
+    ))
+}
+
 /// All that `flyball doctor` has found.
 #[derive(Debug, Default)]
 pub struct Examination {
@@ -80,9 +89,33 @@ impl Examination {
         let mut findings = [&self.of_cluster[..], &self.refusals].concat();
         if let Some(rows) = &self.rows {
             findings.extend(autoscalers::findings(rows.clone()));
+            findings.extend(self.unchecked(rows));
             findings.push(Finding::fine(SCOPE, self.scope.text(rows)));
         }
         Report::new(findings)
+    }
+
+    /// The finding if an autoscaler may have a problem that was not seen.
+    fn unchecked(&self, rows: &[Row]) -> Option<Finding> {
+        let rows: Vec<_> = rows.iter().filter(|row| row.is_unchecked()).collect();
+        let mut unlisted = self.scope.unread.iter();
+        let unlisted = unlisted.find(|one| OTHER_AUTOSCALERS.contains(&one.name.as_str()));
+
+        let what = match unlisted {
+            _ if !rows.is_empty() => count(rows.len() as i64, "autoscaler"),
+            Some(resource) => format!("The {}", resource.name),
+            None => return None,
+        };
+
+        let mut unread = rows.iter().flat_map(|row| &row.unread).chain(unlisted);
+        let advice = if unread.any(|one| one.why == WhyNotRead::Forbidden) {
+            GET_PERMISSIONS
+        } else {
+            "`flyball explain` says what is missing"
+        };
+        Some(Finding::not_checked(format!(
+            "{what} could not be checked; {advice}."
+        )))
     }
 
     /// The checks of the cluster, and then the table of `flyball explain`.

@@ -11,7 +11,13 @@ use serde_json::{Value, json};
 use crate::input::bundle::Bundle;
 use crate::words::count;
 
-const KIND: &str = "UnreadResource";
+/// The kind of the object that stands for a resource which could not be read.
+pub const KIND: &str = "UnreadResource";
+/// The resources that have autoscalers, apart from the HPAs.
+pub const OTHER_AUTOSCALERS: [&str; 2] = ["scaledobjects", "twins"];
+/// What to do if a check lacks permissions.
+pub const GET_PERMISSIONS: &str =
+    "ask for the ClusterRole flyball-cli, which is in deploy/rbac/cli/role.yaml";
 /// **Bound:** the workloads that a sentence names.
 const WORKLOADS_MAX: usize = 3;
 /// The kind of KEDA's objects that start Jobs.

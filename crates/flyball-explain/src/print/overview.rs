@@ -43,7 +43,9 @@ pub struct Row {
     pub(crate) cluster_cause: Option<ClusterCause>,
     /// Further harms and risks, with their ids.
     pub(crate) others: Vec<(&'static str, String)>,
-    pub(super) unread: Vec<NotRead>,
+    pub(crate) unread: Vec<NotRead>,
+    /// Whether something was not read that could hide a symptom.
+    pub(super) has_blind_spot: bool,
 }
 
 impl Row {
@@ -72,6 +74,7 @@ impl Row {
             next: Vec::new(),
             others: Vec::new(),
             unread: Vec::new(),
+            has_blind_spot: grounds.blind_spot.is_some(),
         }
     }
 
@@ -86,6 +89,15 @@ impl Row {
         let of_cluster = self.cluster_cause.as_mut().map(|cause| &mut cause.next);
         for next in self.next.iter_mut().chain(of_cluster) {
             next.add_flags(flags);
+        }
+    }
+
+    /// Whether it may have a problem that was not seen.
+    pub(crate) const fn is_unchecked(&self) -> bool {
+        match self.group {
+            Group::Unknown => true,
+            Group::Delayed | Group::Risk => self.has_blind_spot && !self.unread.is_empty(),
+            Group::Problem(_) | Group::LongOff | Group::Healthy => false,
         }
     }
 

@@ -1,4 +1,6 @@
-//! A folder with an autoscaler can't be rendered as it is deployed.
+//! An autoscaler was not checked.
+
+use flyball_explain::input::unread::GET_PERMISSIONS;
 
 use super::{Check, Rule, Severity};
 use crate::config::Config;
@@ -7,11 +9,12 @@ use crate::{Finding, Report};
 pub(super) const RULE: Rule = Rule {
     id: "folder-not-checked",
     severity: Severity::Warning,
-    summary: "A folder with an autoscaler can't be rendered as it is deployed",
-    reason: "kustomize or Helm is missing or fails, an autoscaler has a placeholder, or a GitOps \
-        tool adds patches or values that Flyball can't apply. The autoscaler may have errors \
-        that no other rule has seen. If Flyball has found no autoscaler at all, it also \
-        reports files that could create one, such as a HelmRelease or a Terraform file.",
+    summary: "An autoscaler was not checked",
+    reason: "kustomize or Helm is missing or fails, an autoscaler has a placeholder, values turn \
+        autoscaling on for a chart that Flyball can't render, or you may not read a part of \
+        the cluster. The autoscaler may have errors that no other rule has seen, so the exit \
+        code is 7. If Flyball has found no autoscaler at all, it also reports files that could \
+        create one, such as a HelmRelease.",
     also: &[],
     bad: "\
 kind: Kustomization
@@ -25,8 +28,21 @@ resources: [deployment.yaml, hpa.yaml]
     check: Check::Rendering,
 };
 
-/// Adds a finding for a folder, unless the configuration ignores it. `why` is the message.
+/// Adds a finding for a folder or a file, unless the configuration ignores it. `why` is the message.
 pub fn add_unchecked_folder(report: &mut Report, config: &Config, folder: &str, why: &str) {
+    let help = "remove the cause. Or pipe the rendered objects to `flyball lint -`, or run `flyball lint -A`, \
+                and list this path under `exclude` in .flyball-lint.yaml";
+    add(report, config, folder, why, help);
+}
+
+/// The same for a resource that a cluster did not return.
+pub(crate) fn add_unread(report: &mut Report, config: &Config, file: &str, resource: &str) {
+    let why = format!("{resource} could not be read, so not every autoscaler was checked");
+    let help = format!("if you may not read them, {GET_PERMISSIONS}");
+    add(report, config, file, &why, &help);
+}
+
+fn add(report: &mut Report, config: &Config, folder: &str, why: &str, help: &str) {
     let Some(severity) = config.severity(&RULE).filter(|_| !config.excludes(folder)) else {
         return;
     };
@@ -42,9 +58,7 @@ pub fn add_unchecked_folder(report: &mut Report, config: &Config, folder: &str, 
         object: String::new(),
         field: String::new(),
         message: why.to_owned(),
-        help: "remove the cause, pipe the rendered objects to `flyball lint -`, or check the \
-            cluster with `flyball lint -A`"
-            .to_owned(),
+        help: help.to_owned(),
         fix: Vec::new(),
         index: 0,
         rendered_in: Vec::new(),
@@ -54,7 +68,7 @@ pub fn add_unchecked_folder(report: &mut Report, config: &Config, folder: &str, 
     });
 }
 
-/// Whether a finding is about a whole folder that was not checked.
+/// Whether a finding is about a folder, a file or a cluster that was not checked.
 pub fn is_unchecked_folder(finding: &Finding) -> bool {
     finding.rule.id == RULE.id
 }

@@ -5,6 +5,7 @@ use flyball_manifest::target;
 
 use super::{Check, Rule, Severity, Subject, Violation};
 use crate::repository::{Key, Scope};
+use crate::unchecked::unread_target;
 
 pub(super) const RULE: Rule = Rule {
     id: "target-not-found",
@@ -51,6 +52,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
     let item = subject.item;
     // The target may be a workload that was not read, or come from another folder of the same cluster.
     if repository.scope == Scope::Part
+        || unread_target(subject).is_some()
         || repository.beside(item, &Key::Unknown).next().is_some()
         || repository
             .nearest(item, &reference.kind, &reference.name)

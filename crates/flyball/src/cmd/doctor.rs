@@ -11,7 +11,7 @@ use flyball_text::command_line::CommandLine;
 use thiserror::Error;
 
 use crate::connection::ClusterArgs;
-use crate::exit::UsageError;
+use crate::exit::{NotChecked, UsageError};
 use crate::flags::{OutputArgs, TimeoutArgs};
 use crate::progress;
 use crate::release::{self, Choice, Named};
@@ -21,7 +21,8 @@ use crate::release::{self, Choice, Named};
 /// With --adapter-config, it tries rules for custom metrics before they are deployed. It only reads.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
-Exit codes: 0 no problem found, or only risks; 2 wrong usage; 5 there are problems, or no kubeconfig can be used.")]
+Exit codes: 0 no problem found, or only risks; 2 wrong usage; 5 there are problems, or no kubeconfig can be used; \
+7 an autoscaler could not be checked.")]
 pub(crate) struct Args {
     /// Only for the error, which points to `explain`
     #[arg(hide = true)]
@@ -133,7 +134,11 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         };
         return Err(problems.into());
     }
-    Ok(())
+
+    match report.findings.iter().find(|one| one.is_not_checked()) {
+        Some(finding) => Err(NotChecked(finding.text.clone()).into()),
+        None => Ok(()),
+    }
 }
 
 async fn examine_cluster(cluster: &Cluster, args: &Args) -> crate::Result<Examination> {

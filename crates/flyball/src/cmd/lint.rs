@@ -19,11 +19,11 @@ use flyball_lint::output::text::findings_on_screen;
 use flyball_lint::rules::ALL as RULES;
 use flyball_lint::rules::folder_not_checked::is_unchecked_folder;
 use flyball_lint::unchecked::unchecked;
-use flyball_lint::{CLUSTER, Report, Severity, output as forms};
+use flyball_lint::{CLUSTER, Finding, Report, Severity, output as forms};
 use thiserror::Error;
 
 use crate::connection::{CLUSTER_FLAGS, ClusterArgs};
-use crate::exit::{Context as _, FileError, UsageError};
+use crate::exit::{Context as _, FileError, NotChecked, UsageError};
 use crate::flags::FileArgs;
 use crate::manifest_files::RenderArgs;
 use crate::{manifest_files, output, text_file};
@@ -32,7 +32,8 @@ pub(crate) use linter::Linter;
 /// Find mistakes in autoscaler settings. Each autoscaler is checked together with its workload and related objects.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
-Exit codes: 0 passed; 1 a finding is at least as severe as --fail-on; 2 wrong usage, or an input can't be read.")]
+Exit codes: 0 passed; 1 a finding is at least as severe as --fail-on; 2 wrong usage, or an input can't be read; \
+7 an autoscaler was not checked.")]
 #[command(mut_arg("helm_set", |arg| arg.visible_alias("set")))]
 #[command(mut_group("files", |group| group.conflicts_with_all(["namespace", "all_namespaces"]).conflicts_with_all(CLUSTER_FLAGS)))]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
@@ -192,7 +193,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     let failed = ended(&report, args.fail_on.into());
     report
         .findings
-        .retain(|finding| finding.severity >= args.show.into());
+        .retain(|finding| finding.severity >= args.show.into() || fails_as_unchecked(finding));
 
     print(&report, &files, args.output)?;
     let is_printed = |note: &String| {
@@ -250,19 +251,25 @@ fn configured(file: Option<&Path>) -> crate::Result<Config> {
 
 /// The result of the command.
 fn ended(report: &Report, fail_on: Severity) -> crate::Result<()> {
-    let severe = report
-        .findings
-        .iter()
-        .filter(|finding| finding.severity >= fail_on);
     let unreadable = report.unreadable.len();
-    let severe = severe.count();
     if unreadable > 0 {
         return Err(Failed::Unreadable(unreadable).into());
     }
-    if severe > 0 {
-        return Err(Failed::Findings(severe).into());
+
+    let findings = || report.findings.iter();
+    let severe = findings().filter(|one| one.severity >= fail_on && !fails_as_unchecked(one));
+    match severe.count() {
+        0 if findings().any(fails_as_unchecked) => {
+            Err(NotChecked("not every autoscaler was checked".to_owned()).into())
+        }
+        0 => Ok(()),
+        severe => Err(Failed::Findings(severe).into()),
     }
-    Ok(())
+}
+
+/// The configuration can lower such a finding to a hint.
+fn fails_as_unchecked(finding: &Finding) -> bool {
+    is_unchecked_folder(finding) && finding.severity > Severity::Info
 }
 
 fn print(report: &Report, files: &[String], form: Form) -> io::Result<()> {
@@ -305,7 +312,7 @@ fn summarize(report: &Report, all: usize, unchecked: usize) {
         count(Severity::Warning)
     );
     if unchecked > 0 {
-        let _ = write!(text, ", folders not checked: {unchecked}");
+        let _ = write!(text, ", not checked: {unchecked}");
     }
     if report.suppressed > 0 {
         let _ = write!(text, ", suppressed: {}", report.suppressed);

@@ -9,6 +9,7 @@ use flyball_api::gates::{Gate, Gates, Settings};
 use flyball_apiserver::{Config, Exposure, Plane};
 use flyball_clock::Clock;
 use flyball_manifest::kinds::horizontal_pod_autoscaler::Release;
+use flyball_render::private_folder::PrivateFolder;
 use thiserror::Error;
 
 use crate::{data_dir, output, signal};
@@ -101,7 +102,7 @@ impl ServerArgs {
 /// The kubeconfig of a plane. For a plane in memory, the file is deleted with this value.
 pub(crate) struct Kubeconfig {
     pub(crate) path: PathBuf,
-    _folder: Option<tempfile::TempDir>,
+    _folder: Option<PrivateFolder>,
 }
 
 impl Kubeconfig {
@@ -113,11 +114,11 @@ impl Kubeconfig {
                 _folder: None,
             });
         }
-        let folder = tempfile::Builder::new().prefix("flyball-").tempdir()?;
+        let folder = PrivateFolder::new()?;
         let path = folder.path().join("kubeconfig");
 
-        // Only its owner can read a temporary file. That is not true of the folder.
-        let mut file = tempfile::NamedTempFile::new_in(&folder)?;
+        // Only its owner can read a temporary file, and kubectl and Helm expect that of a kubeconfig.
+        let mut file = tempfile::NamedTempFile::new_in(folder.path())?;
         file.write_all(plane.kubeconfig(address).as_bytes())?;
         file.persist(&path)?;
 

@@ -5,21 +5,25 @@ use std::path::Path;
 
 use flyball_api::gates::{Gate, Gates, Lack};
 use flyball_core::release::Release;
-use flyball_manifest::keda::SCALED_OBJECT;
-use flyball_manifest::objects::Object;
+use flyball_manifest::keda::{self, SCALED_OBJECT};
+use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::resolve::read::mentions_autoscaler;
 use flyball_manifest::source::is_source;
-use flyball_manifest::{Checker, Fault, Problem, Report, is_autoscaler};
+use flyball_manifest::{Checker, Fault, Problem, Report};
 use flyball_render::Reading;
-use flyball_render::unchecked::warnings;
+use flyball_render::cluster::is_autoscaler;
+use flyball_render::unchecked::{TARGET_FIELD, Warning, warnings};
 use serde_json::{Value, json};
 
-use crate::exit::ManifestsRefused;
+use crate::exit::{ManifestsRefused, NotChecked};
 use crate::flags::OutputArgs;
 use crate::manifest_files::{self, RenderArgs, Skipped};
 use crate::{output, scenario_file};
 
 /// Check HPAs in manifests as an API server does, and report each problem with its line and a fix. Also checks scenarios
 #[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Exit codes: 0 passed; 2 wrong usage; 6 there are problems; 7 an autoscaler was not checked.")]
 #[command(mut_arg("helm_set", |arg| arg.visible_alias("set")))]
 pub(crate) struct Args {
     #[command(flatten)]
@@ -52,11 +56,19 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
     let mut autoscalers = 0;
     let mut found = Vec::new();
     let mut skipped = Skipped::default();
+    let mut partly_read = Vec::new();
     for path in reading.files.iter().chain(reading.unreadable()) {
+        let file = path.display().to_string();
         let mut report = match manifest_files::read(path) {
             Ok(bytes) => {
-                unchecked.add(&String::from_utf8_lossy(&bytes));
-                check(path, &bytes, &checker)
+                let text = String::from_utf8_lossy(&bytes);
+                unchecked.add(&text);
+
+                let report = check(path, &bytes, &checker);
+                if is_partly_read(&text, &report) {
+                    partly_read.push((file.clone(), text.into_owned()));
+                }
+                report
             }
             Err(error) => Report::of_unreadable(&error),
         };
@@ -64,7 +76,6 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
         args.manifests
             .sort(path, others, &mut report.problems, &mut skipped);
         autoscalers += report.autoscalers;
-        let file = path.display().to_string();
         for problem in report.problems {
             found.push((file.clone(), problem));
         }
@@ -73,25 +84,41 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
     let (rendered, unknown) = check_rendered(&reading, &checker, &mut found);
     autoscalers += rendered;
 
+    let warnings = warnings(&reading, autoscalers > 0, &partly_read);
+    let is_warning = |note: &&String| warnings.iter().any(|one| one.message == **note);
+
     print(&found, args)?;
-    manifest_files::notes(reading.all_notes().chain(&unknown));
+    let notes = reading.all_notes().chain(&unknown);
+    manifest_files::notes(notes.filter(|note| !is_warning(note)));
     skipped.report();
     unchecked.print(release, gates);
+    for Warning { path, message } in &warnings {
+        output::to_stderr(output::harmless(&format!("{path}: warning: {message}")));
+    }
 
     let problems = found.len();
     if problems > 0 {
         return Err(ManifestsRefused { problems }.into());
     }
+    if !warnings.is_empty() {
+        return Err(NotChecked(format!(
+            "autoscalers checked: {autoscalers}, not checked: {}; remove the cause, or pipe the \
+             rendered objects to `flyball validate -`",
+            warnings.len()
+        ))
+        .into());
+    }
 
-    let has_checked = autoscalers > 0 || unchecked.has_keda;
-    let verdict = match warnings(&reading, has_checked, &[]).len() {
-        0 => "no problem".to_owned(),
-        folders => format!("folders not checked: {folders}"),
-    };
     output::to_stderr(format_args!(
-        "autoscalers checked: {autoscalers}, {verdict}"
+        "autoscalers checked: {autoscalers}, no problem"
     ));
     Ok(())
+}
+
+/// Whether a file may have more autoscalers than were checked.
+fn is_partly_read(text: &str, report: &Report) -> bool {
+    let has_skipped = !report.skipped.is_empty() && mentions_autoscaler(text);
+    has_skipped || text.matches(TARGET_FIELD).count() > report.autoscalers
 }
 
 /// Adds the problems of overlays and charts. Returns how many autoscalers they have, and notes on those with unknown values.
@@ -107,7 +134,7 @@ fn check_rendered(
     for cluster in &reading.clusters {
         let objects = cluster.groups.iter().flatten();
         for object in objects {
-            let is_autoscaler = is_autoscaler(&object.api_version, &object.kind);
+            let is_autoscaler = is_autoscaler(object);
             if !is_autoscaler && !is_source(&object.api_version, &object.kind) {
                 continue;
             }
@@ -150,7 +177,9 @@ impl Unchecked {
 
     fn print(&self, release: Option<Release>, gates: Gates) {
         if self.has_keda {
-            manifest_files::note("`flyball lint` checks ScaledObjects; this command does not");
+            manifest_files::note(
+                "only the fields of ScaledObjects were checked; `flyball lint` also finds what KEDA would refuse",
+            );
         }
         let is_dropped =
             !gates.enabled(Gate::ConfigurableTolerance) && !gates.lacks(Lack::ToleranceField);
@@ -169,6 +198,17 @@ fn check(path: &Path, bytes: &[u8], checker: &Checker) -> Report {
             .problems
             .extract_if(.., |one| one.fault == Fault::Unreadable);
         report.skipped.extend(unreadable);
+    }
+
+    if String::from_utf8_lossy(bytes).contains(SCALED_OBJECT) {
+        let objects = Contents::read("", bytes).objects;
+        let scaled = objects
+            .iter()
+            .filter(|one| one.kind == SCALED_OBJECT && one.variable_note().is_none());
+        for object in scaled {
+            report.autoscalers += 1;
+            report.problems.extend(keda::problems(object.node()));
+        }
     }
     report
 }
@@ -190,7 +230,9 @@ fn print(found: &[(String, Problem)], args: &Args) -> crate::Result<()> {
 /// The problems of an autoscaler of an overlay or chart, each with the file that has the field.
 fn problems_of(object: &Object, checker: &Checker) -> Vec<(String, Problem)> {
     let whole = object.whole();
-    let problems = if whole == object.value {
+    let problems = if object.kind == SCALED_OBJECT {
+        keda::problems(object.node())
+    } else if whole == object.value {
         checker.object(object.node())
     } else {
         checker.object(&object.node().with_value(&whole))

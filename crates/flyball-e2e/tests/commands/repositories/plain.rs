@@ -86,7 +86,7 @@ fn a_variable_is_unknown_and_not_wrong() {
     for command in ["lint .", "validate .", "validate hpa.yaml"] {
         let ended = repository.flyball(command);
         assert!(
-            ended.code == 0 && ended.error.contains("${SERVICE} is not known"),
+            ended.code == 7 && ended.error.contains("${SERVICE} is not known"),
             "{ended:?}"
         );
     }
@@ -363,7 +363,7 @@ fn an_autoscaler_of_a_removed_version_gets_a_note() {
 }
 
 #[test]
-fn it_is_a_warning_if_no_autoscaler_was_checked_although_there_may_be_one() {
+fn it_is_no_pass_if_no_autoscaler_was_checked_although_there_may_be_one() {
     let release = "{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: a}}";
     let terraform = "resource \"kubernetes_horizontal_pod_autoscaler_v2\" \"web\" {}\n";
     let variable = WEB.replace("maxReplicas: 10", "maxReplicas: ${MAX}");
@@ -373,10 +373,10 @@ fn it_is_a_warning_if_no_autoscaler_was_checked_although_there_may_be_one() {
         ("a.tf", terraform),
         ("a.yaml", &variable),
     ] {
-        let alone = Repository::new(&[file]).flyball("lint . --fail-on warning");
+        let alone = Repository::new(&[file]).flyball("lint .");
         let with_other = Repository::new(&[file, ("web/web.yaml", WEB)]);
 
-        assert!(alone.code == 1 && alone.out.contains("./a."), "{alone:?}");
+        assert!(alone.code == 7 && alone.out.contains("./a."), "{alone:?}");
 
         // Only the file with the variable is sure to have an autoscaler.
         assert_eq!(

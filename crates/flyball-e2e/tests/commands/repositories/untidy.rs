@@ -87,7 +87,7 @@ fn placeholders_are_unknown_and_not_wrong() {
         for command in ["lint .", "validate ."] {
             let ended = repository.flyball(command);
             assert!(
-                ended.code == 0 && ended.error.contains("web.yaml:"),
+                ended.code == 7 && ended.error.contains("web.yaml:"),
                 "{value}: {ended:?}"
             );
         }
@@ -215,7 +215,10 @@ fn another_namespace_does_not_hide_a_copied_target() {
 fn validate_says_that_it_passes_over_a_scaled_object() {
     let scaled = "apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nmetadata: {name: a}\n";
     let ended = Repository::new(&[("a.yaml", scaled)]).flyball("validate .");
-    assert!(ended.error.contains("checks ScaledObjects"), "{ended:?}");
+    assert!(
+        ended.error.contains("only the fields of ScaledObjects"),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -239,8 +242,9 @@ fn an_autoscaler_inside_a_custom_resource_is_named() {
     let repository = Repository::new(&[("a.yaml", &outer), ("web.yaml", WEB)]);
     for command in COMMANDS {
         let ended = repository.flyball(command);
+        let code = if command.starts_with("lint") { 7 } else { 0 };
         assert!(
-            ended.code == 0 && ended.error.contains("Object/a is"),
+            ended.code == code && ended.error.contains("Object/a is"),
             "{ended:?}"
         );
     }

@@ -1,12 +1,15 @@
 //! The autoscalers for which `doctor` tries rules, and what each of their metrics would get.
 
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::keda;
 use flyball_api::target::group;
 use flyball_cluster::adapter::readers::target_pods;
-use flyball_cluster::client::Cluster;
+use flyball_cluster::client::{Cluster, ClusterError};
 use flyball_controller::metrics::rules::check::{RuleCheck, TargetPods, Verdict};
 use flyball_explain::doctor::Finding;
+use flyball_explain::input::unread::GET_PERMISSIONS;
 use flyball_manifest::adapter::kinds::ObjectKind;
 use flyball_series::source::request::{Request, Subject};
 use flyball_series::source::{self, MetricSource};
@@ -31,6 +34,8 @@ pub(super) struct Readers<'c> {
     cluster: Option<&'c Cluster>,
     /// Which autoscalers these are, as a sentence.
     scope: String,
+    /// Whether a request for pods has failed.
+    lacks_pods: AtomicBool,
 }
 
 impl<'c> Readers<'c> {
@@ -130,6 +135,11 @@ impl<'c> Readers<'c> {
         }
 
         let mut findings: Vec<_> = stream::iter(attempts).buffered(AT_ONCE).collect().await;
+        if self.lacks_pods.load(Ordering::Relaxed) {
+            findings.push(Finding::not_checked(format!(
+                "Not every HPA was tried, because some pods can't be read; {GET_PERMISSIONS}."
+            )));
+        }
         findings.push(Finding {
             id: "scope",
             text: self.scope.clone(),
@@ -191,7 +201,12 @@ impl<'c> Readers<'c> {
             None => TargetPods::OfTarget(hpa.spec.scale_target_ref.name.clone()),
             Some(cluster) => match target_pods(cluster, hpa).await {
                 Ok(names) => TargetPods::Named(names),
-                Err(why) => return Verdict::Doubtful(format!("its pods can't be read ({why})")),
+                Err(why) => {
+                    // An HPA without a target has no value to lose.
+                    let has_target = !matches!(why, ClusterError::Missing(_));
+                    self.lacks_pods.fetch_or(has_target, Ordering::Relaxed);
+                    return Verdict::Doubtful(format!("its pods can't be read ({why})"));
+                }
             },
         };
         check.request(request, pods).await

@@ -7,9 +7,8 @@ use std::path::{Path, PathBuf};
 use flyball_lint::config::Config;
 use flyball_lint::rules::folder_not_checked::add_unchecked_folder;
 use flyball_lint::{Group, Report, lint_deployed};
-use flyball_manifest::objects::Contents;
 use flyball_manifest::resolve::read::mentions_autoscaler;
-use flyball_render::cluster::{is_autoscaler, title};
+use flyball_render::cluster::title;
 use flyball_render::sharing::{OtherUser, other_users};
 use flyball_render::unchecked::warnings;
 use flyball_render::{Comparison, Options, Reading};
@@ -102,10 +101,10 @@ impl Linter {
             &ignores_replicas,
         );
         report.expect_manifests(|file| self.paths.iter().any(|path| path.as_os_str() == file));
-        let skipped = with_skipped_autoscaler(&report, read);
+        let partly_read = with_notes(&report, read);
         report.notes.splice(..0, reading.all_notes().cloned());
-        for warning in warnings(&reading, report.autoscalers > 0, &skipped) {
-            add_unchecked_folder(&mut report, &self.config, &warning.folder, &warning.message);
+        for warning in warnings(&reading, report.autoscalers > 0, &partly_read) {
+            add_unchecked_folder(&mut report, &self.config, &warning.path, &warning.message);
         }
 
         let objects = reading
@@ -128,7 +127,6 @@ impl Linter {
     }
 }
 
-/// The files with a note whose autoscaler has a placeholder. If no autoscaler was checked, it is enough that they mention one.
 /// A note begins with its file and a colon. The colon of a drive, as in `C:\`, belongs to the file.
 fn file_of(note: &str) -> &str {
     let mut colons = note.match_indices(':').map(|(at, _)| at);
@@ -136,31 +134,15 @@ fn file_of(note: &str) -> &str {
     &note[..end.unwrap_or(note.len())]
 }
 
-fn with_skipped_autoscaler(
+/// The names and texts of the files that have a note.
+fn with_notes(
     report: &Report,
     read: impl Fn(&str) -> io::Result<Vec<u8>>,
-) -> Vec<String> {
+) -> Vec<(String, String)> {
     let noted: BTreeSet<_> = report.notes.iter().map(|note| file_of(note)).collect();
-    let is_skipped = |file: &&str| {
-        let text = read(file).unwrap_or_default();
-        mentions_autoscaler(&String::from_utf8_lossy(&text))
-            && (report.autoscalers == 0 || has_placeholder(&Contents::read(file, &text)))
+    let with_text = |file: &str| {
+        let text = String::from_utf8_lossy(&read(file).ok()?).into_owned();
+        mentions_autoscaler(&text).then(|| (file.to_owned(), text))
     };
-    noted
-        .into_iter()
-        .filter(is_skipped)
-        .map(str::to_owned)
-        .collect()
-}
-
-/// Whether the autoscaler that a file mentions has a variable, or is in a template.
-fn has_placeholder(contents: &Contents) -> bool {
-    let autoscalers: Vec<_> = contents
-        .objects
-        .iter()
-        .filter(|one| is_autoscaler(one))
-        .collect();
-    let is_in_template = autoscalers.is_empty() && !contents.notes.is_empty();
-
-    is_in_template || autoscalers.iter().any(|one| one.variable_note().is_some())
+    noted.into_iter().filter_map(with_text).collect()
 }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 use flyball_apiserver::metrics_server::VERSIONS;
+use flyball_render::private_folder::PrivateFolder;
 use serde_json::{Value, json};
 
 /// The name of the file.
@@ -61,7 +62,7 @@ pub(super) struct Registration<'a> {
 /// The written file. If it is in a temporary folder, it is deleted with this value.
 pub(super) struct Written {
     path: PathBuf,
-    _folder: Option<tempfile::TempDir>,
+    _folder: Option<PrivateFolder>,
 }
 
 impl Written {
@@ -76,7 +77,7 @@ impl Registration<'_> {
         let (path, private) = if let Some(folder) = folder {
             (folder.join(FILE), None)
         } else {
-            let private = tempfile::Builder::new().prefix("flyball-").tempdir()?;
+            let private = PrivateFolder::new()?;
             (private.path().join(FILE), Some(private))
         };
         fs::write(&path, format!("{:#}\n", self.list()))?;

@@ -204,3 +204,75 @@ fn a_target_that_depends_on_the_release_is_not_called_missing() {
     assert_eq!(repository.flyball("lint . --release web").code, 0);
     assert_eq!(repository.flyball("lint . --release shop").code, 1);
 }
+
+/// The text of a `Chart.yaml` with one dependency.
+fn depending(name: &str, dependency: &str, path: &str) -> String {
+    let chart = CHART.replace("shop", name);
+    format!(
+        "{chart}dependencies: [{{name: {dependency}, version: 1.0.0, repository: 'file://{path}'}}]"
+    )
+}
+
+#[test]
+fn dependencies_inside_the_repository_need_no_download() {
+    let invalid = WEB.replace("minReplicas: 2", "minReplicas: 20");
+    let repository = Repository::new(&[
+        ("shop/Chart.yaml", &depending("shop", "web", "../parts/web")),
+        (
+            "parts/web/Chart.yaml",
+            &depending("web", "common", "../common"),
+        ),
+        ("parts/web/templates/all.yaml", r#"{{ include "all" . }}"#),
+        (
+            "parts/common/Chart.yaml",
+            &format!("{}type: library", CHART.replace("shop", "common")),
+        ),
+        (
+            "parts/common/templates/_all.tpl",
+            &format!("{{{{- define \"all\" }}}}\n{invalid}{{{{- end }}}}"),
+        ),
+    ]);
+
+    let (findings, report) = repository.lint("shop");
+
+    assert_eq!(
+        findings,
+        ["parts/web/templates/all.yaml:0 min-above-max"],
+        "{report:#}"
+    );
+    assert_eq!(std::fs::read_dir(repository.at("shop")).unwrap().count(), 1);
+}
+
+#[test]
+fn a_dependency_outside_the_repository_or_in_a_loop_is_not_rendered() {
+    for (path, why) in [
+        ("../../web", "is outside the repository"),
+        ("../chart", "they form a loop"),
+    ] {
+        let repository = chart(WEB);
+        repository.write("../web/Chart.yaml", &CHART.replace("shop", "web"));
+        repository.write("chart/Chart.yaml", &depending("shop", "web", path));
+
+        repository.is_noted("chart", why);
+        assert_eq!(repository.flyball("lint chart").code, 7);
+    }
+}
+
+#[test]
+fn values_beside_a_chart_that_turn_its_autoscaler_on_must_be_given() {
+    let repository = chart(&format!(
+        "{{{{- if .Values.hpa.enabled }}}}\n{WEB}{{{{- end }}}}\n"
+    ));
+    repository.write("other/web.yaml", WEB);
+    repository.write("chart/values.yaml", "hpa: {enabled: false}");
+    assert_eq!(repository.flyball("lint .").code, 0);
+
+    repository.write("chart/values-prod.yaml", "hpa: {enabled: true}");
+    assert_eq!(repository.flyball("lint .").code, 7);
+    assert_eq!(
+        repository
+            .flyball("lint . --values chart/values-prod.yaml")
+            .code,
+        0
+    );
+}

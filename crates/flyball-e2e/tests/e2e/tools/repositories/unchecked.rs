@@ -21,20 +21,20 @@ fn overlay(web: &str, kustomization: &str) -> Repository {
 }
 
 #[test]
-fn a_broken_overlay_is_a_warning_in_every_format() {
+fn a_broken_overlay_fails_in_every_format() {
     let repository = overlay(WEB, "resources: [../base]\npatches: [{path: hpa.yaml}]");
 
     for format in ["text", "json", "yaml", "sarif", "junit", "github"] {
-        let ended = repository.flyball(&format!("lint . --fail-on warning -o {format}"));
+        let ended = repository.flyball(&format!("lint . -o {format}"));
         assert!(
-            ended.code == 1 && ended.out.contains("./prod was not rendered"),
+            ended.code == 7 && ended.out.contains("./prod was not rendered"),
             "{ended:?}"
         );
     }
     for command in ["lint .", "validate ."] {
         let ended = repository.flyball(command);
         assert!(
-            ended.code == 0 && ended.error.contains("folders not checked: 1"),
+            ended.code == 7 && ended.error.contains("not checked: 1"),
             "{ended:?}"
         );
     }
@@ -92,8 +92,9 @@ fn temporary_copies_are_private_and_a_signal_removes_them() {
         fs::create_dir(&scratch).unwrap();
 
         // It stands in for kustomize, and signals the command while the copy exists.
-        let script =
-            format!("#!/bin/sh\n/bin/ls -ld ../scratch/.tmp* > ../listed\nkill -{signal} $PPID\n");
+        let script = format!(
+            "#!/bin/sh\n/bin/ls -ld ../scratch/flyball-* > ../listed\nkill -{signal} $PPID\n"
+        );
         repository.write("../bin/kustomize", &script);
         fs::set_permissions(
             repository.at("../bin/kustomize"),
