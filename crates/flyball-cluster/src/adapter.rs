@@ -41,6 +41,14 @@ pub(crate) async fn findings(
 
     let mut findings = Vec::from_iter(health::of_preview(all));
     findings.extend(health::of_rollout(cluster, flyball).await);
+    if compared
+        .iter()
+        .any(|one| one.outcome == comparison::Outcome::Zero)
+    {
+        findings.push(Finding::not_checked(
+            "Some metrics are 0 in both the adapter and Flyball, which a wrong rule can give, too. Compare them again under load.",
+        ));
+    }
     findings.extend(compared.into_iter().map(|one| one.finding));
     findings.extend(removal::findings(all, flyball, &groups_read(autoscalers)));
     findings

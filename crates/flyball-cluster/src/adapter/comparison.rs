@@ -38,6 +38,8 @@ pub(super) struct Compared {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Outcome {
     Same,
+    /// Both have 0, which a wrong query can give, too.
+    Zero,
     /// The adapter has a value that Flyball lacks or doesn't share, or that is not known.
     Different,
     /// The adapter has no value today, so the autoscaler has nothing to lose.
@@ -206,7 +208,17 @@ fn judge(
         "Check Flyball's value yourself: after the switch, the autoscaler would scale on it.";
 
     let (outcome, next) = match (old, new) {
-        (Ok(old), Ok(new)) if agree(old, new) => return (Outcome::Same, None),
+        (Ok(old), Ok(new)) if agree(old, new) => {
+            let is_zero = average(old) == 0.0 || average(new) == 0.0;
+            return (
+                if is_zero {
+                    Outcome::Zero
+                } else {
+                    Outcome::Same
+                },
+                None,
+            );
+        }
         (Err(ClusterError::Missing(_)), Err(_)) => return (Outcome::NoValue, None),
         (Err(ClusterError::Missing(_)), Ok(_)) => (Outcome::NoValue, UNCHECKED),
         (Err(_), Ok(_)) => (Outcome::AdapterFails, UNCHECKED),

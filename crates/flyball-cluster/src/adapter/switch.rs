@@ -42,6 +42,9 @@ pub enum SwitchError {
     /// The comparison of the values has these problems.
     #[error("nothing was switched, because not all values agree:\n  {}\n`flyball doctor -A` says what to do; --force switches anyway", .0.join("\n  "))]
     Different(Vec<String>),
+    /// The comparison has no other problem than these metrics, which are 0.
+    #[error("nothing was switched, because a wrong rule can give 0, too:\n  {}\nrun this again under load; --force switches anyway", .0.join("\n  "))]
+    Zero(Vec<String>),
     /// This Service, to which an API would go back, has no ready pod.
     #[error(
         "nothing was switched, because the Service {0} has no ready pod; start the adapter first, or give --force"
@@ -125,16 +128,24 @@ async fn check(
             .any(|one| one.group == group && one.outcome == Outcome::Same)
     };
     let problems = compared.iter().filter(|one| match one.outcome {
-        Outcome::Same | Outcome::NoValue => false,
+        Outcome::Same | Outcome::Zero | Outcome::NoValue => false,
         Outcome::AdapterFails => !agrees(one.group),
         Outcome::Different => true,
     });
 
     let problems: Vec<_> = problems.map(|one| one.finding.text.clone()).collect();
-    if problems.is_empty() {
-        return Ok(());
+    if !problems.is_empty() {
+        return Err(SwitchError::Different(problems));
     }
-    Err(SwitchError::Different(problems))
+
+    let zeros = compared
+        .into_iter()
+        .filter(|one| one.outcome == Outcome::Zero);
+    let zeros: Vec<_> = zeros.map(|one| one.finding.text).collect();
+    if !zeros.is_empty() {
+        return Err(SwitchError::Zero(zeros));
+    }
+    Ok(())
 }
 
 /// Whether an APIService that was switched has another authority or port than Flyball's own. Helm only updates the latter.

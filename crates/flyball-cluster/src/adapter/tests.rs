@@ -155,6 +155,35 @@ async fn only_a_value_that_the_adapter_has_today_can_block_the_switch() {
 }
 
 #[tokio::test]
+async fn zero_from_both_servers_proves_nothing() {
+    for old in ["0", "1m"] {
+        let mut scene = Move::new();
+        scene.responses = [(200, old), (200, "0")];
+
+        assert_eq!(scene.switch().await, None);
+        assert_eq!(scene.problems().await, [""; 0]);
+        assert!(scene.findings().await.iter().any(Finding::is_not_checked));
+
+        let (cluster, _) = scene.cluster();
+        let refusal = switch_to_flyball(&cluster, ADAPTER, false)
+            .await
+            .unwrap_err()
+            .to_string();
+        assert!(
+            refusal.contains("Waiting") && !refusal.contains("steady"),
+            "{refusal}"
+        );
+        assert_eq!(
+            switch_to_flyball(&cluster, ADAPTER, true)
+                .await
+                .unwrap()
+                .len(),
+            1
+        );
+    }
+}
+
+#[tokio::test]
 async fn an_adapter_that_fails_for_all_metrics_proves_nothing() {
     let mut scene = Move::new();
     scene.metrics.pop();

@@ -21,7 +21,7 @@ pub(crate) struct Args {
     #[arg(long)]
     back: bool,
 
-    /// Switch although values differ or are missing; with --back, although the adapter has no ready pod
+    /// Switch although values differ, are missing or are 0; with --back, although the adapter has no ready pod
     #[arg(long)]
     force: bool,
 
