@@ -1,4 +1,4 @@
-"""A small cluster must not keep down a metrics server that has too little memory for a list of all pods."""
+"""Rounds must not keep down a metrics server that has too little memory for a list of all pods."""
 
 from cluster import METRICS, Cluster, is_list_of_round
 from mock import failure
@@ -6,10 +6,11 @@ from trial import Controller, Verdict, main, wait
 from wire import Answer, Request
 
 RESTART_S = 6
+AUTOSCALERS = 220
 
 
 def check(binary: str, faulty: bool) -> Verdict:
-    """Each list ends the server, which is back after one and a half periods."""
+    """Each list ends the server, which is back after one and a half periods. Rounds start at 200 HPAs."""
     crashes: list[float] = []
 
     def fragile(request: Request) -> Answer | None:
@@ -20,15 +21,16 @@ def check(binary: str, faulty: bool) -> Verdict:
         return failure(503, "ServiceUnavailable") if is_down and request.version == METRICS else None
 
     with Cluster() as api:
-        api.crowd(30)
+        api.crowd(AUTOSCALERS)
         api.load |= dict.fromkeys(api.load, 200)
         api.faults.append(fragile)
 
-        with Controller(binary, api, "--horizontal-pod-autoscaler-sync-period=4s"):
-            wait(lambda: all(map(api.written, api.load)), 40)
+        with Controller(binary, api, "--horizontal-pod-autoscaler-sync-period=4s", "--kube-api-qps=500"):
+            wait(lambda: all(map(api.written, api.load)), 240)
         scaled = sum(bool(api.written(name)) for name in api.load)
 
-    return scaled == 30, f"{scaled} of 30 scaled up; {len(crashes)} crashes"
+    is_right = scaled == AUTOSCALERS and bool(crashes) == faulty
+    return is_right, f"{scaled} of {AUTOSCALERS} scaled up; {len(crashes)} crashes"
 
 
 if __name__ == "__main__":

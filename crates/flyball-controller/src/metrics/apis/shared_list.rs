@@ -24,6 +24,9 @@ const PODS_A_REQUEST: usize = 50;
 const NAMESPACES_AN_HPA: usize = 2;
 /// **Bound:** each set of labels takes some kilobytes in a list, and each pod of a Job has its own.
 const LABEL_SETS_MAX: usize = 40_000;
+/// The rounds without a list after one has failed: at first, and at most. A list may have ended the server, which needs time to return.
+const FIRST_WAIT_ROUNDS: u32 = 4;
+const LONGEST_WAIT_ROUNDS: u32 = 256;
 
 /// **Bound:** one list for all namespaces, or one for each namespace that the controller serves, and the next one while it is read.
 /// Cheap to clone.
@@ -36,8 +39,15 @@ pub(crate) struct SharedLists {
     rounds: Arc<Mutex<BTreeMap<String, Round>>>,
     /// For each scope whose list is on its way: the HPAs that have synced without a list meanwhile.
     synced_alone: Arc<Mutex<BTreeMap<String, BTreeSet<ObjectKey>>>>,
-    /// The scopes whose last list has failed, so that this is logged only once.
-    failing: Arc<Mutex<BTreeSet<String>>>,
+    /// The scopes whose last list has failed.
+    failing: Arc<Mutex<BTreeMap<String, Wait>>>,
+}
+
+/// The rounds until the next list.
+#[derive(Debug)]
+struct Wait {
+    rounds: u32,
+    left: u32,
 }
 
 #[derive(Debug, Error)]
@@ -80,8 +90,13 @@ impl SharedLists {
         if self.is_cluster_wide { "" } else { namespace }
     }
 
-    /// Reads a list; `None` if that fails twice or exceeds `time_limit`.
+    /// Reads the list of a round; `None` if that fails twice or exceeds `time_limit`, and for ever more rounds after that.
     pub(crate) async fn read(&self, scope: &str, time_limit: Duration) -> Option<AllPods> {
+        if let Some(wait) = self.failing().get_mut(scope).filter(|wait| wait.left > 0) {
+            wait.left -= 1;
+            return None;
+        }
+
         self.synced_alone()
             .insert(scope.to_owned(), BTreeSet::new());
 
@@ -105,9 +120,19 @@ impl SharedLists {
             }
             Err(error) => {
                 self.synced_alone().remove(scope);
-                if self.failing().insert(scope.to_owned()) {
-                    tracing::warn!(namespace = scope, %error, "cannot list the metrics of all pods; until that works, each sync sends its own request");
-                }
+
+                let mut failing = self.failing();
+                let doubled = |last: &Wait| (2 * last.rounds).min(LONGEST_WAIT_ROUNDS);
+                let rounds = failing.get(scope).map_or(FIRST_WAIT_ROUNDS, doubled);
+                failing.insert(
+                    scope.to_owned(),
+                    Wait {
+                        rounds,
+                        left: rounds,
+                    },
+                );
+
+                tracing::warn!(namespace = scope, %error, "cannot list the metrics of all pods; for the next {rounds} periods, each sync sends its own request");
                 None
             }
         }
@@ -190,7 +215,7 @@ impl SharedLists {
             .unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn failing(&self) -> MutexGuard<'_, BTreeSet<String>> {
+    fn failing(&self) -> MutexGuard<'_, BTreeMap<String, Wait>> {
         self.failing.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

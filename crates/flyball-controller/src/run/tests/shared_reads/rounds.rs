@@ -47,13 +47,13 @@ async fn a_slow_list_delays_its_round_and_adds_no_request() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_the_round_whose_list_fails_twice_or_hangs_sends_single_requests() {
+async fn after_a_list_that_fails_twice_or_hangs_the_next_rounds_send_single_requests() {
     let refusal = || Fault::Refusal(Reply::failure(503));
 
     for (faults, reads, scaled_at) in [
         (vec![refusal()], (4, 0), 4),
-        (vec![refusal(), refusal()], (4, WORKLOADS), 4),
-        (vec![Fault::Silence; 2], (3, WORKLOADS), 8),
+        (vec![refusal(), refusal()], (2, 3 * WORKLOADS), 4),
+        (vec![Fault::Silence], (1, 2 * WORKLOADS), 8),
     ] {
         let day = Day::after_first_round().await;
         day.cluster.state().list_faults = faults;
@@ -67,9 +67,29 @@ async fn only_the_round_whose_list_fails_twice_or_hangs_sends_single_requests() 
             Some(&(scaled_at, 0, 16))
         );
 
+        day.pass(12).await;
+        day.reads();
         day.pass(4).await;
         assert_eq!(day.reads(), (1, 0));
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_wait_for_the_next_list_doubles_until_one_works() {
+    let day = Day::after_first_round().await;
+    let refusals = |count| vec![Fault::Refusal(Reply::failure(503)); count];
+    day.cluster.state().list_faults = refusals(6);
+
+    let mut rounds_with_list = Vec::new();
+    for round in 1..=40 {
+        if round == 34 {
+            day.cluster.state().list_faults = refusals(2);
+        }
+        day.pass(4).await;
+        rounds_with_list.extend((day.reads().0 > 0).then_some(round));
+    }
+
+    assert_eq!(rounds_with_list, [1, 6, 15, 32, 33, 34, 39, 40]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -279,17 +299,6 @@ async fn two_scale_ups_without_behavior_are_a_whole_period_apart_after_a_slow_li
 
     let writes: Vec<_> = day.cluster.state().writes.iter().copied().collect();
     assert_eq!(writes, [(7, 0, 16), (11, 0, 20)]);
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_list_that_was_requested_before_a_single_request_is_not_used_after_it() {
-    let day = Day::after_first_round().await;
-    day.cluster.state().list_faults = vec![Fault::Delay(Duration::from_secs(3)), Fault::Silence];
-
-    // The first list is given up at 8 s, when the single requests and the next list begin.
-    day.clock.sleep(Duration::from_millis(10_500)).await;
-
-    assert_eq!(day.reads(), (2, 2 * WORKLOADS));
 }
 
 impl Day {
