@@ -146,6 +146,15 @@ pub struct Value {
     pub window_seconds: u32,
 }
 
+/// Whether a total may contain values from before a scrape or a query that has failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum KeptValues {
+    /// For an `AverageValue` target, where the same total gives the same replica count again.
+    Used,
+    /// For a `Value` target, or an unknown one. Each sync would multiply the replica count by the same ratio.
+    Refused,
+}
+
 /// A source serves the metric, but has no value.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("MetricSource {name} has no value for {metric}: {why}")]
@@ -353,24 +362,6 @@ impl Sources {
         choice::of_pods(&offers, &request, pods, targets, self.shared.clock.now_ms())
     }
 
-    /// The sum of all values of a metric in the source `name`, or for a histogram the quantile of all its observations;
-    /// `None` if there is no such source or metric.
-    pub async fn object(
-        &self,
-        namespace: &str,
-        name: &str,
-        metric: &str,
-        series: &Selector,
-    ) -> Option<Result<Value, Unavailable>> {
-        let request = Request {
-            namespace,
-            subject: Subject::source(name),
-            metric,
-            series: series.clone(),
-        };
-        self.total(&request).await
-    }
-
     /// [`Self::pods`] in the form that a decision needs.
     pub(crate) async fn samples(
         &self,
@@ -429,12 +420,16 @@ impl Sources {
     }
 
     /// The value of an `Object` or `External` metric; `None` if no source serves it.
-    pub async fn total(&self, request: &Request<'_>) -> Option<Result<Value, Unavailable>> {
+    pub async fn total(
+        &self,
+        request: &Request<'_>,
+        kept: KeptValues,
+    ) -> Option<Result<Value, Unavailable>> {
         self.first_lists(request.namespace).await;
         let offers = lock(&self.shared.catalog).offers(request, &[]);
         let offers = choice::for_total(&offers, request);
         self.freshen(offers).await;
-        choice::total(offers, request, self.shared.clock.now_ms())
+        choice::total(offers, request, kept, self.shared.clock.now_ms())
     }
 
     /// Begins to serve the rules of prometheus-adapter. Only the first call has an effect.

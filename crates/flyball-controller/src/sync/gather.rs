@@ -26,7 +26,7 @@ use crate::cache::hpa_cache::{Records, key_of};
 use crate::cache::pod_index::SharedPodIndex;
 use crate::metrics::apis::{Described, MetricsClient, MetricsError, Query};
 use crate::metrics::rules::values::RuleValues;
-use crate::metrics::sources::Sources;
+use crate::metrics::sources::{KeptValues, Sources};
 use crate::scale::client::{ScaleClient, ScaleTarget};
 use crate::schedule::lanes::{self, Backend, MetricsApi};
 use crate::sync::adapter_reads::metric_id;
@@ -315,6 +315,38 @@ impl Gatherer {
         })
     }
 
+    /// The reading of the `External` or `Object` metric with this `index`, if it has this `total`.
+    pub(crate) fn reading_of_total(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        policy: &Policy,
+        selector: &Selector,
+        index: usize,
+        total: i64,
+    ) -> TimedReading {
+        let metric = &policy.metrics[index];
+        let asked = Question {
+            hpa,
+            policy,
+            selector,
+            pods: "",
+        };
+
+        TimedReading {
+            gathered: self.of_total(asked, metric, total),
+            took: Duration::ZERO,
+        }
+    }
+
+    fn of_total(&self, asked: Question<'_>, metric: &Metric, total: i64) -> Gathered {
+        let groups = self.groups(asked, metric, &Samples::new());
+        if metric.is_external() {
+            Gathered::External(vec![total], groups)
+        } else {
+            Gathered::Object(total, groups)
+        }
+    }
+
     /// The reading of a metric, if a MetricSource serves it.
     async fn of_sources(
         &self,
@@ -333,11 +365,12 @@ impl Gatherer {
                 .await?;
             samples.map(|samples| Gathered::PerPod(groups(&samples)))
         } else {
-            let total = sources.total(&request).await?;
-            total.map(|total| match request.subject {
-                Subject::External => Gathered::External(vec![total.milli], groups(&Samples::new())),
-                _ => Gathered::Object(total.milli, groups(&Samples::new())),
-            })
+            let kept = match metric.aim() {
+                Aim::AverageValue(_) => KeptValues::Used,
+                _ => KeptValues::Refused,
+            };
+            let total = sources.total(&request, kept).await?;
+            total.map(|total| self.of_total(asked, metric, total.milli))
         };
         Some(gathered.unwrap_or_else(|why| Gathered::Unavailable(why.to_string().into())))
     }

@@ -12,7 +12,7 @@ use super::catalog::Offer;
 use super::findings::Filter;
 use super::targets::Target;
 use super::trouble::Trouble;
-use super::{Unavailable, Value};
+use super::{KeptValues, Unavailable, Value};
 
 /// The values of `pods`, which `selector` has selected. Each is from the first source that scrapes the pod or has it in its result.
 /// An error if no pod has a value; `None` without offers.
@@ -102,12 +102,13 @@ pub(super) fn for_total<'o>(offers: &'o [Offer], request: &Request<'_>) -> &'o [
 pub(super) fn total(
     offers: &[Offer],
     request: &Request<'_>,
+    kept: KeptValues,
     now_ms: UnixMs,
 ) -> Option<Result<Value, Unavailable>> {
     let mut failure = None;
     for offer in offers {
         let filter = Filter::new(request, offer.metric());
-        let why = match offer.read(now_ms, |found, reading| found.total(reading, filter)) {
+        let why = match offer.read(now_ms, |found, reading| found.total(reading, filter, kept)) {
             Ok(Some(total)) => return Some(Ok(total)),
             Ok(None) if offer.metric().absent_as_zero => continue,
             Ok(None) => offer.unavailable(&Trouble::EmptyResult),

@@ -15,8 +15,8 @@ use flyball_api::time::UnixMs;
 use flyball_series::NoValue;
 use flyball_series::source::{Metric, MetricSource};
 
-use super::Value;
 use super::trouble::Trouble;
+use super::{KeptValues, Value};
 pub(super) use filter::Filter;
 use pods::PodsFindings;
 use query::QueryFindings;
@@ -98,6 +98,7 @@ pub(super) struct Reading<'s> {
     /// 0 unless it is a rate or a histogram.
     window_ms: i64,
     since_ms: UnixMs,
+    kept: KeptValues,
 }
 
 impl<'s> Reading<'s> {
@@ -108,6 +109,7 @@ impl<'s> Reading<'s> {
             metric,
             window_ms: i64::from(source.window_seconds(metric).unwrap_or_default()) * 1000,
             since_ms,
+            kept: KeptValues::Used,
         }
     }
 }
@@ -134,7 +136,10 @@ impl Findings {
         &self,
         reading: Reading<'_>,
         filter: Filter<'_>,
+        kept: KeptValues,
     ) -> Result<Option<Value>, String> {
+        let reading = Reading { kept, ..reading };
+
         match self {
             Self::Nothing(trouble) => Err(trouble.to_string()),
             Self::Pods(pods) => {

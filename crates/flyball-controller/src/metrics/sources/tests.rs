@@ -92,10 +92,17 @@ impl Scene {
     }
 
     async fn total(&self) -> String {
-        let total = self
-            .sources
-            .object("shop", "a", "load", &Selector::everything())
-            .await;
+        self.total_with(KeptValues::Used).await
+    }
+
+    async fn total_with(&self, kept: KeptValues) -> String {
+        let request = Request {
+            namespace: "shop",
+            subject: Subject::source("a"),
+            metric: "load",
+            series: Selector::everything(),
+        };
+        let total = self.sources.total(&request, kept).await;
         text(total.map(|total| total.map(|total| vec![total])))
     }
 }
@@ -152,6 +159,12 @@ async fn a_value_outlasts_its_server_by_thirty_seconds_and_is_then_missing_and_n
     scene.prometheus.hang(QUERY);
     scene.wait(32).await;
     assert_eq!(scene.total().await, "=5000");
+    assert!(
+        scene
+            .total_with(KeptValues::Refused)
+            .await
+            .contains("no answer within 10 s")
+    );
     scene.wait(2).await;
     assert!(scene.total().await.contains("no answer within 10 s"));
     scene.result(&[]);

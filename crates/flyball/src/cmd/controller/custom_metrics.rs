@@ -20,7 +20,7 @@ use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_controller::metrics::rules::Rules;
 use flyball_controller::metrics::sources;
-use flyball_controller::metrics::sources::{Sources, not_ready_gauge};
+use flyball_controller::metrics::sources::{KeptValues, Sources, not_ready_gauge};
 use flyball_series::source::request::{Request, Subject};
 use flyball_series::source::{API_VERSION, KIND};
 use futures::future::BoxFuture;
@@ -179,7 +179,9 @@ impl Values {
             metric: metric.name,
             series: metric.series.clone(),
         };
-        let Some(total) = self.sources.total(&request).await else {
+
+        // The request doesn't say which type of target the autoscaler has.
+        let Some(total) = self.sources.total(&request, KeptValues::Refused).await else {
             return self.without_source(metric.namespace);
         };
         Some(

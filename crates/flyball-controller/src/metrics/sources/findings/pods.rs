@@ -479,7 +479,11 @@ mod tests {
             series,
         };
         let filter = Filter::new(&request, &scene.source.spec.metrics[0]);
-        let total = Findings::Pods(PodsFindings::default()).total(scene.reading(), filter);
+        let total = Findings::Pods(PodsFindings::default()).total(
+            scene.reading(),
+            filter,
+            crate::metrics::sources::KeptValues::Used,
+        );
         assert!(
             total
                 .unwrap_err()

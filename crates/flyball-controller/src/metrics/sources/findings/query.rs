@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use flyball_api::time::UnixMs;
 
-use super::{Filter, LastResult, PodValues, Reading, Trouble, Value, value};
+use super::{Filter, KeptValues, LastResult, PodValues, Reading, Trouble, Value, value};
 use crate::cache::labelled::Labels;
 
 /// One series of a result, with its value.
@@ -114,6 +114,10 @@ impl QueryFindings {
         reading: Reading<'_>,
         filter: Filter<'_>,
     ) -> Result<Option<Value>, Trouble> {
+        if let (KeptValues::Refused, Some(trouble)) = (reading.kept, &self.result.trouble) {
+            return Err(trouble.clone());
+        }
+
         let (rows, at_ms) = self.rows(reading, filter)?;
         let rows: Vec<_> = rows
             .iter()

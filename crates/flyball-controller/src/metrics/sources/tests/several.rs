@@ -86,7 +86,12 @@ async fn a_failed_query_keeps_only_its_own_series_from_later_sources() {
             series,
         };
         assert_eq!(
-            scene.sources.total(&request).await.unwrap().is_ok(),
+            scene
+                .sources
+                .total(&request, KeptValues::Used)
+                .await
+                .unwrap()
+                .is_ok(),
             has_value
         );
     }
@@ -142,7 +147,13 @@ async fn the_case_of_an_external_metric_is_ignored() {
         series: Selector::everything(),
     };
     assert_eq!(
-        scene.sources.total(&request).await.unwrap().unwrap().milli,
+        scene
+            .sources
+            .total(&request, KeptValues::Used)
+            .await
+            .unwrap()
+            .unwrap()
+            .milli,
         7000
     );
     assert!(
@@ -227,7 +238,7 @@ async fn an_object_gets_the_series_with_its_name_and_only_in_the_namespace_of_th
             metric: "load",
             series: Selector::everything(),
         };
-        let total = scene.sources.total(&request).await;
+        let total = scene.sources.total(&request, KeptValues::Used).await;
         let found = text(total.map(|total| total.map(|total| vec![total])));
         assert!(found.starts_with(expected), "{request:?}: {found}");
     }

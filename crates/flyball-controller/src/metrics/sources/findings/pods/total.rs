@@ -11,6 +11,7 @@ use flyball_api::time::UnixMs;
 use flyball_series::{Measurement, NoValue};
 
 use super::{PodsFindings, Reading, Trouble, Value, value};
+use crate::metrics::sources::KeptValues;
 
 /// To leave out one pod for this many others stays within the usual tolerance of an autoscaler.
 const NEGLIGIBLE_AMONG: usize = 10;
@@ -117,7 +118,11 @@ impl PodsFindings {
         for (name, pod) in &self.pods {
             let result = &pod.values[reading.index];
             let last_trouble = pod.trouble.as_ref().or(result.trouble.as_ref());
-            let trouble = match window.measurement(pod) {
+            let refused = last_trouble.filter(|_| reading.kept == KeptValues::Refused);
+            let measurement = window
+                .measurement(pod)
+                .and_then(|found| refused.cloned().map_or(Ok(found), Err));
+            let trouble = match measurement {
                 Ok((measured, at_ms)) => {
                     if let Some(trouble) = last_trouble {
                         tally.kept += 1;
