@@ -48,7 +48,7 @@ const SYNC_MAX: Duration = Duration::from_secs(3);
 enum WakeResult {
     /// There was nothing to change.
     NotAsked,
-    /// It is not safe at the moment.
+    /// It is not safe at the moment, or the built-in controller has too many such syncs to do.
     Postponed,
     /// The built-in controller has not synced in time.
     Silent,
@@ -349,6 +349,12 @@ impl AssistedHpa {
             Some((estimate, _)) if estimate.has_grown => return self.backoff.grown(),
             // Removing the mark causes a sync, too.
             Some((estimate, _)) if estimate.would_compound => return,
+            // A wake would delay all other HPAs. The mark stays, so that its removal can be the next wake.
+            Some((_, Some(_)))
+                if self.way(hpa) == Way::Wake && self.shared.lanes.built_in_waits_for_workers() =>
+            {
+                return;
+            }
             Some((estimate, Some(due))) if self.backoff.may_wake(now) => {
                 self.last_turn = now;
                 return self.act(hpa, policy, estimate.size, due, period).await;
@@ -492,15 +498,17 @@ impl AssistedHpa {
         self.is_waking = true;
         let shared = self.shared.clone();
         let began = self.shared.now();
-        let changed = shared
-            .change_mark(&self.key, change, &|hpa| self.is_safe(hpa))
-            .await?;
+        let may_change = |hpa: &HorizontalPodAutoscaler| {
+            self.is_safe(hpa) && (self.is_ending || shared.lanes.may_cause_sync())
+        };
+        let changed = shared.change_mark(&self.key, change, &may_change).await?;
         let answer = match changed {
             PatchResult::Postponed => return Ok(WakeResult::Postponed),
             PatchResult::Unneeded => WakeResult::NotAsked,
             // Another write before the built-in controller has written the status would make that fail with a conflict.
             PatchResult::Written(generation) => {
                 self.zero.changed();
+                let _in_progress = shared.lanes.begin_caused_sync();
                 if let Some(hpa) = self.hpa() {
                     shared.count_caused_sync(&hpa);
                 }

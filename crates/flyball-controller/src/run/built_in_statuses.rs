@@ -7,7 +7,7 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 
 use crate::cache::watch::Change;
 use crate::schedule::lanes::Lanes;
-use crate::sync::adapter_reads::reports_failed_read;
+use crate::sync::adapter_reads::{reads_of_sync, reports_failed_read};
 use crate::sync::built_in_syncs::BuiltInSyncTimes;
 use crate::sync::reconcile::Reconciler;
 
@@ -67,7 +67,8 @@ impl BuiltInStatuses {
         };
 
         if let Some(interval) = last.syncs.observe(hpa) {
-            self.lanes.add_built_in_interval(interval.0);
+            self.lanes
+                .add_built_in_interval(interval.0, |api| reads_of_sync(hpa, api));
         }
 
         let Reconciler {
@@ -78,7 +79,7 @@ impl BuiltInStatuses {
         let had_failed = std::mem::replace(&mut last.has_failed, reports_failed_read(hpa));
         match (had_failed, last.has_failed) {
             (false, true) => failed_reads.built_in_fails(hpa, clock.now_ms()),
-            (true, false) => failed_reads.built_in_recovers(hpa),
+            (true, false) => failed_reads.built_in_recovers(hpa, clock.now_ms()),
             _ => {}
         }
     }

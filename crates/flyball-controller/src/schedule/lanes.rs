@@ -28,7 +28,7 @@ use flyball_api::autoscaling::v2::CrossVersionObjectReference;
 use flyball_api::time::UnixMs;
 use flyball_clock::Clock;
 use thiserror::Error;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, Semaphore, SemaphorePermit};
 use tokio_util::sync::CancellationToken;
 
 use crate::schedule::limit::Rates;
@@ -42,6 +42,10 @@ pub(crate) use spare::{MetricId, Slowdown};
 /// The time limit for all attempts of a request together. The API server itself ends requests after 60 s. Waiting for a seat
 /// doesn't count, because it says nothing about the backend.
 const TIME_LIMIT: Duration = Duration::from_secs(65);
+
+/// How many syncs that Flyball has caused may wait for the built-in controller's five workers, or keep them busy. Its waits are only seen
+/// seconds later, which is too late for a burst of wakes.
+const CAUSED_SYNCS_MAX: usize = 6;
 
 /// A server, or a part of one, that responds to requests.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -193,6 +197,7 @@ struct Shared {
     /// Notified when a sync waits that may continue after some time, even if nothing else happens.
     waiting: Notify,
     closed: CancellationToken,
+    caused_syncs: Semaphore,
 }
 
 tokio::task_local! {
@@ -214,6 +219,7 @@ impl Lanes {
             clock,
             waiting: Notify::new(),
             closed: CancellationToken::new(),
+            caused_syncs: Semaphore::new(CAUSED_SYNCS_MAX),
         };
         Self {
             shared: Arc::new(shared),
@@ -272,13 +278,42 @@ impl Lanes {
         }
     }
 
-    /// Takes the time between two status writes of the built-in controller for one HPA.
-    pub(crate) fn add_built_in_interval(&self, interval_ms: i64) {
+    /// Takes the time between two status writes of the built-in controller for an HPA that has so many `reads` of each API.
+    pub(crate) fn add_built_in_interval(
+        &self,
+        interval_ms: i64,
+        reads: impl Fn(MetricsApi) -> usize,
+    ) {
         let now_ms = self.shared.clock.now_ms();
+        let adapters = &mut self.lock().adapters;
 
-        for adapter in self.lock().adapters.values_mut() {
-            adapter.capacity.add_built_in_interval(interval_ms, now_ms);
+        let times = adapters
+            .iter()
+            .map(|(api, one)| one.capacity.usual_time_ms(reads(*api)));
+        let own_ms = times.sum();
+        for adapter in adapters.values_mut() {
+            adapter
+                .capacity
+                .add_built_in_interval(interval_ms, own_ms, now_ms);
         }
+    }
+
+    /// Whether the syncs of the built-in controller wait for a worker. A wake would then delay all its HPAs.
+    pub(crate) fn built_in_waits_for_workers(&self) -> bool {
+        let now_ms = self.shared.clock.now_ms();
+        let adapters = &self.lock().adapters;
+
+        (adapters.values()).any(|one| one.capacity.built_in_waits_for_workers(now_ms))
+    }
+
+    /// Whether Flyball may make the built-in controller run one more sync now.
+    pub(crate) fn may_cause_sync(&self) -> bool {
+        self.shared.caused_syncs.available_permits() > 0 || self.lock().adapters.is_empty()
+    }
+
+    /// Counts such a sync until the result is dropped.
+    pub(crate) fn begin_caused_sync(&self) -> Option<SemaphorePermit<'_>> {
+        self.shared.caused_syncs.try_acquire().ok()
     }
 
     /// Takes reads that Flyball has made the built-in controller send out of an adapter's spare capacity.

@@ -19,22 +19,37 @@ pub(crate) fn reads_of_sync(hpa: &HorizontalPodAutoscaler, api: MetricsApi) -> u
         .count()
 }
 
+/// The adapter of each metric that has one, with the metric's index in the spec.
+pub(crate) fn adapters(hpa: &HorizontalPodAutoscaler) -> impl Iterator<Item = (usize, MetricsApi)> {
+    let apis = hpa
+        .spec
+        .metrics
+        .iter()
+        .map(|one| MetricsApi::of_type(&one.r#type));
+    apis.enumerate()
+        .filter(|(_, api)| MetricsApi::ADAPTERS.contains(api))
+}
+
 /// Whether the status of `hpa` shows that its last sync could not read a metric from an adapter.
 pub(crate) fn reports_failed_read(hpa: &HorizontalPodAutoscaler) -> bool {
-    let is_reason = |metric: &MetricSpec| {
-        let reason = format!("FailedGet{}Metric", metric.r#type);
-        hpa.status.conditions.iter().any(|one| one.reason == reason)
-    };
-    // If another metric recommends a scale-up, the failed one only leaves an empty entry.
-    let is_empty = |index: usize| {
-        let entry = hpa.status.current_metrics.get(index);
-        entry.is_some_and(|entry| entry.r#type.is_empty())
-    };
+    adapters(hpa).any(|(index, _)| reported_error(hpa, index).is_some())
+}
 
-    let metrics = hpa.spec.metrics.iter().enumerate();
-    metrics
-        .filter(|(_, metric)| MetricsApi::ADAPTERS.contains(&MetricsApi::of_type(&metric.r#type)))
-        .any(|(index, metric)| is_empty(index) || is_reason(metric))
+/// The error in the status, if the last sync could not read the metric with this `index`. It is empty if the status has no message.
+pub(crate) fn reported_error(hpa: &HorizontalPodAutoscaler, index: usize) -> Option<&str> {
+    let reason = format!("FailedGet{}Metric", hpa.spec.metrics[index].r#type);
+    let condition = hpa
+        .status
+        .conditions
+        .iter()
+        .find(|one| one.reason == reason);
+
+    // If another metric recommends a scale-up, the failed one only leaves an empty entry.
+    let entry = hpa.status.current_metrics.get(index);
+    let is_empty = entry.is_some_and(|entry| entry.r#type.is_empty());
+    condition
+        .map(|one| &*one.message)
+        .or(is_empty.then_some(""))
 }
 
 /// `None` for CPU and memory, which need no adapter.

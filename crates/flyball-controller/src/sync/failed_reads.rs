@@ -3,9 +3,12 @@
 //! KEDA starts its fallback after a number of failed reads, however fast they come. And a hosted source refuses everyone's requests once
 //! its quota is used up, without becoming slower first.
 //!
-//! An isolated failure pauses for one global period. A *run* is two failures in a row for one autoscaler, or several autoscalers that begin
-//! to fail together. If a run begins after the extra reads have resumed, they may be its cause, so the pause becomes longer. Failures of
-//! the built-in controller count like Flyball's own.
+//! An isolated failure pauses its autoscaler for one global period. A *run* of failures starts a longer [`Pause`]:
+//! - of the autoscaler, if two of its reads fail in a row;
+//! - of the whole adapter, if several autoscalers begin to fail together, or one keeps failing between values. Those that read early in the
+//!   interval of a quota never fail, but they use it up.
+//!
+//! Failures of the built-in controller count like Flyball's own.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -15,23 +18,71 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::time::UnixMs;
 use flyball_core::policy::Text;
 
-use crate::schedule::lanes::MetricId;
+use crate::schedule::lanes::{MetricId, MetricsApi};
 use crate::schedule::queue::millis;
-use crate::sync::adapter_reads::metric_id;
+use crate::sync::adapter_reads::{adapters, metric_id, reported_error};
 use crate::sync::gather::{TimedReading, failure};
 
 /// The pause after the first run and after each further one, in global periods. Each return to a used-up quota costs the other
 /// autoscalers most of a minute, so it has to be rare.
 const PAUSES: [i64; 4] = [2, 16, 120, 240];
-/// So many reads with a value make up for each of those runs. The first can be chance, and a quota would be used up again within minutes.
-const READS_THAT_FORGIVE: [u32; 4] = [60, 200, 200, 200];
-/// It is a run if so many autoscalers begin to fail within so many reads, and within one global period.
+/// Failures *return* if they begin within so many global periods. That is a little more than the minute of most quotas.
+const RETURN_PERIODS: i64 = 5;
+/// Autoscalers fail together if so many begin within so many of Flyball's reads, and within one global period.
 const TOGETHER: usize = 3;
 const RECENT_READS: usize = 6;
+/// One keeps failing if its failures return so often, each time before Flyball has read so many values.
+const RETURNS: u32 = 2;
+const VALUES_BETWEEN: u32 = 5;
+/// For so many global periods, an autoscaler that has failed without any extra read says nothing about its adapter.
+const FAILS_ANYWAY_PERIODS: i64 = 240;
+/// Parts of the errors with which the API server and KEDA say that an adapter is down. That has no quota.
+const UNREACHABLE: [&str; 4] = [
+    "the server is currently unable to handle the request",
+    "service unavailable",
+    "error trying to reach service",
+    "rpc error: code = Unavailable",
+];
 /// How much later than its period the built-in controller may sync.
 const LATENESS_MS: i64 = 5_000;
 /// An autoscaler is forgotten this long after its pause has ended.
 const FORGET_MS: i64 = 4 * 3_600_000;
+
+/// A pause of extra reads. If a run returns soon after it, those reads may be the cause, so the next pause is longer.
+#[derive(Debug, Default)]
+struct Pause {
+    /// The index in [`PAUSES`].
+    step: usize,
+    since_ms: UnixMs,
+    until_ms: UnixMs,
+}
+
+impl Pause {
+    /// Takes a run whose first failure was at `began_ms`.
+    fn add_run(&mut self, began_ms: UnixMs, period_ms: i64, now_ms: UnixMs) {
+        if began_ms >= self.until_ms {
+            // A quota for a longer time also fails for longer, and is used up later.
+            let soon_ms = (self.until_ms - self.since_ms).max(RETURN_PERIODS * period_ms);
+            let has_returned = began_ms - self.until_ms < soon_ms;
+
+            self.step = if has_returned {
+                (self.step + 1).min(PAUSES.len() - 1)
+            } else {
+                0
+            };
+            self.since_ms = began_ms;
+        }
+        self.until_ms = self.until_ms.max(now_ms + PAUSES[self.step] * period_ms);
+    }
+}
+
+/// Failures of one autoscaler that have returned between values.
+#[derive(Clone, Copy, Debug)]
+struct Streak {
+    since_ms: UnixMs,
+    returns: u32,
+    values: u32,
+}
 
 /// The failures of one autoscaler.
 #[derive(Debug, Default)]
@@ -39,11 +90,13 @@ struct Failures {
     /// The metrics whose last read has failed, with the error and its time.
     errors: BTreeMap<MetricId, (Text, UnixMs)>,
     built_in_fails: bool,
-    /// Whether the present failures began while extra reads were made, and have not counted as a run yet.
-    may_lengthen: bool,
-    runs: usize,
-    reads_since_run: u32,
-    paused_until_ms: UnixMs,
+    /// When the present failures began, or the last ones.
+    began_ms: UnixMs,
+    /// The end of a pause that never becomes longer: after an isolated failure, or while the adapter is down.
+    short_pause_until_ms: UnixMs,
+    pause: Pause,
+    streak: Option<Streak>,
+    fails_anyway_until_ms: UnixMs,
 }
 
 impl Failures {
@@ -51,82 +104,110 @@ impl Failures {
         self.built_in_fails || !self.errors.is_empty()
     }
 
-    fn pause(&mut self, until_ms: UnixMs) {
-        self.paused_until_ms = self.paused_until_ms.max(until_ms);
+    fn paused_until_ms(&self) -> UnixMs {
+        self.short_pause_until_ms.max(self.pause.until_ms)
     }
 
-    /// The present failures are a run.
-    fn add_run(&mut self, global_period_ms: i64, now_ms: UnixMs) {
-        let added = usize::from(std::mem::take(&mut self.may_lengthen));
-        self.runs = (self.runs + added).clamp(1, PAUSES.len());
-        self.reads_since_run = 0;
-
-        self.pause(now_ms + PAUSES[self.runs - 1] * global_period_ms);
-    }
-
-    fn add_value(&mut self, metric: MetricId) {
-        self.errors.remove(&metric);
-        self.built_in_fails = false;
-
-        self.reads_since_run += 1;
-        let runs_before = self.runs.saturating_sub(1);
-        if self.reads_since_run >= READS_THAT_FORGIVE[runs_before] {
-            self.runs = runs_before;
-            self.reads_since_run = 0;
+    /// A read has had a value. While the built-in controller fails, nothing is read, so a run's pause has lasted until now.
+    fn recover(&mut self, now_ms: UnixMs) {
+        if std::mem::take(&mut self.built_in_fails) && self.began_ms < self.pause.until_ms {
+            self.pause.until_ms = self.pause.until_ms.max(now_ms);
         }
     }
+
+    /// Takes the beginning of new failures. If they keep returning, the result is the time of the first one.
+    fn extend_streak(&mut self, period_ms: i64, now_ms: UnixMs) -> Option<UnixMs> {
+        let has_returned = now_ms - self.began_ms < RETURN_PERIODS * period_ms;
+        let before = (self.streak).filter(|streak| has_returned && streak.values < VALUES_BETWEEN);
+
+        let streak = Streak {
+            since_ms: before.map_or(now_ms, |streak| streak.since_ms),
+            returns: before.map_or(0, |streak| streak.returns + 1),
+            values: 0,
+        };
+        self.streak = (streak.returns < RETURNS).then_some(streak);
+        self.streak.is_none().then_some(streak.since_ms)
+    }
+}
+
+#[derive(Debug, Default)]
+struct AdapterFailures {
+    pause: Pause,
+    /// Flyball's newest reads. If an autoscaler began to fail, the entry has the time.
+    recent: VecDeque<Option<UnixMs>>,
+}
+
+impl AdapterFailures {
+    /// If autoscalers now fail together, returns when the first began.
+    fn add_read(&mut self, read: Option<UnixMs>, period_ms: i64) -> Option<UnixMs> {
+        self.recent.truncate(RECENT_READS - 1);
+        self.recent.push_front(read);
+
+        let now_ms = read?;
+        let began = self.recent.iter().flatten().copied();
+        began
+            .filter(|at_ms| now_ms - at_ms < period_ms)
+            .nth(TOGETHER - 1)
+    }
+}
+
+/// A read without a value.
+struct FailedRead<'a> {
+    uid: &'a str,
+    api: MetricsApi,
+    error: &'a str,
+    is_own: bool,
 }
 
 #[derive(Debug, Default)]
 struct State {
     /// By the UID of the autoscaler.
     autoscalers: BTreeMap<String, Failures>,
-    /// The newest reads of all autoscalers. If one began to fail, the entry has its UID and the time.
-    recent: VecDeque<Option<(String, UnixMs)>>,
+    adapters: BTreeMap<MetricsApi, AdapterFailures>,
     swept_ms: UnixMs,
 }
 
 impl State {
-    fn add_recent(&mut self, read: Option<(String, UnixMs)>) {
-        self.recent.truncate(RECENT_READS - 1);
-        self.recent.push_front(read);
-    }
-
     /// Counts a failure, and returns the autoscaler so that the caller can note which read it was.
-    fn fail(&mut self, uid: &str, global_period_ms: i64, now_ms: UnixMs) -> &mut Failures {
+    fn fail(&mut self, read: &FailedRead<'_>, period_ms: i64, now_ms: UnixMs) -> &mut Failures {
         self.sweep(now_ms);
-        let failures = self.autoscalers.entry(uid.to_owned()).or_default();
+        let failures = self.autoscalers.entry(read.uid.to_owned()).or_default();
+        let adapter = self.adapters.entry(read.api).or_default();
+        let may_be_quota = !UNREACHABLE.iter().any(|part| read.error.contains(part));
 
+        failures.short_pause_until_ms = now_ms + period_ms;
         if failures.is_failing() {
-            failures.add_run(global_period_ms, now_ms);
-        } else {
-            failures.may_lengthen = now_ms >= failures.paused_until_ms;
-            failures.pause(now_ms + global_period_ms);
-
-            self.add_recent(Some((uid.to_owned(), now_ms)));
-            self.find_common_run(global_period_ms, now_ms);
-        }
-        self.autoscalers.entry(uid.to_owned()).or_default()
-    }
-
-    fn find_common_run(&mut self, global_period_ms: i64, now_ms: UnixMs) {
-        let began = self.recent.iter().flatten();
-        let lately = began.filter(|(_, at_ms)| now_ms - at_ms < global_period_ms);
-        if lately.clone().count() < TOGETHER {
-            return;
-        }
-
-        for (uid, _) in lately {
-            if let Some(failures) = self.autoscalers.get_mut(uid) {
-                failures.add_run(global_period_ms, now_ms);
+            if may_be_quota {
+                failures.pause.add_run(failures.began_ms, period_ms, now_ms);
             }
+            return failures;
         }
+
+        let Pause { step, until_ms, .. } = adapter.pause;
+        if !may_be_quota || now_ms < failures.fails_anyway_until_ms {
+            failures.streak = None;
+        } else if now_ms >= until_ms {
+            let streak_ms = failures.extend_streak(period_ms, now_ms);
+            // The values of the built-in controller can't be counted, so its failures have no share that would say something.
+            let together_ms = read
+                .is_own
+                .then(|| adapter.add_read(Some(now_ms), period_ms));
+            if let Some(began_ms) = streak_ms.or(together_ms.flatten()) {
+                adapter.pause.add_run(began_ms, period_ms, now_ms);
+            }
+        } else if now_ms - (until_ms - PAUSES[step] * period_ms) > RETURN_PERIODS * period_ms {
+            // The quota would have been renewed since the pause began.
+            failures.fails_anyway_until_ms = now_ms + FAILS_ANYWAY_PERIODS * period_ms;
+        }
+
+        failures.began_ms = now_ms;
+        failures
     }
 
     fn sweep(&mut self, now_ms: UnixMs) {
         if now_ms - self.swept_ms >= FORGET_MS {
             self.autoscalers
-                .retain(|_, failures| now_ms - failures.paused_until_ms < FORGET_MS);
+                .retain(|_, failures| now_ms - failures.paused_until_ms() < FORGET_MS);
             self.swept_ms = now_ms;
         }
     }
@@ -169,15 +250,30 @@ impl FailedReads {
                 .retain(|metric, _| in_spec().any(|other| other == Some(*metric)));
         }
 
+        let api = MetricsApi::of_type(&hpa.spec.metrics[index].r#type);
         if let Some(error) = error {
-            let failures = state.fail(uid, self.global_period_ms, now_ms);
+            let read = FailedRead {
+                uid,
+                api,
+                error,
+                is_own: true,
+            };
+            let failures = state.fail(&read, self.global_period_ms, now_ms);
             failures.errors.insert(metric, (error.clone(), now_ms));
             return;
         }
 
-        state.add_recent(None);
+        state
+            .adapters
+            .entry(api)
+            .or_default()
+            .add_read(None, self.global_period_ms);
         if let Some(failures) = state.autoscalers.get_mut(uid) {
-            failures.add_value(metric);
+            failures.errors.remove(&metric);
+            failures.recover(now_ms);
+            if let Some(streak) = &mut failures.streak {
+                streak.values = streak.values.saturating_add(1);
+            }
         }
     }
 
@@ -195,15 +291,27 @@ impl FailedReads {
 
     /// The status shows that the built-in controller has begun to fail.
     pub(crate) fn built_in_fails(&self, hpa: &HorizontalPodAutoscaler, now_ms: UnixMs) {
-        let mut state = self.state();
-        let failures = state.fail(&hpa.metadata.uid, self.global_period_ms, now_ms);
-        failures.built_in_fails = true;
+        let mut failed =
+            adapters(hpa).filter_map(|(index, api)| Some((api, reported_error(hpa, index)?)));
+        let Some((api, error)) = failed.next() else {
+            return;
+        };
+
+        let read = FailedRead {
+            uid: &hpa.metadata.uid,
+            api,
+            error,
+            is_own: false,
+        };
+        self.state()
+            .fail(&read, self.global_period_ms, now_ms)
+            .built_in_fails = true;
     }
 
     /// The status shows that the built-in controller can read the metrics again.
-    pub(crate) fn built_in_recovers(&self, hpa: &HorizontalPodAutoscaler) {
+    pub(crate) fn built_in_recovers(&self, hpa: &HorizontalPodAutoscaler, now_ms: UnixMs) {
         if let Some(failures) = self.state().autoscalers.get_mut(&hpa.metadata.uid) {
-            failures.built_in_fails = false;
+            failures.recover(now_ms);
             failures.errors.clear();
         }
     }
@@ -212,7 +320,12 @@ impl FailedReads {
     pub(crate) fn paused_until_ms(&self, hpa: &HorizontalPodAutoscaler) -> UnixMs {
         let state = self.state();
         let failures = state.autoscalers.get(&hpa.metadata.uid);
-        failures.map_or(0, |failures| failures.paused_until_ms)
+        let own_ms = failures.map_or(0, Failures::paused_until_ms);
+
+        let adapters = adapters(hpa).filter_map(|(_, api)| state.adapters.get(&api));
+        adapters
+            .map(|one| one.pause.until_ms)
+            .fold(own_ms, UnixMs::max)
     }
 
     /// Whether the last read of any of its metrics has failed.

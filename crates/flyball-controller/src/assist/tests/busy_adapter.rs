@@ -37,7 +37,7 @@ async fn reads_become_rare_and_an_event_names_the_adapter() {
     assert!(world.count(QUEUE, 45).await <= 4);
     let messages = json!(world.sent("/message")).to_string();
     assert!(
-        messages.contains("every 3s, because responses of the adapter for external metrics take 1.8 s, and took 0 s at best; "),
+        messages.contains("every 3s, because responses of the adapter for external metrics take 1.9 s, and took 0 s at best; "),
         "{messages}"
     );
 }

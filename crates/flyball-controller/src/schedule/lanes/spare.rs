@@ -23,9 +23,10 @@ use response_times::ResponseTimes;
 
 /// Even an adapter that is full loses only a twentieth to this window.
 const FIRST_WINDOW: f64 = 0.25;
-/// The share by which a response without delay enlarges a window below one, or any window before it was first halved.
+/// The share by which a whole window of responses without delay enlarges it.
 const GROWTH: f64 = 0.35;
-/// Otherwise, this is what a whole window of such responses adds. With more, a queue would be back within one global period.
+/// For this time after it was halved, they only add this much to a window above one. Otherwise a queue would be back at once.
+const STEADY_FOR_MS: i64 = 30_000;
 const STEADY_GROWTH: f64 = 0.1;
 
 /// A response is delayed if it exceeds its best time by this share of the global period.
@@ -36,11 +37,7 @@ const QUEUE_MS: i64 = 3_000;
 /// Times count as equal if they differ by this share of a harmless delay.
 const NOISE_SHARE: f64 = 0.1;
 /// The mean delay that is never tolerated, as a share of the global period.
-const MEAN_DELAY_SHARE: f64 = 0.075;
-/// Best times can contain a queue of Flyball's own making. So the tolerated delay and the time by which the built-in controller is seen to
-/// exceed its period add up to at most the first of these shares. The other one is tolerated even so, because a source can just be slow.
-const LATEST_SHARE: f64 = 0.15;
-const LEAST_MEAN_DELAY_SHARE: f64 = 0.025;
+const MEAN_DELAY_SHARE: f64 = 0.065;
 
 /// How long only probes are sent before slow responses count as normal.
 const RELEARN_AFTER_MS: i64 = 60_000;
@@ -105,10 +102,18 @@ impl SpareCapacity {
         self.built_in.reads = reads;
     }
 
-    /// Takes the time between two status writes of the built-in controller for one HPA.
-    pub(super) fn add_built_in_interval(&mut self, interval_ms: i64, now_ms: UnixMs) {
-        let best_ms = self.times.usual_best_ms();
-        self.built_in.add_interval(interval_ms, best_ms, now_ms);
+    /// Takes the time between two syncs of an HPA by the built-in controller, without the time of that HPA's own reads.
+    pub(super) fn add_built_in_interval(&mut self, interval_ms: i64, own_ms: f64, now_ms: UnixMs) {
+        self.built_in.add_interval(interval_ms, own_ms, now_ms);
+    }
+
+    /// How long so many reads take at present, one after the other.
+    pub(super) fn usual_time_ms(&self, reads: usize) -> f64 {
+        reads as f64 * self.times.usual_ms()
+    }
+
+    pub(super) fn built_in_waits_for_workers(&self, now_ms: UnixMs) -> bool {
+        self.built_in.waits_for_workers(now_ms)
     }
 
     /// Whether one more read may join `in_progress` others.
@@ -133,8 +138,7 @@ impl SpareCapacity {
 
     /// How long the syncs of the built-in controller are seen to wait for a worker; at most one global period.
     pub(super) fn built_in_lateness_ms(&self, now_ms: UnixMs) -> i64 {
-        let lateness_ms = self.built_in.lateness_ms(self.times.usual_ms(), now_ms);
-        lateness_ms.unwrap_or_default() as i64
+        self.built_in.lateness_ms(now_ms).unwrap_or_default() as i64
     }
 
     /// Counts reads that Flyball has made the built-in controller send.
@@ -205,11 +209,14 @@ impl SpareCapacity {
             return;
         }
 
-        // Any other response only counts if it is too fast to have a delay.
+        // Any other response counts if it is too fast to have a delay, or if the built-in controller has workers to spare.
         let is_quick = self.last_ms as f64 <= self.harmless_ms(0.0, now_ms) / 2.0;
+        let has_workers = self
+            .built_in
+            .has_spare_workers(self.times.usual_ms(), now_ms);
         let is_used = self.window < (spare_reads + 1) as f64;
-        if is_used && self.delayed.is_none() && (is_known || is_quick) {
-            self.window += self.growth(is_known);
+        if is_used && self.delayed.is_none() && (is_known || is_quick || has_workers) {
+            self.window += self.growth(is_known, now_ms);
         }
 
         // Among the reads of busy workers, one more makes each response hardly slower, but their period a fifth longer.
@@ -229,10 +236,12 @@ impl SpareCapacity {
     }
 
     /// What a response without delay adds to the window.
-    fn growth(&self, is_known: bool) -> f64 {
+    fn growth(&self, is_known: bool, now_ms: UnixMs) -> f64 {
+        let is_steady = (self.halved_ms).is_some_and(|at_ms| now_ms - at_ms < STEADY_FOR_MS);
+
         if self.window < 1.0 {
             GROWTH * self.window
-        } else if is_known && self.halved_ms.is_none() {
+        } else if is_known && !is_steady {
             GROWTH
         } else {
             STEADY_GROWTH / self.window
@@ -286,12 +295,7 @@ impl SpareCapacity {
 
     /// The longest mean delay that does no harm, if responses take `best_ms` without it.
     fn tolerated_mean_ms(&self, best_ms: f64, now_ms: UnixMs) -> f64 {
-        let period_ms = self.built_in.period_ms as f64;
-        let left_ms = LATEST_SHARE * period_ms - self.built_in.excess_ms(now_ms);
-        let longest_ms = left_ms.clamp(
-            LEAST_MEAN_DELAY_SHARE * period_ms,
-            MEAN_DELAY_SHARE * period_ms,
-        );
+        let longest_ms = MEAN_DELAY_SHARE * self.built_in.period_ms as f64;
         let for_workers_ms = self.built_in.tolerated_delay_ms(best_ms, now_ms);
 
         for_workers_ms.map_or(longest_ms, |ms| ms.min(longest_ms))

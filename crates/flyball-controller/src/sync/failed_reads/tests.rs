@@ -1,4 +1,4 @@
-//! The pause of one autoscaler after sequences of reads.
+//! The pauses of autoscalers and of their adapter after sequences of reads.
 
 use serde_json::{from_value, json};
 
@@ -28,6 +28,20 @@ impl Reads {
             .add(&hpa(name), 0, Some(&"refused".into()), self.now_ms);
     }
 
+    /// The status shows a failure of the built-in controller, and so many seconds later a value.
+    fn built_in_fails_for(&mut self, name: &str, seconds: i64) {
+        let mut hpa = hpa(name);
+        hpa.status = from_value(json!({"currentMetrics": [{"type": ""}]})).unwrap();
+
+        self.failed_reads.built_in_fails(&hpa, self.now_ms);
+        self.pass(seconds);
+        self.failed_reads.built_in_recovers(&hpa, self.now_ms);
+    }
+
+    fn pass(&mut self, seconds: i64) {
+        self.now_ms += seconds * 1000;
+    }
+
     fn succeed(&self, name: &str, times: u32) {
         for _ in 0..times {
             self.failed_reads.add(&hpa(name), 0, None, self.now_ms);
@@ -38,45 +52,65 @@ impl Reads {
         (self.failed_reads.paused_until_ms(&hpa(name)) - self.now_ms).max(0) / 1000
     }
 
-    /// Lets `web` fail so many `times`, waits for the end of its pause, and then reads so many `values`. Returns the pause in seconds.
-    fn outage(&mut self, times: u32, values: u32) -> i64 {
-        for _ in 0..times {
-            self.fail("web");
+    /// Lets these reads fail, and then waits until so many seconds after the pause of `web`. Returns that pause in seconds.
+    fn outage(&mut self, names: &[&str], error: &str, seconds_after: i64) -> i64 {
+        for name in names {
+            self.failed_reads
+                .add(&hpa(name), 0, Some(&error.into()), self.now_ms);
         }
         let seconds = self.seconds_left("web");
 
-        self.now_ms += seconds * 1000;
-        self.succeed("web", values);
+        self.pass(seconds + seconds_after);
+        for name in names {
+            self.succeed(name, 10);
+        }
         seconds
     }
 }
 
 #[test]
 fn only_runs_that_return_soon_lengthen_the_pause() {
-    for (failures, values_between, pauses) in [
-        (1, 3, [15, 15, 15, 15, 15]),
-        (2, 10, [30, 240, 1800, 3600, 3600]),
-        // Two failures in a row happen by chance, too.
-        (2, 60, [30, 30, 30, 30, 30]),
-        // One outage that lasts.
-        (2, 0, [30, 30, 30, 30, 30]),
+    let down = "unable to fetch metrics from external metrics API: the server is currently unable to handle the request";
+    let several = &["mail", "shop", "search"][..];
+
+    for (names, error, seconds_after, pauses) in [
+        (&["web"][..], "refused", 10, [15, 15, 15, 15, 15]),
+        (&["web", "web"], "refused", 60, [30, 240, 1800, 3600, 3600]),
+        (&["web", "web"], "refused", 80, [30, 30, 30, 30, 30]),
+        (&["web", "web"], down, 10, [15, 15, 15, 15, 15]),
+        (several, "refused", 60, [30, 240, 1800, 3600, 3600]),
+        (several, "refused", 80, [30, 30, 30, 30, 30]),
+        (several, down, 10, [0, 0, 0, 0, 0]),
     ] {
         let mut reads = Reads::new();
 
-        let found = pauses.map(|_| reads.outage(failures, values_between));
+        let found = pauses.map(|_| reads.outage(names, error, seconds_after));
 
-        assert_eq!(found, pauses, "{failures}, {values_between}");
+        assert_eq!(found, pauses, "{names:?}, {error}, {seconds_after}");
     }
 }
 
 #[test]
-fn a_later_run_is_remembered_for_longer_than_the_first() {
-    for (values, seconds) in [(199, 1800), (200, 240), (260, 30)] {
-        let mut reads = Reads::new();
-        reads.outage(2, 10);
-        reads.outage(2, values);
+fn one_outage_that_lasts_does_not_lengthen_the_pause() {
+    let mut reads = Reads::new();
 
-        assert_eq!(reads.outage(2, 0), seconds, "{values}");
+    for _ in 0..20 {
+        reads.pass(60);
+        reads.fail("web");
+    }
+
+    assert_eq!(reads.seconds_left("web"), 30);
+}
+
+#[test]
+fn a_run_counts_as_a_return_for_as_long_as_the_last_pause_has_lasted() {
+    for (seconds_after, seconds) in [(190, 240), (210, 30)] {
+        let mut reads = Reads::new();
+        reads.fail("web");
+        reads.built_in_fails_for("web", 200);
+        reads.pass(seconds_after);
+
+        assert_eq!(reads.outage(&["web", "web"], "refused", 0), seconds);
     }
 }
 
@@ -87,12 +121,43 @@ fn a_run_during_the_pause_does_not_lengthen_it() {
     reads.fail("web");
     reads.succeed("web", 1);
 
-    assert_eq!(reads.outage(2, 1), 30);
+    assert_eq!(reads.outage(&["web", "web"], "refused", 0), 30);
+}
+
+/// The seconds of each pause of an autoscaler that never fails, within an hour. Another one fails in every second sync of the built-in
+/// controller: always, or only while the first one makes extra reads.
+fn pauses_of_bystander(fails_anyway: bool) -> Vec<i64> {
+    let mut reads = Reads::new();
+    let mut pauses = Vec::new();
+
+    for _ in 0..120 {
+        let is_paused = reads.seconds_left("healthy") > 0;
+        if fails_anyway || !is_paused {
+            reads.built_in_fails_for("last", 15);
+        } else {
+            reads.pass(15);
+        }
+        if !is_paused && reads.seconds_left("healthy") > 0 {
+            pauses.push(reads.seconds_left("healthy") + 15);
+        }
+        reads.pass(15);
+    }
+    pauses
+}
+
+#[test]
+fn the_whole_adapter_gives_way_if_one_autoscaler_keeps_losing_reads_to_a_quota() {
+    assert_eq!(pauses_of_bystander(false), [30, 240, 1800, 3600]);
+}
+
+#[test]
+fn a_scaler_that_keeps_failing_without_extra_reads_stops_the_others_only_for_minutes() {
+    assert_eq!(pauses_of_bystander(true), [30, 240]);
 }
 
 #[test]
 fn autoscalers_that_begin_to_fail_together_are_a_run() {
-    for (values_between, seconds) in [(1, 30), (2, 15)] {
+    for (values_between, seconds) in [(1, [30, 30]), (2, [15, 0])] {
         let reads = Reads::new();
 
         for name in ["web", "mail", "shop"] {
@@ -100,8 +165,8 @@ fn autoscalers_that_begin_to_fail_together_are_a_run() {
             reads.succeed("healthy", values_between);
         }
 
-        let left = ["web", "shop", "healthy"].map(|name| reads.seconds_left(name));
-        assert_eq!(left, [seconds, seconds, 0]);
+        let left = ["web", "healthy"].map(|name| reads.seconds_left(name));
+        assert_eq!(left, seconds);
     }
 }
 
@@ -123,10 +188,10 @@ fn broken_scalers_do_not_turn_an_isolated_failure_into_a_run() {
 
 #[test]
 fn a_failure_of_the_built_in_controller_counts_like_an_own_one() {
-    let reads = Reads::new();
+    let mut reads = Reads::new();
     reads.fail("web");
 
-    reads.failed_reads.built_in_fails(&hpa("web"), reads.now_ms);
+    reads.built_in_fails_for("web", 0);
 
     assert_eq!(reads.seconds_left("web"), 30);
 }

@@ -1,4 +1,4 @@
-//! Whether the built-in controller is seen to be late, and how much slower an adapter may respond before its workers are all busy.
+//! Whether the built-in controller is seen to wait for a worker, and how much slower an adapter may respond before its workers are all busy.
 //!
 //! That controller waits one period after the end of each sync. So a slower response adds only its own delay, until all workers are
 //! busy. From then on the period of every HPA grows with the mean response time.
@@ -22,18 +22,20 @@ const PRECISION_MS: f64 = 1_000.0;
 const SEEN_FOR_MS: i64 = 120_000;
 /// After it was late, it may only be on time because Flyball yields.
 const DOUBTED_FOR_MS: i64 = 300_000;
-/// How much the newest interval counts in their mean.
-const WEIGHT_OF_INTERVAL: f64 = 0.125;
+/// Its workers have time to spare if the responses need at most this share of it.
+const SPARE_BELOW: f64 = 0.85;
+/// Delays may fill its workers up to this share. Best times can already contain a queue, so they understate the delay.
+const FILLED_UP_TO: f64 = 0.7;
+/// A wait of this share of the period is all that Flyball may add to it.
+const LONG_WAIT_SHARE: f64 = 0.1;
 
 #[derive(Debug)]
 pub(super) struct BuiltInController {
     pub(super) period_ms: i64,
     /// Its reads of the adapter in each period; zero if it is off.
     pub(super) reads: usize,
-    /// The newest intervals between two syncs of an HPA, each with the time at which it has ended.
-    intervals_ms: VecDeque<(UnixMs, i64)>,
-    /// By how much the recent intervals exceed the period, on average.
-    excess_ms: f64,
+    /// The newest waits for a worker, each with the time at which it was seen.
+    waits_ms: VecDeque<(UnixMs, f64)>,
     late_ms: Option<UnixMs>,
 }
 
@@ -42,55 +44,63 @@ impl BuiltInController {
         Self {
             period_ms: period_ms.max(1),
             reads: 0,
-            intervals_ms: VecDeque::new(),
-            excess_ms: 0.0,
+            waits_ms: VecDeque::new(),
             late_ms: None,
         }
     }
 
-    /// Takes the time between two syncs of an HPA that have changed its status. Responses take `best_ms` without a delay.
-    pub(super) fn add_interval(&mut self, interval_ms: i64, best_ms: f64, now_ms: UnixMs) {
+    /// Takes the time between two syncs of an HPA that have changed its status. The reads of that HPA take `own_ms`.
+    pub(super) fn add_interval(&mut self, interval_ms: i64, own_ms: f64, now_ms: UnixMs) {
         // There may have been a sync in between that has changed nothing.
         if interval_ms >= 2 * self.period_ms {
             return;
         }
 
-        let excess_ms = (interval_ms - self.period_ms).max(0) as f64;
-        self.excess_ms += WEIGHT_OF_INTERVAL * (excess_ms - self.excess_ms);
-
-        self.intervals_ms.push_front((now_ms, interval_ms));
-        self.intervals_ms.truncate(INTERVALS);
-        self.intervals_ms
+        let wait_ms = ((interval_ms - self.period_ms) as f64 - own_ms).max(0.0);
+        self.waits_ms.push_front((now_ms, wait_ms));
+        self.waits_ms.truncate(INTERVALS);
+        self.waits_ms
             .retain(|(at_ms, _)| now_ms - at_ms < self.period_ms);
 
-        if self.lateness_ms(best_ms, now_ms) > Some(PRECISION_MS) {
+        if self.lateness_ms(now_ms) > Some(PRECISION_MS) {
             self.late_ms = Some(now_ms);
         }
     }
 
-    /// How much later it was seen to sync than its period and a response of `response_ms` explain; `None` if that is unknown.
-    pub(super) fn lateness_ms(&self, response_ms: f64, now_ms: UnixMs) -> Option<f64> {
-        let intervals = self.intervals_ms.iter();
-        let recent = intervals.filter(|(at_ms, _)| now_ms - at_ms < SEEN_FOR_MS);
-        let shortest_ms = recent.map(|(_, interval_ms)| *interval_ms).min()?;
-
-        Some(((shortest_ms - self.period_ms) as f64 - response_ms).max(0.0))
+    /// How long its syncs were seen to wait for a worker; `None` if that is unknown.
+    pub(super) fn lateness_ms(&self, now_ms: UnixMs) -> Option<f64> {
+        self.waits_within(SEEN_FOR_MS, now_ms).reduce(f64::min)
     }
 
-    /// By how much its intervals exceed its period on average, if it is seen to be late. A source that is only slow lengthens them, too,
-    /// and that is no reason to yield.
-    pub(super) fn excess_ms(&self, now_ms: UnixMs) -> f64 {
-        if self.was_late(now_ms) && self.is_seen(now_ms) {
-            self.excess_ms
-        } else {
-            0.0
-        }
+    /// Whether several HPAs have waited in the last period. One or two may only have a slow scaler that Flyball doesn't read.
+    pub(super) fn waits_for_workers(&self, now_ms: UnixMs) -> bool {
+        let waits = self.waits_within(self.period_ms, now_ms);
+        waits
+            .filter(|wait_ms| *wait_ms > LONG_WAIT_SHARE * self.period_ms as f64)
+            .count()
+            == INTERVALS
     }
 
     /// Whether it is seen to be late, and responses of `response_ms` can be the reason.
     pub(super) fn waits_for_adapter(&self, response_ms: f64, now_ms: UnixMs) -> bool {
-        let round_ms = response_ms * self.reads as f64 / WORKERS;
-        self.was_late(now_ms) && round_ms >= self.period_ms as f64
+        self.was_late(now_ms) && self.busy_share(response_ms) >= 1.0
+    }
+
+    /// Whether it is seen to be on time, or else not seen while responses of `response_ms` leave its workers enough time.
+    pub(super) fn has_spare_workers(&self, response_ms: f64, now_ms: UnixMs) -> bool {
+        let has_time = self.busy_share(response_ms) < SPARE_BELOW;
+        !self.was_late(now_ms) && (self.is_seen(now_ms) || has_time)
+    }
+
+    /// The share of a period that its workers need for responses of `response_ms`.
+    fn busy_share(&self, response_ms: f64) -> f64 {
+        response_ms * self.reads as f64 / WORKERS / self.period_ms as f64
+    }
+
+    fn waits_within(&self, time_ms: i64, now_ms: UnixMs) -> impl Iterator<Item = f64> {
+        let waits = self.waits_ms.iter();
+        let recent = waits.filter(move |(at_ms, _)| now_ms - at_ms < time_ms);
+        recent.map(|(_, wait_ms)| *wait_ms)
     }
 
     /// The longest mean delay that leaves it enough workers, if all its reads take `best_ms` without a delay. Other metrics may be
@@ -101,8 +111,9 @@ impl BuiltInController {
         }
 
         let reads_of_worker = self.reads as f64 / WORKERS;
-        let interval_ms = (self.period_ms as f64 + best_ms).max(reads_of_worker * best_ms);
-        let longest_response_ms = interval_ms * (1.0 + LONGER_BY) / reads_of_worker;
+        let allowed_ms = FILLED_UP_TO * (self.period_ms as f64 + best_ms);
+        let work_ms = allowed_ms.max(reads_of_worker * best_ms);
+        let longest_response_ms = work_ms * (1.0 + LONGER_BY) / reads_of_worker;
 
         Some((longest_response_ms - best_ms).max(TOLERATED_MIN_MS))
     }
@@ -112,7 +123,7 @@ impl BuiltInController {
     }
 
     fn is_seen(&self, now_ms: UnixMs) -> bool {
-        self.lateness_ms(0.0, now_ms).is_some()
+        self.lateness_ms(now_ms).is_some()
     }
 
     fn was_late(&self, now_ms: UnixMs) -> bool {
@@ -135,9 +146,9 @@ mod tests {
     fn the_busier_the_workers_may_be_the_less_delay_is_tolerated() {
         for (reads, best_ms, tolerated_ms) in [
             (0, 100.0, None),
-            (90, 100.0, Some(761)),
-            (1000, 10.0, Some(67)),
-            (60, 1200.0, Some(185)),
+            (90, 100.0, Some(502)),
+            (1000, 10.0, Some(44)),
+            (60, 1200.0, Some(31)),
             (180, 500.0, Some(13)),
         ] {
             let found = with_reads(reads).tolerated_delay_ms(best_ms, 0);
@@ -159,8 +170,27 @@ mod tests {
                 built_in.add_interval(seconds * 1000, 500.0, 0);
             }
 
-            assert_eq!(built_in.lateness_ms(500.0, 0), lateness_ms, "{seconds:?}");
+            assert_eq!(built_in.lateness_ms(0), lateness_ms, "{seconds:?}");
             assert_eq!(built_in.is_on_time(0), lateness_ms == Some(0.0));
+        }
+    }
+
+    #[test]
+    fn it_waits_for_workers_while_three_intervals_exceed_their_own_reads_by_a_tenth_of_the_period()
+    {
+        for (seconds, own_ms, now_ms, waits) in [
+            (&[18, 19, 18][..], 900.0, 0, true),
+            (&[18, 19, 18], 900.0, 15_000, false),
+            (&[18, 19, 18], 2_700.0, 0, false),
+            (&[18, 19, 16], 900.0, 0, false),
+            (&[25, 25], 900.0, 0, false),
+        ] {
+            let mut built_in = with_reads(180);
+            for seconds in seconds {
+                built_in.add_interval(seconds * 1000, own_ms, 0);
+            }
+
+            assert_eq!(built_in.waits_for_workers(now_ms), waits, "{seconds:?}");
         }
     }
 

@@ -7,9 +7,10 @@ use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
 use flyball_api::time::UnixMs;
 
-/// How much the newest response counts in the mean of the delays, and in that of the best times.
-const WEIGHT_OF_DELAY: f64 = 0.25;
-const WEIGHT_OF_BEST: f64 = 0.125;
+/// How much the newest response counts in the means. With more, a few slow responses of a hosted source would look like a queue.
+const WEIGHT: f64 = 0.125;
+/// The same for the present response time, which has to follow quickly.
+const WEIGHT_IN_USUAL: f64 = 0.25;
 /// One response counts with at most this many harmless delays.
 const OUTLIER: f64 = 4.0;
 
@@ -59,7 +60,7 @@ pub(super) struct ResponseTimes {
     fastest_ms: Option<i64>,
     usual_best_ms: Option<f64>,
     delay_ms: f64,
-    /// The same mean, in which outliers count in full.
+    /// A mean in which outliers count in full.
     whole_delay_ms: f64,
     swept_ms: UnixMs,
 }
@@ -121,14 +122,14 @@ impl ResponseTimes {
         self.add_best(best_ms);
 
         let delay_ms = (took_ms - best_ms) as f64;
-        self.delay_ms += WEIGHT_OF_DELAY * (delay_ms.min(OUTLIER * harmless_ms) - self.delay_ms);
-        self.whole_delay_ms += WEIGHT_OF_DELAY * (delay_ms - self.whole_delay_ms);
+        self.delay_ms += WEIGHT * (delay_ms.min(OUTLIER * harmless_ms) - self.delay_ms);
+        self.whole_delay_ms += WEIGHT_IN_USUAL * (delay_ms - self.whole_delay_ms);
         Some(slower_ms.min(delay_ms))
     }
 
     fn add_best(&mut self, best_ms: i64) {
         let usual_ms = self.usual_best_ms.get_or_insert(best_ms as f64);
-        *usual_ms += WEIGHT_OF_BEST * (best_ms as f64 - *usual_ms);
+        *usual_ms += WEIGHT * (best_ms as f64 - *usual_ms);
     }
 
     fn sweep(&mut self, now_ms: UnixMs) {

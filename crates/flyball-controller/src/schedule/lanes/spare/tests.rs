@@ -160,6 +160,8 @@ fn slow_failures_are_no_delay() {
 #[test]
 fn reads_that_a_wake_causes_take_the_place_of_own_ones() {
     let mut reader = Reader::new();
+    // With so many reads, a first response doesn't enlarge the window.
+    reader.capacity.set_built_in_reads(100);
     reader.read(0, 1000, true);
     assert_eq!(reader.capacity.paused_until_ms(), 4001);
 
