@@ -41,6 +41,7 @@ pub mod replay;
 pub mod report;
 mod rhythm;
 pub mod settings;
+pub mod totals;
 pub mod watching;
 
 use cause::Why;
@@ -51,6 +52,7 @@ use record::{Common, Record};
 use replay::Sight;
 use rhythm::Rhythm;
 use settings::{Evidence, Setting};
+use totals::KnownTotal;
 
 /// The comparison of all HPAs. **Bound:** one record for each HPA, removed with it.
 #[derive(Debug)]
@@ -121,6 +123,14 @@ impl Shadow {
         let state = self.state();
         let record = state.records.get(hpa)?;
         Some(record.past.history().clone())
+    }
+
+    /// The value of the metric with this `index` for the shadow's next sync; `None` if it has to read that itself.
+    pub fn known_total(&self, hpa: &HorizontalPodAutoscaler, index: usize) -> Option<KnownTotal> {
+        self.state()
+            .records
+            .get(&key_of(hpa))?
+            .known_total(hpa, index)
     }
 
     /// Call this with every change of the HPAs.
@@ -313,6 +323,11 @@ fn autoscaler(key: &ObjectKey, record: &Record) -> Autoscaler {
         since: print(record.since),
         decisions: record.decisions,
         agreed: record.agreed,
+        values_from_status: record
+            .policy
+            .metrics
+            .iter()
+            .any(|one| one.is_external() || one.is_object()),
         differences: differences.collect(),
     }
 }

@@ -3,6 +3,7 @@
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::time::UnixMs;
 use flyball_core::time::{Instant, Span};
 use futures::FutureExt as _;
@@ -18,7 +19,7 @@ use crate::schedule::overdue::Due;
 use crate::schedule::queue::{Origin, Run};
 use crate::schedule::workqueue::Next;
 use crate::sync::act::regarding;
-use crate::sync::adapter_reads::schedule_adds_pods;
+use crate::sync::adapter_reads::{adapters, schedule_adds_pods};
 use crate::sync::reconcile::Reconciler;
 
 pub(super) struct Syncs {
@@ -138,12 +139,18 @@ impl Syncs {
             actor,
             cache,
             failed_reads,
+            observer,
             ..
         } = &*self.reconciler;
 
-        // While a metric fails, syncs repeat its error, so that the other metrics keep their period. A shadow would differ with that.
-        let hpa = cache.get(key);
-        let waiting = hpa.filter(|hpa| actor.mode == Mode::Shadow || !failed_reads.is_failing(hpa));
+        let waits = |hpa: &Arc<HorizontalPodAutoscaler>| match actor.mode {
+            Mode::Shadow => {
+                adapters(hpa).any(|(index, _)| observer.known_total(hpa, index).is_none())
+            }
+            // While a metric fails, syncs repeat its error, so that the other metrics keep their period. A shadow would differ with that.
+            Mode::Act => !failed_reads.is_failing(hpa),
+        };
+        let waiting = cache.get(key).filter(waits);
         waiting.map_or(0, |hpa| failed_reads.paused_until_ms(&hpa))
     }
 

@@ -56,6 +56,9 @@ pub struct Autoscaler {
     pub decisions: u64,
     /// Decisions that were the same.
     pub agreed: u64,
+    /// Whether it has `External` or `Object` metrics, whose values the shadow takes from the status. Older reports lack this.
+    #[serde(default)]
+    pub values_from_status: bool,
     /// The differences, by cause.
     pub differences: Vec<Difference>,
 }
@@ -149,6 +152,20 @@ impl Page {
 
     pub(super) fn write_details(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "counted from {} to {}", self.since, self.until)?;
+
+        let all = self.autoscalers.iter();
+        let of_status = match all.filter(|one| one.values_from_status).count() {
+            0 => None,
+            1 => Some("1 HPA".to_owned()),
+            many => Some(format!("{many} HPAs")),
+        };
+        if let Some(hpas) = of_status {
+            writeln!(
+                f,
+                "for {hpas}, it took External and Object values from the status, and compared only the decisions"
+            )?;
+        }
+
         for setting in &self.settings {
             writeln!(f, "{setting}")?;
         }

@@ -121,7 +121,7 @@ pub(super) fn is_asleep(status: &HorizontalPodAutoscalerStatus) -> bool {
 }
 
 /// The value of one metric in the status.
-fn slot(metric: &MetricStatus) -> Slot {
+pub(super) fn slot(metric: &MetricStatus) -> Slot {
     let current = match metric.r#type.as_str() {
         "Object" => metric.object.as_ref().map(|one| &one.current),
         "Pods" => metric.pods.as_ref().map(|one| &one.current),

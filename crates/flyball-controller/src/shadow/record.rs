@@ -8,7 +8,7 @@ mod skips;
 
 use std::collections::BTreeMap;
 
-use flyball_api::autoscaling::v2::HorizontalPodAutoscalerStatus;
+use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus};
 use flyball_core::history::History;
 use flyball_core::outcome::Slot;
 use flyball_core::policy::Policy;
@@ -22,6 +22,8 @@ use crate::shadow::published::{self, Published};
 use crate::shadow::release;
 use crate::shadow::replay::{Question, Sight};
 use crate::shadow::settings::Evidence;
+use crate::shadow::totals::{self, KnownTotal};
+use crate::sync::adapter_reads::reported_error;
 use skips::SkippedSyncs;
 
 /// **Bound:** by how many seconds a status can be late on a busy cluster.
@@ -61,6 +63,8 @@ pub(super) struct Record {
     in_doubt: bool,
     waiting: Option<PendingDecision>,
     sight: Option<Sight>,
+    /// The last total of each metric that the shadow has read with the present spec, by its index.
+    totals: BTreeMap<usize, i64>,
     /// The replicas that the last sync of the shadow decided on; `None` if it has failed.
     decided: Option<i32>,
     pub(super) decisions: u64,
@@ -134,6 +138,7 @@ impl Record {
             in_doubt: false,
             waiting: None,
             sight: None,
+            totals: BTreeMap::new(),
             decided: None,
             decisions: 0,
             agreed: 0,
@@ -148,6 +153,35 @@ impl Record {
         self.changed_at = Some(at);
         self.unseen_edit = Some(at);
         self.in_doubt = false;
+        self.totals.clear();
+    }
+
+    /// The total of a metric in the status of `hpa`, or else the last one. `None` for other metrics, and if the shadow has not read it yet.
+    pub(super) fn known_total(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        index: usize,
+    ) -> Option<KnownTotal> {
+        let metric = self.policy.metrics.get(index)?;
+        if !metric.is_external() && !metric.is_object() {
+            return None;
+        }
+
+        let last = self.totals.get(&index).copied().map(KnownTotal::Exact);
+        let status = &hpa.status;
+        let entry = status.current_metrics.get(index);
+        let slot = entry.map_or(Slot::Empty, published::slot);
+        if slot == Slot::Empty && reported_error(hpa, index).is_some() {
+            return Some(KnownTotal::Failed);
+        }
+
+        // After an edit, the entry may be that of another metric.
+        let of_status = KnownTotal::of_slot(slot, status.current_replicas, status.desired_replicas);
+        last.map(|last| {
+            of_status
+                .filter(|_| self.unseen_edit.is_none())
+                .unwrap_or(last)
+        })
     }
 
     /// Called when the status shows no decision.
@@ -215,6 +249,13 @@ impl Record {
         if let Some(before) = self.synced_at.replace(at) {
             self.pace = at.since(before);
         }
+        if self.changed_at.is_none_or(|changed| changed <= at) {
+            let readings = sight.readings.iter().enumerate();
+            let read = readings
+                .filter_map(|(index, one)| Some((index, totals::of_reading(&one.gathered)?)));
+            self.totals.extend(read);
+        }
+
         self.end_edit(at, common);
         if let Some(waiting) = self.waiting.take() {
             self.judge(&waiting, Some((&sight, shadow)), common);

@@ -17,8 +17,8 @@ use flyball_core::time::{Instant, Span};
 use flyball_hpa::reading::Gathered;
 use flyball_hpa::rescale::Rescale;
 
-use crate::shadow::pods;
 use crate::shadow::published::{Influence, Published};
+use crate::shadow::{pods, totals};
 use crate::sync::gather::TimedReading;
 
 /// **Bound:** the number of samples without a pod that are added.
@@ -183,6 +183,7 @@ impl Question<'_> {
                     metric,
                     own,
                     scale,
+                    to: self.published.to,
                     pods,
                 };
                 of.reading(value.unwrap_or(Slot::Empty))
@@ -238,6 +239,8 @@ struct Rebuild<'a> {
     metric: &'a Metric,
     own: Option<&'a Gathered>,
     scale: ScaleView,
+    /// The published replica count.
+    to: i32,
     pods: Option<PodsBetween>,
 }
 
@@ -251,7 +254,9 @@ impl Rebuild<'_> {
         }
         let total = match value {
             Slot::Value(total) => total,
-            Slot::Average(average) => self.total(average),
+            Slot::Average(average) => {
+                totals::of_average(self.metric, average, self.scale.status, self.to)
+            }
             Slot::Utilization { .. } | Slot::Empty => 0,
         };
         let groups = self.groups(Slot::Average(0));
@@ -259,30 +264,6 @@ impl Rebuild<'_> {
             Gathered::Object(total, groups)
         } else {
             Gathered::External(vec![total], groups)
-        }
-    }
-
-    /// The total for a published average, which was rounded up. If the shadow's own total gives the
-    /// same average, it is used.
-    fn total(&self, average: i64) -> i64 {
-        let replicas = i64::from(self.scale.status);
-        let own = match self.own {
-            Some(Gathered::Object(total, _)) => Some(*total),
-            Some(Gathered::External(values, _)) => Some(values.iter().sum()),
-            _ => None,
-        };
-
-        let rounded = |total: i64| (total as f64 / replicas as f64).ceil() as i64;
-        if let Some(total) = own.filter(|total| rounded(*total) == average) {
-            return total;
-        }
-        // Prefer a whole number, as most totals are.
-        let highest = average.saturating_mul(replicas);
-        let whole = highest / 1000 * 1000;
-        if rounded(whole) == average {
-            whole
-        } else {
-            highest
         }
     }
 

@@ -196,10 +196,15 @@ impl World {
     fn shadow_syncs(&self) {
         let key = key_of(&self.hpa);
         let policy = flyball_hpa::lower::policy(&self.hpa, &self.shadow.settings);
-        let gathered = if self.reads {
-            self.reading(&policy)
-        } else {
-            Gathered::Unavailable("forbidden".into())
+        let known = self.shadow.known_total(&self.hpa, 0);
+        let total = known.map(|known| known.value(&policy.metrics[0], self.scale()));
+        let gathered = match (total, self.reading(&policy)) {
+            (Some(Some(total)), Gathered::Object(_, pods)) => Gathered::Object(total, pods),
+            (Some(Some(total)), Gathered::External(_, pods)) => {
+                Gathered::External(vec![total], pods)
+            }
+            (None, reading) if self.reads => reading,
+            _ => Gathered::Unavailable("forbidden".into()),
         };
         let history = self.shadow.history(&key).unwrap_or_default();
         let outcome = self.decide(&policy, &gathered, &history);
@@ -403,11 +408,41 @@ async fn a_shadow_that_starts_later_has_not_seen_the_window_and_says_so_until_it
 
 #[tokio::test(start_paused = true)]
 async fn a_metric_that_only_the_other_controller_can_read_is_named() {
-    let hpa = hpa(&cpu(), &Value::Null);
-    let mut world = World::new(hpa, &Config::default(), Settings::default());
-    world.reads = false;
-    world.run(5).await;
-    assert_eq!(world.causes(), [Cause::MissingMetric]);
+    for metric in metrics() {
+        let hpa = hpa(&metric, &Value::Null);
+        let mut world = World::new(hpa, &Config::default(), Settings::default());
+        world.reads = false;
+        world.run(5).await;
+        assert_eq!(world.causes(), [Cause::MissingMetric], "{metric}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_total_is_read_once_for_each_spec_and_not_while_the_other_controller_fails() {
+    let target = json!({"type": "AverageValue", "averageValue": "1"});
+    let queue =
+        json!({"type": "External", "external": {"metric": {"name": "queue"}, "target": target}});
+    let mut world = World::new(
+        hpa(&queue, &Value::Null),
+        &Config::default(),
+        Settings::default(),
+    );
+    let known = |world: &World| world.shadow.known_total(&world.hpa, 0);
+    assert_eq!(known(&world), None);
+
+    world.run(1).await;
+    assert!(matches!(known(&world), Some(KnownTotal::Average { .. })));
+
+    world.hpa.spec.max_replicas += 1;
+    world.shadow.watched(&Change::Applied(world.hpa.clone()));
+    assert_eq!(known(&world), None);
+
+    world.load = 3333;
+    world.shadow_syncs();
+    assert_eq!(known(&world), Some(KnownTotal::Exact(3333)));
+
+    world.hpa.status.current_metrics = serde_json::from_value(json!([{"type": ""}])).unwrap();
+    assert_eq!(known(&world), Some(KnownTotal::Failed));
 }
 
 #[tokio::test(start_paused = true)]
@@ -523,6 +558,7 @@ fn a_summary_comes_first_and_percentages_are_rounded_down() {
         since: String::new(),
         decisions: 2000,
         agreed,
+        values_from_status: name == "api",
         differences: Vec::new(),
     };
     let mut page = Page {
@@ -543,6 +579,7 @@ fn a_summary_comes_first_and_percentages_are_rounded_down() {
     let first = text.lines().next();
     let summary = "99.9% of 4,000 decisions of 2 HPAs agree; 1 HPA differs";
     assert_eq!(first, Some(summary));
+    assert!(text.contains("for 1 HPA, it took External and Object values from the status"));
     let read: Page =
         serde_json::from_str(&serde_json::to_string(&page).expect("json")).expect("it");
     assert_eq!(read, page);

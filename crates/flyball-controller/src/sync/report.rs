@@ -12,6 +12,7 @@ use flyball_trace::record::DecisionRecord;
 use crate::cache::watch::Change;
 use crate::events::event::Event;
 use crate::key::ObjectKey;
+use crate::shadow::totals::KnownTotal;
 use crate::sync::gather::TimedReading;
 
 /// The report of one sync.
@@ -101,6 +102,11 @@ pub trait Observer: Send + Sync {
 
     /// The history for the next sync of an HPA, if the controller should not use its own.
     fn history(&self, _hpa: &ObjectKey) -> Option<History> {
+        None
+    }
+
+    /// The value of the metric with this `index` in the spec, if the controller should not read it.
+    fn known_total(&self, _hpa: &HorizontalPodAutoscaler, _index: usize) -> Option<KnownTotal> {
         None
     }
 

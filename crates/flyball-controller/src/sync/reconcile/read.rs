@@ -73,7 +73,7 @@ impl TargetScale {
         }
     }
 
-    fn selector(&self) -> &str {
+    pub(super) fn selector(&self) -> &str {
         match self {
             Self::Watched(scale) => &scale.selector,
             Self::Read(found) => &found.scale.status.selector,
@@ -196,9 +196,14 @@ impl Attempt<'_> {
     ) -> TargetState {
         let reconciler = self.reconciler;
         let started = reconciler.clock.elapsed();
-        let (selection, readings) = match (self.selector_for_metrics(&scale), self.managed) {
-            (Some(selector), None) => reconciler.metrics(self.hpa, &self.policy, selector).await,
-            (Some(selector), Some(managed)) => Box::pin(managed.metrics(self, selector)).await,
+        let wanted = self.selector_for_metrics(&scale).zip(scale.as_ref().ok());
+        let (selection, readings) = match (wanted, self.managed) {
+            (Some((selector, scale)), None) => {
+                reconciler
+                    .metrics(self.hpa, &self.policy, selector, scale.view())
+                    .await
+            }
+            (Some((selector, _)), Some(managed)) => Box::pin(managed.metrics(self, selector)).await,
             (None, _) => (Ok(()), Vec::new()),
         };
 

@@ -4,6 +4,7 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
 use flyball_core::failure::ComputeError;
 use flyball_core::policy::{Policy, Text};
+use flyball_core::snapshot::ScaleView;
 
 use super::Reconciler;
 use crate::sync::all_metrics::read_all;
@@ -16,9 +17,10 @@ impl Reconciler {
         hpa: &HorizontalPodAutoscaler,
         policy: &Policy,
         selector: &str,
+        scale: ScaleView,
     ) -> (Result<(), ComputeError>, Vec<TimedReading>) {
         match self.gatherer.selector(hpa, selector) {
-            Ok(selector) => (Ok(()), self.readings(hpa, policy, &selector).await),
+            Ok(selector) => (Ok(()), self.readings(hpa, policy, &selector, scale).await),
             Err(error) => (Err(error), Vec::new()),
         }
     }
@@ -29,8 +31,9 @@ impl Reconciler {
         hpa: &HorizontalPodAutoscaler,
         policy: &Policy,
         selector: &Selector,
+        scale: ScaleView,
     ) -> Vec<TimedReading> {
-        let read = |index| self.reading(hpa, policy, selector, index);
+        let read = |index| self.reading(hpa, policy, selector, scale, index);
         read_all(metric_count(hpa, policy), read).await
     }
 
@@ -40,6 +43,7 @@ impl Reconciler {
         hpa: &HorizontalPodAutoscaler,
         policy: &Policy,
         selector: &Selector,
+        scale: ScaleView,
         index: usize,
     ) -> TimedReading {
         let gatherer = &self.gatherer;
@@ -48,6 +52,13 @@ impl Reconciler {
         {
             let text = format!("unable to get pods while calculating replica count: {why}");
             return unavailable(text);
+        }
+
+        if let Some(known) = self.observer.known_total(hpa, index) {
+            return match known.value(&policy.metrics[index], scale) {
+                Some(total) => gatherer.reading_of_total(hpa, policy, selector, index, total),
+                None => unavailable("not requested, because the other controller can't read it"),
+            };
         }
 
         // A reading that needs no request of its own doesn't wait for a rate limit.

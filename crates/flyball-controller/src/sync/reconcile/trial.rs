@@ -7,6 +7,7 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::selector::Selector;
 use flyball_api::time::Time;
 use flyball_core::policy::Policy;
+use flyball_core::snapshot::ScaleView;
 use flyball_hpa::reading::Gathered;
 
 use super::Reconciler;
@@ -78,7 +79,11 @@ impl Reconciler {
         let selector = selector.ok_or_else(|| {
             Failure::Metric("the scale of the target has no valid selector".to_owned())
         })?;
-        for reading in self.readings(hpa, policy, &selector).await {
+        let view = ScaleView {
+            spec: scale.spec.replicas,
+            status: scale.status.replicas,
+        };
+        for reading in self.readings(hpa, policy, &selector, view).await {
             if let Gathered::Unavailable(why) | Gathered::BadSelector(why) = reading.gathered {
                 return Err(Failure::Metric(why.to_string()));
             }

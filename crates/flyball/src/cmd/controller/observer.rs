@@ -11,6 +11,7 @@ use flyball_controller::key::ObjectKey;
 use flyball_controller::shadow::Shadow;
 use flyball_controller::shadow::page::PATH;
 use flyball_controller::shadow::report::ShadowReport;
+use flyball_controller::shadow::totals::KnownTotal;
 use flyball_controller::sync::report::{Observer, SyncReport};
 use flyball_core::history::History;
 use flyball_trace::text;
@@ -71,6 +72,10 @@ impl Observer for Recorded {
         self.observer.history(hpa)
     }
 
+    fn known_total(&self, hpa: &HorizontalPodAutoscaler, index: usize) -> Option<KnownTotal> {
+        self.observer.known_total(hpa, index)
+    }
+
     fn page(&self, path: &str) -> Option<serde_json::Value> {
         if path == recent::PATH {
             return Some(self.recent.page());
@@ -107,6 +112,10 @@ impl Observer for Compared {
 
     fn history(&self, hpa: &ObjectKey) -> Option<History> {
         self.0.history(hpa)
+    }
+
+    fn known_total(&self, hpa: &HorizontalPodAutoscaler, index: usize) -> Option<KnownTotal> {
+        self.0.known_total(hpa, index)
     }
 
     fn page(&self, path: &str) -> Option<serde_json::Value> {
