@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from suite.cluster import Cluster, Quiet, Server
 from suite.objects import EXTERNAL, FLYBALL, PERIOD, Object
-from suite.timing import PATIENCE, until
+from suite.timing import PATIENCE, timestamp, until
 
 
 def serve_metrics(cluster: Cluster, group: str, version: str, answer: Callable[[str, str], Object]) -> None:
@@ -76,7 +76,25 @@ class Queues(dict[str, int]):
         self.recording = threading.Lock()
         self.slow: dict[str, float] = {}
         """Seconds that a read of a queue takes."""
+        self.are_of_pods = False
         serve_metrics(cluster, EXTERNAL, "v1beta1", self.answer)
+
+    def serve_for_pods(self, cluster: Cluster) -> None:
+        """Also serves each value as a metric of the type Pods, which a shadow reads in each of its syncs."""
+
+        def answer(path: str, user: str) -> Object:
+            found = self.answer(path, user)
+            if "items" not in found:
+                return found
+
+            (item,) = found["items"]
+            pod = {"kind": "Pod", "name": item["metricName"]}
+            value = {"describedObject": pod, "metric": {"name": item["metricName"]}, "value": item["value"]}
+            items = [value | {"timestamp": timestamp()}]
+            return {"kind": "MetricValueList", "apiVersion": "custom.metrics.k8s.io/v1beta2", "items": items}
+
+        self.are_of_pods = True
+        serve_metrics(cluster, "custom.metrics.k8s.io", "v1beta2", answer)
 
     def answer(self, path: str, user: str) -> Object:
         version = f"{EXTERNAL}/v1beta1"

@@ -23,18 +23,22 @@ OTHERS = 5
 T = TypeVar("T")
 
 
-def scaled(cluster: Cluster, address: str, name: str, behavior: Object | None = None, **more: object) -> Workload:
-    """A workload of KEDA with 10 entries of a list for each pod. It has no annotation yet."""
+def scaled(
+    cluster: Cluster, address: str, name: str, behavior: Object | None = None, triggers: int = 1, **more: object
+) -> Workload:
+    """A workload of KEDA with 10 entries of a list for each pod. Further triggers have empty lists. It has no annotation yet."""
     workload = Workload(cluster, name)
     workload.path = workload.path.removesuffix(name) + f"keda-hpa-{name}"
     fill(name, 20)
 
-    trigger = {"type": "redis", "metadata": {"address": address, "listName": name, "listLength": "10"}}
+    lists = [name, *(f"{name}-other-{number}" for number in range(1, triggers))]
     spec = {
         "scaleTargetRef": {"name": name},
         "minReplicaCount": 2,
         "maxReplicaCount": 50,
-        "triggers": [trigger],
+        "triggers": [
+            {"type": "redis", "metadata": {"address": address, "listName": one, "listLength": "10"}} for one in lists
+        ],
         **more,
     }
     if behavior:
@@ -82,18 +86,22 @@ def scale_ups(
     cluster: Cluster,
     *,
     count: int = 20,
+    triggers: int = 1,
     manage_scale_down: bool = False,
     hosted: bool = False,
     never_yield: bool = False,
 ) -> None:
-    """`count` assisted workloads have jumps. Before Kubernetes 1.37, this needs `manage_scale_down`. With `hosted`,
-    Redis responds as slowly as a hosted source. With `never_yield`, Flyball knows that the adapter has room."""
+    """`count` assisted workloads have jumps, each in the first of its `triggers`. Before Kubernetes 1.37, this needs
+    `manage_scale_down`. With `hosted`, Redis responds as slowly as a hosted source. With `never_yield`, Flyball knows
+    that the adapter has room."""
     address = slow_down_redis(hosted_seconds) if hosted else REDIS_ADDRESS
 
     # KEDA rewrites an HPA after a mark if its `behavior` is not complete, so half of them have such a one.
     partial = {"scaleDown": {"stabilizationWindowSeconds": 300}}
-    fast = [scaled(cluster, address, f"fast-{index}", partial if index % 2 else None) for index in range(count)]
-    alone = [scaled(cluster, address, f"alone-{index}") for index in range(count // 2)]
+    fast = [
+        scaled(cluster, address, f"fast-{index}", partial if index % 2 else None, triggers) for index in range(count)
+    ]
+    alone = [scaled(cluster, address, f"alone-{index}", None, triggers) for index in range(count // 2)]
     limited = [scaled(cluster, address, f"policy-{index}", two_pods_a_minute()) for index in range(OTHERS)]
     fallback = {"failureThreshold": 3, "replicas": 10}
     failing = [scaled(cluster, address, f"outage-{index}", fallback=fallback) for index in range(OTHERS)]
@@ -111,8 +119,11 @@ def scale_ups(
         def are_assisted() -> bool:
             return flyball.assist_total('autoscalers{state="assisted"}') == expected
 
-        # Flyball starts slowly, and has to read each slow metric once before it speeds up.
+        # An HPA whose read was skipped doesn't count as assisted, so this measures Flyball's slow start.
+        began = time.time()
         until(f"{expected} assisted HPAs", are_assisted, patience=300)
+        if expected:
+            print(f"all {expected} HPAs were read in one period after {time.time() - began:.0f} s")
 
     flyball.await_log("Assisting")
     if manage_scale_down:
@@ -128,7 +139,7 @@ def scale_ups(
         cluster.api("PATCH", f"{SCALED_OBJECTS}/{workload.name}", {"spec": {"maxReplicaCount": 49}})
     until("the copies", lambda: all(workload.hpa()["spec"]["maxReplicas"] == 49 for workload in assisted))
 
-    # With slow responses, Flyball first has to find out that the adapter has room.
+    # With slow responses, the built-in controller needs a while for the syncs that these edits cause.
     time.sleep(60 if hosted else 5)
     specs = [workload.hpa()["spec"] for workload in assisted]
     rewrites = cluster.log("operator").count("Updated HPA")
@@ -160,5 +171,5 @@ def scale_ups(
         f"{wakes:.0f} wakes; KEDA rewrote an HPA {rewrites} times; Flyball reports {gained:.0f} s gained by {timed:.0f} of them"
     )
     annotate(None, 0)
-    # Slow reads keep the built-in controller's workers busy, so Flyball may yield for a part of the run.
+    # Slow reads keep the built-in controller's workers busy, so Flyball may leave out some wakes.
     assert most <= (most_alone if hosted else 4) and broken == [0, 0] and rewrites <= wakes

@@ -19,6 +19,8 @@ SEEN = r"responses of the adapter for external metrics take [\d.]+ s, and took [
 def alongside_the_built_in_controller(cluster: Cluster, goal: str) -> Queues:
     """The adapter answers 2.5 requests a second. That is enough to read all 21 HPAs every 15 seconds, but only once."""
     queues = BusyQueues(cluster, per_second=2.5)
+    if goal == COMPARE:
+        queues.serve_for_pods(cluster)
     autoscale(cluster, queues, "shop", "default", {})
 
     cluster.create_namespace("eager")

@@ -28,6 +28,7 @@ def overload(release: Release, mode: str) -> None:
     if mode == "assist":
         add_managed_team(cluster, queues, "worker", HPAS)
     if mode == "shadow":
+        queues.serve_for_pods(cluster)
         add_plain_team(cluster, queues, "worker", HPAS)
     if mode != "replace":
         cluster.start_built_in("15s")

@@ -9,10 +9,11 @@ from suite.chart import Release, prepare_release
 from suite.cluster import Cluster
 from suite.manual import AS_TWINS, MANAGE
 from suite.metrics import Queues, hosted_seconds
-from suite.objects import FLYBALL, TWIN, TWINS, Object
+from suite.objects import FAST, FLYBALL, MANAGED, NATIVE, TWIN, TWINS, Object
 from suite.timing import until
+from suite.workloads.apps import APPS, App
 from suite.workloads.plain import Workload
-from suite.workloads.shared_adapter import add_managed_team, add_plain_team, install
+from suite.workloads.shared_adapter import SCALE_DOWN_DISABLED, add_managed_team, add_plain_team, install, team_of
 
 QUICK_HPAS = 150
 
@@ -76,3 +77,36 @@ def short_periods_survive_varying_response_times(release: Release) -> None:
     reads = sum(user == FLYBALL for _, user in queues.reads)
     print(f"{reads} of 300 reads in three minutes")
     assert reads >= 200, f"hosted-2 is read after {queues.gaps('hosted-2')} s"
+
+
+@case(APPS, "long")
+def long_syncs_are_not_late_syncs(app: App) -> None:
+    """The built-in controller reads the three triggers of an HPA one after the other, and has free workers."""
+    triggers = 3
+
+    def hosted() -> int:
+        """Two pods are right for each of these values. As in a real cluster, the status changes with most syncs."""
+        time.sleep(hosted_seconds())
+        return random.randint(12, 20)
+
+    def trigger(one: App, number: int) -> Object:
+        metric = one.external()
+        metric["external"]["metric"] = {"name": f"queue-{number}", "selector": {"matchLabels": {"app": one.name}}}
+        return metric
+
+    team = team_of(app, 4)
+    for one in team:
+        one.deploy(2).metric = hosted
+        metrics = [trigger(one, number) for number in range(triggers)]
+        one.autoscale(NATIVE, {"annotations": FAST | MANAGED}, metrics=metrics, behavior=SCALE_DOWN_DISABLED)
+
+    reads = []
+    with app.flyball("managed"):
+        for _ in range(8):
+            before = sum(one.flyball_reads for one in team)
+            time.sleep(60)
+            reads.append(sum(one.flyball_reads for one in team) - before)
+
+    wanted = 20 * len(team) * triggers
+    print(f"Flyball's reads in each minute: {reads} of {wanted}")
+    assert min(reads[3:]) >= wanted / 2

@@ -8,6 +8,8 @@ mod cluster;
 mod delay_ratio;
 mod failures;
 mod log;
+mod objects;
+mod scale_ups;
 mod sharing;
 mod slow_sources;
 

@@ -44,6 +44,18 @@ pub(super) enum Refusals {
     OneIn(usize),
     /// All from the first of these seconds to the other.
     Outage(u64, u64),
+    /// The same, and again after each such number of seconds.
+    Outages(u64, u64, u64),
+}
+
+impl Refusals {
+    pub(super) fn is_outage(self, second: u64) -> bool {
+        match self {
+            Self::Outage(from, to) => (from..to).contains(&second),
+            Self::Outages(from, to, every) => second >= from && (second - from) % every < to - from,
+            Self::None | Self::AboveQuota(_) | Self::OneIn(_) => false,
+        }
+    }
 }
 
 pub(super) struct Response {
@@ -80,7 +92,7 @@ impl State {
             Refusals::None => false,
             Refusals::AboveQuota(quota) => self.requests_in_minute > quota,
             Refusals::OneIn(times) => self.dice.chance(times),
-            Refusals::Outage(from, to) => (from..to).contains(&now.as_secs()),
+            Refusals::Outage(..) | Refusals::Outages(..) => self.refusals.is_outage(now.as_secs()),
         }
     }
 }

@@ -1,62 +1,15 @@
-//! A model of the built-in controller, and the statuses that it writes.
+//! A model of the built-in controller.
 
-use flyball_api::time::Time;
-use flyball_testkit::{Changes, Reply, Request, Watch};
 use tokio::sync::Semaphore;
 
-use super::adapter::{Adapter, Source};
+use super::adapter::Adapter;
 use super::log::ReadLog;
+use super::objects::{Objects, Synced};
 use super::*;
 
 const WORKERS: usize = 5;
 /// What a sync takes apart from its adapter.
 const SYNC: Duration = Duration::from_millis(10);
-
-/// The objects of all autoscalers, by their numbers. Cheap to clone.
-#[derive(Clone)]
-pub(super) struct Objects(Arc<Mutex<(Vec<Value>, Changes)>>);
-
-impl Objects {
-    pub(super) fn new(objects: Vec<Value>) -> Self {
-        Self(Arc::new(Mutex::new((objects, Changes::default()))))
-    }
-
-    pub(super) fn all(&self) -> Vec<Value> {
-        self.0.lock().unwrap().0.clone()
-    }
-
-    pub(super) fn get(&self, hpa: usize) -> Reply {
-        Reply::ok(&self.0.lock().unwrap().0[hpa])
-    }
-
-    pub(super) fn list(&self, are_twins: bool) -> Reply {
-        let (objects, changes) = &*self.0.lock().unwrap();
-        let is_listed = |hpa: &&Value| hpa["apiVersion"].is_string() == are_twins;
-        Reply::list(changes.version(), objects.iter().filter(is_listed))
-    }
-
-    /// Twins never change.
-    pub(super) fn watch_hpas(&self, request: &Request) -> Watch {
-        self.0.lock().unwrap().1.watch(request)
-    }
-
-    fn write_status(&self, hpa: usize, has_value: bool, clock: &Clock) {
-        let (objects, changes) = &mut *self.0.lock().unwrap();
-        let object = &mut objects[hpa];
-
-        object["status"]["conditions"][0] = if has_value {
-            json!({"type": "ScalingActive", "status": "True"})
-        } else {
-            json!({"type": "ScalingActive", "status": "False", "reason": "FailedGetExternalMetric"})
-        };
-        let time = Time::from_millis(clock.now_ms() / 1000 * 1000);
-        object["metadata"]["managedFields"] = json!([{"subresource": "status", "time": time}]);
-        object["metadata"]["resourceVersion"] = changes.next_version().to_string().into();
-
-        changes.publish("horizontalpodautoscalers", "MODIFIED", object);
-        changes.compact();
-    }
-}
 
 /// Cheap to clone.
 #[derive(Clone)]
@@ -79,27 +32,54 @@ impl BuiltIn {
         }
     }
 
-    /// As in Kubernetes, each sync keeps one of five workers until it has its metric, and the next one is due a period after its end.
-    /// It writes the status if the metric's value `changes`, and when it begins or ends to fail.
-    pub(super) async fn run(self, hpa: usize, source: Option<Source>, changes: bool) {
+    /// As in Kubernetes, each sync keeps one of five workers until it has read its metrics, and the next one is due a period after its
+    /// end. A change of the spec causes a sync in between.
+    pub(super) async fn run(self, hpa: usize, autoscaler: Autoscaler, always_changes: bool) {
         let clock = &self.clock;
-        let mut status_has_value = true;
+        let mut due = Duration::ZERO;
+        let mut generation = 1;
 
         loop {
-            let worker = self.workers.acquire().await.unwrap();
-            let response = source.map(|source| self.adapter.serve(source));
-            self.reads.add(hpa, response.as_ref(), clock);
+            while clock.elapsed() < due && self.objects.generation(hpa) == generation {
+                tokio::select! {
+                    biased;
+                    () = clock.sleep(due.saturating_sub(clock.elapsed())) => {}
+                    () = self.objects.edits[hpa].notified() => {}
+                }
+            }
+
+            let _worker = self.workers.acquire().await.unwrap();
+            let is_periodic = clock.elapsed() >= due;
+            generation = self.objects.generation(hpa);
+            let synced = Synced {
+                generation,
+                replicas_before: self.objects.replicas(hpa),
+                totals: self.read(hpa, autoscaler).await,
+            };
+            clock.sleep(SYNC).await;
+            self.objects.finish_sync(hpa, &synced, always_changes);
+
+            if is_periodic {
+                due = clock.elapsed() + Duration::from_secs_f64(GLOBAL_SECONDS);
+            }
+        }
+    }
+
+    /// Reads one metric after the other. The log has only the first.
+    async fn read(&self, hpa: usize, autoscaler: Autoscaler) -> Vec<Option<u64>> {
+        let mut totals = Vec::new();
+
+        for metric in 0..autoscaler.metrics {
+            let response = autoscaler.source.map(|source| self.adapter.serve(source));
+            if metric == 0 {
+                self.reads.add(hpa, response.as_ref(), &self.clock);
+            }
 
             let has_value = response.as_ref().is_none_or(|response| response.has_value);
             let took = response.map(|response| response.after).unwrap_or_default();
-            clock.sleep(SYNC + took).await;
-            drop(worker);
-
-            if has_value != status_has_value || (has_value && changes) {
-                self.objects.write_status(hpa, has_value, clock);
-            }
-            status_has_value = has_value;
-            clock.sleep(Duration::from_secs_f64(GLOBAL_SECONDS)).await;
+            self.clock.sleep(took).await;
+            totals.push(has_value.then(|| self.objects.total(hpa, metric)));
         }
+        totals
     }
 }

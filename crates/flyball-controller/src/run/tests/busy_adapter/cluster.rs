@@ -1,25 +1,30 @@
 //! Flyball in each mode, in a cluster whose autoscalers share one adapter.
 
 use flyball_api::options::SYNC_PERIOD;
-use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
 use flyball_hpa::assist::Way;
 use flyball_testkit::{Fault, Reply, Request, Server, Watch};
 
 use super::super::backends;
 use super::adapter::Adapter;
-use super::built_in::{BuiltIn, Objects};
+use super::built_in::BuiltIn;
 use super::log::ReadLog;
+use super::objects::Objects;
 use super::*;
 use crate::assist::ASSIST_WORKERS;
+use crate::shadow::Shadow;
+use crate::shadow::totals::KnownTotal;
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use http::Method;
 
 const WORKERS: usize = 20;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Role {
+    /// The metrics have the type `Pods`, which a shadow reads in each sync.
     Shadow,
+    /// They are external, as in the other roles.
+    ShadowOfTotals,
     Assist,
-    /// Assist mode, while the built-in controller recommends a scale-down that Flyball manages.
-    ScalingDown,
     /// The autoscalers with a short period are twins.
     Twin,
     Replace,
@@ -45,9 +50,8 @@ impl Role {
         });
 
         match self {
-            Self::Shadow => setup.config.mode = Mode::Shadow,
-            Self::Assist | Self::ScalingDown => {
-                setup.manage_scale_down = self == Self::ScalingDown;
+            Self::Shadow | Self::ShadowOfTotals => setup.config.mode = Mode::Shadow,
+            Self::Assist => {
                 setup.assist = Some(Way::Wake);
                 setup.config.workers = ASSIST_WORKERS;
             }
@@ -71,40 +75,66 @@ pub(super) struct Autoscaler {
     pub(super) namespace: usize,
     /// Whether its sync period is 3 s.
     pub(super) is_fast: bool,
-    /// That of its external metric; `None` if it scales on CPU.
+    /// That of its metrics; `None` if it scales on CPU.
     pub(super) source: Option<Source>,
+    pub(super) metrics: usize,
 }
 
 impl Autoscaler {
     fn object(&self, number: usize, role: Option<Role>) -> Value {
-        let source = self.source.map_or("Resource", |_| "External");
-        let mut hpa = backends::object(&("", format!("web-{number}"), source, "Deployment"));
+        let kind = if role == Some(Role::Shadow) {
+            "Pods"
+        } else {
+            "External"
+        };
+        let kind = self.source.map_or("Resource", |_| kind);
+        let object = |name| backends::object(&("", name, kind, "Deployment"));
+
+        let mut hpa = object(format!("web-{number}"));
+        for metric in 1..self.metrics {
+            let further = object(format!("web-{number}-{metric}"))["spec"]["metrics"][0].take();
+            hpa["spec"]["metrics"].as_array_mut().unwrap().push(further);
+        }
 
         hpa["metadata"]["namespace"] = format!("team-{}", self.namespace).into();
         hpa["status"] = json!({"observedGeneration": 1, "desiredReplicas": 1,
-            "conditions": [{"type": "ScalingActive", "status": "True"}]});
+            "conditions": [{"type": "ScalingActive", "status": "True"}, {"type": "AbleToScale", "status": "True"}]});
         if self.is_fast {
             hpa["metadata"]["annotations"] = json!({SYNC_PERIOD: "3"});
         }
         if self.is_fast && role == Some(Role::Twin) {
             hpa["apiVersion"] = Kind::Twin.api_version().into();
         }
-        if self.is_fast && role == Some(Role::ScalingDown) {
-            hpa["metadata"]["annotations"][MANAGE_SCALE_DOWN] = "true".into();
-            hpa["spec"]["behavior"] = json!({"scaleDown": {"selectPolicy": "Disabled"}});
-            let limited =
-                json!({"type": "ScalingLimited", "status": "True", "reason": "ScaleDownLimit"});
-            hpa["status"]["conditions"]
-                .as_array_mut()
-                .unwrap()
-                .push(limited);
-        }
         hpa
     }
 }
 
+/// The number of the autoscaler in its name, or in that of its metric.
 fn number_in(name: &str) -> usize {
-    name.trim_start_matches("web-").parse().unwrap()
+    name.split('-').nth(1).unwrap().parse().unwrap()
+}
+
+fn index_of_metric(name: &str) -> usize {
+    name.split('-')
+        .nth(2)
+        .map_or(0, |index| index.parse().unwrap())
+}
+
+/// Lets a shadow compare.
+struct Compared(Arc<Shadow>);
+
+impl Observer for Compared {
+    fn synced(&self, report: SyncReport) {
+        self.0.synced(&report);
+    }
+
+    fn watched(&self, change: &Change<HorizontalPodAutoscaler>) {
+        self.0.watched(change);
+    }
+
+    fn known_total(&self, hpa: &HorizontalPodAutoscaler, index: usize) -> Option<KnownTotal> {
+        self.0.known_total(hpa, index)
+    }
 }
 
 #[derive(Clone)]
@@ -119,14 +149,23 @@ struct Cluster {
 
 impl flyball_testkit::Cluster for Cluster {
     async fn fault(&self, request: &Request) -> Option<Fault> {
-        let number = match request.segments()[..] {
-            ["external.metrics.k8s.io", .., name] => number_in(name),
-            ["metrics.k8s.io", ..] => number_in(&request.selected("app")?),
+        let name = match request.segments()[..] {
+            [
+                "external.metrics.k8s.io" | "custom.metrics.k8s.io",
+                _,
+                "namespaces",
+                ..,
+                name,
+            ] => name.to_owned(),
+            ["metrics.k8s.io", ..] => request.selected("app")?,
             _ => return None,
         };
+        let number = number_in(&name);
         let source = self.autoscalers[number].source;
         let response = source.map(|source| self.adapter.serve(source));
-        self.reads.add(number, response.as_ref(), &self.clock);
+        if index_of_metric(&name) == 0 {
+            self.reads.add(number, response.as_ref(), &self.clock);
+        }
 
         let response = response?;
         self.clock.sleep(response.after).await;
@@ -143,7 +182,24 @@ impl flyball_testkit::Cluster for Cluster {
     fn respond(&self, request: &Request) -> Reply {
         match request.segments()[..] {
             [group, _, "horizontalpodautoscalers"] => self.objects.list(group != "autoscaling"),
+            [.., "horizontalpodautoscalers", name] if request.method == Method::PATCH => {
+                self.objects.patch(number_in(name), &request.body)
+            }
             [.., "horizontalpodautoscalers", name] => self.objects.get(number_in(name)),
+            [.., name, "scale"] => {
+                if let Some(replicas) = request.body["spec"]["replicas"].as_u64() {
+                    self.objects.scale(number_in(name), replicas);
+                }
+                let replicas = self.objects.replicas(number_in(name));
+                Reply::ok(
+                    json!({"metadata": {"name": name, "resourceVersion": "9"}, "spec": {"replicas": replicas},
+                    "status": {"replicas": replicas, "selector": format!("app={name}")}}),
+                )
+            }
+            ["external.metrics.k8s.io", _, "namespaces", _, name] => {
+                let total = self.objects.total(number_in(name), index_of_metric(name));
+                Reply::ok(json!({"items": [{"metricName": name, "value": format!("{total}m")}]}))
+            }
             [.., "scaledobjects"] => Reply::list(9, [""; 0]),
             _ => self.workloads.respond(request),
         }
@@ -161,6 +217,8 @@ pub(super) struct Case {
     pub(super) refusals: Refusals,
     /// Of so many autoscalers, one has a value that changes with each sync; `None` if all values are constant.
     pub(super) one_status_changes_in: Option<usize>,
+    /// For the first autoscalers, the seconds at which their workload begins to need one more pod.
+    pub(super) jumps: Vec<Vec<u64>>,
     pub(super) change_setup: fn(&mut Setup),
 }
 
@@ -174,6 +232,7 @@ impl Case {
             relief: u64::MAX,
             refusals: Refusals::None,
             one_status_changes_in: Some(5),
+            jumps: Vec::new(),
             change_setup: |_| {},
         }
     }
@@ -185,6 +244,7 @@ impl Case {
                 namespace: usize::from(is_fast),
                 is_fast,
                 source: Some(source),
+                metrics: 1,
             };
             vec![autoscaler; count]
         };
@@ -208,7 +268,8 @@ impl Case {
             // A period begins when a sync has ended, except in assist mode.
             match role {
                 Role::Shadow => Some((hpa, GLOBAL_SECONDS + response)),
-                Role::Assist | Role::ScalingDown => one.is_fast.then_some((hpa, FAST_SECONDS)),
+                Role::ShadowOfTotals => None,
+                Role::Assist => one.is_fast.then_some((hpa, FAST_SECONDS)),
                 Role::Twin | Role::Replace => one.is_fast.then_some((hpa, FAST_SECONDS + response)),
             }
         })
@@ -236,8 +297,10 @@ impl Case {
 pub(super) struct Stage {
     pub(super) built_in: BuiltIn,
     pub(super) flyball_reads: ReadLog,
+    pub(super) objects: Objects,
+    /// It is used only in [`Role::ShadowOfTotals`].
+    pub(super) shadow: Arc<Shadow>,
     adapter: Adapter,
-    objects: Objects,
     registry: Registry,
     clock: Clock,
 }
@@ -248,19 +311,20 @@ impl Stage {
         let clock = Clock::starting_at(946_684_800_000);
         let adapter = Adapter::new(case.capacity, case.refusals, case.seed, clock.clone());
         let objects = case.numbered().map(|(hpa, one)| one.object(hpa, role));
-        let objects = Objects::new(objects.collect());
+        let objects = Objects::new(objects.collect(), case.jumps.clone(), clock.clone());
 
         let built_in = BuiltIn::new(adapter.clone(), objects.clone(), clock.clone());
         for (hpa, one) in case.numbered() {
             let changes = (case.one_status_changes_in).is_some_and(|count| hpa % count == 0);
             if !role.is_some_and(|role| role.takes_over(one)) {
-                tokio::spawn(built_in.clone().run(hpa, one.source, changes));
+                tokio::spawn(built_in.clone().run(hpa, *one, changes));
             }
         }
 
         Self {
             built_in,
             flyball_reads: ReadLog::default(),
+            shadow: Arc::new(Shadow::new(&Config::default(), clock.clone())),
             adapter,
             objects,
             registry: Registry::new(),
@@ -294,7 +358,10 @@ impl Stage {
             transport: Transport::in_process(Server::new(cluster, self.clock.clone())),
             clock: self.clock.clone(),
             registry: self.registry.clone(),
-            observer: Arc::new(crate::sync::report::Unobserved),
+            observer: match role {
+                Role::ShadowOfTotals => Arc::new(Compared(self.shadow.clone())),
+                _ => Arc::new(crate::sync::report::Unobserved),
+            },
         };
 
         let mut setup = role.setup();

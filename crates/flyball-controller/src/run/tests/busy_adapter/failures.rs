@@ -53,11 +53,32 @@ fn a_quota_is_left_to_kubernetes() {
 }
 
 #[test]
-fn a_pause_leaves_a_read_in_each_global_period_to_twins_and_to_a_scale_down_that_is_due() {
+fn flyball_does_not_settle_just_above_a_quota() {
+    for seed in seeds() {
+        let (mut case, _, others) = random_case(seed);
+        case.refusals = Refusals::AboveQuota(case.autoscalers.len() * 7);
+
+        for role in [Role::Shadow, Role::Assist, Role::Twin] {
+            let log = case.run(Some(role), HOUR).built_in.reads;
+
+            let failed = |hpa| {
+                let reads = log.within(hpa, HOUR / 4..HOUR);
+                mean(reads.iter().map(|read| f64::from(!read.has_value)))
+            };
+            let worst = others.clone().map(failed).fold(0.0, f64::max);
+            println!("seed {seed}, wide quota, {role:?}: {worst:.4} of the reads of one HPA fail");
+
+            assert!(worst < 0.05);
+        }
+    }
+}
+
+#[test]
+fn a_pause_leaves_a_read_in_each_global_period_to_twins() {
     let (mut case, fast, _) = random_case(0);
     case.refusals = quota(&case);
 
-    for role in [Role::Twin, Role::Replace, Role::ScalingDown] {
+    for role in [Role::Twin, Role::Replace] {
         let log = case.run(Some(role), 900).flyball_reads;
 
         for hpa in fast.clone() {
@@ -104,6 +125,28 @@ fn periods_are_back_two_minutes_after_an_outage() {
             let ratio = |(hpa, period)| log.interval(hpa, seconds.clone()) / period;
             let lateness = case.wishes(role).map(ratio).fold(0.0, f64::max);
             println!("seed {seed}, outage, {role:?}: {lateness:.3} periods afterwards");
+
+            assert!(lateness <= 1.1);
+        }
+    }
+}
+
+#[test]
+fn outages_of_seconds_do_not_count_as_a_quota() {
+    for seed in seeds() {
+        let (mut case, ..) = random_case(seed);
+        let mut dice = Dice::new(seed, 2);
+        let begin = SETTLED + dice.below(15) as u64;
+        let every = 130 + dice.below(120) as u64;
+        case.refusals = Refusals::Outages(begin, begin + 2 + dice.below(9) as u64, every);
+        let seconds = begin + 4 * every + 75..begin + 5 * every;
+
+        for role in Role::ALL {
+            let log = case.run(Some(role), seconds.end).flyball_reads;
+
+            let ratio = |(hpa, period)| log.interval(hpa, seconds.clone()) / period;
+            let lateness = case.wishes(role).map(ratio).fold(0.0, f64::max);
+            println!("seed {seed}, restarts, {role:?}: {lateness:.3} periods after the fifth");
 
             assert!(lateness <= 1.1);
         }

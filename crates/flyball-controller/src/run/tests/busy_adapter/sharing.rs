@@ -37,6 +37,7 @@ impl Case {
             },
             is_fast: number < fast,
             source: (number < external).then(|| Source::Takes(*dice.pick(latencies_ms))),
+            metrics: 1,
         };
 
         let autoscalers = (0..external + 3).map(&mut autoscaler).collect();
@@ -153,6 +154,7 @@ fn sixty_autoscalers_keep_their_period_with_an_adapter_that_always_takes_long() 
         namespace: number % 7,
         is_fast: true,
         source: Some(Source::Takes(1200)),
+        metrics: 1,
     };
     let case = Case::new(0, (0..60).map(autoscaler).collect());
 
@@ -172,6 +174,7 @@ fn with_too_few_workers_for_a_slow_adapter_many_namespaces_do_not_outvote_one() 
         namespace: if number < 60 { 1 + number / 2 } else { 0 },
         is_fast: number < 60,
         source: Some(Source::Takes(1200)),
+        metrics: 1,
     };
     let case = Case::new(0, (0..120).map(autoscaler).collect());
 

@@ -40,6 +40,47 @@ fn response_times_that_vary_are_no_queue() {
 }
 
 #[test]
+fn several_slow_metrics_do_not_make_the_built_in_controller_look_late() {
+    let seconds = SETTLED..SETTLED + 600;
+
+    for seed in seeds() {
+        let mut case = Case::of(seed, (4, Source::Hosted), (4, Source::Hosted));
+        case.one_status_changes_in = Some(1);
+        for one in &mut case.autoscalers {
+            one.metrics = 2 + seed as usize % 2;
+        }
+
+        for role in [Role::Assist, Role::Twin] {
+            let mut reads_with = |change_setup| {
+                case.change_setup = change_setup;
+                let log = case.run(Some(role), seconds.end).flyball_reads;
+                mean((0..4).map(|hpa| log.per_second(hpa, seconds.clone())))
+            };
+            let share = reads_with(|_| {}) / reads_with(|setup| setup.never_yields = true);
+            println!("seed {seed}, several metrics, {role:?}: {share:.3} of the reads happen");
+
+            assert!(share >= 0.9);
+        }
+    }
+}
+
+#[test]
+fn thirty_autoscalers_with_a_hosted_source_have_their_period_within_half_a_minute() {
+    let seconds = START + 30..START + 60;
+
+    for seed in seeds() {
+        let mut case = Case::of(seed, (30, Source::Hosted), (10, Source::Hosted));
+        case.one_status_changes_in = None;
+
+        let log = case.run(Some(Role::Assist), seconds.end).flyball_reads;
+
+        let share = FAST_SECONDS * mean((0..30).map(|hpa| log.per_second(hpa, seconds.clone())));
+        println!("seed {seed}, start, Assist: {share:.3} of the reads happen");
+        assert!(share >= 0.9);
+    }
+}
+
+#[test]
 fn autoscalers_that_time_out_do_not_stop_the_others() {
     assert_keeps_periods(QUICK, (4, Source::TimesOut(3_000)), SETTLED);
     assert_keeps_periods(QUICK, (4, Source::TimesOut(30_000)), SETTLED);
