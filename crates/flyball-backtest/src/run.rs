@@ -11,6 +11,7 @@ use flyball_api::time;
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
 use flyball_controller::metrics::prometheus::{Prometheus, QueryError};
+use flyball_explain::input::export::messages::without_secrets;
 use flyball_sim::engine::figures::capacity::Yardstick;
 use flyball_sim::scenario::Controller;
 use flyball_sim::scenario::unit::Seconds;
@@ -305,7 +306,7 @@ impl HistoryReader {
             Err(Unread::Query(
                 error @ (QueryError::Unreachable(_) | QueryError::Denied(_) | QueryError::Busy(_)),
             )) => return Err(error.into()),
-            Err(Unread::Query(error)) => return Ok(Err(error.to_string())),
+            Err(Unread::Query(error)) => return Ok(Err(without_secrets(&error.to_string()))),
         };
 
         let subject = subject.clone();

@@ -12,6 +12,7 @@ use flyball_backtest::subject::Subject;
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
 use flyball_cluster::client::connect::server_time;
+use flyball_explain::input::export::messages::without_secrets;
 use flyball_explain::report::past::PastQuestion;
 use flyball_explain::report::past::timeline::Timeline;
 use flyball_hpa::settings::Controller;
@@ -135,7 +136,7 @@ impl PastRequest<'_> {
         let events = events().await;
         let known = events.as_deref().unwrap_or_default();
         if let Some(mut timeline) = Timeline::of_scrapes(&question, &scrapes, known) {
-            let note = |error| format!("The events can't be read: {error}.");
+            let note = |error| without_secrets(&format!("The events can't be read: {error}."));
             timeline.notes.extend(events.err().map(note));
             return Ok(timeline);
         }

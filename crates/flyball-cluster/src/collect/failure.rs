@@ -55,7 +55,7 @@ impl From<ApiError> for Failure {
     fn from(error: ApiError) -> Self {
         Self {
             code: error.code(),
-            message: error.to_string(),
+            message: without_secrets(&error.to_string()),
         }
     }
 }

@@ -6,6 +6,7 @@ use flyball_client::api_error::ApiError;
 use flyball_client::transport::failure::ConnectionError;
 use flyball_explain::doctor::diagnosis::Examination;
 use flyball_explain::doctor::{Finding, Trouble};
+use flyball_explain::input::export::messages::without_secrets;
 
 /// The result of `doctor` if it can't connect.
 pub fn without_connection(error: &ConnectionError) -> Examination {
@@ -31,7 +32,9 @@ pub(super) const fn may_be_own(trouble: &Trouble) -> bool {
 
 pub(super) fn trouble(error: ApiError) -> Trouble {
     match error {
-        ApiError::Status { code, message, .. } => Trouble::of_status(code, message),
+        ApiError::Status { code, message, .. } => {
+            Trouble::of_status(code, without_secrets(&message))
+        }
         ApiError::NoAnswer { cause, .. } => Trouble::Silent(first_cause(&*cause)),
         ApiError::Unreadable { .. } => Trouble::Failed(error.to_string()),
     }

@@ -108,19 +108,11 @@ fn a_counter_of_finished_jobs_gets_a_patch_and_a_proposal_must_meet_the_wait() {
     let (code, out) = backtest(&prometheus, &format!("{flags} --with web.json"));
     assert!(code == Some(1) && out.contains("misses the wait"), "{out}");
 
-    backtest(&prometheus, &format!("{flags} --patches ."));
-    let patched = |flags: &[&str]| {
-        let mut kubectl = tool("kubectl");
-        kubectl.args(["patch", "--local", "-fweb.json", "-ojson"]);
-        let (code, out, error) = run(kubectl.args(flags).current_dir(&prometheus.folder));
-        assert_eq!(code, Some(0), "{error}");
-        serde_json::from_str::<Value>(&out).unwrap()
-    };
-
-    // The report and the file have the same change in different forms.
-    let proposal = patched(&["--type=json", "-p", &row["patch"].to_string()]);
-    let of_file = patched(&["--type=merge", "--patch-file=default_scaledobject_web.yaml"]);
-    assert_eq!(proposal["spec"], of_file["spec"]);
+    let mut proposal: Value =
+        serde_json::from_slice(&fs::read(prometheus.path("web.json")).unwrap()).unwrap();
+    for (field, value) in row["patch"]["spec"].as_object().unwrap() {
+        proposal["spec"][field] = value.clone();
+    }
     fs::write(prometheus.path("new.json"), proposal.to_string()).unwrap();
 
     let (code, out) = backtest(&prometheus, &format!("{flags} --with new.json"));

@@ -21,7 +21,7 @@ use flyball_e2e::words::words;
 use flyball_panel_engine::respond;
 use serde_json::{Value, json};
 
-use super::server::{Prometheus, SOON};
+use super::server::{Prometheus, SOON, response};
 use crate::tools::monitoring::tool;
 use cluster::{DIAGNOSIS, IP_ADDRESS, MARK};
 
@@ -35,7 +35,7 @@ const RUNS: &[(&str, &str)] = &[
     ("explain -f keda.log", DIAGNOSIS),
     ("explain -f events.txt", DIAGNOSIS),
     ("explain shop/web --record records --details", DIAGNOSIS),
-    ("doctor", "external.metrics.k8s.io"),
+    ("doctor", DIAGNOSIS),
     ("timeline shop/mail --details", "mail"),
     ("timeline shop/web --record records --details", "web"),
     ("replay --record records -A", "the same"),
@@ -333,6 +333,19 @@ fn planted_secrets_are_only_in_own_manifests_and_in_the_private_patch() {
     for (line, expected) in RUNS {
         scene.search_all_formats(line, expected);
     }
+    // One of the stores behind this Prometheus is down.
+    let failure =
+        json!({"status": "error", "errorType": "execution", "error": cluster::error("store")});
+    let failing = scene.prometheus.front(move |request| {
+        if request.path.contains("mail-") {
+            response("422 Unprocessable Entity", &failure.to_string())
+        } else {
+            request.pass_on("")
+        }
+    });
+    let backtest = format!("backtest -A -f keda.json --since 2h --prometheus {failing}");
+    scene.search_all_formats(&backtest, DIAGNOSIS);
+
     for name in ["hpa.json", "keda.json"] {
         scene.search_downloads(name);
     }
@@ -372,6 +385,34 @@ fn a_bundle_has_the_diagnosis_and_the_simulation_of_its_cluster() {
         );
         assert_eq!(of_bundle, of_cluster);
     }
+}
+
+#[test]
+fn the_patch_in_a_report_does_the_same_as_the_private_one() {
+    let scene = Scene::new();
+    let backtest =
+        "backtest -A -f keda.json --since 49h --search-time 0s --patches out/patches -o json";
+    let report: Value = serde_json::from_str(&run(&mut scene.command(backtest)).1).unwrap();
+    let [_, scaled] = cluster::keda_manifests();
+    fs::write(scene.prometheus.path("scaled.json"), scaled.to_string()).unwrap();
+
+    let of_report = format!("--patch={}", report["autoscalers"][0]["patch"]);
+    let of_file = format!("--patch-file={PRIVATE_PATCH}");
+    let [one, other] = [["--type=json", &of_report], ["--type=merge", &of_file]].map(|flags| {
+        let mut kubectl = tool("kubectl");
+        kubectl.args([
+            "patch",
+            "--local",
+            "--filename=scaled.json",
+            "--output=json",
+        ]);
+        let (code, out, error) = run(kubectl.args(flags).current_dir(&scene.prometheus.folder));
+        assert_eq!(code, Some(0), "{error}");
+        serde_json::from_str::<Value>(&out).unwrap()
+    });
+
+    assert_eq!(one, other);
+    assert_ne!(one["spec"]["triggers"], scaled["spec"]["triggers"]);
 }
 
 #[test]

@@ -10,6 +10,7 @@ use flyball_controller::metrics::rules::check::{RuleCheck, Verdict};
 use flyball_controller::metrics::rules::problems::{ProblemCause, RuleProblem};
 use flyball_explain::doctor::Finding;
 use flyball_explain::doctor::diagnosis::RULE_WARNING;
+use flyball_explain::input::export::messages::without_secrets;
 use flyball_manifest::adapter::AdapterConfig;
 use flyball_manifest::adapter::kinds::Kinds;
 
@@ -131,7 +132,7 @@ fn of_problem(problem: &RuleProblem, address: &str) -> Finding {
     };
     Finding {
         id,
-        text: format!("{}.", problem.message),
+        text: format!("{}.", without_secrets(&problem.message)),
         next: Some(next),
     }
 }

@@ -163,7 +163,7 @@ pub(super) fn objects(now_ms: i64) -> Vec<Value> {
 }
 
 /// The resources that are served: API version, name and kind.
-const RESOURCES: [[&str; 3]; 10] = [
+const RESOURCES: [[&str; 3]; 11] = [
     ["v1", "pods", "Pod"],
     ["v1", "events", "Event"],
     ["apps/v1", "deployments", "Deployment"],
@@ -177,8 +177,11 @@ const RESOURCES: [[&str; 3]; 10] = [
     ["keda.sh/v1alpha1", "scaledobjects", "ScaledObject"],
     ["apiregistration.k8s.io/v1", "apiservices", "APIService"],
     ["metrics.k8s.io/v1beta1", "pods", "PodMetrics"],
+    [CUSTOM, "pods/jobs", "MetricValueList"],
     [EXTERNAL, "jobs", "ExternalMetricValueList"],
 ];
+/// Even its discovery fails.
+const CUSTOM: &str = "custom.metrics.k8s.io/v1beta2";
 const EXTERNAL: &str = "external.metrics.k8s.io/v1beta1";
 
 /// Serves the objects on loopback, and returns the URL.
@@ -248,6 +251,10 @@ fn respond(path: &str, query: &str, objects: &[Value]) -> Option<Value> {
         ["apis", group, version, rest @ ..] => (format!("{group}/{version}"), rest),
         _ => return None,
     };
+
+    if version == CUSTOM {
+        return Some(failure(503, &error("discovery")));
+    }
 
     let mut resources = RESOURCES.iter().filter(|[own, ..]| *own == version);
     let (resource, rest) = match rest {
