@@ -33,6 +33,9 @@ def a_check_without_permissions_fails_until_the_user_gets_the_role_that_it_names
     def as_job(command: str) -> "subprocess.CompletedProcess[str]":
         return app.cluster.execute("flyball", command, "-n", app.namespace, "--as=job")
 
+    # `doctor` lists the usage of all pods, and the stand-in finds an app by the last step of such a path.
+    app.stage.apps[app.namespace, "pods"] = app
+
     app.deploy(2).autoscale()
     app.run("kubectl", "create", "role", "job", "--verb=get,list", "--resource=hpa")
     app.run("kubectl", "create", "rolebinding", "job", "--role=job", "--user=job")
@@ -45,4 +48,8 @@ def a_check_without_permissions_fails_until_the_user_gets_the_role_that_it_names
 
     app.run("kubectl", "apply", "-f", str(ROOT / ROLE))
     app.run("kubectl", "create", "rolebinding", "cli", "--clusterrole=flyball-cli", "--user=job")
-    until("both to pass", lambda: as_job("lint").returncode == as_job("doctor").returncode == 0)
+    app.run("kubectl", "wait", "--for=condition=ScalingActive", f"hpa/{app.name}", "--timeout=150s")
+    until("the permissions", lambda: ROLE not in as_job("doctor").stderr)
+
+    for command in ("lint", "doctor"):
+        app.run("flyball", command, "--as=job")

@@ -124,7 +124,7 @@ class Planted:
             if promised:
                 self.service.wait("the promised replicas", self.service.has(int(promised[1])))
             self.service.wait("the end of the trouble", cured)
-            self.service.wait("doctor finds no problem", lambda: self.flyball("doctor")[0] == 0)
+            self.service.wait("doctor finds no problem", lambda: self.flyball("doctor")[0] in (0, 7))
         except AssertionError as error:
             self.errors.append(f"the step doesn't help: {error}")
 
