@@ -7,6 +7,7 @@ use flyball_api::keda;
 use flyball_api::quantity::Quantity;
 use flyball_client::path::{segment, with_query};
 use flyball_explain::doctor::Finding;
+use flyball_explain::input::export::messages::without_secrets;
 use flyball_series::source::request::{NAMESPACES, Request, Subject};
 use futures::stream::{self, StreamExt as _};
 use serde::Deserialize as _;
@@ -248,8 +249,10 @@ fn describe(values: &Result<Values, ClusterError>) -> String {
             format!("{} (average of {} pods)", average(values), values.len())
         }
         Ok(values) => average(values).to_string(),
-        Err(ClusterError::NoAnswer(why)) => format!("no value ({why})"),
-        Err(why) => format!("no value ({why})"),
+        Err(ClusterError::NoAnswer(why)) => {
+            format!("no value ({})", without_secrets(&why.to_string()))
+        }
+        Err(why) => format!("no value ({})", without_secrets(&why.to_string())),
     }
 }
 

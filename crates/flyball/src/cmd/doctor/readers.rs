@@ -9,6 +9,7 @@ use flyball_cluster::adapter::readers::target_pods;
 use flyball_cluster::client::{Cluster, ClusterError};
 use flyball_controller::metrics::rules::check::{RuleCheck, TargetPods, Verdict};
 use flyball_explain::doctor::Finding;
+use flyball_explain::input::export::messages::without_secrets;
 use flyball_explain::input::unread::GET_PERMISSIONS;
 use flyball_manifest::adapter::kinds::ObjectKind;
 use flyball_series::source::request::{Request, Subject};
@@ -166,12 +167,12 @@ impl<'c> Readers<'c> {
             Verdict::Works(value) => (ID, format!("would get {metric}: {value}"), None),
             Verdict::Doubtful(why) => (
                 "autoscaler-unknown",
-                format!("was not tried for {metric}: {why}"),
+                format!("was not tried for {metric}: {}", without_secrets(&why)),
                 None,
             ),
             Verdict::Fails(why) => (
                 ID,
-                format!("would get no value for {metric}: {why}"),
+                format!("would get no value for {metric}: {}", without_secrets(&why)),
                 Some("Correct the rule, the HPA's metric, or what Prometheus scrapes.".to_owned()),
             ),
         };
