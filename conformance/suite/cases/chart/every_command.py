@@ -178,7 +178,7 @@ def the_steps_for_an_emergency_need_no_pod_of_flyball(release: Release, goal: st
 
     kind = "fhpa" if goal == AS_TWINS else "hpa"
     cluster.shell(f"kubectl annotate {kind} web {PREFIX}paused=down; kubectl scale deployment web --replicas=14")
-    cluster.write_own_values(strategy={"type": "Recreate", "rollingUpdate": None})
+    cluster.write_own_values(replicaCount=1, strategy={"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}})
     without_wait = install_command(goal).replace("--wait", "--set image.repository=missing")
     cluster.shell(without_wait)
     until("Flyball's end", lambda: not release.running_controllers())
