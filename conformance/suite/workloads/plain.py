@@ -17,10 +17,10 @@ class Workload:
         self.namespace = namespace
         self.deployment = f"/apis/apps/v1/namespaces/{namespace}/deployments"
         self.path = f"/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers/{name}"
-        self.deploy()
+        self.create_target()
         until(f"pods of {name}", lambda: self.scale()["status"]["replicas"] == 2)
 
-    def deploy(self) -> None:
+    def create_target(self) -> None:
         labels = {"app": self.name}
         template = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "app", "image": "app"}]}}
         spec = {"replicas": 2, "selector": {"matchLabels": labels}, "template": template}

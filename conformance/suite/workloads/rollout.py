@@ -15,7 +15,7 @@ SCALE = {
 class Rollout(Workload):
     """An Argo Rollout with two replicas, and the HPA of the same name. This defines the kind, so a cluster can have one."""
 
-    def deploy(self) -> None:
+    def create_target(self) -> None:
         self.cluster.define("argoproj.io", "Rollout", scale=SCALE)
         self.deployment = f"/apis/{KIND['apiVersion']}/namespaces/{self.namespace}/rollouts"
 

@@ -1,6 +1,7 @@
 """A password in `podMetrics.prometheus` reaches that server, but no reader of pods."""
 
 import base64
+from functools import partial
 
 from suite.case import Setup, case
 from suite.chart import CHART, Release, prepare_release
@@ -13,7 +14,7 @@ VALUES = "mode=metrics,replicaCount=1,podMetrics.rules.default=true"
 
 @case(INSTALLS, "long")
 def only_a_secret_has_it_and_a_new_one_takes_effect(release: Release) -> None:
-    logins = []
+    logins: list[str] = []
 
     class Prometheus(Quiet):
         def do_GET(self) -> None:
@@ -29,7 +30,7 @@ def only_a_secret_has_it_and_a_new_one_takes_effect(release: Release) -> None:
         notes = release.helm("upgrade", CHART, "--install", f"--set={values}")
 
         login = "Basic " + base64.b64encode(f"jane:{password}".encode()).decode()
-        until(f"a request with {password}", lambda login=login: login in logins)
+        until(f"a request with {password}", partial(logins.count, login))
 
         objects = release.cluster.shell("kubectl get all,configmaps,events --namespace flyball -o yaml")
         assert password not in objects + notes + "".join(one.log() for one in release.containers)
