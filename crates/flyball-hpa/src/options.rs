@@ -33,9 +33,14 @@ pub fn in_force(options: &Annotated, now: Instant, busy_pods: Option<i32>) -> In
     found.fallback = options
         .fallback
         .map(|one| Fallback::new(one.replicas, Span(one.after_ms)));
-    found.busy = busy.map(|one| match busy_pods {
-        Some(pods) => Busy::new(pods, Span(one.timeout_ms)),
-        None => Busy::uncounted(Span(one.timeout_ms)),
+    found.busy = busy.map(|one| {
+        let timeout = Span(one.timeout_ms);
+        let busy = busy_pods.map_or(Busy::uncounted(timeout), |pods| Busy::new(pods, timeout));
+        if one.has_own_timeout {
+            busy
+        } else {
+            busy.until_jobs_end()
+        }
     });
     found.pause = pause.map(|one| {
         let until = one.until.map(|end| time::print(end).into());

@@ -78,6 +78,8 @@ pub struct BusyPods {
     pub above_milli: i64,
     /// The longest wait in milliseconds.
     pub timeout_ms: i64,
+    /// Whether the user has set that timeout. The default is only for pods whose load is unknown.
+    pub has_own_timeout: bool,
 }
 
 impl Annotated {
@@ -194,7 +196,7 @@ fn consequence(name: &str, option: &str) -> String {
     match name {
         PAUSED_UNTIL => "the pause has no end".to_owned(),
         FALLBACK_AFTER => "the default of 3m applies".to_owned(),
-        BUSY_TIMEOUT => "the default of 1h applies".to_owned(),
+        BUSY_TIMEOUT => "a scale-down waits for as long as pods are busy".to_owned(),
         _ => format!("the option {} is off", short(option)),
     }
 }
@@ -442,9 +444,12 @@ impl<'a> Reader<'a> {
             |text| duration::parse_millis(text).ok().filter(|ms| *ms > 0),
             "a duration above 0 with a unit, such as 30m",
         );
+        let timeout = timeout.ok().flatten();
+
         Some(BusyPods {
             above_milli: above.ok()??.milli_value(),
-            timeout_ms: timeout.ok().flatten().unwrap_or(BUSY_TIMEOUT_DEFAULT_MS),
+            timeout_ms: timeout.unwrap_or(BUSY_TIMEOUT_DEFAULT_MS),
+            has_own_timeout: timeout.is_some(),
         })
     }
 }
@@ -542,7 +547,7 @@ mod tests {
         for (valid, wrong, expected) in [
             (&["paused=all"][..], "paused-until=2h", "has no end"),
             (&["fallback-replicas=5"], "fallback-after=300", "of 3m"),
-            (&busy, "busy-timeout=1d", "of 1h"),
+            (&busy, "busy-timeout=1d", "as long as pods are busy"),
         ] {
             let mut options = read(&[valid, &[wrong]].concat());
             let problems = std::mem::take(&mut options.problems);

@@ -1,5 +1,4 @@
-//! For a limited time, a scale-down keeps as many replicas as the busy pods need. It never adds
-//! one.
+//! A scale-down keeps as many replicas as the busy pods need. It never adds one.
 
 use super::conditions::{self, PODS_BUSY, duration};
 use super::messages::unknown_load;
@@ -21,6 +20,8 @@ pub struct Busy {
     /// With fewer replicas, a busy pod may be removed.
     safe_replicas: i32,
     timeout: Span,
+    /// Whether the timeout also ends the wait for pods that report a job.
+    ends_jobs: bool,
 }
 
 impl Busy {
@@ -31,6 +32,7 @@ impl Busy {
             unknown: 0,
             safe_replicas: pods,
             timeout,
+            ends_jobs: true,
         }
     }
 
@@ -41,7 +43,15 @@ impl Busy {
             unknown: 0,
             safe_replicas: 0,
             timeout,
+            ends_jobs: true,
         }
+    }
+
+    /// The timeout then runs only while no pod reports a job, and the load of some is unknown.
+    #[must_use]
+    pub const fn until_jobs_end(mut self) -> Self {
+        self.ends_jobs = false;
+        self
     }
 
     /// Sets the lowest replica count that is sure to keep the busy pods. During a rollout, it can
@@ -101,20 +111,32 @@ pub(super) fn apply(
         return;
     };
 
-    let wait = duration(busy.timeout);
-    let message = format!("a scale-down would remove busy pods; it waits for at most {wait}");
+    let with_job = pods.saturating_sub(busy.unknown);
+    let timeout = Some(busy.timeout).filter(|_| busy.ends_jobs || with_job == 0);
+    let limit = |start: &str| {
+        let wait = timeout.map(|time| format!("{start} waits for at most {}", duration(time)));
+        wait.unwrap_or_default()
+    };
+
+    // After a long wait for jobs, a single failed read of the loads must not end them.
+    let reason = if busy.ends_jobs || with_job > 0 {
+        "TooFewIdlePods"
+    } else {
+        "LoadUnknown"
+    };
+    conditions::remove_unless(conditions, PODS_BUSY, reason);
+    let message = format!("a scale-down would remove busy pods{}", limit("; it"));
     let waited = conditions::set(
         conditions,
         PODS_BUSY,
         ConditionState::True,
-        "TooFewIdlePods",
+        reason,
         message,
         now,
     );
 
-    if waited < busy.timeout {
-        let kept = describe(pods.saturating_sub(busy.unknown), busy.unknown, least);
-        let text = format!("{kept}, and a scale-down waits for at most {wait}");
+    if timeout.is_none_or(|timeout| waited < timeout) {
+        let text = describe(with_job, busy.unknown, least) + &limit(", and a scale-down");
         size.raise(least, policy, Override::Busy, text);
     }
 }

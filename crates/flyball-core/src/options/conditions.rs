@@ -93,6 +93,12 @@ pub(super) fn remove(conditions: &mut Vec<Condition>, kind: &str) {
     conditions.retain(|condition| !is(condition, kind));
 }
 
+/// Removes a condition that has another reason, so that its time starts again.
+pub(super) fn remove_unless(conditions: &mut Vec<Condition>, kind: &str, reason: &str) {
+    let has_reason = |one: &Condition| matches!(&one.reason, Phrase::Kept(own) if **own == *reason);
+    conditions.retain(|one| !is(one, kind) || has_reason(one));
+}
+
 pub(super) fn remove_all(conditions: &mut Vec<Condition>) {
     conditions.retain(|one| !(is(one, OVERRIDDEN) || is(one, SAFER_RULES) || is_memory(one)));
 }

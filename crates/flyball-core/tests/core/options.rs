@@ -2,7 +2,7 @@
 
 use flyball_core::condition::{Condition, ConditionKind, ConditionState, Phrase};
 use flyball_core::failure::{ComputeError, ScaleProblem};
-use flyball_core::options::busy::Busy;
+use flyball_core::options::busy::{Busy, with_unknown_pods};
 use flyball_core::options::{
     Fallback, InForce, METRICS_FAILING, Minimum, OVERRIDDEN, Override, Pause, SAFER_RULES,
     overridden,
@@ -172,6 +172,19 @@ fn busy_pods_delay_a_scale_down_until_the_timeout() {
     let mut world = world(8, Some(2));
     world.options.busy = Some(Busy::new(5, Span::seconds(120)));
     assert_eq!(steps(&mut world), [5, 5, 2, 2]);
+}
+
+#[test]
+fn a_timeout_that_ends_no_jobs_starts_when_no_pod_reports_one() {
+    let mut world = world(8, Some(2));
+    world.options.busy = Some(Busy::new(5, Span::seconds(120)).until_jobs_end());
+
+    let sizes = [0, 0, 0, 4, 5, 0, 5, 5, 5].map(|unknown| {
+        world.options = with_unknown_pods(world.options.clone(), unknown);
+        step(&mut world)
+    });
+
+    assert_eq!(sizes, [5, 5, 5, 5, 5, 5, 5, 5, 2]);
 }
 
 #[test]

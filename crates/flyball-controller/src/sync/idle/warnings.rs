@@ -13,7 +13,7 @@ use crate::sync::report::SyncReport;
 
 /// A scale-down has waited long after this time, or after a quarter of `busy-timeout`.
 const LONG_WAIT: Span = Span::seconds(300);
-/// Workers that keep taking new jobs stay busy beyond any timeout.
+/// Workers that keep taking new jobs never become idle.
 const ADVICE: &str = "if a pod runs many jobs at once, remove busy-above, and let jobs end within \
     terminationGracePeriodSeconds; if it runs only one, scale on a metric that also counts running jobs";
 
@@ -80,10 +80,12 @@ impl TargetPods<'_> {
     }
 
     fn held_far_above(&self, decision: &Decision, policy: &Policy) -> Option<Event> {
-        let timeout = Span(self.reader.order.busy?.timeout_ms);
+        let option = self.reader.order.busy?;
+        let timeout = Span(option.timeout_ms);
         let now = Instant(self.actor.clock.now_ms());
         let waited = waited_for_busy_pods(decision, now)?;
-        let is_long = (LONG_WAIT.min(Span(timeout.0 / 4))..timeout).contains(&waited);
+        let is_over = option.has_own_timeout && waited >= timeout;
+        let is_long = waited >= LONG_WAIT.min(Span(timeout.0 / 4)) && !is_over;
 
         let busy = self.protected()?.busy;
         let recommended = decision.recommendation.as_ref()?.replicas;

@@ -58,7 +58,7 @@ const ROWS: &[Row] = &[
         says: "the replica count is computed with count-owned-pods-only", findings: &[] },
     Row { name: "idle", annotations: &[IDLE_FIRST, "busy-above=1"], from: 5, to: 4, kept_by: None, says: "cpu", findings: &[] },
     Row { name: "busy", annotations: &[IDLE_FIRST, "busy-above=100m"], from: 6, to: 6, kept_by: Some("option-busy-pods"),
-        says: "6 pods are busy, and a scale-down waits for at most 1h", findings: &[] },
+        says: "6 pods are busy", findings: &[] },
     Row { name: "wrong", annotations: &["paused=true"], from: 2, to: 4, kept_by: None, says: "is not valid for paused", findings: &["option-invalid"] },
     Row { name: "misspelled", annotations: &["pause=all"], from: 2, to: 4, kept_by: None, says: "write autoscaling.flyball.dev/paused",
         findings: &["option-invalid"] },
