@@ -13,7 +13,6 @@ use flyball_manifest::change::owner::ControllingOwner;
 use flyball_manifest::keda::{Operator, SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::AUTOSCALER;
 use flyball_manifest::resolve::{Entry, Resolved};
-use flyball_sim::scenario::keda::has_one_reader;
 use flyball_sim::tune::request::REQUEST_POLICIES;
 use flyball_workloads::object::text;
 use serde::Serialize;
@@ -286,7 +285,7 @@ fn options_of(manifest: &Value, scaled: &ScaledObject) -> Value {
     let mut options = annotations_for(manifest, |_| false);
     options.retain(|_, value| value.is_string());
 
-    if scaled.operator.is_scale_in_paused || has_one_reader(manifest) {
+    if scaled.operator.is_scale_in_paused {
         options.remove(MANAGE_SCALE_DOWN);
     }
     options.into()

@@ -5,6 +5,7 @@
 pub mod act;
 pub(crate) mod adapter_reads;
 mod all_metrics;
+pub(crate) mod built_in_status;
 pub(crate) mod built_in_syncs;
 pub(crate) mod failed_reads;
 pub mod gather;

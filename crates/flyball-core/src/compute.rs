@@ -116,6 +116,12 @@ impl<R: Recorder> Pass<'_, R> {
             (_, Aim::Nothing) => Err(Failure::NoTarget),
             (Some(Reading::BadSelector(text)), _) => Err(Failure::Selector(text.clone())),
             (Some(Reading::Unavailable(error)), _) => Err(self.fetch_failed(error.clone())),
+            (Some(Reading::AtMost(replicas)), _) => Ok(Proposal {
+                replicas: *replicas,
+                slot: Slot::Empty,
+                hold: None,
+                ratio: f64::NAN,
+            }),
             (Some(Reading::PerPod(groups)), _) => {
                 let band = Band::of(self.policy);
                 let missing = self.policy.settings.options.missing_pods;

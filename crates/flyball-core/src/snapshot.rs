@@ -68,6 +68,8 @@ pub enum Reading<'a> {
         /// The pods, for a `Value` target.
         groups: &'a Groups,
     },
+    /// No value, but the most replicas that another controller can have computed from one.
+    AtMost(i32),
     /// The metric's own selector cannot be parsed; the parser's text.
     BadSelector(Text),
     /// The source failed or returned nothing; the client's text.

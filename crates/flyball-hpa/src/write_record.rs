@@ -44,6 +44,15 @@ pub enum WriteKind {
     },
 }
 
+/// Each direction has its own backoff.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Direction {
+    /// Scale-ups.
+    Up,
+    /// Scale-downs.
+    Down,
+}
+
 impl ScaleWrite {
     /// Whether `replicas` is below this change, or takes back a scale-down. A count that new bounds require does neither.
     fn is_undone_by(self, replicas: i32, policy: &Policy) -> bool {
@@ -62,9 +71,30 @@ pub struct WriteRecord {
     /// The last replica count that was seen since then.
     replicas: i32,
     last_reset: Option<Instant>,
-    /// The length of the last backoff, and its end.
-    backoff: Span,
-    backoff_until: Option<Instant>,
+    up: Backoff,
+    down: Backoff,
+}
+
+/// The length of the last backoff, and its end.
+#[derive(Debug, Default)]
+struct Backoff {
+    length: Span,
+    until: Option<Instant>,
+}
+
+impl Backoff {
+    /// Begins one that is twice as long as the last one, and `at_least` this long.
+    fn begin(&mut self, at_least: Span, now: Instant) {
+        // After a day without trouble, this is a new incident.
+        if (self.until).is_some_and(|end| now.since(end) > LONGEST_BACKOFF) {
+            self.length = Span(0);
+        }
+
+        self.length = Span(2 * self.length.0)
+            .clamp(FIRST_BACKOFF, LONGEST_BACKOFF)
+            .max(at_least);
+        self.until = Some(now.plus(self.length));
+    }
 }
 
 impl WriteRecord {
@@ -131,9 +161,13 @@ impl WriteRecord {
         }
     }
 
-    /// The whole time for which assist mode makes no write, if it holds back now.
-    pub fn backoff(&self, now: Instant) -> Option<Span> {
-        (now < self.backoff_until?).then_some(self.backoff)
+    /// The whole time for which assist mode makes no write in this direction, if it holds back now.
+    pub fn backoff(&self, direction: Direction, now: Instant) -> Option<Span> {
+        let backoff = match direction {
+            Direction::Up => &self.up,
+            Direction::Down => &self.down,
+        };
+        (now < backoff.until?).then_some(backoff.length)
     }
 
     /// Argo CD resets each write, possibly to far too few pods. Another tool may just have deployed once, and a user doesn't scale
@@ -145,27 +179,19 @@ impl WriteRecord {
                 .replace(now)
                 .is_some_and(|at| now.since(at) < RESET_AGAIN);
 
-        if write.kind != WriteKind::Sync {
-            self.begin_backoff(Windows::of_policy(policy).down, now);
-        } else if is_repeated || writer == Writer::ArgoCd {
-            self.begin_backoff(Span(0), now);
-        }
-    }
+        let is_early = write.kind != WriteKind::Sync;
+        let is_down = write.to < write.from;
+        // Argo CD would reset a write in the other direction, too, and remove pods that Kubernetes keeps.
+        let is_any = writer == Writer::ArgoCd;
 
-    /// Begins a backoff that is twice as long as the last one, and `at_least` this long.
-    fn begin_backoff(&mut self, at_least: Span, now: Instant) {
-        // After a day without trouble, this is a new incident.
-        if self
-            .backoff_until
-            .is_some_and(|end| now.since(end) > LONGEST_BACKOFF)
-        {
-            self.backoff = Span(0);
+        if is_early {
+            self.up.begin(Windows::of_policy(policy).down, now);
+        } else if is_any || (is_repeated && !is_down) {
+            self.up.begin(Span(0), now);
         }
-
-        self.backoff = Span(2 * self.backoff.0)
-            .clamp(FIRST_BACKOFF, LONGEST_BACKOFF)
-            .max(at_least);
-        self.backoff_until = Some(now.plus(self.backoff));
+        if is_any || (is_repeated && is_down) {
+            self.down.begin(Span(0), now);
+        }
     }
 }
 
@@ -208,11 +234,15 @@ mod tests {
 
     use super::*;
 
-    /// The backoff in minutes after each of several scale-downs, which `writer` resets in these minutes.
-    fn backoffs<const N: usize>(writer: Writer, minutes: [i64; N]) -> [i64; N] {
+    fn policy() -> Policy {
         let mut hpa = HorizontalPodAutoscaler::default();
         hpa.spec.max_replicas = 10;
-        let policy = crate::lower::policy(&hpa, &Settings::default());
+        crate::lower::policy(&hpa, &Settings::default())
+    }
+
+    /// The backoff in minutes after each of several scale-downs, which `writer` resets in these minutes.
+    fn backoffs<const N: usize>(writer: Writer, minutes: [i64; N]) -> [i64; N] {
+        let policy = policy();
         let mut record = WriteRecord::default();
 
         minutes.map(|minute| {
@@ -227,7 +257,7 @@ mod tests {
             assert!(record.saw(2, writer, &policy, at));
 
             record
-                .backoff(at)
+                .backoff(Direction::Down, at)
                 .map_or(0, |time| time.whole_seconds() / 60)
         })
     }
@@ -238,6 +268,34 @@ mod tests {
             backoffs(Writer::ArgoCd, [0, 60, 120, 1800]),
             [10, 20, 40, 10]
         );
+    }
+
+    #[test]
+    fn only_the_direction_that_was_undone_is_paused_unless_argo_cd_has_done_that() {
+        let early = WriteKind::EarlyScaleUp {
+            way: Way::Write,
+            built_in: Span::seconds(15),
+        };
+
+        for (kind, to, writer, expected) in [
+            (early, 9, Writer::User, [true, false]),
+            (early, 9, Writer::ArgoCd, [true, true]),
+            (WriteKind::Sync, 9, Writer::Other, [true, false]),
+            (WriteKind::Sync, 6, Writer::Other, [false, true]),
+            (WriteKind::Sync, 6, Writer::ArgoCd, [true, true]),
+        ] {
+            let mut record = WriteRecord::default();
+            let at = Instant(0);
+            for _ in 0..2 {
+                let from = 8;
+                record.wrote(ScaleWrite { from, to, at, kind });
+                record.saw(2, writer, &policy(), at);
+            }
+
+            let is_paused = |direction| record.backoff(direction, at).is_some();
+            let paused = [Direction::Up, Direction::Down].map(is_paused);
+            assert_eq!(paused, expected, "{kind:?} to {to}, {writer:?}");
+        }
     }
 
     #[test]

@@ -124,6 +124,9 @@ impl Summed {
             Reading::PerPod(groups) => Self::PerPod(groups.sums()),
             Reading::Object { value, groups } => Self::Object(*value, groups.sums()),
             Reading::External { values, groups } => Self::External(values.to_vec(), groups.sums()),
+            Reading::AtMost(replicas) => Self::Unavailable(
+                format!("the HPA's status recommends at most {replicas} replicas").into(),
+            ),
             Reading::BadSelector(text) => Self::BadSelector(text.clone()),
             Reading::Unavailable(text) => Self::Unavailable(text.clone()),
         }

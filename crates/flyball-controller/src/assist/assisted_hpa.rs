@@ -20,13 +20,13 @@ use flyball_hpa::assist::triggers::{limit_of_reads, limit_of_values};
 use flyball_hpa::assist::{ASSISTED, FAILED, Limit, Way, mark};
 use flyball_hpa::keda::Owner;
 use flyball_hpa::lower;
-use flyball_hpa::write_record::{ScaleWrite, WriteKind};
+use flyball_hpa::write_record::{Direction, ScaleWrite, WriteKind};
 use siphasher::sip::SipHasher13;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 use super::Assistant;
-use super::backoff::{RetryBackoff, UnansweredWakes, is_working};
+use super::backoff::{RetryBackoff, UnansweredWakes};
 use super::estimate::{EstimatedHistory, EstimatedSync, NoEstimate};
 use super::metrics::{AssistState, EarlyScaleUpResult};
 use super::scale_down::ScaleDownManager;
@@ -38,8 +38,10 @@ use crate::events::reminders::Reminders;
 use crate::key::ObjectKey;
 use crate::schedule::lanes::Yielding;
 use crate::sync::act::regarding;
+use crate::sync::built_in_status::BuiltInStatus;
 use crate::sync::built_in_syncs::BuiltInSyncTimes;
 use crate::sync::idle::LoadReader;
+use crate::sync::report::SyncReport;
 
 /// How long a sync of the built-in controller may take, apart from its metrics.
 const SYNC_MAX: Duration = Duration::from_secs(3);
@@ -151,19 +153,22 @@ impl AssistedHpa {
             }
 
             let due = self.last_turn.plus(period);
-            if now < due {
-                tokio::select! {
-                    biased;
-                    () = self.changed.notified() => {}
-                    () = self.shared.clock.sleep_until(due.0) => {}
-                }
-            } else {
+            let is_awaited = (self.scale_down.as_mut()).is_some_and(|one| one.observe(&hpa));
+            if now >= due {
                 self.last_turn = due.max(now.minus(Span(period.0 / 10)));
                 self.turn(&hpa, period).await;
-
-                if let Some(scale_down) = &mut self.scale_down {
-                    Box::pin(scale_down.end_turn(&hpa)).await;
+            } else if is_awaited {
+                Box::pin(self.sync_scale_down(&hpa, period)).await;
+            } else {
+                tokio::select! {
+                    biased;
+                    () = self.changed.notified() => continue,
+                    () = self.shared.clock.sleep_until(due.0) => continue,
                 }
+            }
+
+            if let Some(scale_down) = &mut self.scale_down {
+                Box::pin(scale_down.end_turn(&hpa)).await;
             }
         }
     }
@@ -180,7 +185,7 @@ impl AssistedHpa {
     async fn turn(&mut self, hpa: &Arc<HorizontalPodAutoscaler>, period: Span) {
         let options = self.shared.options(hpa);
         let policy = lower::policy(hpa, &self.shared.built_in.settings);
-        self.start_or_end_scale_down(&options, &policy);
+        self.start_or_end_scale_down(hpa, &options);
 
         let owner = self.shared.hpas.scaled_objects.owner(hpa);
         let is_paused = owner.as_deref().is_some_and(pauses_scale_up);
@@ -207,7 +212,7 @@ impl AssistedHpa {
             (is_assisted || options.least_loaded.is_some() || self.needs_reads_to_tidy(hpa))
                 && !is_paused
                 && !self.shared.hpas.scaled_objects.may_hide_lag(hpa)
-                && is_working(&hpa.status)
+                && BuiltInStatus(hpa).is_working()
                 && !self.shared.has_just_failed(hpa);
         let estimate = self.read(hpa, &policy, period, is_read).await;
         self.zero
@@ -276,19 +281,30 @@ impl AssistedHpa {
         estimate.filter(|_| is_wanted)
     }
 
-    fn start_or_end_scale_down(&mut self, options: &Annotated, policy: &Policy) {
+    fn start_or_end_scale_down(&mut self, hpa: &Arc<HorizontalPodAutoscaler>, options: &Annotated) {
         if ManagedScaleDown::of(options).is_none() {
             self.scale_down = None;
         } else if self.scale_down.is_none() {
-            let mut scale_down = ScaleDownManager::new(self.shared.clone(), self.key.clone());
-            if let Some((history, replicas)) =
-                self.estimated
-                    .for_scale_down(policy, self.built_in(), self.shared.now())
-            {
-                scale_down.take_over(history, replicas);
+            let mut scale_down = ScaleDownManager::new(self.shared.clone(), hpa);
+            if let Some(replicas) = self.estimated.size {
+                scale_down.take_over(replicas, self.estimated.grown_at);
             }
             self.scale_down = Some(scale_down);
         }
+    }
+
+    async fn sync_scale_down(
+        &mut self,
+        hpa: &Arc<HorizontalPodAutoscaler>,
+        period: Span,
+    ) -> Option<SyncReport> {
+        let sync = self.scale_down.as_mut()?.turn(hpa, period).await?;
+
+        // Otherwise the turn that is one period of a scaling policy later would come just too early for the next step.
+        if sync.replicas_after < sync.replicas_before {
+            self.last_turn = self.shared.now();
+        }
+        Some(sync)
     }
 
     /// Takes the place of [`Self::read_and_estimate`], so that each metric is read only once in a turn.
@@ -298,8 +314,7 @@ impl AssistedHpa {
         policy: &Policy,
         period: Span,
     ) -> Option<EstimatedSync> {
-        let scale_down = self.scale_down.as_mut()?;
-        let sync = scale_down.turn(hpa, policy, period).await?;
+        let sync = self.sync_scale_down(hpa, period).await?;
 
         let mut estimate = self
             .shared
@@ -332,7 +347,7 @@ impl AssistedHpa {
         self.shared
             .reconciler
             .writes()
-            .backoff(&self.key, self.shared.now())
+            .backoff(&self.key, Direction::Up, self.shared.now())
     }
 
     /// Makes the one change of this turn, if any is due.

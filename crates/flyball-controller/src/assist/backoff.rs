@@ -1,7 +1,5 @@
-//! When to leave an HPA to the built-in controller: while its syncs fail, after a useless wake, and if wakes cause no sync.
+//! When to leave an HPA to the built-in controller: after a useless wake, and if wakes cause no sync.
 
-use flyball_api::autoscaling::is_scaling_disabled;
-use flyball_api::autoscaling::v2::HorizontalPodAutoscalerStatus;
 use flyball_core::time::{Instant, Span};
 
 /// The longest wait after useless wakes.
@@ -42,21 +40,6 @@ impl RetryBackoff {
     }
 }
 
-/// Whether the last sync of the built-in controller has read the scale and all metrics that it needed.
-pub(super) fn is_working(status: &HorizontalPodAutoscalerStatus) -> bool {
-    let has_failed = status.conditions.iter().any(|condition| {
-        ["AbleToScale", "ScalingActive"].contains(&condition.r#type.as_str())
-            && condition.status == "False"
-            // The workload was at zero, and KEDA may have started it since.
-            && !is_scaling_disabled(&condition.reason)
-    });
-    let has_gap = status
-        .current_metrics
-        .iter()
-        .any(|one| one.r#type.is_empty());
-    !(status.conditions.is_empty() || has_failed || has_gap)
-}
-
 /// Whether wakes cause syncs of one HPA. Others may be fine, as when only this one has a slow metric.
 #[derive(Debug, Default)]
 pub(super) struct UnansweredWakes {
@@ -84,43 +67,12 @@ impl UnansweredWakes {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::{from_value, json};
-
     use super::*;
 
     const BUILT_IN: Span = Span::seconds(15);
 
     fn at(seconds: i64) -> Instant {
         Instant(seconds * 1000)
-    }
-
-    #[test]
-    fn the_built_in_controller_works_if_it_has_read_each_metric_that_it_needs() {
-        let active =
-            |status, reason| json!([{"type": "ScalingActive", "status": status, "reason": reason}]);
-        let valid = active("True", "ValidMetricFound");
-        for (status, expected) in [
-            (json!({}), false),
-            (
-                json!({"conditions": valid, "currentMetrics": [{"type": "External"}]}),
-                true,
-            ),
-            (
-                json!({"conditions": valid, "currentMetrics": [{"type": "External"}, {"type": ""}]}),
-                false,
-            ),
-            (
-                json!({"conditions": active("False", "FailedGetExternalMetric")}),
-                false,
-            ),
-            (
-                json!({"conditions": active("False", "ScalingDisabled")}),
-                true,
-            ),
-        ] {
-            let works = is_working(&from_value(status.clone()).unwrap());
-            assert_eq!(works, expected, "{status}");
-        }
     }
 
     #[test]

@@ -18,8 +18,7 @@ use flyball_core::needs::{Needs, needs};
 use flyball_core::outcome::WriteResult;
 use flyball_core::policy::Policy;
 use flyball_core::snapshot::{ScaleView, Snapshot};
-use flyball_core::time::{Instant, Span};
-use flyball_hpa::assist::scale_down::keep_scale_up;
+use flyball_core::time::Instant;
 use flyball_hpa::assist::scale_up::{ScaleUpSeries, due_scale_up};
 use flyball_hpa::lower;
 
@@ -68,35 +67,15 @@ pub(super) struct EstimatedHistory {
     history: History,
     pub(super) size: Option<i32>,
     pub(super) series: ScaleUpSeries,
-    last_read: Instant,
-    /// The last scale-up, or the end of the last gap between reads. A scale-down window begins no earlier.
-    complete_since: Instant,
+    /// When `size` was first seen, or has last risen.
+    pub(super) grown_at: Instant,
 }
 
 impl EstimatedHistory {
-    /// The recommendations that a managed scale-down can begin with, and the replica count that goes with them. `None` unless the
-    /// metrics were read until `now`.
-    pub(super) fn for_scale_down(
-        &self,
-        policy: &Policy,
-        built_in: Span,
-        now: Instant,
-    ) -> Option<(History, i32)> {
-        let replicas = self.size.filter(|_| !self.has_gap(built_in, now))?;
-
-        let mut history = self.history.clone();
-        keep_scale_up(&mut history, policy, replicas, self.complete_since);
-        Some((history, replicas))
-    }
-
-    fn has_gap(&self, built_in: Span, now: Instant) -> bool {
-        now.since(self.last_read) > Span(2 * built_in.0)
-    }
-
     /// Records the replica count of the workload. Returns whether a running workload was scaled up.
     pub(super) fn saw(&mut self, size: i32, policy: &Policy, now: Instant) -> bool {
         if Some(size) > self.size {
-            self.complete_since = now;
+            self.grown_at = now;
         }
 
         // KEDA scales from and to zero, and the built-in controller does not count that.
@@ -208,11 +187,6 @@ impl Assistant {
                 .would_compound(best, built_in, snapshot.now)
         });
         estimated.history = conclude(decision, &WriteResult::NotAsked, snapshot.now).history;
-
-        if estimated.has_gap(built_in, snapshot.now) {
-            estimated.complete_since = snapshot.now;
-        }
-        estimated.last_read = snapshot.now;
 
         Ok(EstimatedSync {
             size: scale.spec,

@@ -4,26 +4,30 @@
 mod change_store;
 mod report;
 
-use std::sync::Arc;
-use std::sync::atomic::Ordering;
+use std::sync::{Arc, OnceLock};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::keda::pauses::KedaPauses;
-use flyball_api::time::UnixMs;
-use flyball_core::condition::Condition;
-use flyball_core::history::History;
+use flyball_core::condition::{Condition, ConditionKind};
+use flyball_core::history::Recommendation;
 use flyball_core::message::Reason;
-use flyball_core::options::is_memory;
+use flyball_core::options::{METRICS_FAILING, is_memory};
 use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::assist::scale_up::longest_gap;
+use flyball_hpa::lower;
+use flyball_hpa::reading::Gathered;
+use flyball_hpa::write_record::Direction;
 
 use super::Assistant;
-use super::backoff::is_working;
+use crate::cache::hpa_cache::key_of;
 use crate::key::ObjectKey;
 use crate::schedule::lanes::{Unfinished, Yielding};
 use crate::sync::adapter_reads::schedule_adds_pods;
+use crate::sync::built_in_status::{BuiltInStatus, is_per_pod};
+use crate::sync::gather::{TimedReading, first_failure};
 use crate::sync::own_changes::Announcement;
-use crate::sync::reconcile::{ManagedSync, is_built_in_limited};
+use crate::sync::reconcile::{ManagedSync, OwnReads, Seen};
 use crate::sync::remembered::Remembered;
 use crate::sync::report::SyncReport;
 use change_store::ChangeStore;
@@ -31,64 +35,117 @@ use report::{ScaleDownObstacle, ScaleDownReporter};
 
 /// After so many failed syncs in a row, while those of the built-in controller work, the HPA counts as not managed.
 const FAILURES_MAX: u32 = 3;
+/// How long a read that can't gain an early scale-up waits for its adapter.
+const SHORT_WAIT: Span = Span::seconds(1);
 
 /// It exists while the HPA has both lines.
 pub(super) struct ScaleDownManager {
     shared: Arc<Assistant>,
     key: ObjectKey,
+    /// The last version that was observed, and since when it has had its status.
+    hpa: Arc<HorizontalPodAutoscaler>,
+    status_since: Instant,
+    /// Until this time, its status may be about an earlier spec.
+    unsettled_until: Instant,
+    /// The limit and the replica count at which the built-in controller waits for Flyball, and whether no turn has seen that yet.
+    waits_at: Option<(Reason, i32)>,
+    is_awaited: bool,
     timers: Vec<Condition>,
-    last_replicas: Option<i32>,
-    /// When the last sync that was not skipped has ended, or when this began.
+    seen: Seen,
+    /// When the last sync that has made a decision began.
     last_sync: Instant,
-    /// The same for the syncs that have tried to read the metrics.
+    /// The same for those that count towards the one read in each global period.
     last_read: Instant,
+    /// `status.replicas` of the scale in the last sync.
+    last_pods: i32,
     failures: u32,
-    last_error: String,
     store: ChangeStore,
     reporter: ScaleDownReporter,
 }
 
 impl ScaleDownManager {
-    pub(super) fn new(shared: Arc<Assistant>, key: ObjectKey) -> Self {
-        Self {
+    pub(super) fn new(shared: Arc<Assistant>, hpa: &Arc<HorizontalPodAutoscaler>) -> Self {
+        let mut manager = Self {
             reporter: ScaleDownReporter::new(shared.clone()),
             store: ChangeStore::new(shared.clone()),
-            last_sync: shared.now(),
-            last_read: shared.now(),
+            unsettled_until: shared.now().plus(longest_gap(shared.built_in.sync_period)),
+            status_since: shared.now(),
             shared,
-            key,
+            key: key_of(hpa),
+            hpa: hpa.clone(),
+            waits_at: None,
+            is_awaited: false,
             timers: Vec::new(),
-            last_replicas: None,
+            seen: Seen::default(),
+            last_sync: Instant::default(),
+            last_read: Instant::default(),
+            last_pods: 0,
             failures: 0,
-            last_error: String::new(),
-        }
-    }
-
-    /// Begins with the recommendations for a workload with these `replicas`, instead of waiting for a whole new window.
-    pub(super) fn take_over(&mut self, history: History, replicas: i32) {
-        let remembered = Remembered {
-            history,
-            last: None,
         };
-        self.shared
-            .reconciler
-            .remembered()
-            .insert(self.key.clone(), remembered);
-        self.last_replicas = Some(replicas);
+        manager.observe(hpa);
+        manager
     }
 
-    /// Syncs the HPA if that is allowed, and reports the result. Returns the sync if its metrics can be used for a scale-up.
+    /// Keeps `replicas` for a window from the time `at`, when they were last scaled up, instead of from now.
+    pub(super) fn take_over(&mut self, replicas: i32, at: Instant) {
+        let mut remembered = Remembered::default();
+        (remembered.history).record(Recommendation { replicas, at }, None);
+        (self.shared.reconciler.remembered()).insert(self.key.clone(), remembered);
+
+        self.seen.replicas = Some(replicas);
+        self.seen.own_entry = at;
+    }
+
+    /// Takes the newest version of the HPA. Returns whether a step is due that the built-in controller can't make.
+    pub(super) fn observe(&mut self, hpa: &Arc<HorizontalPodAutoscaler>) -> bool {
+        let now = self.shared.now();
+        if hpa.status != self.hpa.status {
+            self.status_since = now;
+            self.unsettled_until = now;
+            self.seen.pods = self.last_pods;
+        }
+        if hpa.spec != self.hpa.spec {
+            self.unsettled_until = now.plus(longest_gap(self.shared.built_in.sync_period));
+        }
+        self.hpa = hpa.clone();
+
+        let waits_at = if self.delays_scale_up(hpa) {
+            Some((Reason::ScaleUpLimit, hpa.status.current_replicas))
+        } else {
+            let from = BuiltInStatus(hpa).scales_down_from();
+            from.map(|replicas| (Reason::ScaleDownLimit, replicas))
+        };
+        self.is_awaited |= waits_at.is_some() && waits_at != self.waits_at;
+        self.waits_at = waits_at;
+        self.is_awaited
+    }
+
+    /// Syncs the HPA if that is allowed, and reports the result.
     pub(super) async fn turn(
         &mut self,
         hpa: &Arc<HorizontalPodAutoscaler>,
-        policy: &Policy,
         period: Span,
+    ) -> Option<SyncReport> {
+        let is_awaited = std::mem::take(&mut self.is_awaited);
+        let report = self.choose_sync(hpa, period, is_awaited).await?;
+
+        // If the built-in controller has called too early for a scaling policy, the next read must stay where it is.
+        if !is_awaited || report.replicas_after != report.replicas_before {
+            self.last_read = self.last_sync;
+        }
+        Some(report)
+    }
+
+    /// Reads the metrics if that is allowed now, and otherwise makes do with the status.
+    async fn choose_sync(
+        &mut self,
+        hpa: &Arc<HorizontalPodAutoscaler>,
+        period: Span,
+        is_awaited: bool,
     ) -> Option<SyncReport> {
         let pauses = match self.check(hpa) {
             Ok(pauses) => pauses,
             Err(obstacle) => {
-                // The window has a gap, so the next scale-down waits for a whole new one.
-                self.last_replicas = None;
                 self.timers.clear();
                 self.reporter.stopped(hpa, obstacle);
                 return None;
@@ -96,67 +153,48 @@ impl ScaleDownManager {
         };
 
         let shared = self.shared.clone();
-        self.store.restore(hpa, policy).await;
+        let built_in = shared.built_in.sync_period;
+        let policy = self.policy(hpa);
+        self.store.restore(hpa, &policy).await;
 
         // While one metric fails, the others can still need more pods.
-        let may_read = !shared.has_just_failed(hpa)
-            && (is_working(&hpa.status) || self.delays_scale_up(hpa, policy));
+        let status = BuiltInStatus(hpa);
+        let delays_scale_up = self.delays_scale_up(hpa);
+        let may_read = (status.is_working() || delays_scale_up)
+            && !shared.has_just_failed(hpa)
+            && !shared.hpas.scaled_objects.may_hide_lag(hpa);
 
-        let managed = Arc::new(ManagedSync {
-            period,
-            built_in_period: shared.built_in.sync_period,
-            pauses,
-            timers: self.timers.clone(),
-            last_replicas: self.last_replicas,
-            may_read: may_read.into(),
-            built_in_fails: !is_working(&hpa.status),
-            changes: self.store.changes().clone(),
-            may_announce: self.store.may_announce(),
-            announcement: Announcement::NotMade.into(),
-        });
+        let is_early = period < built_in && !is_awaited;
+        let is_paused = shared.reconciler.failed_reads.paused_until_ms(hpa) > shared.now().0;
+        if may_read && (is_early || !is_paused) {
+            let patience_ms = if is_early { period.0 } else { SHORT_WAIT.0 };
+            let managed = self.managed(period, pauses.clone(), OwnReads::All);
 
-        // Schedules and fallbacks go on while nothing is read. Pods that have to return don't wait for a pause either.
-        let paused_until_ms = if may_read && !self.delays_scale_up(hpa, policy) {
-            shared.reconciler.failed_reads.paused_until_ms(hpa)
-        } else {
-            0
-        };
-        let yielding = self.yielding(hpa, policy, period);
-        let sync = self.sync(hpa.clone(), yielding, paused_until_ms, managed.clone());
-        let report = match sync.await {
-            Ok(report) => report,
-            Err(Unfinished::Skipped) => {
-                self.skip(hpa);
-                return None;
+            match self.sync(hpa, managed, Some(patience_ms)).await {
+                Err(Unfinished::Skipped) => {}
+                result => return result.ok(),
             }
-            Err(Unfinished::Stopped) => return None,
-        };
-        self.last_sync = shared.now();
-
-        let counts = report.replicas_before.zip(report.replicas_after);
-        let added = counts.map_or(0, |(from, to)| to - from);
-        self.store.record(added, *managed.announcement());
-
-        if let Some(outcome) = &report.outcome {
-            self.timers.clone_from(&outcome.status.conditions);
-            self.timers.retain(is_memory);
-            self.last_replicas = report.replicas_after.or(self.last_replicas);
         }
 
-        if may_read {
-            self.last_read = self.last_sync;
-            self.count_failure(report.errors.last());
+        // The status takes the place of the reads. Those that it can't replace are made once in each global period.
+        let needs_all = delays_scale_up && may_read;
+        let needs_some =
+            status.recommends_fewer() && policy.metrics.iter().any(|one| is_per_pod(one));
+        let now = shared.now();
+        let is_due = is_awaited
+            || now.since(self.last_read).0 > built_in.0 - period.0 * 9 / 10
+            || schedule_adds_pods(hpa, self.seen.replicas.unwrap_or(0), now, Span(0));
+        if (needs_all || needs_some) && !is_due {
+            return None;
         }
-        if let Some(backoff) = shared.reconciler.writes().backoff(&self.key, shared.now()) {
-            self.reporter
-                .stopped(hpa, ScaleDownObstacle::Undone(backoff));
-        } else if self.failures >= FAILURES_MAX {
-            self.reporter
-                .stopped(hpa, ScaleDownObstacle::Failing(&self.last_error));
+
+        let reads = if needs_all {
+            OwnReads::All
         } else {
-            self.reporter.decided(hpa, report.outcome.as_ref()?);
-        }
-        managed.may_read.load(Ordering::Relaxed).then_some(report)
+            OwnReads::Needed
+        };
+        let managed = self.managed(period, pauses, reads);
+        self.sync(hpa, managed, None).await.ok()
     }
 
     /// Does what can wait until a turn has made its scale-up.
@@ -177,9 +215,6 @@ impl ScaleDownManager {
         if pauses.up() && pauses.down() {
             return Err(ScaleDownObstacle::Paused);
         }
-        if scaled_objects.may_hide_lag(hpa) {
-            return Err(ScaleDownObstacle::ReadsHideLag);
-        }
         if hpa.status.conditions.is_empty() {
             return Err(ScaleDownObstacle::NeverSynced);
         }
@@ -195,80 +230,128 @@ impl ScaleDownManager {
         }
     }
 
-    /// The sync is a task of its own, so that a controller that stops waits for its write before it removes the marks on pods.
-    async fn sync(
-        &self,
-        hpa: Arc<HorizontalPodAutoscaler>,
-        yielding: Yielding,
-        paused_until_ms: UnixMs,
-        managed: Arc<ManagedSync>,
-    ) -> Result<SyncReport, Unfinished> {
-        let shared = self.shared.clone();
-        let key = self.key.clone();
-        let task = self.shared.tasks.spawn(async move {
-            let sync = Box::pin(shared.reconciler.sync_managed(key, &managed));
-            shared
-                .take_turn(&hpa, managed.period, yielding, paused_until_ms, sync)
-                .await
-        });
-
-        task.await.unwrap_or(Err(Unfinished::Stopped))
-    }
-
-    /// The built-in controller can't scale down or give pods back, so the reads for that take place in each of its periods.
-    fn yielding(&self, hpa: &HorizontalPodAutoscaler, policy: &Policy, period: Span) -> Yielding {
+    fn managed(&self, period: Span, pauses: KedaPauses, reads: OwnReads) -> Arc<ManagedSync> {
         let now = self.shared.now();
-        let replicas = self.last_replicas.unwrap_or(hpa.status.desired_replicas);
-        let built_in = self.shared.built_in.sync_period;
-        if schedule_adds_pods(hpa, replicas, now, built_in) {
-            return Yielding::Never;
-        }
 
-        if is_built_in_limited(hpa, Reason::ScaleDownLimit) || self.delays_scale_up(hpa, policy) {
-            Yielding::Until(self.last_read.plus(built_in).0)
-        } else {
-            Yielding::OrSkip {
-                patience_ms: period.0,
-            }
-        }
+        Arc::new(ManagedSync {
+            period,
+            built_in_period: self.shared.built_in.sync_period,
+            pauses,
+            timers: self.timers.clone(),
+            seen: self.seen.clone(),
+            has_gap: now.since(self.last_sync) > longest_gap(self.shared.built_in.sync_period),
+            observed: (self.hpa.clone(), self.status_since),
+            is_settled: now >= self.unsettled_until,
+            used: OnceLock::new(),
+            reads,
+            has_failed: false.into(),
+            changes: self.store.changes().clone(),
+            may_announce: self.store.may_announce(),
+            announcement: Announcement::NotMade.into(),
+        })
     }
 
-    /// The adapter had no capacity for this turn, or its reads are paused.
-    fn skip(&mut self, hpa: &HorizontalPodAutoscaler) {
-        if self.shared.now().since(self.last_sync) <= self.shared.built_in.sync_period {
+    /// With `patience_ms`, the sync yields, and is skipped after that time.
+    ///
+    /// It is a task of its own, so that a controller that stops waits for its write before it removes the marks on pods.
+    async fn sync(
+        &mut self,
+        hpa: &Arc<HorizontalPodAutoscaler>,
+        managed: Arc<ManagedSync>,
+        patience_ms: Option<i64>,
+    ) -> Result<SyncReport, Unfinished> {
+        let began = self.shared.now();
+        let task = self.shared.tasks.spawn({
+            let shared = self.shared.clone();
+            let hpa = hpa.clone();
+            let managed = managed.clone();
+            async move {
+                let sync = Box::pin(shared.reconciler.sync_managed(key_of(&hpa), &managed));
+                let Some(patience_ms) = patience_ms else {
+                    return shared.with_seat(sync).await.ok_or(Unfinished::Stopped);
+                };
+
+                let yielding = Yielding::OrSkip { patience_ms };
+                let paused_until_ms = shared.reconciler.failed_reads.paused_until_ms(&hpa);
+                let turn = shared.take_turn(&hpa, managed.period, yielding, paused_until_ms, sync);
+                turn.await
+            }
+        });
+        let report = task.await.unwrap_or(Err(Unfinished::Stopped))?;
+
+        let counts = report.replicas_before.zip(report.replicas_after);
+        let added = counts.map_or(0, |(from, to)| to - from);
+        self.store.record(added, *managed.announcement());
+        self.remember(hpa, &managed, &report, began);
+        self.report(hpa, &report);
+        Ok(report)
+    }
+
+    fn remember(
+        &mut self,
+        hpa: &HorizontalPodAutoscaler,
+        managed: &ManagedSync,
+        report: &SyncReport,
+        began: Instant,
+    ) {
+        let Some((outcome, scale)) = report.outcome.as_ref().zip(report.scale) else {
             return;
+        };
+        self.last_sync = began;
+        self.timers.clone_from(&outcome.status.conditions);
+        self.timers.retain(is_memory);
+
+        let failing = ConditionKind::Other(METRICS_FAILING.into());
+        if managed.has_grown_to(scale.spec, hpa)
+            || self.timers.iter().any(|one| one.kind == failing)
+        {
+            self.seen.own_entry = self.shared.now();
         }
 
-        // The built-in controller may have seen a peak meanwhile, so the next scale-down waits for a whole new window.
-        self.last_replicas = None;
+        let policy = self.policy(hpa);
+        let metrics = policy.metrics.iter().zip(report.readings.iter());
+        let mut of_pods = metrics.filter(|(metric, _)| is_per_pod(metric)).peekable();
+        let is_complete = |timed: &TimedReading| matches!(&timed.gathered, Gathered::PerPod(groups) if groups.missing().count == 0);
+        if of_pods.peek().is_some() && of_pods.all(|(_, timed)| is_complete(timed)) {
+            self.seen.all_values = began;
+        }
 
-        let paused_until_ms = self.shared.reconciler.failed_reads.paused_until_ms(hpa);
-        let obstacle = if paused_until_ms > self.shared.now().0 {
-            ScaleDownObstacle::ReadsHaveFailed
-        } else {
-            ScaleDownObstacle::AdapterIsBusy
-        };
-        self.reporter.stopped(hpa, obstacle);
+        self.seen.hpa = managed.used.get().cloned();
+        self.seen.replicas = report.replicas_after;
+        self.seen.pods = self.seen.pods.max(scale.status);
+        self.last_pods = scale.status;
+    }
+
+    fn report(&mut self, hpa: &HorizontalPodAutoscaler, report: &SyncReport) {
+        let error = report.errors.last();
+        if BuiltInStatus(hpa).is_working() {
+            self.failures = error.map_or(0, |_| self.failures.saturating_add(1));
+        }
+
+        let writes = self.shared.reconciler.writes();
+        if let Some(backoff) = writes.backoff(&self.key, Direction::Down, self.shared.now()) {
+            self.reporter
+                .stopped(hpa, ScaleDownObstacle::Undone(backoff));
+        } else if let Some(error) = error.filter(|_| self.failures >= FAILURES_MAX) {
+            self.reporter
+                .stopped(hpa, ScaleDownObstacle::Failing(error));
+        } else if let Some(outcome) = &report.outcome {
+            let is_exact = first_failure(&report.readings).is_none();
+            self.reporter.decided(hpa, outcome, is_exact);
+        }
     }
 
     /// Whether the built-in controller waits for a scale-up policy that doesn't count the pods that Flyball has removed.
-    fn delays_scale_up(&self, hpa: &HorizontalPodAutoscaler, policy: &Policy) -> bool {
-        let Some(behavior) = &policy.behavior else {
-            return false;
-        };
-        let period_start = self.shared.now().minus(behavior.up.longest_period());
-
-        is_built_in_limited(hpa, Reason::ScaleUpLimit)
-            && self.store.changes().has_removed_since(period_start)
+    fn delays_scale_up(&self, hpa: &HorizontalPodAutoscaler) -> bool {
+        BuiltInStatus(hpa).has(Reason::ScaleUpLimit)
+            && self.policy(hpa).behavior.is_some_and(|behavior| {
+                let period_start = self.shared.now().minus(behavior.up.longest_period());
+                self.store.changes().has_removed_since(period_start)
+            })
     }
 
-    fn count_failure(&mut self, error: Option<&String>) {
-        if let Some(error) = error {
-            self.failures = self.failures.saturating_add(1);
-            self.last_error.clone_from(error);
-        } else {
-            self.failures = 0;
-        }
+    fn policy(&self, hpa: &HorizontalPodAutoscaler) -> Policy {
+        lower::policy(hpa, &self.shared.built_in.settings)
     }
 }
 

@@ -3,6 +3,7 @@
 mod busy_adapter;
 mod harm;
 mod scale_down;
+mod status_values;
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -42,6 +42,8 @@ impl Assistant {
                 self.delays.ended(&key, period, self.source(period), waits);
                 self.lateness.ended(&key, next, waits, now_ms)
             }
+            // Without a short period, nothing waits for these reads.
+            Err(Unfinished::Skipped) if period >= self.built_in.sync_period => None,
             Err(Unfinished::Skipped) => {
                 self.delays.skipped(&key, waits);
                 self.lateness.skipped(&key, next, waits, now_ms)

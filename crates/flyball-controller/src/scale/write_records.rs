@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use flyball_core::time::{Instant, Span};
-use flyball_hpa::write_record::{ScaleWrite, WriteRecord};
+use flyball_hpa::write_record::{Direction, ScaleWrite, WriteRecord};
 
 use super::writers::TargetWatch;
 use crate::events::reminders::Reminders;
@@ -55,8 +55,13 @@ impl WriteRecords {
     }
 
     /// See [`WriteRecord::backoff`].
-    pub(crate) fn backoff(&self, key: &ObjectKey, now: Instant) -> Option<Span> {
-        self.with(key, |writes| writes.record.backoff(now))
+    pub(crate) fn backoff(
+        &self,
+        key: &ObjectKey,
+        direction: Direction,
+        now: Instant,
+    ) -> Option<Span> {
+        self.with(key, |writes| writes.record.backoff(direction, now))
     }
 
     pub(crate) fn forget(&self, key: &ObjectKey) {

@@ -11,7 +11,7 @@ pub fn is_in(reading: &Reading<'_>) -> bool {
             values.iter().map(|value| i128::from(*value)).sum::<i128>() < 0
         }
         Reading::PerPod(groups) => groups.counted().usage < 0,
-        Reading::BadSelector(_) | Reading::Unavailable(_) => false,
+        Reading::AtMost(_) | Reading::BadSelector(_) | Reading::Unavailable(_) => false,
     }
 }
 

@@ -56,8 +56,8 @@ pub fn lengthen_short_window(policy: &mut Policy, period: Span, built_in: Span) 
     }
 }
 
-/// Keeps `replicas`, which another client has scaled up to, for a whole scale-down window.
-pub fn keep_scale_up(history: &mut History, policy: &Policy, replicas: i32, now: Instant) {
+/// Keeps `replicas` for a whole scale-down window from `now` on.
+pub fn keep_replicas(history: &mut History, policy: &Policy, replicas: i32, now: Instant) {
     let windows = Windows::of_policy(policy);
     let cutoff = now.minus(windows.up.max(windows.down));
 

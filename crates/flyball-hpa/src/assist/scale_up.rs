@@ -18,7 +18,7 @@ pub fn due_scale_up(from: i32, decided: i32, best: &Recommended) -> Option<i32> 
 }
 
 /// The longest usual time between two syncs of the built-in controller, which can be a little late.
-pub(crate) fn longest_gap(built_in: Span) -> Span {
+pub fn longest_gap(built_in: Span) -> Span {
     Span(built_in.0 + built_in.0 / 3)
 }
 

@@ -2,9 +2,6 @@
 
 use flyball_api::autoscaling::TWIN;
 use flyball_api::options::scale_down::{MANAGE_SCALE_DOWN, ManagedScaleDown};
-use flyball_hpa::assist::triggers::limit_of_reads;
-use flyball_hpa::keda::Owner;
-use serde::Deserialize as _;
 
 use super::option_invalid::annotated;
 use super::option_misses_flagger_primary::canary;
@@ -14,9 +11,9 @@ pub(super) const RULE: Rule = Rule {
     id: "scale-down-not-managed",
     severity: Severity::Warning,
     summary: "An autoscaler leaves scale-down to assist mode, which can't serve it",
-    reason: "With `selectPolicy: Disabled`, it then never scales down. Assist mode skips twins, \
-        Flagger's primary autoscaler, and Kafka triggers with `excludePersistentLag`. The \
-        rule also applies if your lint configuration has another `mode` than `assist`.",
+    reason: "With `selectPolicy: Disabled`, it then never scales down. Assist mode skips twins \
+        and Flagger's primary autoscaler. The rule also applies if your lint configuration has \
+        another `mode` than `assist`.",
     also: &[],
     bad: "\
 apiVersion: autoscaling.flyball.dev/v2
@@ -41,14 +38,10 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
     }
 
     let field = format!("metadata.annotations.{MANAGE_SCALE_DOWN}");
-    let owner = Owner::deserialize(&subject.item.value).unwrap_or_default();
 
     let found = if subject.item.api_version == TWIN || subject.has_other_mode {
         let text = "the workload never scales down, because only assist mode manages scale-down, and only for native HPAs";
         Violation::new(field, text).help("set selectPolicy: Max, and remove the annotation")
-    } else if let Some(limit) = limit_of_reads(&owner) {
-        let text = "the workload never scales down, because Flyball must not read a Kafka trigger with excludePersistentLag";
-        Violation::new(field, text).help(limit.advice())
     } else if let Some(canary) = canary(subject).filter(|_| subject.scaled.is_none()) {
         let text = format!(
             "the primary of {} never scales down, because Flagger copies selectPolicy: Disabled but no annotations",
@@ -118,10 +111,6 @@ spec: {autoscalerRef: {kind: HorizontalPodAutoscaler, name: web}}
             (
                 BOTH_LINES.replace("Count: 1", "Count: 0"),
                 "option-bypassed-by-keda",
-            ),
-            (
-                BOTH_LINES.replace("topic:", "excludePersistentLag: 'true', topic:"),
-                super::RULE.id,
             ),
             (
                 BOTH_LINES.replace("fallback-replicas: '5'", "paused: up"),

@@ -16,7 +16,7 @@ use flyball_core::time::{Instant, Span};
 use flyball_hpa::assist::period::assisted_period;
 use flyball_hpa::assist::scale_up::{ScaleUpSeries, due_scale_up};
 use flyball_hpa::assist::{Limit, Way};
-use flyball_hpa::write_record::{ScaleWrite, WriteKind, WriteRecord};
+use flyball_hpa::write_record::{Direction, ScaleWrite, WriteKind, WriteRecord};
 use flyball_hpa::writer::Writer;
 
 use crate::Second;
@@ -123,7 +123,9 @@ impl Assist {
         let best = outcome.recommendation.as_ref();
         let built_in = Span::seconds(self.built_in.into());
         let due = best
-            .filter(|_| grows(outcome) && !is_periodic && self.writes.backoff(now).is_none())
+            .filter(|_| {
+                grows(outcome) && !is_periodic && self.writes.backoff(Direction::Up, now).is_none()
+            })
             .and_then(|best| due_scale_up(from, outcome.status.desired, best));
         let would_compound =
             best.is_some_and(|best| self.series.would_compound(best, built_in, now));

@@ -6,7 +6,6 @@ use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::options::{Annotated, Options};
 use flyball_core::policy::{Policy, Settings};
 use flyball_core::time::Span;
-use flyball_hpa::assist::Limit;
 use flyball_hpa::assist::scale_down::{enable_scale_down, lengthen_short_window};
 
 use crate::Second;
@@ -26,11 +25,6 @@ pub(crate) fn effective_options(hpa: &HorizontalPodAutoscaler) -> Annotated {
             why,
             "remove the annotation, and set selectPolicy: Max",
         );
-    }
-    if Setup::of(hpa).keda.is_some_and(|plan| plan.has_one_reader) {
-        let why = "Flyball must not read a Kafka trigger with excludePersistentLag";
-        return ManagedScaleDown::refuse(options, why, Limit::ReadsHideLag.advice())
-            .beside_built_in();
     }
     options.beside_built_in()
 }

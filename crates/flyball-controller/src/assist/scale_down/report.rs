@@ -23,10 +23,7 @@ const RENEW_AFTER: Span = Span::seconds(120);
 pub(super) enum ScaleDownObstacle<'a> {
     Paused,
     NeverSynced,
-    AdapterIsBusy,
-    ReadsHaveFailed,
     UnknownScaledObject,
-    ReadsHideLag,
     /// With the length of the pause.
     Undone(Span),
     /// With the message of the condition.
@@ -45,7 +42,13 @@ impl ScaleDownReporter {
         Self { shared, last: None }
     }
 
-    pub(super) fn decided(&mut self, hpa: &HorizontalPodAutoscaler, outcome: &Outcome) {
+    /// The recommendation `is_exact` unless the status has taken the place of a read.
+    pub(super) fn decided(
+        &mut self,
+        hpa: &HorizontalPodAutoscaler,
+        outcome: &Outcome,
+        is_exact: bool,
+    ) {
         let from = outcome.status.current;
         let what = match (outcome.action, from) {
             _ if !outcome.settled => "does not scale".to_owned(),
@@ -54,7 +57,7 @@ impl ScaleDownReporter {
             _ => format!("has scaled from {from} to {}", outcome.status.desired),
         };
 
-        self.send(hpa, managed(&what, &reason(outcome)));
+        self.send(hpa, managed(&what, &reason(outcome, is_exact)));
     }
 
     pub(super) fn stopped(
@@ -68,22 +71,11 @@ impl ScaleDownReporter {
                 "does not scale",
                 "it waits for the first sync of the built-in controller",
             ),
-            ScaleDownObstacle::AdapterIsBusy => managed(
-                "does not scale",
-                "it reads the metrics only when their adapter has capacity to spare, until the built-in controller recommends a scale-down",
-            ),
-            ScaleDownObstacle::ReadsHaveFailed => managed(
-                "does not scale",
-                "it pauses its reads because they have failed, until the built-in controller recommends a scale-down",
-            ),
             ScaleDownObstacle::UnknownScaledObject => not_managed(
                 "the ScaledObject can't be read, and may be paused; check that Flyball may list scaledobjects.keda.sh",
             ),
-            ScaleDownObstacle::ReadsHideLag => not_managed(
-                "its reads would hide the lag of a Kafka trigger with excludePersistentLag; set useCachedMetrics on that trigger",
-            ),
             ScaleDownObstacle::Undone(pause) => not_managed(&format!(
-                "a user or a tool resets its writes, so it makes none for {} minutes; follow the advice in the event ScaleUndone",
+                "a user or a tool resets its writes, so it makes no scale-down for {} minutes; follow the advice in the event ScaleUndone",
                 pause.whole_seconds() / 60
             )),
             ScaleDownObstacle::BuiltInFails(why) => {
@@ -115,7 +107,7 @@ impl ScaleDownReporter {
     }
 }
 
-fn reason(outcome: &Outcome) -> String {
+fn reason(outcome: &Outcome, is_exact: bool) -> String {
     if let Some(error) = outcome.error.as_ref().filter(|_| !outcome.settled) {
         return error.to_string();
     }
@@ -144,7 +136,8 @@ fn reason(outcome: &Outcome) -> String {
         }
         _ => "",
     };
-    format!("the metrics recommend {recommended}{limit}")
+    let at_most = if is_exact { "" } else { "at most " };
+    format!("the metrics recommend {at_most}{recommended}{limit}")
 }
 
 fn managed(what: &str, why: &str) -> Event {

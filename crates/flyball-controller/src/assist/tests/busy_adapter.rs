@@ -57,14 +57,16 @@ async fn a_wake_takes_the_place_of_a_read() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn after_skipped_reads_a_scale_down_waits_for_one_whole_window() {
+async fn a_scale_down_follows_the_status_at_once() {
     let world = World::managed(content(), &[]).await;
     world.slow_down().await;
 
-    world.server.send(HPAS, "MODIFIED", &disabled());
+    let mut limited = disabled();
+    let value = json!({"type": "External", "external": {"current": {"averageValue": "3"}}});
+    limited["status"]["currentMetrics"] = json!([value]);
+    world.synced(&limited);
 
-    assert_eq!(world.written(55).await, None);
-    assert_eq!(world.written(35).await, Some(2));
+    assert_eq!(world.written(7).await, Some(2));
 }
 
 #[tokio::test(start_paused = true)]

@@ -16,11 +16,19 @@ pub(super) fn disabled() -> Value {
     let mut hpa = hpa("True");
     hpa["spec"]["behavior"]["scaleDown"] =
         json!({"selectPolicy": "Disabled", "stabilizationWindowSeconds": 60, "policies": policies});
-    let limited = json!({"type": "ScalingLimited", "status": "True", "reason": "ScaleDownLimit"});
-    hpa["status"]["conditions"]
-        .as_array_mut()
-        .unwrap()
-        .push(limited);
+    limited_at(hpa, 6)
+}
+
+/// The same HPA after a sync that would have scaled down from so many replicas.
+pub(super) fn limited_at(mut hpa: Value, replicas: i32) -> Value {
+    let status = &mut hpa["status"];
+    status["currentReplicas"] = replicas.into();
+    status["desiredReplicas"] = replicas.into();
+    status["conditions"] = json!([
+        {"type": "ScalingActive", "status": "True"},
+        {"type": "ScalingLimited", "status": "True", "reason": "ScaleDownLimit"},
+        {"type": "AbleToScale", "status": "True", "reason": "ReadyForNewScale"},
+    ]);
     hpa
 }
 
@@ -54,7 +62,11 @@ impl World {
         world
     }
 
-    fn annotate(&self, more: &[(&str, &str)]) {
+    pub(super) fn synced(&self, hpa: &Value) {
+        self.server.send(HPAS, "MODIFIED", hpa);
+    }
+
+    pub(super) fn annotate(&self, more: &[(&str, &str)]) {
         let mut annotations = json!({SYNC_PERIOD: "3", MANAGE_SCALE_DOWN: "true"});
         for (name, value) in more {
             annotations[name] = json!(value);
@@ -72,14 +84,19 @@ impl World {
         self.sent("/spec/replicas").first()?.as_i64()
     }
 
-    /// Waits for the scale-down from 6 to 2.
-    pub(super) async fn scale_down(&self) {
-        for _ in 0..70 {
-            if self.written(1).await == Some(2) {
-                return;
+    /// The same, but returns right after the write.
+    pub(super) async fn next_write(&self, seconds: u64) -> Option<i64> {
+        for _ in 0..seconds {
+            if let Some(replicas) = self.written(1).await {
+                return Some(replicas);
             }
         }
-        panic!("there is no scale-down");
+        None
+    }
+
+    /// Waits for the scale-down from 6 to 2.
+    pub(super) async fn scale_down(&self) {
+        assert_eq!(self.next_write(70).await, Some(2));
     }
 
     async fn assert_reports(&self, text: &str, seconds: u64) {
@@ -265,7 +282,7 @@ async fn in_an_outage_it_reads_once_and_the_fallback_goes_on() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn reads_that_fail_only_for_flyball_are_reported_and_start_no_fallback() {
+async fn reads_that_fail_only_for_flyball_start_no_fallback() {
     let world = World::managed(
         disabled(),
         &[(FALLBACK_REPLICAS, "8"), (FALLBACK_AFTER, "0s")],
@@ -276,31 +293,27 @@ async fn reads_that_fail_only_for_flyball_are_reported_and_start_no_fallback() {
         .server
         .answer(QUEUE, 403, failure(403, "Forbidden", "no permission"));
 
+    world.assert_reports("recommend at most 5, but", 30).await;
+    assert_eq!(world.written(40).await, Some(5));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_scale_that_is_refused_again_and_again_is_reported() {
+    let world = World::managed(disabled(), &[]).await;
+
+    world.server.answer(&format!("PUT {SCALE}"), 403, json!({}));
+
     world
         .assert_reports("Flyball can't scale down, because its syncs fail", 90)
         .await;
-    assert_eq!(world.written(30).await, None);
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_metric_that_it_must_not_read_is_reported() {
-    let world = World::managed(disabled(), &[]).await;
-    let mut owner = scaled_object(&json!({MANAGE_SCALE_DOWN: "true"}), "False");
-    owner["spec"]["triggers"] =
-        json!([{"type": "kafka", "metadata": {"excludePersistentLag": "true"}}]);
-
-    world.server.send(SCALED_OBJECTS, "MODIFIED", &owner);
-
-    assert_eq!(world.count(QUEUE, 90).await, 0);
-    assert_eq!(world.sent("/reason"), ["ScaleDownNotManaged"]);
-}
-
-#[tokio::test(start_paused = true)]
-async fn before_1_37_it_writes_a_scale_up_and_a_reset_of_that_also_stops_scale_downs() {
+async fn before_1_37_it_writes_a_scale_up_and_a_reset_of_that_stops_no_scale_down() {
     for (manager, again) in [("kube-controller-manager", Some(4)), ("helm", None)] {
         let mut older = disabled();
         older["status"]["observedGeneration"].take();
-        let world = World::managed(older, &[]).await;
+        let world = World::managed(older.clone(), &[]).await;
         world.reverse(Some(manager), 9, 2).await;
         world.written(0).await;
 
@@ -308,7 +321,8 @@ async fn before_1_37_it_writes_a_scale_up_and_a_reset_of_that_also_stops_scale_d
         assert_eq!(world.written(6).await, again, "{manager}");
 
         world.set(4, 10);
-        assert_eq!(world.written(70).await, again.and(Some(1)), "{manager}");
+        world.synced(&limited_at(older, 4));
+        assert_eq!(world.written(70).await, Some(1), "{manager}");
     }
 }
 
@@ -317,7 +331,8 @@ async fn it_gives_back_the_pods_of_several_steps() {
     let world = World::managed(with_slow_scale_up(), &[]).await;
     world.scale_down().await;
     world.set(2, 10);
-    assert_eq!(world.written(61).await, Some(1));
+    world.synced(&limited_at(with_slow_scale_up(), 2));
+    assert_eq!(world.next_write(61).await, Some(1));
 
     world.set(1, 200);
 

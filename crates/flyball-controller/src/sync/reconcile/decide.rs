@@ -71,16 +71,20 @@ impl Attempt<'_> {
         let Facts {
             target, last, busy, ..
         } = facts;
-        let with_scale_up = self.managed.map(|managed| managed.history(self, facts));
-        let history = with_scale_up.as_ref().unwrap_or(&facts.history);
-        let policy = &self.policy;
+        let with_status = self.managed.map(|managed| managed.history(self, facts));
+        let history = with_status.as_ref().unwrap_or(&facts.history);
+        let limited = self.managed.map(|managed| managed.policy(self, target));
+        let policy = limited.as_deref().unwrap_or(&self.policy);
         let detail = self.reconciler.detail;
 
-        let readings: Vec<_> = target
+        let mut readings: Vec<_> = target
             .readings
             .iter()
             .map(|timed| timed.gathered.as_reading())
             .collect();
+        if let Some(managed) = self.managed {
+            managed.add_status(self, target, &mut readings);
+        }
         let snapshot = Snapshot {
             now: self.reconciler.now(),
             scale: target.view(),

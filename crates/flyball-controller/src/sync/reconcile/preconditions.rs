@@ -24,6 +24,7 @@ use super::decide::BusyPodFacts;
 use crate::cache::watch::Watched;
 use crate::key::{ObjectKey, kind_of};
 use crate::sync::act::Preconditions;
+use crate::sync::built_in_status::BuiltInStatus;
 use crate::sync::gather::FoundScale;
 use crate::sync::report::SyncReport;
 
@@ -79,7 +80,13 @@ impl Attempt<'_> {
     fn is_same(&self, latest: &Arc<HorizontalPodAutoscaler>) -> bool {
         let latest = self.with_options(latest);
         let source = self.options.source().unwrap_or(self.hpa);
+
+        // A managed scale-down also rests on the status.
+        let scales_down_from = |hpa| BuiltInStatus(hpa).scales_down_from();
+        let used = self.managed.and_then(|_| scales_down_from(self.hpa));
+
         latest.metadata.uid == self.hpa.metadata.uid
+            && used.is_none_or(|from| scales_down_from(&latest) == Some(from))
             && latest.spec == self.hpa.spec
             && options(&latest).eq(options(source))
     }

@@ -68,7 +68,7 @@ fn the_two_lines_scale_down_only_where_the_controller_would() {
         ),
         (twin, 10),
         (keda_worker(true), 4),
-        (keda_worker(false), 10),
+        (keda_worker(false), 4),
         (
             annotated(
                 keda_worker(true),
