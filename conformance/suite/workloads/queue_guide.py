@@ -50,6 +50,7 @@ class Workers:
     """A copy of the guide's workload under another name. Its manifests can be changed before `deploy`."""
 
     def __init__(self, guide: Guide, name: str, kind: WorkerKind = ONE_JOB) -> None:
+        self.guide = guide
         self.cluster = guide.cluster
         self.name = name
         self.queue = guide.queues[name] = Queue(name, kind)

@@ -5,7 +5,7 @@ import time
 
 from suite.case import Setup, Subjects, case
 from suite.cluster import Cluster
-from suite.neighbours.keda import KEDA
+from suite.neighbours.keda import KEDA, restart_adapter
 from suite.neighbours.redis import REDIS, redis
 from suite.objects import ALWAYS_SIX, FAST, HPAS, MANAGED, SCALED_OBJECTS, options
 from suite.timing import PATIENCE, until
@@ -24,6 +24,8 @@ def prepare(cluster: Cluster) -> Subjects[Workers]:
 
 
 GUIDE = Setup(prepare, neighbours=[REDIS, KEDA], at_once=6, cpu="much")
+OWN_KEDA = Setup(prepare, neighbours=[REDIS, KEDA], cpu="much")
+"""For a case that stops a part of KEDA."""
 
 
 def start_example(workers: Workers) -> None:
@@ -178,3 +180,38 @@ def busy_pods_stay_in_a_fallback(workers: Workers) -> None:
     workers.await_replicas(4)
     workers.await_replicas(2)
     assert not workers.queue.busy_pods_removed()
+
+
+@case(OWN_KEDA, "long")
+def restarts_of_the_metrics_server_hardly_delay_a_scale_down(managed: Workers) -> None:
+    """Both workloads scale on one list, from which no worker takes a job."""
+    alone = Workers(managed.guide, "alone")
+    alone.leave_to_keda()
+    managed.annotations.update(FAST)
+    for workers in (alone, managed):
+        workers.count_only_waiting_jobs()
+        workers.spec["triggers"][0]["metadata"]["listName"] = "both"
+        workers.deploy()
+
+    restart_adapter(managed.cluster, seconds=5)
+    time.sleep(120)
+    restart_adapter(managed.cluster, seconds=5)
+
+    redis("RPUSH both a b c d e")
+    for workers in (alone, managed):
+        workers.await_replicas(5)
+    redis("DEL both")
+    start = time.monotonic()
+
+    seconds: dict[Workers, float] = {}
+
+    def have_scaled_down() -> bool:
+        for workers in (alone, managed):
+            if workers.queue.replicas[-1] == 1:
+                seconds.setdefault(workers, time.monotonic() - start)
+        return len(seconds) == 2
+
+    until("both scale-downs", have_scaled_down, patience=300)
+
+    print(f"       the scale-down took {seconds[managed]:.0f} s, and {seconds[alone]:.0f} s with KEDA alone")
+    assert seconds[managed] <= seconds[alone] + 30

@@ -1,12 +1,13 @@
 """Git has 2 replicas, and a tool resets each count that Flyball writes. The built-in controller soon overwrites the
 reset, often before Flyball's next sync. Flyball must still warn, and stop writing."""
 
+import contextlib
 import time
 
 from suite.case import case
 from suite.chart import Release
 from suite.neighbours.argo_cd import ARGO_CD, Repository, self_healing
-from suite.objects import FAST, MANAGED, Object
+from suite.objects import FAST, MANAGED, NATIVE, Object
 from suite.timing import in_background
 from suite.workloads.apps import APPS, App
 from suite.workloads.managed import SHORT_WINDOW, handed_over, managed_hpa, managing
@@ -109,3 +110,24 @@ def a_custom_resource_is_reset_at_most_twice(app: App) -> None:
         assert resets_while_the_load_falls(app) in (1, 2)
 
     assert "ScaleUndone" in app.warnings()
+
+
+@case(APPS, "long", alone=[True, False])
+def pods_go_after_a_user_has_undone_a_scale_up(app: App, alone: bool) -> None:
+    """The pods return, and later the load ends."""
+    app.deploy(2)
+    down = {"stabilizationWindowSeconds": 30, "selectPolicy": "Max" if alone else "Disabled"}
+    app.autoscale(NATIVE, {} if alone else {"annotations": FAST | MANAGED}, behavior={"scaleDown": down})
+
+    with contextlib.nullcontext() if alone else managing(app):
+        app.await_built_in_sync()
+        time.sleep(1)
+        app.metric = lambda: 60
+        app.await_pods(6)
+
+        app.run("kubectl", "scale", "deployment/mail", "--replicas=2")
+        time.sleep(3)
+        app.await_pods(6)
+
+        app.metric = lambda: 20
+        app.await_pods(2, patience=180)

@@ -53,6 +53,8 @@ pub(super) struct Cluster {
     pub(super) scale_version: usize,
     /// How many pods the external metric recommends.
     pub(super) load: usize,
+    /// The same for the metrics `mail`, `latency` and `requests`.
+    pub(super) other_load: usize,
     /// Takes the place of `load` on days whose metric depends on the pods.
     pub(super) demand: Option<Demand>,
     /// The field manager that has last set the replica count.
@@ -84,6 +86,7 @@ impl Cluster {
             workload,
             scale_version: 1,
             load: replicas,
+            other_load: 0,
             demand: None,
             manager: BUILT_IN,
             warnings: Vec::new(),

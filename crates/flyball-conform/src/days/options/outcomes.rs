@@ -1,7 +1,7 @@
 //! Is a workload worse off with Flyball? The same days run with the built-in controller alone, and with Flyball in each mode.
 //!
 //! `comparison` says what counts as a problem. Each problem must be one of the `exceptions` or `known_faults`, and each of those
-//! must still occur.
+//! must still occur. `timing` has other days, which compare the moments at which the workload scales.
 //!
 //! Our controller also plays the built-in one. So these days can't show that `twin` and `replace` decide as Kubernetes does; the
 //! recorded timelines do that.
@@ -12,6 +12,7 @@ mod day;
 mod exceptions;
 mod known_faults;
 mod sample;
+mod timing;
 mod verdict;
 
 use std::io::Write;
@@ -37,16 +38,29 @@ enum Extent<'s> {
 
 /// Runs all days of all cases, and prints their measures and what is wrong.
 pub fn run_all(out: &mut dyn Write) -> Result<Tally> {
-    run(Case::groups().collect(), Extent::All, out)
+    let cases = run(Case::groups().collect(), Extent::All, out)?;
+    with_timing(cases, 12, out)
 }
 
 /// The same with fewer repetitions: each story runs with one metric, and most cases run only one day.
 pub fn run_sample(out: &mut dyn Write) -> Result<Tally> {
-    run(sample::groups(), Extent::Sample, out)
+    let cases = run(sample::groups(), Extent::Sample, out)?;
+    with_timing(cases, 3, out)
+}
+
+fn with_timing(mut tally: Tally, days: u64, out: &mut dyn Write) -> Result<Tally> {
+    let timing = timing::run(&Vec::from_iter(0..days), out)?;
+    tally.passed += timing.passed;
+    tally.failed += timing.failed;
+    Ok(tally)
 }
 
 /// Runs the cases whose names contain `name` with these seeds. A single seed also prints the logs.
 pub fn run_selected(seeds: &[u64], name: &str, out: &mut dyn Write) -> Result<Tally> {
+    if name == timing::NAME {
+        return timing::run(seeds, out);
+    }
+
     let mut groups: Vec<_> = Case::groups().collect();
     for cases in &mut groups {
         cases.retain(|case| case.to_string().contains(name));

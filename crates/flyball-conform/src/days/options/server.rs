@@ -34,6 +34,8 @@ pub(super) struct Faults {
     pub(super) watch_delay_ms: u64,
     pub(super) metric_delay_ms: u64,
     pub(super) metric_fails: bool,
+    /// Whether no refusal asks for a retry, which would shift the syncs by chance.
+    pub(super) is_final: bool,
 }
 
 /// Cheap to clone.
@@ -173,7 +175,7 @@ impl flyball_testkit::Cluster for Connection {
         }
 
         is_refused.then(|| {
-            if dice.chance(2) {
+            if !faults.is_final && dice.chance(2) {
                 Fault::Refusal(Reply::failure(429).retry_after(1))
             } else {
                 Fault::Refusal(Reply::failure(500))
@@ -232,6 +234,16 @@ impl Cluster {
                 self.changes.version(),
                 [self.deployment(self.changes.version())],
             ),
+            [.., "mail"] => {
+                Reply::ok(json!({"items": [{"value": (10 * self.other_load).to_string()}]}))
+            }
+            [.., "latency"] => Reply::ok(json!({"items": [{"value": self.other_load_per_pod()}]})),
+            [.., "requests"] => {
+                let ready = self.workload.pods.iter().filter(|(_, pod)| pod.is_ready);
+                let value = self.other_load_per_pod();
+                let item = |(number, _)| json!({"describedObject": {"name": format!("web-{number}")}, "value": value});
+                Reply::ok(json!({"items": ready.map(item).collect::<Vec<_>>()}))
+            }
             ["external.metrics.k8s.io", ..] => {
                 Reply::ok(json!({"items": [{"value": self.load.to_string()}]}))
             }
@@ -274,6 +286,13 @@ impl Cluster {
                 Reply::list(version, pods.map(|(number, pod)| pod.json(*number)))
             }
         }
+    }
+
+    /// It is just below the exact share of a ready pod, so that floating point adds no pod.
+    fn other_load_per_pod(&self) -> String {
+        let ready = self.workload.pods.values().filter(|pod| pod.is_ready);
+        let milli = (1000 * self.other_load).saturating_sub(1) / ready.count().max(1);
+        format!("{milli}m")
     }
 
     /// The load `jobs` is 1 in a busy pod. The autoscaler's metric `hits` is 0.

@@ -3,8 +3,13 @@
 use std::fmt;
 use std::ops::Range;
 
+use flyball_controller::config::{self, Config};
+use flyball_controller::run::setup::Setup;
 use flyball_core::release::Release;
+use flyball_hpa::assist::Way;
+use serde_json::json;
 
+use crate::days::options::cluster::Cluster;
 use crate::days::options::demand::Metric;
 
 const SEEDS: Range<u64> = 100..120;
@@ -105,6 +110,36 @@ impl Mode {
 
     pub(super) fn replaces_built_in(self) -> bool {
         matches!(self, Self::Twin | Self::Replace)
+    }
+
+    pub(super) fn setup(self) -> Setup {
+        let mut setup = Setup::from(Config::default().in_release(Some(self.release())));
+        match self {
+            Self::Shadow => setup.config.mode = config::Mode::Shadow,
+            Self::Wake => setup.assist = Some(Way::Wake),
+            Self::Write => setup.assist = Some(Way::Write),
+            Self::Managed | Self::ManagedWake | Self::ManagedWrite => {
+                setup.assist = Some(Way::Wake);
+                setup.manage_scale_down = true;
+            }
+            Self::Twin => setup.config.kinds = [config::Kind::Twin].into(),
+            Self::Replace => {}
+        }
+        setup
+    }
+
+    /// Gives the autoscaler what this mode needs. A managed scale-down keeps busy pods if the workload `has_jobs`.
+    pub(super) fn annotate(self, cluster: &mut Cluster, has_jobs: bool) {
+        if self.has_short_period() {
+            cluster.annotate(&json!({"sync-period-seconds": "3"}));
+        }
+        if self.manages_scale_down() {
+            cluster.set_annotation_line(true);
+            cluster.set_policy_line(true);
+            if has_jobs {
+                cluster.annotate(&json!({"scale-down-order": "least-loaded", "scale-down-metric": "jobs", "busy-above": "0"}));
+            }
+        }
     }
 
     /// The cluster's release. A wake needs 1.37.

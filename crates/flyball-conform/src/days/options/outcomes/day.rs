@@ -5,10 +5,7 @@ use std::time::Duration;
 use anyhow::Result;
 use flyball_api::autoscaling::TWIN;
 use flyball_clock::Clock;
-use flyball_controller::config::{self, Config};
-use flyball_controller::run::setup::Setup;
 use flyball_core::release::{Change, Release};
-use flyball_hpa::assist::Way;
 use flyball_sim::engine::world::START;
 use flyball_testkit::Dice;
 use serde_json::{Value, json};
@@ -80,7 +77,7 @@ impl Day {
                 && self.starts_flyball(second)
             {
                 let client = server.cluster().next_client();
-                let started = Process::start(&server, client, self.flyball(mode), None);
+                let started = Process::start(&server, client, mode.setup(), None);
                 if let Some(killed) = flyball.replace(started) {
                     killed.stop.cancel();
                 }
@@ -242,15 +239,8 @@ impl Day {
         cluster.quiet_until_ms = u64::MAX;
         cluster.store(Resource::Hpas);
 
-        if self.mode.is_some_and(Mode::has_short_period) {
-            cluster.annotate(&json!({"sync-period-seconds": "3"}));
-        }
-        if self.manages_scale_down() {
-            cluster.set_annotation_line(true);
-            cluster.set_policy_line(true);
-            if self.metric.is_queue() {
-                cluster.annotate(&json!({"scale-down-order": "least-loaded", "scale-down-metric": "jobs", "busy-above": "0"}));
-            }
+        if let Some(mode) = self.mode {
+            mode.annotate(&mut cluster, self.metric.is_queue());
         }
         cluster
     }
@@ -292,22 +282,6 @@ impl Day {
         }
         hpa
     }
-
-    fn flyball(self, mode: Mode) -> Setup {
-        let mut setup = Setup::from(Config::default().in_release(Some(self.release)));
-        match mode {
-            Mode::Shadow => setup.config.mode = config::Mode::Shadow,
-            Mode::Wake => setup.assist = Some(Way::Wake),
-            Mode::Write => setup.assist = Some(Way::Write),
-            Mode::Managed | Mode::ManagedWake | Mode::ManagedWrite => {
-                setup.assist = Some(Way::Wake);
-                setup.manage_scale_down = true;
-            }
-            Mode::Twin => setup.config.kinds = [config::Kind::Twin].into(),
-            Mode::Replace => {}
-        }
-        setup
-    }
 }
 
 /// Applies the manifest from Git as this field manager.
@@ -319,6 +293,8 @@ fn reset(cluster: &mut Cluster, manager: &'static str) {
 
 #[cfg(test)]
 mod tests {
+    use flyball_controller::run::setup::Setup;
+
     use super::*;
 
     #[tokio::test(start_paused = true)]
