@@ -6,3 +6,4 @@ pub mod apis;
 pub mod prometheus;
 pub mod rules;
 pub mod sources;
+pub mod totals;

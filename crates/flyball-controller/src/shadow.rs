@@ -28,6 +28,7 @@ use crate::cache::hpa_cache::key_of;
 use crate::cache::watch::Change;
 use crate::config::{Config, Kind};
 use crate::key::ObjectKey;
+use crate::metrics::totals::KnownTotal;
 use crate::sync::report::{Course, SyncReport};
 
 pub mod cause;
@@ -41,7 +42,6 @@ pub mod replay;
 pub mod report;
 mod rhythm;
 pub mod settings;
-pub mod totals;
 pub mod watching;
 
 use cause::Why;
@@ -52,7 +52,6 @@ use record::{Common, Record};
 use replay::Sight;
 use rhythm::Rhythm;
 use settings::{Evidence, Setting};
-use totals::KnownTotal;
 
 /// The comparison of all HPAs. **Bound:** one record for each HPA, removed with it.
 #[derive(Debug)]

@@ -16,13 +16,13 @@ use flyball_core::release::Release;
 use flyball_core::time::{Instant, Span};
 use flyball_hpa::reading::Gathered;
 
+use crate::metrics::totals::{self, KnownTotal};
 use crate::shadow::cause::{Cause, Why};
 use crate::shadow::past::{self, Past};
 use crate::shadow::published::{self, Published};
 use crate::shadow::release;
 use crate::shadow::replay::{Question, Sight};
 use crate::shadow::settings::Evidence;
-use crate::shadow::totals::{self, KnownTotal};
 use crate::sync::adapter_reads::reported_error;
 use skips::SkippedSyncs;
 

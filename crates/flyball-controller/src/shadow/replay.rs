@@ -17,8 +17,9 @@ use flyball_core::time::{Instant, Span};
 use flyball_hpa::reading::Gathered;
 use flyball_hpa::rescale::Rescale;
 
+use crate::metrics::totals;
+use crate::shadow::pods;
 use crate::shadow::published::{Influence, Published};
-use crate::shadow::{pods, totals};
 use crate::sync::gather::TimedReading;
 
 /// **Bound:** the number of samples without a pod that are added.

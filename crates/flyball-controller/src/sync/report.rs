@@ -12,7 +12,7 @@ use flyball_trace::record::DecisionRecord;
 use crate::cache::watch::Change;
 use crate::events::event::Event;
 use crate::key::ObjectKey;
-use crate::shadow::totals::KnownTotal;
+use crate::metrics::totals::KnownTotal;
 use crate::sync::gather::TimedReading;
 
 /// The report of one sync.

@@ -11,8 +11,8 @@ use super::log::ReadLog;
 use super::objects::Objects;
 use super::*;
 use crate::assist::ASSIST_WORKERS;
+use crate::metrics::totals::KnownTotal;
 use crate::shadow::Shadow;
-use crate::shadow::totals::KnownTotal;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use http::Method;
 

@@ -26,7 +26,7 @@ pub enum KnownTotal {
 
 impl KnownTotal {
     /// `None` if the slot has no total.
-    pub(super) const fn of_slot(slot: Slot, from: i32, to: i32) -> Option<Self> {
+    pub(crate) const fn of_slot(slot: Slot, from: i32, to: i32) -> Option<Self> {
         match slot {
             Slot::Value(total) => Some(Self::Exact(total)),
             // An average over no pods hides the total.
@@ -53,7 +53,7 @@ impl KnownTotal {
 }
 
 /// The total in a reading; `None` if it has none.
-pub(super) fn of_reading(gathered: &Gathered) -> Option<i64> {
+pub(crate) fn of_reading(gathered: &Gathered) -> Option<i64> {
     match gathered {
         Gathered::Object(total, _) => Some(*total),
         Gathered::External(values, _) => Some(values.iter().copied().fold(0, i64::saturating_add)),
@@ -63,7 +63,7 @@ pub(super) fn of_reading(gathered: &Gathered) -> Option<i64> {
 
 /// A total that gives this `average` over `replicas` when it is rounded up. Such totals can need different replica counts, so this
 /// prefers one that needs the count `to` that was decided on, and then a whole number, as most totals are.
-pub(super) fn of_average(metric: &Metric, average: i64, replicas: i32, to: i32) -> i64 {
+pub(crate) fn of_average(metric: &Metric, average: i64, replicas: i32, to: i32) -> i64 {
     let highest = average.saturating_mul(replicas.into());
     let lowest = highest.saturating_sub((replicas - 1).max(0).into());
     let Aim::AverageValue(target) = metric.aim() else {
