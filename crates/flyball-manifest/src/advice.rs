@@ -15,6 +15,7 @@ pub(super) const NO_KIND: &str =
     "a manifest has a kind; a failed download may have left an error message instead";
 pub(super) const ALIASES: &str = "replace aliases and merge keys with their values";
 pub(super) const SPLIT: &str = "split the file";
+pub(super) const SAVE_AS_UTF_8: &str = "save the file as UTF-8";
 pub(super) const OTHER_FILE: &str = "give a readable file with manifests in UTF-8";
 
 const SOURCES: [&str; 5] = [

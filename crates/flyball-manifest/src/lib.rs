@@ -315,7 +315,7 @@ fn documents(bytes: &[u8]) -> Result<Vec<Document<'_>>, Report> {
             let before = String::from_utf8_lossy(&bytes[..error.valid_up_to()]);
             let at = stream::FIRST.after(&before);
             let why = "the file is not UTF-8".to_owned();
-            return Err(Report::refusing(at, why, advice::OTHER_FILE));
+            return Err(Report::refusing(at, why, advice::SAVE_AS_UTF_8));
         }
     };
     let documents = stream::documents(text);

@@ -11,15 +11,16 @@ use serde::{Deserialize, Deserializer};
 #[serde(deny_unknown_fields)]
 pub(crate) struct File {
     pub(crate) name: String,
-    /// The content as UTF-8. The request has its bytes in base64.
+    /// The content, as UTF-8 if it is Unicode. The request has it in base64.
     #[serde(rename = "base64", deserialize_with = "decoded")]
-    pub(crate) text: String,
+    pub(crate) bytes: Vec<u8>,
 }
 
-fn decoded<'d, D: Deserializer<'d>>(from: D) -> Result<String, D::Error> {
+fn decoded<'d, D: Deserializer<'d>>(from: D) -> Result<Vec<u8>, D::Error> {
     let bytes = STANDARD.decode(String::deserialize(from)?);
-    let plain = flyball_manifest::text::plain(bytes.map_err(D::Error::custom)?);
-    Ok(String::from_utf8_lossy(&plain).into_owned())
+    Ok(flyball_manifest::text::plain(
+        bytes.map_err(D::Error::custom)?,
+    ))
 }
 
 /// A problem of a file in one line, with its place and what to do.

@@ -51,7 +51,7 @@ struct Explained {
 /// Explains each autoscaler of the text.
 pub(crate) fn explain(Question { file }: &Question) -> PasteResponse {
     let mut answer = PasteResponse::default();
-    let mut objects = match files::read(&file.name, file.text.as_bytes(), FileOrigin::Named) {
+    let mut objects = match files::read(&file.name, &file.bytes, FileOrigin::Named) {
         Ok(read) => {
             answer.notes = [read.templates, read.notes].concat();
             read.objects

@@ -84,9 +84,9 @@ enum Role {
 
 impl Role {
     fn of(file: &File) -> Self {
-        if reader::is_scenario(file.text.as_bytes()) {
+        if reader::is_scenario(&file.bytes) {
             Self::Scenario
-        } else if reader::mentions_kind(&file.text) {
+        } else if reader::mentions_kind(&String::from_utf8_lossy(&file.bytes)) {
             Self::Manifests
         } else {
             Self::Load
@@ -120,8 +120,9 @@ impl Question {
 
     fn open(&self, name: &str) -> Result<String, String> {
         let found = self.files.iter().find(|file| file.name == name);
-        let text = found.map(|file| file.text.clone());
-        text.ok_or_else(|| "it is not among the files; add it".to_owned())
+        let file = found.ok_or("it is not among the files; add it")?;
+        let text = flyball_manifest::text::of_export(file.bytes.clone());
+        text.ok_or_else(|| "it is not text; save it as CSV, or unpack it first".to_owned())
     }
 
     /// The queue whose arrivals are the only one of these `loads`; `None` without the time of a job.
@@ -169,7 +170,7 @@ impl ServiceResponse {
     fn document(&mut self, question: &Question) -> Result<Document, Problems> {
         let open = |name: &str| question.open(name);
         if let Some(file) = question.with(Role::Scenario).next() {
-            let read = Document::read(file.text.as_bytes(), &open);
+            let read = Document::read(&file.bytes, &open);
             let document = read.map_err(|refused| sentences(&file.name, &refused))?;
             self.understood.extend_from_slice(document.notes());
             return self.finish(&file.name, document);
@@ -219,9 +220,9 @@ impl ServiceResponse {
 
     fn objects(&mut self, question: &Question) -> Result<Vec<Object>, Problems> {
         let mut objects = Vec::new();
-        for File { name, text } in question.with(Role::Manifests) {
+        for File { name, bytes } in question.with(Role::Manifests) {
             // People drop whole folders, too.
-            let read = reader::objects(name, text.as_bytes(), FileOrigin::Found);
+            let read = reader::objects(name, bytes, FileOrigin::Found);
             let read = read.map_err(|problems| sentences(name, &Refused(problems)))?;
             self.assumed.extend([read.templates, read.notes].concat());
             objects.extend(manifests_of_bundle(read.objects, &mut self.assumed));

@@ -53,15 +53,17 @@ mod tests {
 
     #[test]
     fn a_changed_text_is_saved_in_the_form_of_the_old_one() {
-        let forms: [fn(&str) -> Vec<u8>; 7] = [
+        let forms: [fn(&str) -> Vec<u8>; 6] = [
             |text| text.into(),
             |text| format!("\u{feff}{text}").into(),
-            |text| text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+            |text| {
+                let units = [0xFEFF].into_iter().chain(text.encode_utf16());
+                units.flat_map(u16::to_be_bytes).collect()
+            },
             |text| {
                 let units = [0xFEFF].into_iter().chain(text.encode_utf16());
                 units.flat_map(u16::to_le_bytes).collect()
             },
-            |text| text.bytes().chain(*b"# ").chain(0x80..=0xFF).collect(),
             |text| text.replace('\n', "\r").into(),
             |text| format!("\n```yaml\n{text}```\n").into(),
         ];

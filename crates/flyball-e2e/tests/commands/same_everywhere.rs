@@ -59,7 +59,7 @@ fn clean() -> String {
 }
 
 /// The same objects as in [`clean`], saved in other ways.
-fn files() -> [(&'static str, Vec<u8>); 13] {
+fn files() -> [(&'static str, Vec<u8>); 12] {
     let deployment = deployment();
     let hpa = hpa();
     let clean = clean();
@@ -107,10 +107,6 @@ fn files() -> [(&'static str, Vec<u8>); 13] {
             "UTF-16",
             utf16.encode_utf16().flat_map(u16::to_le_bytes).collect(),
         ),
-        (
-            "Latin-1",
-            [b"# Gr\xF6\xDFe \x96\n", clean.as_bytes()].concat(),
-        ),
         ("a code block", format!("```yaml\n{clean}```\n").into()),
     ]
 }
@@ -144,6 +140,36 @@ fn a_file_that_one_command_reads_is_read_by_every_command() {
     );
     for (form, bytes) in files() {
         assert_eq!(results(&bytes), expected, "{form}");
+    }
+}
+
+#[test]
+fn a_manifest_that_is_not_unicode_is_refused_with_its_line_and_never_rewritten() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("web.yaml");
+    let bytes = [b"# f\xC3\xBCr\n# Gr\xF6\xDFe\n", clean().as_bytes()].concat();
+    fs::write(&file, &bytes).unwrap();
+
+    for line in [
+        "validate web.yaml",
+        "convert --to v2 web.yaml",
+        "lint web.yaml --fix --write",
+        "tune web.yaml --load x3 --runs 20 --write",
+    ] {
+        let mut command = flyball();
+        let done = command
+            .args(line.split(' '))
+            .current_dir(&folder)
+            .output()
+            .unwrap();
+        let printed = String::from_utf8([done.stdout, done.stderr].concat()).unwrap();
+
+        assert!(!done.status.success(), "{line}");
+        assert!(
+            printed.contains("web.yaml:2:") && printed.contains("save the file as UTF-8"),
+            "{line}: {printed}"
+        );
+        assert_eq!(fs::read(&file).unwrap(), bytes, "{line}");
     }
 }
 

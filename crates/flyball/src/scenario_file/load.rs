@@ -279,7 +279,7 @@ pub(super) fn text(file: &Path) -> Result<String, String> {
             "the file is larger than {most} MiB; export it with a longer step"
         ));
     }
-    String::from_utf8(bytes).map_err(|_| {
+    flyball_manifest::text::of_export(bytes).ok_or_else(|| {
         format!("the file is not text; save it as UTF-8, or unpack it first. {FORMATS}")
     })
 }

@@ -27,9 +27,7 @@ fn only_the_bytes_of_mistakes_change_and_a_server_accepts_the_result() {
         let path = folder.join(format!("seed-{seed}.yaml"));
         let [before, after] = [0, 1].map(|which| encoded(&side(&text, which), encoding));
         fs::write(&path, &before).unwrap();
-        if encoding != LATIN_1 {
-            write!(for_kubectl, " -f {}", path.display()).unwrap();
-        }
+        write!(for_kubectl, " -f {}", path.display()).unwrap();
         files.push((path, before, after));
     }
     let changing = files.iter().filter(|(_, before, after)| before != after);
@@ -131,15 +129,9 @@ fn side(text: &str, which: usize) -> String {
         .collect()
 }
 
-const LATIN_1: usize = 0;
-
 fn encoded(text: &str, encoding: usize) -> Vec<u8> {
     let marked = format!("\u{feff}{text}");
     match encoding {
-        LATIN_1 => text
-            .chars()
-            .map(|one| u8::try_from(one).unwrap_or(0x80))
-            .collect(),
         1 => marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
         2 => marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
         3 => marked.into(),
