@@ -41,7 +41,7 @@ fn changed(study: &Study, set: &Fields, workload: &Value) -> Value {
 fn evening() -> Value {
     let points = json!([[0, 3], [600, 3], [1800, 10], [3000, 3]]);
     let load = json!({"cpu": {"points": points, "shape": "linear"}});
-    let mut workload = workload("kitchen", [5, 2, 30], &load, &json!([resource("cpu", 90)]));
+    let mut workload = workload("kitchen", [5, 2, 30], &load, &json!([resource("cpu", 65)]));
     workload["startup"] = json!("25s");
     workload
 }
@@ -64,16 +64,23 @@ fn a_selected_row_and_the_changed_file_have_the_same_cost() {
 }
 
 #[test]
-fn recommended_settings_also_hold_on_a_slightly_different_evening() {
+fn settings_of_a_full_search_also_hold_on_a_slightly_different_evening() {
     let workload = evening();
-    let (study, verdict) = study(&workload);
-    assert!(!verdict.set.is_empty());
+    let problem = problem("1h", &workload, Pain::Above, None);
+    let found = search(&problem, WHOLE, 4000, &AtomicUsize::new(0));
+    let better = found
+        .points
+        .iter()
+        .filter(|point| point.score.pain < found.header.today.pain);
+    let cheapest = better.min_by_key(|point| point.score.pod_seconds).unwrap();
 
-    let mut next = changed(&study, &verdict.set, &workload);
+    let mut scenario = json!({"workloads": [workload]});
+    problem.write(&mut scenario, &cheapest.set);
+    let mut next = scenario["workloads"][0].take();
     let noise = json!({"noise": {"amplitude": "500m", "every": "1m"}});
     next["load"]["cpu"] = json!({"sum": [workload["load"]["cpu"], noise]});
     let run = run("1h", next);
-    assert!(run.figures.flaps <= 3, "{:?}", verdict.set);
+    assert!(run.figures.flaps <= 3, "{:?}", cheapest.set);
 }
 
 /// The pods request a fifth of what they may use, so a good target is far above 100%.
