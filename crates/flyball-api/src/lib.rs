@@ -44,7 +44,6 @@
 )]
 
 pub mod autoscaling;
-pub mod days;
 pub mod defaults;
 pub mod deployer;
 pub mod duration;

@@ -4,7 +4,8 @@ use std::any::TypeId;
 use std::time::Duration;
 
 use clap::Arg;
-use flyball_api::{duration, gates};
+use flyball_api::duration::written::parse_duration;
+use flyball_api::gates;
 
 /// Accepts a flag as kube-controller-manager does: with underscores in its name (`--kube_api_qps`),
 /// and with Go's spellings of true and false. For `Command::mut_args`.
@@ -66,9 +67,10 @@ pub(crate) fn burst(text: &str) -> Result<u32, String> {
     Ok(u32::try_from(whole(text)?).unwrap_or_default().max(1))
 }
 
-/// A duration in Go's format, such as `15s` or `5m0s`. A negative one counts as zero, which gives Kubernetes' decisions.
+/// A duration such as `5m0s`, `90min` or `2 days`. A negative one counts as zero, which gives Kubernetes' decisions.
 pub(crate) fn duration(text: &str) -> Result<Duration, String> {
-    let millis = duration::parse_millis(text).map_err(|error| error.to_string())?;
+    let millis =
+        parse_duration(text).ok_or("must be a duration with a unit, such as 15s, 5m or 2 days")?;
     Ok(Duration::from_millis(millis.try_into().unwrap_or(0)))
 }
 
@@ -105,7 +107,7 @@ mod tests {
         assert_eq!(period("0s"), Ok(Duration::from_millis(1)));
         assert_eq!(
             duration("15"),
-            Err("time: missing unit in duration \"15\"".to_owned())
+            Err("must be a duration with a unit, such as 15s, 5m or 2 days".to_owned())
         );
         assert!(positive_duration("0s").is_err());
         for (text, millis) in [("1.5h", 5_400_000), ("1h15m", 4_500_000), ("300ms", 300)] {

@@ -1,7 +1,6 @@
 //! Times on the command line: whole ones, times of day, and times before now.
 
-use flyball_api::days::parse_days;
-use flyball_api::duration;
+use flyball_api::duration::written::parse_duration;
 use flyball_api::time::Time;
 use flyball_clock::Clock;
 use flyball_core::time::Instant;
@@ -20,14 +19,8 @@ fn parse(text: &str, now_ms: i64) -> Option<Instant> {
     if let Ok(time) = Time::parse(text) {
         return Some(Instant(time.millis()));
     }
-    if let Ok(ago_ms) = duration::parse_millis(text) {
+    if let Some(ago_ms) = parse_duration(text.trim_end_matches("ago")) {
         return Some(Instant(now_ms - ago_ms.abs()));
-    }
-    if let Some(ago) = parse_days(text) {
-        return Some(Instant(now_ms - ago.as_millis() as i64));
-    }
-    if let Some(ago_ms) = in_words(text) {
-        return Some(Instant(now_ms - ago_ms));
     }
 
     let text = text.trim().to_uppercase();
@@ -61,23 +54,6 @@ fn parse(text: &str, now_ms: i64) -> Option<Instant> {
     on(date).or_else(last).map(Instant)
 }
 
-/// Reads `3 h 20 min` or `2 days ago` as milliseconds.
-fn in_words(text: &str) -> Option<i64> {
-    let words: Vec<_> = text.trim_end_matches("ago").split_whitespace().collect();
-
-    let parts = words.chunks(2).map(|pair| {
-        let unit_ms = match *pair.get(1)? {
-            "s" => 1000,
-            "min" => 60_000,
-            "h" => 3_600_000,
-            "day" | "days" => DAY_MS,
-            _ => return None,
-        };
-        Some(i64::from(pair[0].parse::<u16>().ok()?) * unit_ms)
-    });
-    parts.sum::<Option<i64>>().filter(|_| !words.is_empty())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -89,6 +65,9 @@ mod tests {
         for (text, meant) in [
             ("2026-03-01T09:00:00+01:00", "2026-03-01T08:00:00Z"),
             ("1h30m", "2026-03-02T10:30:00Z"),
+            ("90min", "2026-03-02T10:30:00Z"),
+            ("2 hours", "2026-03-02T10:00:00Z"),
+            ("1d12h", "2026-03-01T00:00:00Z"),
             ("7d", "2026-02-23T12:00:00Z"),
             ("1 day 2 h", "2026-03-01T10:00:00Z"),
             ("2 min 30 s ago", "2026-03-02T11:57:30Z"),

@@ -1,5 +1,7 @@
-//! Durations and rates as people write them, such as `4 mins` or `600/5m`. Simulations read all their times here. The controller's
-//! options only take Go's form, because other releases read them, too.
+//! Durations and rates as people write them, such as `4 mins` or `600/5m`. All flags and simulations read their times here. The
+//! controller's options only take Go's form, because other releases read them, too.
+//!
+//! jiff's parser doesn't fit: it refuses `1.5d` and Go's `.5s` and `0`, and reads `1,500 s` as 1.5 seconds.
 
 use super::parse_millis;
 

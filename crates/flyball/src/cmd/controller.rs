@@ -515,7 +515,7 @@ mod tests {
     #[test]
     fn values_that_cannot_be_are_refused_with_the_flag() {
         for (flag, why) in [
-            ("--horizontal-pod-autoscaler-sync-period=15", "missing unit"),
+            ("--horizontal-pod-autoscaler-sync-period=15", "with a unit"),
             (
                 "--horizontal-pod-autoscaler-tolerance=ten",
                 "must be a number",
@@ -528,7 +528,7 @@ mod tests {
             ("--spread=101", "from 0 to 100"),
             ("--namespaces=", "names of namespaces"),
             ("--namespaces=shop, bank", "names of namespaces"),
-            ("--leader-elect-lease-duration=15", "missing unit"),
+            ("--leader-elect-lease-duration=15", "with a unit"),
             ("--kube-api-qps=NaN", "must be a number"),
         ] {
             let refusal = parse(&[flag]).unwrap_err();

@@ -4,7 +4,6 @@ use std::env;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use flyball_api::days::parse_days;
 use flyball_api::time::Time;
 use flyball_backtest::Options;
 use flyball_backtest::queue::GivenJobs;
@@ -216,7 +215,7 @@ impl Args {
 }
 
 fn since(text: &str) -> Result<Since, String> {
-    let length = parse_days(text).or_else(|| go_flag::positive_duration(text).ok());
+    let length = go_flag::positive_duration(text).ok();
     let time = || Time::parse(text).ok().map(Since::At);
     let advice = "must be a duration such as 7d or 12h, or a time such as 2026-09-14T10:00:00Z";
     length
