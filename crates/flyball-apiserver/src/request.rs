@@ -132,16 +132,9 @@ pub(crate) struct Query(Vec<(String, String)>);
 impl Query {
     /// Decodes `a=b&c=d`; empty pairs (`?&watch=true`) are skipped.
     pub(crate) fn parse(text: &str) -> Self {
-        let decode = |part: &str| {
-            percent_decode_str(&part.replace('+', " "))
-                .decode_utf8_lossy()
-                .into_owned()
-        };
         Self(
-            text.split('&')
-                .filter(|pair| !pair.is_empty())
-                .map(|pair| pair.split_once('=').unwrap_or((pair, "")))
-                .map(|(key, value)| (decode(key), decode(value)))
+            form_urlencoded::parse(text.as_bytes())
+                .into_owned()
                 .collect(),
         )
     }

@@ -4,6 +4,5 @@
 
 pub mod correlator;
 pub mod event;
-pub mod lru;
 pub(crate) mod reminders;
 pub mod sink;

@@ -6,18 +6,19 @@
 //! this the first.
 
 use std::collections::BTreeSet;
+use std::num::NonZeroUsize;
 
 use flyball_api::time::UnixMs;
 use flyball_client::token_bucket::TokenBucket;
 use flyball_hpa::assist::scale_down::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
 use flyball_hpa::period_events::{PERIOD_APPLIED, PERIOD_IGNORED};
+use lru::LruCache;
 
 use crate::events::event::{Event, EventType, Regarding, StoredEvent};
-use crate::events::lru::Lru;
 use crate::key::ObjectKey;
 
 /// Entries per cache (maxLruCacheEntries).
-const CACHE_ENTRIES: usize = 4096;
+const CACHE_ENTRIES: NonZeroUsize = NonZeroUsize::new(4096).unwrap();
 /// From this number of different messages with one reason on, they share an object
 /// (defaultAggregateMaxEvents).
 const GROUP_FROM: usize = 10;
@@ -41,7 +42,7 @@ pub enum Correlated {
 
 /// The object of an event without its resourceVersion, because a new version is still the same
 /// object.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct About {
     api_version: String,
     kind: String,
@@ -70,9 +71,9 @@ struct Series {
 /// The state of these three rules. **Bound:** 4096 entries in each of three caches, at most ten messages a group.
 #[derive(Debug)]
 pub struct EventCorrelator {
-    groups: Lru<(About, String), Group>,
-    series: Lru<SeriesKey, Series>,
-    buckets: Lru<About, TokenBucket>,
+    groups: LruCache<(About, String), Group>,
+    series: LruCache<SeriesKey, Series>,
+    buckets: LruCache<About, TokenBucket>,
     /// Makes names unique that are created in the same millisecond.
     serial: u32,
 }
@@ -80,9 +81,9 @@ pub struct EventCorrelator {
 impl Default for EventCorrelator {
     fn default() -> Self {
         Self {
-            groups: Lru::new(CACHE_ENTRIES),
-            series: Lru::new(CACHE_ENTRIES),
-            buckets: Lru::new(CACHE_ENTRIES),
+            groups: LruCache::sparse(CACHE_ENTRIES),
+            series: LruCache::sparse(CACHE_ENTRIES),
+            buckets: LruCache::sparse(CACHE_ENTRIES),
             serial: 0,
         }
     }
@@ -133,9 +134,9 @@ impl EventCorrelator {
                 || about.api_version != hpa.kind.api_version()
         };
 
-        self.groups.retain(|(about, _)| is_other(about));
-        self.series.retain(|(about, ..)| is_other(about));
-        self.buckets.retain(is_other);
+        self.groups.retain(|(about, _), _| is_other(about));
+        self.series.retain(|(about, ..), _| is_other(about));
+        self.buckets.retain(|about, _| is_other(about));
     }
 
     /// Whether there have been too many different messages with this reason, so that the event
@@ -158,7 +159,7 @@ impl EventCorrelator {
             return false;
         }
 
-        let Some(group) = self.groups.get(&key) else {
+        let Some(group) = self.groups.get_mut(&key) else {
             return false;
         };
         group.messages.insert(event.message.clone());
@@ -200,7 +201,7 @@ impl EventCorrelator {
     }
 
     fn passes_bucket(&mut self, about: About, now_ms: UnixMs) -> bool {
-        if let Some(bucket) = self.buckets.get(&about) {
+        if let Some(bucket) = self.buckets.get_mut(&about) {
             return bucket.try_take(now_ms);
         }
         let mut bucket = TokenBucket::new(SPAM_PER_SECOND, SPAM_BURST, now_ms);

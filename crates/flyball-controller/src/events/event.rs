@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 pub const COMPONENT: &str = "horizontal-pod-autoscaler";
 
 /// How serious an event is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum EventType {
     /// `Normal`
     Normal,

@@ -1,5 +1,8 @@
 //! Reads a kubeconfig file. An entry is only interpreted when it is chosen, so one that is not used can't get in the way.
 //!
+//! kube's reader refuses three kinds of files that kubectl takes: with a duplicate key, with an unused context that has no cluster, and
+//! with `config: null`.
+//!
 //! A parser's message quotes its input, which has secrets. So errors only name a position or a field.
 
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
