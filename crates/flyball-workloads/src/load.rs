@@ -58,7 +58,7 @@ use flyball_api::time::{self, UnixMs};
 use serde_json::{Map, Value};
 
 use self::curve::{Curve, Nano, UNIT, amount};
-use self::feedback::{Queue, Retries, Rules};
+use self::feedback::{Retries, Rules};
 use self::jobs::JobQueue;
 use super::object::{annotation, created_ms, is_ready, put, text};
 use super::owner::workloads_of;
@@ -88,9 +88,7 @@ pub struct Load {
     /// Values of external metrics.
     pub external: BTreeMap<String, Vec<Series>>,
     /// External metrics that grow with arriving items, and shrink as pods process them.
-    pub queues: BTreeMap<String, Queue>,
-    /// The same queues with all their fields.
-    job_queues: BTreeMap<String, JobQueue>,
+    pub queues: BTreeMap<String, JobQueue>,
     /// Whether demand for cpu that exceeds the capacity is repeated.
     pub retries: Option<Retries>,
 }
@@ -172,7 +170,6 @@ impl Load {
             objects: BTreeMap::new(),
             external: BTreeMap::new(),
             queues: BTreeMap::new(),
-            job_queues: BTreeMap::new(),
             retries: None,
         };
 
@@ -216,13 +213,9 @@ impl Load {
                 self.objects = entries(field, value, &|path, value| entries(path, value, &series))?;
             }
             "queues" => {
-                self.job_queues = entries(field, value, &|path, value| {
+                self.queues = entries(field, value, &|path, value| {
                     JobQueue::read(value).map_err(|why| fault(path, why))
                 })?;
-                let queues = self.job_queues.iter();
-                self.queues = queues
-                    .map(|(name, jobs)| (name.clone(), jobs.queue.clone()))
-                    .collect();
             }
             "retries" => {
                 let retries = Retries::read(value).map_err(|why| fault(field, why))?;

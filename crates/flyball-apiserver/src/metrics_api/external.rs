@@ -28,7 +28,7 @@ pub(super) fn answer(
     for (workload, load) in loads(world, place)? {
         let sampler = Sampler::new(world.view, world.ledger, &workload, world.now_ms);
         let series = load.external.get(metric);
-        let queue = queue_of_metric(&load, metric).map(|(_, jobs)| &jobs.queue);
+        let queue = queue_of_metric(&load, metric).map(|(_, jobs)| jobs);
         is_known |= series.is_some() || queue.is_some();
         if sampler.is_blind() {
             continue;

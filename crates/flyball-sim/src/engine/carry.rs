@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use flyball_workloads::load::Load;
 use flyball_workloads::load::curve::Nano;
-use flyball_workloads::load::feedback::{Feedback, Rules};
-use flyball_workloads::load::jobs::{JobQueue, JobState, Metered, job_queues};
+use flyball_workloads::load::feedback::Feedback;
+use flyball_workloads::load::jobs::{JobQueue, JobState, Metered};
 
 use crate::Second;
 use crate::engine::queue::single_jobs::SingleJobs;
@@ -67,7 +67,7 @@ impl Carry {
     /// `pods` pods are ready at the start.
     pub(crate) fn new(load: Arc<Load>, pods: i32, grace_seconds: i64) -> Self {
         let mut backlogs = BTreeMap::new();
-        for (name, queue) in job_queues(&load) {
+        for (name, queue) in &load.queues {
             // Jobs from before the start may already run.
             let mut jobs = JobState::default();
             jobs.pass(queue, 0, 0, index(pods));
@@ -84,7 +84,7 @@ impl Carry {
         };
 
         Self {
-            jobs: job_queues(&load).values().map(model).collect(),
+            jobs: load.queues.values().map(model).collect(),
             load,
             retries: Feedback::default(),
             carried: Carried {
@@ -104,12 +104,9 @@ impl Carry {
             return;
         }
 
-        let rules = Rules {
-            queues: &BTreeMap::new(),
-            ..self.load.rules()
-        };
+        let rules = self.load.rules();
         for second in from..to {
-            self.retries.pass(rules, second.into(), index(pods));
+            self.retries.retry(rules, second.into(), index(pods));
             retried.push(float(milli(self.retries.retried())));
         }
     }
@@ -117,7 +114,7 @@ impl Carry {
     fn pass_queues(&mut self, from: Second, to: Second, pods: usize) {
         let seed = self.load.rules().seed;
 
-        for ((name, queue), jobs) in job_queues(&self.load).iter().zip(&mut self.jobs) {
+        for ((name, queue), jobs) in self.load.queues.iter().zip(&mut self.jobs) {
             // A queue has at most two metrics.
             let mut own = self
                 .carried

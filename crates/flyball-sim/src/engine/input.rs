@@ -148,7 +148,7 @@ impl<'w> Input<'w> {
                 let find = |workload: &'w Workload| {
                     let series = search.series(workload.loads.external.get(&**name));
                     let queue = workload.queue_of(name);
-                    let meant = queue.filter(|(_, jobs)| search.means(&jobs.queue.labels));
+                    let meant = queue.filter(|(_, jobs)| search.means(&jobs.labels));
                     let waiting = meant.map(|(name, _)| TotalSource::Queue(name));
                     (series.is_some() || queue.is_some())
                         .then(|| series.into_iter().flatten().chain(waiting).collect())

@@ -11,7 +11,7 @@ use flyball_manifest::keda::COMPOSITE_METRIC;
 use flyball_text::words::harmless;
 use flyball_workloads::load::Load;
 use flyball_workloads::load::curve::Nano;
-use flyball_workloads::load::jobs::{JobQueue, job_queues, job_queues_mut, queue_of_metric};
+use flyball_workloads::load::jobs::{JobQueue, queue_of_metric};
 use serde_json::{Value, json};
 
 use self::single_jobs::SingleJobs;
@@ -58,7 +58,7 @@ impl<'w> ReadQueue<'w> {
                 seed: load.rules().seed,
             })
         };
-        job_queues(load).iter().filter_map(read).collect()
+        load.queues.iter().filter_map(read).collect()
     }
 
     /// An entry of `spec.metrics` with its name.
@@ -122,7 +122,7 @@ impl Workload {
 
 /// Computes the arrivals of each queue once, up to second `end`. Random ones depend on the `seed`.
 pub(crate) fn tabulate(load: &mut Load, end: Second, seed: u64) {
-    for (_, queue) in job_queues_mut(load) {
+    for (_, queue) in &mut load.queues {
         let drawn = |second| i64::try_from(queue.drawn(second, seed)).ok();
         queue.table = (0..=i64::from(end)).map(drawn).collect();
     }
@@ -134,7 +134,7 @@ pub fn set_arrivals(world: &mut World, arrivals: &Arc<[i64]>) {
 
     for (_, queue) in loads
         .iter_mut()
-        .flat_map(|it| job_queues_mut(Arc::make_mut(it)))
+        .flat_map(|it| Arc::make_mut(it).queues.iter_mut())
     {
         queue.table = Some(arrivals.clone());
     }

@@ -9,34 +9,10 @@
 use std::collections::BTreeMap;
 
 use flyball_api::InputError;
-use serde_json::{Map, Value};
+use serde_json::Value;
 
-use super::Load;
 use super::curve::{Curve, Nano, UNIT, cut, read_amount};
 use super::jobs::{JobQueue, JobState};
-
-/// An external metric that grows with arriving items, and shrinks as pods process them.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Queue {
-    /// The number of items that arrive per second.
-    pub arrivals: Curve,
-    /// The number of items that one pod processes per second.
-    pub serves: Nano,
-    /// Labels of the metric.
-    pub labels: Map<String, Value>,
-}
-
-impl Queue {
-    /// Reads `{"arrivals": curve, "serves": quantity, "labels": {}}`; `labels` is optional.
-    pub fn read(value: &Value) -> Result<Self, InputError> {
-        JobQueue::read(value).map(|jobs| jobs.queue)
-    }
-
-    /// The backlog a second later.
-    pub fn after(&self, backlog: Nano, arrivals: Nano, pods: usize) -> Nano {
-        (backlog + arrivals - self.serves * pods as Nano).max(0)
-    }
-}
 
 /// Failed requests that clients repeat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -81,7 +57,7 @@ pub struct Feedback {
 #[derive(Clone, Copy, Debug)]
 pub struct Rules<'a> {
     /// The queues by name.
-    pub queues: &'a BTreeMap<String, Queue>,
+    pub queues: &'a BTreeMap<String, JobQueue>,
     /// Whether work comes again.
     pub retries: Option<Retries>,
     /// The total demand for cpu, without retries.
@@ -98,39 +74,25 @@ impl Rules<'_> {
 }
 
 impl Feedback {
-    /// Computes the state for the second after `second` (counted from the epoch), if `pods` pods
-    /// share the load.
-    pub fn pass(&mut self, rules: Rules<'_>, second: i64, pods: usize) {
-        let at_ms = second * 1000;
-        let backlog = |(name, queue): (&String, &Queue)| {
-            let arrivals = queue.arrivals.at(at_ms, rules.seed);
-            (
-                name.clone(),
-                queue.after(self.backlog(name), arrivals, pods),
-            )
-        };
-        self.backlogs = rules.queues.iter().map(backlog).collect();
-        self.retry(rules, second, pods);
-    }
-
-    /// Like [`Self::pass`], with the running jobs, which [`Rules`] has no place for.
-    pub(super) fn pass_load(&mut self, load: &Load, second: i64, pods: usize) {
+    /// Computes the state for the second after `second` (counted from the epoch), if `pods` pods share the load.
+    pub(super) fn pass(&mut self, rules: Rules<'_>, second: i64, pods: usize) {
         self.backlogs.clear();
-        self.jobs.retain(|name, _| load.queues.contains_key(name));
+        self.jobs.retain(|name, _| rules.queues.contains_key(name));
 
-        for (name, queue) in &load.job_queues {
+        for (name, queue) in rules.queues {
             let jobs = self.jobs.entry(name.clone()).or_default();
-            jobs.pass(queue, second, queue.arrivals(second, load.seed), pods);
+            jobs.pass(queue, second, queue.arrivals(second, rules.seed), pods);
 
             for (metric, metered) in queue.metrics(name) {
                 self.backlogs
                     .insert(metric.to_owned(), jobs.value(queue, metered));
             }
         }
-        self.retry(load.rules(), second, pods);
+        self.retry(rules, second, pods);
     }
 
-    fn retry(&mut self, rules: Rules<'_>, second: i64, pods: usize) {
+    /// Like [`Self::pass`], only for the retries.
+    pub fn retry(&mut self, rules: Rules<'_>, second: i64, pods: usize) {
         let cpu = rules.cpu.map_or(0, |cpu| cpu.at(second * 1000, rules.seed));
         self.retried = rules
             .retries
@@ -158,7 +120,7 @@ mod tests {
     #[test]
     fn a_queue_grows_with_arriving_items_and_shrinks_with_the_pods_that_process_them() {
         let queue = json!({"arrivals": {"steps": [[0, 12], [4, 0]]}, "serves": 5});
-        let queues = BTreeMap::from([("orders".to_owned(), Queue::read(&queue).unwrap())]);
+        let queues = BTreeMap::from([("orders".to_owned(), JobQueue::read(&queue).unwrap())]);
         let rules = Rules {
             queues: &queues,
             retries: None,
@@ -210,7 +172,7 @@ mod tests {
             ),
         ];
         for (queue, expected) in rows {
-            let error = Queue::read(&queue).unwrap_err().to_string();
+            let error = JobQueue::read(&queue).unwrap_err().to_string();
             assert!(error.starts_with(expected), "{queue}: {error}");
         }
         let rows = [

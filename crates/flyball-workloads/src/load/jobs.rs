@@ -13,15 +13,14 @@
 //! All jobs take the same time. A pod that is removed finishes its jobs, and no job fails. Only integers are used, so the results are
 //! the same on every machine.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use flyball_api::InputError;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::Load;
 use super::curve::{Curve, MILLI, Nano, UNIT, read_exact_amount, read_millis};
-use super::feedback::Queue;
 use crate::draw::{Purpose, draw};
 
 const FIELDS: [&str; 10] = [
@@ -78,11 +77,15 @@ impl JobVariation {
 /// How the jobs of a queue arrive and run, and what its metrics count.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JobQueue {
-    /// The part that has a released type. Its arrivals are per `per_ms`, and rounded.
-    pub queue: Queue,
+    /// The jobs that arrive in `per_ms`, rounded to thousandths.
+    arrivals: Curve,
     /// Those arrivals times [`MILLI`], if thousandths are too coarse for them.
     magnified: Option<Curve>,
     per_ms: i64,
+    /// The jobs that a busy pod finishes in a second.
+    pub serves: Nano,
+    /// Labels of its metrics.
+    pub labels: Map<String, Value>,
     /// The time of a job in milliseconds.
     pub job_ms: i64,
     /// The jobs that a pod runs at once.
@@ -143,22 +146,12 @@ struct Batch {
     placed: Nano,
 }
 
-/// The queues of a load by name.
-pub const fn job_queues(load: &Load) -> &BTreeMap<String, JobQueue> {
-    &load.job_queues
-}
-
 /// The queue that has a metric of this name, and that name.
 pub fn queue_of_metric<'l>(load: &'l Load, metric: &str) -> Option<(&'l str, &'l JobQueue)> {
-    load.job_queues.iter().find_map(|(name, queue)| {
+    load.queues.iter().find_map(|(name, queue)| {
         let (name, _) = queue.metrics(name).find(|(name, _)| *name == metric)?;
         Some((name, queue))
     })
-}
-
-/// The queues of a load, so that their tables can be set.
-pub fn job_queues_mut(load: &mut Load) -> impl Iterator<Item = (&String, &mut JobQueue)> {
-    load.job_queues.iter_mut()
 }
 
 impl JobQueue {
@@ -227,11 +220,9 @@ impl JobQueue {
         };
 
         Ok(Self {
-            queue: Queue {
-                arrivals,
-                serves,
-                labels: labels.unwrap_or_default(),
-            },
+            arrivals,
+            serves,
+            labels: labels.unwrap_or_default(),
             magnified: Curve::read_magnified(&value["arrivals"])?,
             per_ms: per_ms.unwrap_or(1000),
             job_ms,
@@ -270,7 +261,7 @@ impl JobQueue {
 
     /// The pods that keep up with the mean arrivals of second 0. Only whole jobs already run then, so it is 0 for others.
     pub fn first_pods(&self) -> i64 {
-        let serves = self.queue.serves.max(1);
+        let serves = self.serves.max(1);
         let pods = (self.rate(0, 0) + serves - 1) / serves;
         i64::from(self.has_whole_jobs) * i64::try_from(pods).unwrap_or(i64::MAX)
     }
@@ -279,7 +270,7 @@ impl JobQueue {
     pub fn rate(&self, second: i64, seed: u64) -> Nano {
         let per_time = match &self.magnified {
             Some(curve) => curve.at(second * 1000, seed) / MILLI,
-            None => self.queue.arrivals.at(second * 1000, seed),
+            None => self.arrivals.at(second * 1000, seed),
         };
         per_time * 1000 / Nano::from(self.per_ms)
     }
@@ -391,7 +382,7 @@ impl JobState {
 
     /// The pods already work on the jobs from before second 0.
     fn begin_busy(&mut self, queue: &JobQueue, pods: usize) {
-        let each = queue.rate(0, 0).min(queue.queue.serves * pods as Nano);
+        let each = queue.rate(0, 0).min(queue.serves * pods as Nano);
         for end in 0..queue.steps {
             self.start(each, end);
         }

@@ -74,7 +74,7 @@ impl Period {
         let mut feedback = self.feedback.clone();
         if !load.rules().is_empty() {
             for second in first_second(load, self.from_ms).max(0)..end {
-                feedback.pass_load(load, second, self.bearers);
+                feedback.pass(load.rules(), second, self.bearers);
             }
         }
         feedback

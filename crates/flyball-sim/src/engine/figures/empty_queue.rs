@@ -44,8 +44,7 @@ impl EmptyQueue {
         for queue in queues {
             for (second, replicas) in scale_downs.clone().map(|pair| pair[1]) {
                 let arrivals = steady_arrivals(&queue, second);
-                let needed =
-                    integer32((arrivals / units(queue.jobs.queue.serves.max(1)) - 1e-9).ceil());
+                let needed = integer32((arrivals / units(queue.jobs.serves.max(1)) - 1e-9).ceil());
                 // The arrivals of the last second may still wait.
                 let waiting = float(replay.carried()?.backlog_at(queue.name, second)) / 1000.0;
                 let is_empty = waiting <= arrivals;

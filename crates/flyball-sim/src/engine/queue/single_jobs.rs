@@ -292,7 +292,6 @@ impl SingleJobs {
 #[cfg(test)]
 mod tests {
     use flyball_workloads::load::Load;
-    use flyball_workloads::load::jobs::job_queues;
     use serde_json::{Value, json};
 
     use super::*;
@@ -302,7 +301,7 @@ mod tests {
         let mut load = Load::from_json(&json!({"queues": {"a": queue}}), &Value::Null).unwrap();
         crate::engine::queue::tabulate(&mut load, 0, 0);
 
-        SingleJobs::of(&job_queues(&load)["a"], 30, 0).unwrap()
+        SingleJobs::of(&load.queues["a"], 30, 0).unwrap()
     }
 
     /// The finished jobs, if so many arrive in second 0.

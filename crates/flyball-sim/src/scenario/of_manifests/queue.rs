@@ -3,7 +3,7 @@
 use flyball_api::metric_kind::kind::MetricKind;
 use flyball_text::screen::duration::duration_in_words;
 use flyball_workloads::load::Load;
-use flyball_workloads::load::jobs::{JobQueue, job_queues};
+use flyball_workloads::load::jobs::JobQueue;
 use serde_json::{Value, json};
 
 use super::Missing;
@@ -111,7 +111,7 @@ impl Queue {
 /// `None` if the fields are invalid, which the scenario says later.
 fn read(fields: &Value) -> Option<JobQueue> {
     let load = Load::from_json(&json!({"queues": {"": fields}}), &Value::Null).ok()?;
-    job_queues(&load).values().next().cloned()
+    load.queues.values().next().cloned()
 }
 
 /// What was understood, such as `6 jobs a minute of 4 min each keep 24 pods busy`.

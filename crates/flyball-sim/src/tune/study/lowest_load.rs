@@ -81,7 +81,7 @@ fn replicas_for_fewest_jobs(world: &World, at: usize) -> i32 {
     let busy = ReadQueue::all(world, at).into_iter().map(|queue| {
         let minutes = (0..=i64::from(world.end)).step_by(60);
         let lowest = minutes.map(|second| queue.jobs.rate(second, 0)).min();
-        integer32((units(lowest.unwrap_or(0)) / units(queue.jobs.queue.serves.max(1))).ceil())
+        integer32((units(lowest.unwrap_or(0)) / units(queue.jobs.serves.max(1))).ceil())
     });
     busy.fold(minimum, i32::max)
         .min(autoscaler.policy.replicas_max)

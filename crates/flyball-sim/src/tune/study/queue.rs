@@ -163,7 +163,7 @@ fn needed_pods((world, at): &(World, usize)) -> Vec<f64> {
     let needed = |from: Second| {
         let time = from..(from + length).min(world.end + 1);
         let jobs = units(time.map(|second| queue.arrivals(second)).sum());
-        jobs / f64::from(length) / units(queue.jobs.queue.serves.max(1))
+        jobs / f64::from(length) / units(queue.jobs.serves.max(1))
     };
     (0..world.end)
         .step_by(crate::number::index(length))

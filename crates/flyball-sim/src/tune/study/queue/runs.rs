@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use flyball_workloads::load::jobs::{JobQueue, JobVariation, job_queues_mut};
+use flyball_workloads::load::jobs::{JobQueue, JobVariation};
 
 use super::QueueStudy;
 use super::facts::Guess;
@@ -103,7 +103,7 @@ pub(super) fn change_queues(world: &mut World, at: usize, change: impl Fn(&mut J
     let target = Arc::make_mut(&mut world.workloads[world.autoscalers[at].target]);
 
     if let Some(load) = target.carries.as_mut().map(Arc::make_mut) {
-        job_queues_mut(load).for_each(|(_, queue)| change(queue));
+        load.queues.iter_mut().for_each(|(_, queue)| change(queue));
     }
 }
 
