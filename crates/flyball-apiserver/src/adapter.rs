@@ -21,11 +21,11 @@
 
 mod access;
 mod apis;
-pub mod extension;
 mod front_proxy;
+pub mod rules;
 mod service;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::{fmt, io, net};
 
@@ -34,6 +34,7 @@ use flyball_api::selector::Selector;
 use flyball_api::time::UnixMs;
 use flyball_clock::Clock;
 use futures::future::BoxFuture;
+use http::StatusCode;
 use serde_json::Value;
 use tokio::net::TcpListener;
 use tokio_util::sync::{CancellationToken, DropGuard};
@@ -42,6 +43,7 @@ use crate::certs::Certs;
 use crate::listen::{Authority, Door, Front, Gate, ListenError};
 
 pub use front_proxy::FrontProxy;
+use rules::{Described, RuleReadings, RuleRefusal};
 pub(crate) use service::AdapterService;
 
 /// The values of a metric. `None` if there is no such metric; an error if it has no values at the moment.
@@ -65,6 +67,28 @@ pub trait Provider: Send + Sync + 'static {
         resource: &'a str,
         name: &'a str,
     ) -> BoxFuture<'a, Readings>;
+
+    /// The values of an external metric, which an autoscaler adds up. They describe no object.
+    fn external<'a>(&'a self, metric: Metric<'a>) -> BoxFuture<'a, Readings>;
+
+    /// Is asked if the other methods don't have a metric. The namespace is empty for an object that has none.
+    fn by_rule<'a>(
+        &'a self,
+        metric: Metric<'a>,
+        described: Described<'a>,
+    ) -> BoxFuture<'a, Result<RuleReadings, RuleRefusal>>;
+
+    /// The custom metrics of rules as `RESOURCE/METRIC`, each with whether it is served in a namespace.
+    fn custom_rule_metrics(&self) -> BTreeMap<String, bool>;
+
+    /// The names of the external metrics of rules.
+    fn external_rule_metrics(&self) -> BTreeSet<String>;
+
+    /// What is wrong with the rules. A list of metrics has that in the field `ruleProblems`, which only `doctor` reads.
+    fn rule_problems(&self) -> Vec<Value>;
+
+    /// Is told about each response to a request for values.
+    fn served(&self, code: StatusCode);
 }
 
 /// Asks the cluster what a user may do.

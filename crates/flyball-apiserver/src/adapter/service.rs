@@ -13,7 +13,7 @@ use tokio::sync::Semaphore;
 
 use super::access::Reviews;
 use super::apis::{self, Api};
-use super::extension::{Described, Extension, RuleRefusal};
+use super::rules::{Described, RuleRefusal};
 use super::{FrontProxy, Metric, Provider, Reading, Readings};
 use crate::api::REQUESTS_MAX;
 use crate::discovery::AGGREGATED;
@@ -30,7 +30,6 @@ const NOT_READY: &str = "the metrics and their pods have not been listed yet";
 /// What stays when the credentials change.
 pub(super) struct Shared {
     provider: Box<dyn Provider>,
-    pub(super) extension: Option<Box<dyn Extension>>,
     reviews: Reviews,
     requests: Semaphore,
 }
@@ -39,7 +38,6 @@ impl Shared {
     pub(super) fn new(provider: Box<dyn Provider>, reviews: Reviews) -> Self {
         Self {
             provider,
-            extension: None,
             reviews,
             requests: Semaphore::new(REQUESTS_MAX),
         }
@@ -95,9 +93,7 @@ impl AdapterService {
                 };
                 let response =
                     metrics_api::respond(self.values(api, &request, &path).await, &request.headers);
-                if let Some(extension) = &self.shared.extension {
-                    extension.served(response.status());
-                }
+                self.shared.provider.served(response.status());
                 response
             }
             // Without these documents, the aggregator logs an error every minute.
@@ -123,28 +119,23 @@ impl AdapterService {
 
     /// The metrics of an API, each with whether it is served in a namespace.
     fn names(&self, api: Api) -> BTreeMap<String, bool> {
-        let extension = self.shared.extension.iter();
         match api {
             Api::Custom => {
                 let own = self.shared.provider.names().into_iter();
                 let own = own.map(|name| (format!("pods/{name}"), true));
-                own.chain(extension.flat_map(|one| one.custom_rule_metrics()))
+                own.chain(self.shared.provider.custom_rule_metrics())
                     .collect()
             }
             Api::External => {
-                let names = extension.flat_map(|one| one.external_rule_metrics());
-                names.map(|name| (name, true)).collect()
+                let names = self.shared.provider.external_rule_metrics();
+                names.into_iter().map(|name| (name, true)).collect()
             }
         }
     }
 
     fn with_rule_problems(&self, mut list: Value) -> Value {
-        let problems = self
-            .shared
-            .extension
-            .as_ref()
-            .map(|one| one.rule_problems());
-        if let Some(problems) = problems.filter(|all| !all.is_empty()) {
+        let problems = self.shared.provider.rule_problems();
+        if !problems.is_empty() {
             list["ruleProblems"] = problems.into();
         }
         list
@@ -172,9 +163,7 @@ impl AdapterService {
     }
 
     async fn external(&self, path: &ResourcePath, query: &Query) -> Result<Value, Refusal> {
-        let (Some(extension), Some(namespace), None) =
-            (&self.shared.extension, &path.namespace, &path.name)
-        else {
+        let (Some(namespace), None) = (&path.namespace, &path.name) else {
             return Err(Refusal::no_such_path());
         };
         let name = &path.resource;
@@ -184,7 +173,7 @@ impl AdapterService {
             series: &selector(query, "labelSelector")?,
         };
 
-        let readings = extension.external(metric).await;
+        let readings = self.shared.provider.external(metric).await;
         let (readings, rule) = self
             .or_by_rule(readings, metric, Described::Nothing)
             .await?;
@@ -279,11 +268,8 @@ impl AdapterService {
             Described::Object { resource, .. } => resource,
             Described::Nothing => "namespaces",
         };
-        let Some(extension) = &self.shared.extension else {
-            return Err(custom::not_found(metric.name, resource));
-        };
 
-        match extension.by_rule(metric, described).await {
+        match self.shared.provider.by_rule(metric, described).await {
             Ok(found) => {
                 let mut rule = json!({"name": found.rule, "query": found.query});
                 if let Some(why) = found.why_empty {

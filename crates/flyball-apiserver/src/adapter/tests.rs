@@ -65,9 +65,7 @@ impl Provider for Cluster {
                 .then(|| Ok(vec![reading]))
         })
     }
-}
 
-impl extension::Extension for Cluster {
     fn external<'a>(&'a self, metric: Metric<'a>) -> BoxFuture<'a, Readings> {
         let is_known = metric.name == "waiting" && metric.series.to_string() == "queue=a";
         Box::pin(async move { is_known.then(|| Ok(vec![Reading::new(Value::Null, 2500, 0, 0)])) })
@@ -76,9 +74,9 @@ impl extension::Extension for Cluster {
     fn by_rule<'a>(
         &'a self,
         metric: Metric<'a>,
-        _: extension::Described<'a>,
-    ) -> BoxFuture<'a, Result<extension::RuleReadings, extension::RuleRefusal>> {
-        let found = extension::RuleReadings {
+        _: Described<'a>,
+    ) -> BoxFuture<'a, Result<RuleReadings, RuleRefusal>> {
+        let found = RuleReadings {
             rule: "rules[0]".to_owned(),
             query: "up".to_owned(),
             why_empty: None,
@@ -87,7 +85,7 @@ impl extension::Extension for Cluster {
         Box::pin(async move {
             match metric.name {
                 "ruled" => Ok(found),
-                _ => Err(extension::RuleRefusal::NotFound("no rule".to_owned())),
+                _ => Err(RuleRefusal::NotFound("no rule".to_owned())),
             }
         })
     }
@@ -124,8 +122,7 @@ impl Reviewer for Cluster {
 impl Cluster {
     fn service(&self) -> AdapterService {
         let reviews = access::Reviews::new(Box::new(self.clone()), Clock::starting_at(0));
-        let mut shared = service::Shared::new(Box::new(self.clone()), reviews);
-        shared.extension = Some(Box::new(self.clone()));
+        let shared = service::Shared::new(Box::new(self.clone()), reviews);
         AdapterService::new(Arc::new(shared), proxy(""))
     }
 }

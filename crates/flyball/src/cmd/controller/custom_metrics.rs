@@ -8,9 +8,7 @@ use std::time::Duration;
 
 use flyball_api::InputError;
 use flyball_api::selector::Selector;
-use flyball_apiserver::adapter::extension::{
-    Described, Extension, RuleReadings, RuleRefusal, extended_adapter,
-};
+use flyball_apiserver::adapter::rules::{Described, RuleReadings, RuleRefusal};
 use flyball_apiserver::adapter::{
     Adapter, Credentials, Metric, Provider, Reading, Readings, Reviewer,
 };
@@ -97,7 +95,7 @@ pub(super) fn start(
         served,
     };
     let reviews = Reviews(client.clone());
-    let adapter = extended_adapter(listener, values, reviews, clock.clone());
+    let adapter = Adapter::new(listener, values, reviews, clock.clone());
     tokio::spawn(keep_current(adapter, folder, client, clock.clone()));
     Ok(())
 }
@@ -198,38 +196,6 @@ impl Values {
     }
 }
 
-impl Extension for Values {
-    fn external<'a>(&'a self, metric: Metric<'a>) -> BoxFuture<'a, Readings> {
-        Box::pin(self.total(metric, Subject::External, Value::Null))
-    }
-
-    fn by_rule<'a>(
-        &'a self,
-        metric: Metric<'a>,
-        described: Described<'a>,
-    ) -> BoxFuture<'a, Result<RuleReadings, RuleRefusal>> {
-        Box::pin(rule_responses::respond(&self.sources, metric, described))
-    }
-
-    fn custom_rule_metrics(&self) -> BTreeMap<String, bool> {
-        let rules = self.sources.rules();
-        rules.map(Rules::custom_metrics).unwrap_or_default()
-    }
-
-    fn external_rule_metrics(&self) -> BTreeSet<String> {
-        let rules = self.sources.rules();
-        rules.map(Rules::external_metrics).unwrap_or_default()
-    }
-
-    fn rule_problems(&self) -> Vec<Value> {
-        rule_responses::problems(&self.sources)
-    }
-
-    fn served(&self, code: http::StatusCode) {
-        self.served.with_label_values(&[code.as_str()]).inc();
-    }
-}
-
 impl Provider for Values {
     fn is_ready(&self) -> bool {
         self.sources.is_ready()
@@ -278,6 +244,36 @@ impl Provider for Values {
             described["kind"] = KIND.into();
         }
         Box::pin(self.total(metric, subject, described))
+    }
+
+    fn external<'a>(&'a self, metric: Metric<'a>) -> BoxFuture<'a, Readings> {
+        Box::pin(self.total(metric, Subject::External, Value::Null))
+    }
+
+    fn by_rule<'a>(
+        &'a self,
+        metric: Metric<'a>,
+        described: Described<'a>,
+    ) -> BoxFuture<'a, Result<RuleReadings, RuleRefusal>> {
+        Box::pin(rule_responses::respond(&self.sources, metric, described))
+    }
+
+    fn custom_rule_metrics(&self) -> BTreeMap<String, bool> {
+        let rules = self.sources.rules();
+        rules.map(Rules::custom_metrics).unwrap_or_default()
+    }
+
+    fn external_rule_metrics(&self) -> BTreeSet<String> {
+        let rules = self.sources.rules();
+        rules.map(Rules::external_metrics).unwrap_or_default()
+    }
+
+    fn rule_problems(&self) -> Vec<Value> {
+        rule_responses::problems(&self.sources)
+    }
+
+    fn served(&self, code: http::StatusCode) {
+        self.served.with_label_values(&[code.as_str()]).inc();
     }
 }
 
