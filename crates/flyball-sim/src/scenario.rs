@@ -7,7 +7,7 @@
 //! Nothing here runs a simulation or opens a file: the caller passes a function that reads measured loads.
 
 mod annotate;
-pub mod assist;
+mod assist;
 pub mod assumptions;
 mod build;
 pub mod csv;

@@ -20,8 +20,6 @@ use flyball_hpa::write_record::{Direction, ScaleWrite, WriteKind, WriteRecord};
 use flyball_hpa::writer::Writer;
 
 use crate::Second;
-use crate::engine::scale_down;
-use crate::engine::setup::Setup;
 use crate::engine::timing::Timing;
 use crate::engine::world::{Autoscaler, World, instant};
 use crate::number::index;
@@ -56,7 +54,7 @@ impl Assist {
     pub(crate) fn all(world: &World) -> BTreeMap<usize, Self> {
         let timed = |(at, autoscaler): (usize, &Autoscaler)| {
             let mut assist = Self::of(autoscaler)?;
-            assist.start(Timing::of(&world.workloads[autoscaler.target]));
+            assist.start(world.workloads[autoscaler.target].timing);
             Some((at, assist))
         };
         world
@@ -80,7 +78,7 @@ impl Assist {
     }
 
     fn of(autoscaler: &Autoscaler) -> Option<Self> {
-        let way = Setup::of(&autoscaler.hpa).assist?;
+        let way = autoscaler.assist?;
         if is_left_to_its_controller(autoscaler) {
             return None;
         }
@@ -88,7 +86,7 @@ impl Assist {
         let period = autoscaler.period;
         let built_in = autoscaler.default_period;
         // If Flyball manages scale-down, nothing undoes its write, which then has the same effect as a wake.
-        let is_managed = scale_down::managed(&autoscaler.hpa).is_some();
+        let is_managed = autoscaler.has_managed_scale_down();
 
         Some(Self {
             way: if is_managed { Way::Wake } else { way },
@@ -223,15 +221,13 @@ fn grows(outcome: &Outcome) -> bool {
 pub(crate) fn pace(autoscaler: &Autoscaler) -> Option<String> {
     let assist = Assist::of(autoscaler)?;
     let syncs = format!("a sync every {} s", assist.built_in);
-    Some(
-        match left_out(autoscaler, Setup::of(&autoscaler.hpa).assist?) {
-            Some(_) => syncs,
-            None => format!(
-                "{syncs}, and every {} s if a scale-up is due",
-                assist.period
-            ),
-        },
-    )
+    Some(match left_out(autoscaler, autoscaler.assist?) {
+        Some(_) => syncs,
+        None => format!(
+            "{syncs}, and every {} s if a scale-up is due",
+            assist.period
+        ),
+    })
 }
 
 /// Whether the autoscaler has a period that is not for assist mode. Its own controller then syncs at that period.
@@ -245,10 +241,11 @@ pub(crate) fn left_out(autoscaler: &Autoscaler, way: Way) -> Option<Limit> {
     let [period, built_in] =
         [autoscaler.period, autoscaler.default_period].map(|seconds| Span::seconds(seconds.into()));
     let no_wake = Limit::of_release(autoscaler.policy.settings.release());
-    let must_write = no_wake.is_some() && scale_down::managed(&autoscaler.hpa).is_some();
+    let must_write = no_wake.is_some() && autoscaler.has_managed_scale_down();
     let way = if must_write { Way::Write } else { way };
-    let has_one_reader = Setup::of(&autoscaler.hpa)
+    let has_one_reader = autoscaler
         .keda
+        .as_deref()
         .is_some_and(|plan| plan.has_one_reader);
 
     Limit::of_spec(&autoscaler.policy, period, built_in, way)

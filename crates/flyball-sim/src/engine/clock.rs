@@ -9,7 +9,7 @@ use jiff::Zoned;
 use jiff::civil::date;
 use jiff::tz::TimeZone;
 
-use crate::engine::setup::Setup;
+use crate::engine::keda::Plan;
 
 /// The time zone of this name; UTC if there is none.
 pub(crate) fn zone(name: &str) -> TimeZone {
@@ -23,14 +23,15 @@ pub(crate) fn parse(text: &str, zone: TimeZone) -> Option<Zoned> {
 
 /// Second 0 in the zone of the schedule's first window, or else in UTC. Unless a cron trigger or the annotation sets it, it is
 /// midnight of the first day of 2026 on which that window opens.
-pub(crate) fn start_time(hpa: &HorizontalPodAutoscaler, options: &Annotated) -> Zoned {
+pub(crate) fn start_time(
+    hpa: &HorizontalPodAutoscaler,
+    keda: Option<&Plan>,
+    options: &Annotated,
+) -> Zoned {
     let schedule = options.schedule.as_ref();
     let zone = zone(schedule.map_or("UTC", Schedule::zone));
 
-    if let Some(start) = Setup::of(hpa)
-        .keda
-        .and_then(|plan| plan.start_of_timetables())
-    {
+    if let Some(start) = keda.and_then(Plan::start_of_timetables) {
         return start.with_time_zone(zone);
     }
 

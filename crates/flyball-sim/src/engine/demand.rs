@@ -13,7 +13,6 @@ use crate::Second;
 use crate::engine::carry::Carried;
 use crate::engine::input::{object_key, selector};
 use crate::engine::keda::plan::is_sum;
-use crate::engine::setup::Setup;
 use crate::engine::table::{Series, Table};
 use crate::engine::world::{Autoscaler, Container, Workload};
 use crate::number::{float, integer};
@@ -161,9 +160,9 @@ impl<'w> Demand<'w> {
         let names = match name_of(metric) {
             Some(name) => vec![name],
             None if metric == COMPOSITE_METRIC => {
-                let operator = Setup::of(&autoscaler.hpa).keda?.operator;
+                let operator = &autoscaler.keda.as_deref()?.operator;
                 let names = operator.triggers.iter().map(|it| name_of(&it.metric));
-                names.collect::<Option<_>>().filter(|_| is_sum(&operator))?
+                names.collect::<Option<_>>().filter(|_| is_sum(operator))?
             }
             None => return None,
         };

@@ -11,8 +11,6 @@ use flyball_manifest::keda::{COMPOSITE_METRIC, FallbackBehavior, Formula, Operat
 use crate::Second;
 use crate::engine::fleet::Fleet;
 use crate::engine::input::MetricValues;
-use crate::engine::setup::Setup;
-use crate::engine::timing::Timing;
 use crate::engine::world::{Autoscaler, Workload};
 use source::Source;
 
@@ -72,7 +70,7 @@ pub(crate) type Step = (i32, &'static str);
 impl<'w> Keda<'w> {
     /// `None` if the autoscaler is not that of a ScaledObject.
     pub(crate) fn of(autoscaler: &'w Autoscaler, workload: &'w Workload) -> Option<Self> {
-        let plan = Setup::of(&autoscaler.hpa).keda?;
+        let plan = autoscaler.keda.as_deref()?;
         let watched = |source| Watched {
             source,
             failures: 0,
@@ -81,14 +79,14 @@ impl<'w> Keda<'w> {
         };
         let triggers = plan.sources(workload).into_iter().map(watched).collect();
 
-        let mut operator = plan.operator;
+        let mut operator = plan.operator.clone();
         // A sweep or a search may have changed the minimum of the autoscaler.
         let min = autoscaler.policy.min();
         operator.min = if min > 1 { min } else { operator.min.min(1) };
 
         Some(Self {
             due: 0,
-            next_poll: Timing::of(workload).first_poll(operator.polling),
+            next_poll: workload.timing.first_poll(operator.polling),
             is_hpa_active: false,
             autoscaler,
             formula: operator.formula(),

@@ -16,7 +16,6 @@ use serde_json::{Value, json};
 
 use self::single_jobs::SingleJobs;
 use crate::Second;
-use crate::engine::setup::Setup;
 use crate::engine::world::{Autoscaler, Workload, World};
 
 /// The grace period of a pod that sets none, in seconds.
@@ -93,10 +92,8 @@ pub fn assumed_count(world: &World, at: usize) -> Option<String> {
 fn names_read(autoscaler: &Autoscaler, metric: &Metric) -> Vec<String> {
     match &metric.source {
         Source::External { name, .. } if **name == *COMPOSITE_METRIC => {
-            let triggers = Setup::of(&autoscaler.hpa)
-                .keda
-                .map(|it| it.operator.triggers);
-            let names = triggers.into_iter().flatten().map(|it| it.metric);
+            let triggers = autoscaler.keda.as_deref().map(|it| &it.operator.triggers);
+            let names = triggers.into_iter().flatten().map(|it| it.metric.clone());
             names.chain([name.to_string()]).collect()
         }
         Source::External { name, .. } | Source::Pods { name } | Source::Object { name, .. } => {

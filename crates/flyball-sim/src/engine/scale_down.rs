@@ -9,7 +9,7 @@ use flyball_core::time::Span;
 use flyball_hpa::assist::scale_down::{enable_scale_down, lengthen_short_window};
 
 use crate::Second;
-use crate::engine::setup::Setup;
+use crate::engine::keda::Plan;
 
 /// The options that take effect, and the problems of the others.
 pub(crate) fn effective_options(hpa: &HorizontalPodAutoscaler) -> Annotated {
@@ -29,26 +29,18 @@ pub(crate) fn effective_options(hpa: &HorizontalPodAutoscaler) -> Annotated {
     options.beside_built_in()
 }
 
-/// Set if Flyball scales this autoscaler down, alongside the built-in controller.
-pub(crate) fn managed(hpa: &HorizontalPodAutoscaler) -> Option<ManagedScaleDown> {
-    ManagedScaleDown::of(&effective_options(hpa))
-}
-
 /// The policy of any autoscaler. `built_in` is the sync period of the built-in controller.
 pub(crate) fn policy(
     hpa: &HorizontalPodAutoscaler,
+    keda: Option<&Plan>,
     settings: &Settings,
     built_in: Second,
 ) -> Policy {
     let mut policy = flyball_hpa::lower::policy(hpa, settings);
-    let is_paused = || {
-        Setup::of(hpa)
-            .keda
-            .is_some_and(|plan| plan.operator.is_scale_in_paused)
-    };
+    let is_paused = keda.is_some_and(|plan| plan.operator.is_scale_in_paused);
 
-    if let Some(managed) = managed(hpa)
-        && !is_paused()
+    if let Some(managed) = ManagedScaleDown::of(&effective_options(hpa))
+        && !is_paused
     {
         let period = Options::of(hpa).sync_period_seconds.unwrap_or(built_in);
         enable_scale_down(&mut policy, managed);

@@ -25,7 +25,6 @@ use crate::engine::fleet::Fleet;
 use crate::engine::input::{Input, MetricValues};
 use crate::engine::keda::Keda;
 use crate::engine::seen::{Seen, SeenMetric};
-use crate::engine::timing::Timing;
 use crate::engine::world::{Autoscaler, Workload, World, instant};
 use faults::Faults;
 use idle::Idle;
@@ -82,7 +81,7 @@ impl<'w> Scaler<'w> {
             .iter()
             .map(|metric| Groups::new(GroupRule::new(metric, &policy.settings)));
         let target = &world.workloads[autoscaler.target];
-        let first_sync = Timing::of(target).first_sync(autoscaler.period);
+        let first_sync = target.timing.first_sync(autoscaler.period);
         let keda = Keda::of(autoscaler, target);
         let is_deleted = keda.as_ref().is_some_and(Keda::is_paused);
 

@@ -1,7 +1,6 @@
 //! What surrounds a simulated autoscaler: the Kubernetes release, KEDA, and `--assist`.
 //!
-//! The released types [`crate::scenario::Scenario`] and [`crate::engine::world::World`] have no fields for these, so they
-//! are stored in annotations of the HPA. Only this module knows those annotations.
+//! Scenario files and links store these in annotations of the HPA. Only this module knows those annotations.
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_core::release::Release;

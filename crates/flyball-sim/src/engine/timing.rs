@@ -1,21 +1,15 @@
 //! Where the syncs and KEDA's polls fall. A jump of the load waits for half a period on average, but in one run it can fall exactly on a sync.
-//!
-//! The released type [`World`] has no field for this, so it is stored in annotations of the scaled workload.
 
 use std::sync::Arc;
 
 use flyball_api::simulation::annotations::MEAN_OF_TIMINGS;
-use serde_json::Value;
 
 use crate::Second;
-use crate::engine::setup::Setup;
-use crate::engine::world::{Autoscaler, Workload, World};
+use crate::engine::world::{Autoscaler, World};
 use crate::number::second;
 
 /// The annotation with the second in which a load in short form begins to change.
 pub(crate) const LOAD_CHANGE: &str = "flyball.dev/load-change-second";
-/// The annotation with [`Timing::wait`]. Only [`timings`] sets it.
-const WAIT: &str = "flyball.dev/sync-wait";
 
 /// The number of timings whose mean compares two periods.
 pub const TIMINGS: Second = 8;
@@ -34,24 +28,24 @@ const PERIOD_FIELDS: [&str; 4] = [
 ];
 
 /// The timing of the autoscalers of one workload. Without annotations, they sync and poll at second 0.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug)]
 pub(crate) struct Timing {
     /// The second in which the load changes.
     change: Second,
     /// The time from then until the next sync, in [`PARTS`] of a period.
     wait: Second,
+    /// Whether overload and cost are means of all timings, even if no periods are compared.
+    has_means: bool,
 }
 
 impl Timing {
-    pub(crate) fn of(workload: &Workload) -> Self {
-        let annotations = &workload.manifest["metadata"]["annotations"];
-        let number = |name: &str| annotations[name].as_str()?.parse::<Second>().ok();
-
-        let change = number(LOAD_CHANGE);
-        let usual_wait = if change.is_some() { PARTS / 2 } else { 0 };
+    /// That of a workload in a scenario, by its annotations.
+    pub(crate) fn of<'a>(annotation: impl Fn(&str) -> Option<&'a str>) -> Self {
+        let change = annotation(LOAD_CHANGE).and_then(|text| text.parse().ok());
         Self {
             change: change.unwrap_or(0),
-            wait: number(WAIT).unwrap_or(usual_wait).rem_euclid(PARTS),
+            wait: if change.is_some() { PARTS / 2 } else { 0 },
+            has_means: annotation(MEAN_OF_TIMINGS).is_some(),
         }
     }
 
@@ -73,14 +67,6 @@ impl Timing {
     }
 }
 
-/// The manifest of a workload without a wait that a user has written into it.
-pub(crate) fn without_wait(mut manifest: Value) -> Value {
-    if let Some(Value::Object(annotations)) = manifest.pointer_mut("/metadata/annotations") {
-        annotations.remove(WAIT);
-    }
-    manifest
-}
-
 /// Whether a comparison of periods needs several timings of this world.
 pub const fn needs_timings(world: &World) -> bool {
     world.end < LONG
@@ -88,24 +74,13 @@ pub const fn needs_timings(world: &World) -> bool {
 
 /// Whether overload and cost are means of all timings, even if no periods are compared. So all commands print the same result.
 pub fn has_means(world: &World) -> bool {
-    let asks_for_means = |workload: &Arc<Workload>| {
-        let annotations = &workload.manifest["metadata"]["annotations"];
-        annotations[MEAN_OF_TIMINGS].is_string() && annotations[WAIT].is_null()
-    };
-    needs_timings(world) && world.workloads.iter().any(asks_for_means)
+    needs_timings(world) && world.workloads.iter().any(|it| it.timing.has_means)
 }
 
 /// The world with results from one run, for a page that explains them sync by sync.
 pub fn without_means(mut world: World) -> World {
-    if !has_means(&world) {
-        return world;
-    }
-
-    for workload in &mut world.workloads {
-        let manifest = Arc::make_mut(&mut Arc::make_mut(workload).manifest);
-        if let Some(Value::Object(annotations)) = manifest.pointer_mut("/metadata/annotations") {
-            annotations.remove(MEAN_OF_TIMINGS);
-        }
+    for workload in world.workloads.iter_mut().filter(|it| it.timing.has_means) {
+        Arc::make_mut(workload).timing.has_means = false;
     }
     world
 }
@@ -119,8 +94,9 @@ pub(crate) fn timings(world: &World) -> Vec<World> {
     let with_wait = |wait: Second| {
         let mut timed = world.clone();
         for workload in &mut timed.workloads {
-            let manifest = Arc::make_mut(&mut Arc::make_mut(workload).manifest);
-            manifest["metadata"]["annotations"][WAIT] = wait.to_string().into();
+            let timing = &mut Arc::make_mut(workload).timing;
+            timing.wait = wait;
+            timing.has_means = false;
         }
         timed
     };
@@ -135,7 +111,7 @@ pub(crate) fn is_period(path: &str) -> bool {
 /// Whether two autoscalers have different sync periods or polling intervals.
 pub fn have_different_periods(one: &Autoscaler, other: &Autoscaler) -> bool {
     let periods = |autoscaler: &Autoscaler| {
-        let keda = Setup::of(&autoscaler.hpa).keda;
+        let keda = autoscaler.keda.as_deref();
         (autoscaler.period, keda.map(|plan| plan.operator.polling))
     };
     periods(one) != periods(other)

@@ -4,12 +4,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::options::Options;
+use flyball_api::options::scale_down::ManagedScaleDown;
+use flyball_api::options::{Annotated, Options};
 use flyball_api::pod::admitted::AdmittedPod;
+use flyball_api::pod::availability::Availability;
 use flyball_api::selector::Selector;
-use flyball_core::policy::{Policy, Text};
+use flyball_core::policy::{Policy, Settings, Text};
 use flyball_core::request::{PodLevel, PodRequests};
 use flyball_core::time::Instant;
+use flyball_hpa::assist::Way;
 use flyball_workloads::deployment::rollout::Bounds;
 use flyball_workloads::load::Load;
 use flyball_workloads::load::sample::Scrape;
@@ -17,8 +20,11 @@ use flyball_workloads::pod_life::pace::Pace;
 use serde_json::Value;
 
 use crate::Second;
+use crate::engine::keda::Plan;
 use crate::engine::scale_down;
+use crate::engine::setup::Setup;
 use crate::engine::table::Loads;
+use crate::engine::timing::Timing;
 use crate::number::{float, second};
 
 /// The start of every scenario: 2026-01-01T00:00:00Z. It is a multiple of any scrape interval that
@@ -65,6 +71,10 @@ pub struct Workload {
     pub min_ready: Second,
     /// The Deployment, for its update strategy.
     pub manifest: Arc<Value>,
+    /// Where the syncs of its autoscalers fall.
+    pub(crate) timing: Timing,
+    /// What limits a lower minimum.
+    pub(crate) availability: Availability,
     /// The number of pods that a ResourceQuota allows.
     pub quota: Option<i32>,
     /// The name of its nodes, if it shares them with other workloads.
@@ -104,6 +114,10 @@ pub struct Autoscaler {
     pub default_period: Second,
     /// The index of the workload that it scales.
     pub target: usize,
+    /// What KEDA does alongside it, if it belongs to a ScaledObject.
+    pub(crate) keda: Option<Arc<Plan>>,
+    /// Set if the built-in controller syncs it, and Flyball only assists.
+    pub(crate) assist: Option<Way>,
     /// Another autoscaler whose targets are used for the results. Without it, settings with
     /// different targets could not be compared.
     pub measure: Option<Arc<Self>>,
@@ -152,18 +166,45 @@ impl Container {
 }
 
 impl Autoscaler {
+    /// `target` is the index of its workload. This is the only reader of the [`Setup`] of a running autoscaler.
+    pub(crate) fn new(
+        hpa: HorizontalPodAutoscaler,
+        settings: &Settings,
+        default_period: Second,
+        target: usize,
+    ) -> Self {
+        let Setup { keda, assist, .. } = Setup::of(&hpa);
+        Self {
+            policy: scale_down::policy(&hpa, keda.as_ref(), settings, default_period),
+            period: Options::of(&hpa)
+                .sync_period_seconds
+                .unwrap_or(default_period),
+            hpa: Arc::new(hpa),
+            default_period,
+            target,
+            keda: keda.map(Arc::new),
+            assist,
+            measure: None,
+        }
+    }
+
     /// An autoscaler with another HPA, but the same target and controller settings.
     #[must_use]
     pub fn with(&self, hpa: HorizontalPodAutoscaler) -> Self {
         Self {
-            policy: scale_down::policy(&hpa, &self.policy.settings, self.default_period),
-            period: Options::of(&hpa)
-                .sync_period_seconds
-                .unwrap_or(self.default_period),
-            hpa: Arc::new(hpa),
             measure: self.measure.clone(),
-            ..*self
+            ..Self::new(hpa, &self.policy.settings, self.default_period, self.target)
         }
+    }
+
+    /// The options that take effect, and the problems of the others.
+    pub(crate) fn options(&self) -> Annotated {
+        scale_down::effective_options(&self.hpa)
+    }
+
+    /// Whether Flyball scales it down, alongside the built-in controller.
+    pub(crate) fn has_managed_scale_down(&self) -> bool {
+        ManagedScaleDown::of(&self.options()).is_some()
     }
 }
 

@@ -2,6 +2,7 @@
 //! `flyball controller --assist` alongside it.
 
 use flyball_api::autoscaling;
+use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::options::{Annotated, Options, PREFIX, SYNC_PERIOD};
 use flyball_core::time::Span;
 use flyball_hpa::assist::{Limit, Way};
@@ -10,62 +11,51 @@ use serde_json::Value;
 use super::Scenario;
 use super::build::BuildError;
 use crate::engine::assist::{is_left_to_its_controller, left_out};
-use crate::engine::scale_down;
+use crate::engine::scale_down::effective_options;
 use crate::engine::setup::Setup;
 use crate::engine::world::Autoscaler;
 
 impl Scenario {
-    /// Leaves the autoscalers to the built-in controller, which is woken when a scale-up is due.
-    /// Returns a sentence for each autoscaler that gains nothing or little by that, and for each
-    /// option that is left out.
+    /// Leaves the autoscalers to the built-in controller, which Flyball assists in this way. Returns a sentence for each autoscaler that
+    /// gains nothing or little by that, and for each option that is left out.
     ///
     /// # Errors
     /// The scenario has no world.
-    pub fn assist(&mut self) -> Result<Vec<String>, BuildError> {
-        assist(self, Way::Wake)
-    }
-}
+    pub fn assist(&mut self, way: Way) -> Result<Vec<String>, BuildError> {
+        let notes = self
+            .world()?
+            .autoscalers
+            .iter()
+            .flat_map(|one| notes(one, way))
+            .collect();
 
-/// [`Scenario::assist`] in either way.
-///
-/// # Errors
-/// The scenario has no world.
-pub fn assist(scenario: &mut Scenario, way: Way) -> Result<Vec<String>, BuildError> {
-    let notes = scenario
-        .world()?
-        .autoscalers
-        .iter()
-        .flat_map(|one| notes(one, way))
-        .collect();
+        let setup = Setup {
+            assist: Some(way),
+            ..Setup::default()
+        };
+        for workload in self.workloads.iter_mut().filter(|one| !one.hpa.is_null()) {
+            setup.add_to(&mut workload.hpa);
 
-    let setup = Setup {
-        assist: Some(way),
-        ..Setup::default()
-    };
-    for workload in scenario
-        .workloads
-        .iter_mut()
-        .filter(|one| !one.hpa.is_null())
-    {
-        setup.add_to(&mut workload.hpa);
-
-        let keeps_options =
-            autoscaling::stored(&workload.hpa).is_ok_and(|hpa| scale_down::managed(&hpa).is_some());
-        if !keeps_options
-            && let Some(Value::Object(annotations)) =
-                workload.hpa.pointer_mut("/metadata/annotations")
-        {
-            annotations.retain(|name, _| name == SYNC_PERIOD || !name.starts_with(PREFIX));
+            let keeps_options = autoscaling::stored(&workload.hpa).is_ok_and(|hpa| {
+                let options = effective_options(&hpa);
+                ManagedScaleDown::of(&options).is_some()
+            });
+            if !keeps_options
+                && let Some(Value::Object(annotations)) =
+                    workload.hpa.pointer_mut("/metadata/annotations")
+            {
+                annotations.retain(|name, _| name == SYNC_PERIOD || !name.starts_with(PREFIX));
+            }
         }
+        Ok(notes)
     }
-    Ok(notes)
 }
 
 fn notes(autoscaler: &Autoscaler, way: Way) -> Vec<String> {
     let has_period = Options::of(&autoscaler.hpa).sync_period_seconds.is_some();
 
     // Such an autoscaler uses assist mode only to scale down.
-    if scale_down::managed(&autoscaler.hpa).is_some() && !has_period {
+    if autoscaler.has_managed_scale_down() && !has_period {
         return Vec::new();
     }
 
@@ -97,10 +87,10 @@ fn notes(autoscaler: &Autoscaler, way: Way) -> Vec<String> {
 
 /// Why reading the metrics more often gains nothing.
 fn limit_of_metrics(autoscaler: &Autoscaler) -> Option<Limit> {
-    let plan = Setup::of(&autoscaler.hpa).keda;
-    let needs_cache = plan.as_ref().is_some_and(|plan| plan.needs_cache);
+    let plan = autoscaler.keda.as_deref();
+    let needs_cache = plan.is_some_and(|plan| plan.needs_cache);
     let cached = plan
-        .map(|plan| plan.operator)
+        .map(|plan| &plan.operator)
         .filter(|operator| operator.triggers.iter().all(|one| one.is_cached));
     let period = Span::seconds(autoscaler.period.into());
 

@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use flyball_api::autoscaling;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::options::Options;
 use flyball_api::pod::admitted::AdmittedPod;
+use flyball_api::pod::availability::Availability;
 use flyball_api::pod::{Pod, PodSpec};
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_api::target::is_kind;
@@ -29,10 +29,9 @@ use super::{Controller, MissingPods, Profile, Scenario, release};
 use crate::Second;
 use crate::engine::figures::old_targets::OldTargets;
 use crate::engine::queue::tabulate;
-use crate::engine::scale_down;
 use crate::engine::setup::Setup;
 use crate::engine::table::{Loads, Series, Table};
-use crate::engine::timing::without_wait;
+use crate::engine::timing::Timing;
 use crate::engine::world::{Autoscaler, Container, Workload, World, instant};
 use crate::number::second;
 use crate::scenario::read::Document;
@@ -83,10 +82,13 @@ impl Scenario {
         let hpas = self.workloads.iter().map(|workload| &workload.hpa);
         let autoscalers = autoscalers(&self.controller, None, hpas, &workloads)?;
 
-        for Autoscaler { hpa, target, .. } in &autoscalers {
+        for Autoscaler {
+            hpa, keda, target, ..
+        } in &autoscalers
+        {
             let workload = &mut workloads[*target];
-            let result = Setup::of(hpa)
-                .keda
+            let result = keda
+                .as_ref()
                 .and_then(|plan| plan.composite_load(hpa, workload, end));
             if let Some(result) = result {
                 let external = &mut Arc::make_mut(workload).loads.external;
@@ -229,7 +231,8 @@ fn autoscaler(
     settings: &Settings,
     default_period: Second,
 ) -> Result<Autoscaler, BuildError> {
-    let policy = scale_down::policy(&hpa, settings, default_period);
+    let mut autoscaler = Autoscaler::new(hpa, settings, default_period, 0);
+    let Autoscaler { hpa, policy, .. } = &autoscaler;
     let reference = &hpa.spec.scale_target_ref;
     let is_target = |workload: &Arc<Workload>| {
         is_kind(&reference.kind, &workload.kind)
@@ -249,16 +252,8 @@ fn autoscaler(
         }
     })?;
 
-    Ok(Autoscaler {
-        period: Options::of(&hpa)
-            .sync_period_seconds
-            .unwrap_or(default_period),
-        hpa: Arc::new(hpa),
-        policy,
-        default_period,
-        target,
-        measure: None,
-    })
+    autoscaler.target = target;
+    Ok(autoscaler)
 }
 
 /// For an API server, a field without a value is absent. Templates often leave such fields, as in
@@ -347,7 +342,7 @@ fn workload(
     end: Second,
     seed: u64,
 ) -> Result<Workload, BuildError> {
-    let manifest = &without_wait(without_nulls(&described.deployment));
+    let manifest = &without_nulls(&described.deployment);
     let unreadable = |cause| BuildError::Manifest {
         kind: "Deployment",
         index,
@@ -387,6 +382,8 @@ fn workload(
         requests: Arc::new(flyball_hpa::pod::requests(&pod)),
         containers: Container::all(&admitted, &shares.unwrap_or_default()),
         pace: described.pace(Pace::of(annotation, template), seed),
+        timing: Timing::of(annotation),
+        availability: Availability::in_scenario(manifest),
         quota: described.quota,
         pool: described
             .nodes

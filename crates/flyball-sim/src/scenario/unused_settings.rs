@@ -22,6 +22,7 @@ use super::unit::Seconds;
 use crate::engine::clock;
 use crate::engine::clock::start_time;
 use crate::engine::scale_down::effective_options;
+use crate::engine::setup::Setup;
 use crate::scenario::read::Document;
 
 /// A curve of a load, with its path.
@@ -138,6 +139,7 @@ fn options(scenario: &Scenario) -> impl Iterator<Item = Doubt> {
 
 /// Doubts about the options of one autoscaler. Their paths are the names of annotations.
 fn of_options(hpa: &HorizontalPodAutoscaler) -> Vec<Doubt> {
+    let keda = Setup::of(hpa).keda;
     let options = effective_options(hpa);
     let problems = options.problems.iter().cloned();
     let mut doubts: Vec<_> = problems
@@ -164,7 +166,7 @@ fn of_options(hpa: &HorizontalPodAutoscaler) -> Vec<Doubt> {
 
     let given = hpa.metadata.annotations.get(START_TIME);
     if given.is_none_or(|text| clock::parse(text, TimeZone::UTC).is_none()) {
-        let start = start_time(hpa, &options).strftime("%A %Y-%m-%d %H:%M");
+        let start = start_time(hpa, keda.as_ref(), &options).strftime("%A %Y-%m-%d %H:%M");
         let zone = options.schedule.as_ref().map_or("UTC", Schedule::zone);
         let advice = format!("for another time, write {START_TIME}: \"2026-03-02T06:30\"");
         doubts.push((

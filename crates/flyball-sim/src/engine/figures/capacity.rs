@@ -22,7 +22,6 @@ use crate::Second;
 use crate::engine::demand::Demand;
 use crate::engine::queue::ReadQueue;
 use crate::engine::run::Pods;
-use crate::engine::setup::Setup;
 use crate::engine::world::{Autoscaler, Container, Workload, World};
 use crate::number::{float, integer};
 
@@ -343,11 +342,11 @@ impl Capacity {
         let names = harmless(&names.join(", "));
 
         yardstick.wait_of(&capacity.autoscaler)?;
-        let plan = Setup::of(&capacity.autoscaler.hpa).keda;
+        let plan = capacity.autoscaler.keda.as_deref();
 
         for Given { metric, size } in &yardstick.capacity {
             let metric = metric.as_deref().map(|name| {
-                let of_trigger = plan.as_ref().and_then(|it| it.metric_of_trigger(name));
+                let of_trigger = plan.and_then(|it| it.metric_of_trigger(name));
                 of_trigger.unwrap_or(name)
             });
             let is_meant = |line: &&mut Line| metric.is_none_or(|it| it == line.metric);

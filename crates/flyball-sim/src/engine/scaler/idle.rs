@@ -10,7 +10,6 @@ use flyball_hpa::pod_load::{PodLoad, ProtectedPods};
 use crate::Second;
 use crate::engine::fleet::Fleet;
 use crate::engine::input::Input;
-use crate::engine::scale_down::effective_options;
 use crate::engine::world::{Autoscaler, World};
 
 pub(super) struct Idle<'w> {
@@ -22,7 +21,7 @@ pub(super) struct Idle<'w> {
 impl<'w> Idle<'w> {
     /// `None` without the option.
     pub(super) fn of(world: &'w World, autoscaler: &'w Autoscaler) -> Option<Box<Self>> {
-        let order = effective_options(&autoscaler.hpa).least_loaded?;
+        let order = autoscaler.options().least_loaded?;
         let spec = load_metric(&autoscaler.hpa.spec, order.metric.as_deref());
         let metric = flyball_hpa::lower::metric(&spec);
         Some(Box::new(Self {

@@ -15,7 +15,6 @@ use flyball_hpa::options::{add_rules, in_force, same_until};
 use flyball_hpa::pod_load::ProtectedPods;
 
 use crate::engine::clock::start_time;
-use crate::engine::scale_down::effective_options;
 use crate::engine::world::{Autoscaler, START, World};
 
 /// The options of an autoscaler that has some.
@@ -32,13 +31,13 @@ pub(super) struct Options {
 
 impl Options {
     pub(super) fn of(autoscaler: &Autoscaler) -> Option<Box<Self>> {
-        let annotated = effective_options(&autoscaler.hpa);
+        let annotated = autoscaler.options();
         if annotated == Annotated::default() {
             return None;
         }
         let mut policy = autoscaler.policy.clone();
         add_rules(&mut policy.settings, &annotated);
-        let start = start_time(&autoscaler.hpa, &annotated);
+        let start = start_time(&autoscaler.hpa, autoscaler.keda.as_deref(), &annotated);
         Some(Box::new(Self {
             policy,
             annotated,

@@ -6,7 +6,6 @@ use flyball_core::policy::{Gate, Rules};
 use serde_json::{Value, json};
 
 use super::{Aim, Knob, Part, Room, Way, target};
-use crate::engine::setup::Setup;
 use crate::engine::world::Autoscaler;
 use crate::number::float;
 use crate::scenario::scaled::written;
@@ -82,7 +81,7 @@ fn aims(autoscaler: &Autoscaler, metric: usize, room: Room<'_>) -> Choices {
     let mut spec = autoscaler.hpa.spec.metrics.get(metric).cloned();
     // The target of a cron trigger is always 1.
     spec.take_if(|spec| {
-        let both = Setup::of(&autoscaler.hpa).keda.zip(spec.external.as_ref());
+        let both = autoscaler.keda.as_deref().zip(spec.external.as_ref());
         both.is_some_and(|(plan, external)| plan.is_timetable(&external.metric.name))
     });
 

@@ -9,7 +9,6 @@ use serde_json::{Value, json};
 use super::Study;
 use crate::engine::demand::Demand;
 use crate::engine::figures;
-use crate::engine::setup::Setup;
 use crate::engine::world::{Autoscaler, World};
 use crate::scenario::unit::Seconds;
 use crate::tune::study::verdict::Verdict;
@@ -133,7 +132,7 @@ fn scenario(autoscaler: &Autoscaler, index: usize, duration: Seconds) -> Option<
     ];
 
     let labels = &json!(metric.selector)["matchLabels"];
-    if labels.is_object() && Setup::of(&autoscaler.hpa).keda.is_none() {
+    if labels.is_object() && autoscaler.keda.is_none() {
         lines.push(format!("        labels: {labels}"));
     }
     if metrics.len() > 1 {

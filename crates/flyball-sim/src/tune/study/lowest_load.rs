@@ -11,7 +11,6 @@ use super::{Fields, Study};
 use crate::Second;
 use crate::engine::queue::ReadQueue;
 use crate::engine::run::Replay;
-use crate::engine::setup::Setup;
 use crate::engine::start::start_at_target;
 use crate::engine::table::Table;
 use crate::engine::world::World;
@@ -75,7 +74,7 @@ fn settled_replicas(mut world: World, at: usize) -> i32 {
 /// The minimum, or the pods that the lowest rate of a queue keeps busy if those are more.
 fn replicas_for_fewest_jobs(world: &World, at: usize) -> i32 {
     let autoscaler = &world.autoscalers[at];
-    let keda = Setup::of(&autoscaler.hpa).keda;
+    let keda = autoscaler.keda.as_deref();
     let minimum = keda.map_or_else(|| autoscaler.policy.min(), |plan| plan.operator.min);
 
     let busy = ReadQueue::all(world, at).into_iter().map(|queue| {

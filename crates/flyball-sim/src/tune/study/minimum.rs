@@ -99,7 +99,7 @@ fn availability(world: &World, at: usize) -> (Availability, Option<f64>) {
         .map(|(peak, request)| peak / float(request));
 
     (
-        Availability::in_scenario(&target.manifest),
+        target.availability.clone(),
         needed_pods.filter(|pods| pods.is_finite()),
     )
 }

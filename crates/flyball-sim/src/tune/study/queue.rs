@@ -30,7 +30,6 @@ use crate::Second;
 use crate::engine::figures::usage::Usage;
 use crate::engine::figures::waits::USUAL_WAIT;
 use crate::engine::queue::{ReadQueue, tabulate};
-use crate::engine::setup::Setup;
 use crate::engine::world::World;
 use crate::number::{float, units};
 use crate::tune::study::verdict::{Changed, Judged, Verdict};
@@ -304,7 +303,7 @@ impl Study {
 
     /// Whether KEDA scales to zero because `minReplicaCount` is 0. Its HPA then has a minimum of 1.
     fn scales_to_zero(&self) -> bool {
-        let plan = Setup::of(&self.autoscaler.hpa).keda;
+        let plan = self.autoscaler.keda.as_deref();
         plan.is_some_and(|plan| plan.operator.min == 0)
     }
 }

@@ -1,6 +1,7 @@
 //! Autoscalers that leave scale-down to assist mode.
 
 use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
+use flyball_hpa::assist::Way;
 use flyball_manifest::change::patched;
 use flyball_sim::engine::run::{Edit, Replay};
 use flyball_sim::output::report::Report;
@@ -80,7 +81,7 @@ fn the_two_lines_scale_down_only_where_the_controller_would() {
     ] {
         let (_, alone) = read("10m", std::slice::from_ref(&workload));
         let mut assisted = alone.clone();
-        assisted.assist().unwrap();
+        assisted.assist(Way::Wake).unwrap();
 
         for scenario in [alone, assisted] {
             let report = Report::run(&scenario.world().unwrap());
@@ -129,6 +130,6 @@ fn a_tuned_window_takes_effect_and_keeps_the_two_lines() {
 #[test]
 fn a_cache_that_protects_a_trigger_is_not_advised_against() {
     let (_, mut scenario) = read("10m", &[annotated(keda_worker(true), PERIOD, "3")]);
-    let notes = scenario.assist().unwrap().concat();
+    let notes = scenario.assist(Way::Wake).unwrap().concat();
     assert!(notes.contains("keep useCachedMetrics"), "{notes}");
 }

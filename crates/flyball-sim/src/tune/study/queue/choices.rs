@@ -6,7 +6,6 @@ use flyball_workloads::load::jobs::JobVariation;
 use serde_json::{Value, json};
 
 use super::QueueStudy;
-use crate::engine::setup::Setup;
 use crate::number::{float, integer};
 use crate::scenario::scaled::written;
 use crate::tune::knob::{Knob, Part, Way};
@@ -129,7 +128,7 @@ fn takes_fractions(study: &Study, knob: &Knob) -> bool {
     if manifest["kind"] == SCALED_OBJECT {
         place_in_scaled_object(manifest, &knob.field, &json!("1500m")).is_ok()
     } else {
-        Setup::of(&study.autoscaler.hpa).keda.is_none()
+        study.autoscaler.keda.is_none()
     }
 }
 
