@@ -152,31 +152,6 @@ pub struct ManagedFieldsEntry {
     pub rest: Map<String, Value>,
 }
 
-/// Metadata of a list. Upstream: apimachinery meta/v1/types.go `ListMeta`.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default, rename_all = "camelCase")]
-pub struct ListMeta {
-    /// The `resourceVersion` at which the list was read.
-    #[serde(
-        deserialize_with = "nullable",
-        skip_serializing_if = "String::is_empty"
-    )]
-    pub resource_version: String,
-    /// The token for the next page; empty on the last one.
-    #[serde(
-        rename = "continue",
-        deserialize_with = "nullable",
-        skip_serializing_if = "String::is_empty"
-    )]
-    pub continue_token: String,
-    /// Items on later pages, if known.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub remaining_item_count: Option<i64>,
-    /// Fields this version does not know, kept unchanged.
-    #[serde(flatten)]
-    pub rest: Map<String, Value>,
-}
-
 #[cfg(test)]
 mod tests {
     use serde_json::json;

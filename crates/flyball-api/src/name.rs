@@ -10,7 +10,6 @@ const SUBDOMAIN_MAX: usize = 253;
 
 const LABEL_REGEX: &str = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const SUBDOMAIN_REGEX: &str = r"[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*";
-const DNS_1035_REGEX: &str = "[a-z]([-a-z0-9]*[a-z0-9])?";
 const KEY_REGEX: &str = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]";
 const VALUE_REGEX: &str = "(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?";
 const CONFIG_KEY_REGEX: &str = "[-._a-zA-Z0-9]+";
@@ -19,8 +18,6 @@ const LABEL_WORDS: &str = "a lowercase RFC 1123 label must consist of lower case
      and must start and end with an alphanumeric character";
 const SUBDOMAIN_WORDS: &str = "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, \
      '-' or '.', and must start and end with an alphanumeric character";
-const DNS_1035_WORDS: &str = "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with \
-     an alphabetic character, and end with an alphanumeric character";
 const KEY_WORDS: &str = "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an \
      alphanumeric character";
 const VALUE_WORDS: &str = "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or \
@@ -55,19 +52,6 @@ fn subdomain(text: &str, unit: &str) -> Vec<String> {
     let mut problems = too_long(text, SUBDOMAIN_MAX, unit);
     if !is_dns_subdomain(text) {
         problems.push(no_match(SUBDOMAIN_WORDS, SUBDOMAIN_REGEX, &["example.com"]));
-    }
-    problems
-}
-
-/// A DNS label that starts with a letter: services. Upstream: `IsDNS1035Label`.
-pub fn dns_1035_label(text: &str) -> Vec<String> {
-    let mut problems = too_long(text, LABEL_MAX, "characters");
-    if !is_dns_label(text) || text.starts_with(|c: char| c.is_ascii_digit()) {
-        problems.push(no_match(
-            DNS_1035_WORDS,
-            DNS_1035_REGEX,
-            &["my-name", "abc-123"],
-        ));
     }
     problems
 }
@@ -243,12 +227,6 @@ mod tests {
         check(long_name, "a.b-c.0", &[]);
         let long = "a".repeat(254);
         check(long_name, &long, &["must be no more than 253 bytes"]);
-    }
-
-    #[test]
-    fn dns_1035_labels_start_with_a_letter() {
-        check(dns_1035_label, "a1", &[]);
-        check(dns_1035_label, "1a", &["a DNS-1035 label must"]);
     }
 
     #[test]

@@ -112,19 +112,6 @@ impl Transport {
         &self.server
     }
 
-    /// A transport that uses a `kube` client with its address, TLS settings and credentials.
-    pub fn from_client(client: kube::Client) -> Self {
-        let service = service_fn(move |request: Request<Full<Bytes>>| {
-            let client = client.clone();
-            async move {
-                let (parts, body) = request.into_parts();
-                let body = body.collect().await.unwrap_or_default().to_bytes();
-                client.send(Request::from_parts(parts, body.into())).await
-            }
-        });
-        Self::in_process(service)
-    }
-
     /// A transport to the cluster of `kubeconfig`. Without one, this process's environment decides:
     /// the files in `KUBECONFIG` or the default kubeconfig, else the service account of the pod.
     #[expect(clippy::unused_async, reason = "callers await it")]
@@ -262,35 +249,6 @@ mod tests {
         let read = stream.read(&mut asked).await.expect("a request");
         stream.write_all(answer.as_bytes()).await.expect("sent");
         String::from_utf8_lossy(&asked[..read]).into_owned()
-    }
-
-    #[tokio::test]
-    async fn a_kube_client_carries_requests_to_the_server_of_its_configuration() {
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-        let server = format!(
-            "http://{}/prefix",
-            listener.local_addr().expect("an address")
-        );
-        let config = kube::Config::new(server.parse().expect("a URL"));
-        let client = kube::Client::try_from(config).expect("no TLS is needed");
-        let answer = "HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: close\r\n\r\nok";
-        let asked = tokio::spawn(serve_once(listener, answer));
-        let request = Request::get("/api/v1/pods?limit=500").body(Full::default());
-        let response = Transport::from_client(client)
-            .send(request.expect("a request"))
-            .await;
-        let body = response
-            .expect("an answer")
-            .into_body()
-            .collect()
-            .await
-            .expect("a body");
-        assert_eq!(body.to_bytes(), "ok");
-        let asked = asked.await.expect("no panic");
-        assert!(
-            asked.starts_with("GET /prefix/api/v1/pods?limit=500 HTTP/1.1"),
-            "{asked}"
-        );
     }
 
     #[tokio::test]

@@ -277,15 +277,6 @@ impl Groups {
         });
     }
 
-    /// Removes such a sample.
-    pub fn remove_stray(&mut self, usage: i64) {
-        self.stray.take(Tally {
-            count: 1,
-            usage,
-            ..Tally::default()
-        });
-    }
-
     /// Number of pods that match the selector, of every class.
     pub const fn listed(&self) -> i64 {
         self.counted

@@ -108,22 +108,6 @@ impl Node {
         })
     }
 
-    /// Every document of a file that isn't empty.
-    ///
-    /// # Errors
-    /// One of them is not YAML or JSON, or too large.
-    pub fn all_of_file(bytes: &[u8]) -> Result<Vec<Self>, Report> {
-        let refuse = |Unreadable { at, why, advice }| Report::refusing(at, why, advice);
-        let mut found = Vec::new();
-        for document in documents(bytes)? {
-            let node = Self::read(&document).map_err(refuse)?;
-            if !node.is_null() {
-                found.push(node);
-            }
-        }
-        Ok(found)
-    }
-
     /// The file with its only document changed to `wanted`. Unchanged parts keep their formatting
     /// and comments.
     ///
@@ -442,16 +426,6 @@ mod tests {
 
     fn read(text: &str) -> Result<Node, Unreadable> {
         Node::read(stream::documents(text).last().expect("there is a document"))
-    }
-
-    #[test]
-    fn all_of_file_skips_empty_documents_and_refuses_broken_ones() {
-        let nodes = Node::all_of_file(b"kind: A\n---\n# empty\n---\nkind: B\n").unwrap();
-        let kinds: Vec<_> = nodes.iter().map(|node| node.text("kind")).collect();
-        assert_eq!(kinds, ["A", "B"]);
-
-        let report = Node::all_of_file(b"a: 1\n---\na: [1, 2").unwrap_err();
-        assert_eq!(report.problems[0].line, 3);
     }
 
     #[test]

@@ -39,7 +39,7 @@
 //!   pod that shares the load, the part `share` of the excess is added to the demand one second
 //!   later ([`feedback`]).
 //!
-//! To set a constant load, replace only its field (`cpu: "6"`); [`set_constant`] does that. If
+//! To set a constant load, replace only its field (`cpu: "6"`). If
 //! several controllers of a pod have the annotation, the topmost one counts, because a ReplicaSet
 //! has a copy of its Deployment's annotations.
 
@@ -253,23 +253,6 @@ impl Load {
     }
 }
 
-/// The text of the annotation with the total of `resource` (`cpu`, `memory`) replaced by a
-/// constant. Commands that set the load write it to the workload. The error names the field.
-pub fn set_constant(
-    current: Option<&str>,
-    resource: &str,
-    total: &str,
-) -> Result<String, InputError> {
-    let text_of = |Fault { field, why }| format!("{field}: {why}");
-    let current = current.unwrap_or("{}");
-    Load::parse(current, 0).map_err(text_of)?;
-    let mut root: Value = serde_json::from_str(current).map_err(InputError::new)?;
-    put(&mut root, &[resource], Value::from(total));
-    let text = root.to_string();
-    Load::parse(&text, 0).map_err(text_of)?;
-    Ok(text)
-}
-
 fn fault(field: &str, why: impl Into<String>) -> Fault {
     Fault {
         field: field.to_owned(),
@@ -396,32 +379,6 @@ mod tests {
             );
         }
         assert_eq!(Load::of(&json!({})), Ok(None));
-    }
-
-    #[test]
-    fn setting_a_constant_load_keeps_the_other_fields() {
-        let rows = [
-            (None, "cpu", "6", Ok(r#"{"cpu":"6"}"#)),
-            (
-                Some(r#"{"cpu":{"points":[[0,1]]},"memory":"1Gi"}"#),
-                "cpu",
-                "6",
-                Ok(r#"{"cpu":"6","memory":"1Gi"}"#),
-            ),
-            (None, "disk", "6", Err("disk: is unknown")),
-            (None, "cpu", "six", Err("cpu: \"six\": ")),
-            (Some("[]"), "cpu", "6", Err("json: must be an object")),
-        ];
-        for (current, resource, total, expected) in rows {
-            match (
-                set_constant(current, resource, total).map_err(String::from),
-                expected,
-            ) {
-                (Ok(text), Ok(expected)) => assert_eq!(text, expected),
-                (Err(error), Err(expected)) => assert!(error.starts_with(expected), "{error}"),
-                (found, expected) => panic!("{found:?} is not {expected:?}"),
-            }
-        }
     }
 
     #[test]

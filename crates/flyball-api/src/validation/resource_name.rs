@@ -45,15 +45,6 @@ pub fn of_container(name: &str) -> Vec<String> {
     problems
 }
 
-/// Problems of a resource that a quota limits. Upstream: core/validation `ValidateResourceQuotaResourceName`.
-pub fn of_quota(name: &str) -> Vec<String> {
-    let mut problems = of_any(name);
-    if !name.contains('/') && (!is_standard(name) || name == "storage") {
-        problems.push("must be a standard resource for quota".to_owned());
-    }
-    problems
-}
-
 /// Problems of any resource name. Upstream: core/validation `validateResourceName`.
 pub fn of_any(name: &str) -> Vec<String> {
     let problems = name::label_key(name);
@@ -97,20 +88,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn containers_and_quotas_accept_their_own_resources_and_those_with_a_domain() {
+    fn containers_accept_their_own_resources_and_those_with_a_domain() {
         let table = [
-            ("cpu", 0, 0),
-            ("hugepages-2Mi", 0, 0),
-            ("requests.hugepages-2Mi", 1, 0),
-            ("storage", 1, 1),
-            ("foo", 2, 2),
-            ("a b", 2, 2),
-            ("example.com/gpu", 0, 0),
-            ("requests.example.com/gpu", 1, 0),
+            ("cpu", 0),
+            ("hugepages-2Mi", 0),
+            ("requests.hugepages-2Mi", 1),
+            ("storage", 1),
+            ("foo", 2),
+            ("a b", 2),
+            ("example.com/gpu", 0),
+            ("requests.example.com/gpu", 1),
         ];
-        for (name, container, quota) in table {
+        for (name, container) in table {
             assert_eq!(of_container(name).len(), container, "{name}");
-            assert_eq!(of_quota(name).len(), quota, "{name}");
         }
     }
 }

@@ -15,19 +15,6 @@ use crate::statement::Id;
 
 const ID: &str = "autoscalers";
 
-/// The answer for the autoscaler `name`, from everything that decides it; `None` if an object can't be read.
-/// `cluster` is the cluster's release, and `profile` that of the controller's profile.
-pub fn row_in(
-    (cluster, profile): (Option<Release>, Option<Release>),
-    name: &str,
-    objects: Vec<Value>,
-    now: Instant,
-) -> Option<Row> {
-    let options = doctor_options(cluster, profile, now);
-    let report = Report::new(&Bundle::new(objects), name, &options).ok()?;
-    Some(row_of_report(&report))
-}
-
 /// One finding for each harm and risk in the order of `flyball explain`, and then the counts. An autoscaler is at most one problem.
 pub fn findings(mut rows: Vec<Row>) -> Vec<Finding> {
     rows.sort();

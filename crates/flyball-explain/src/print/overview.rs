@@ -78,12 +78,6 @@ impl Row {
         }
     }
 
-    /// With the next steps, which are printed if there is a problem.
-    #[must_use]
-    pub fn with_next(self, next: Vec<Next>) -> Self {
-        Self { next, ..self }
-    }
-
     /// Gives the commands flags such as `--context prod`.
     pub fn add_flags(&mut self, flags: &[String]) {
         let of_cluster = self.cluster_cause.as_mut().map(|cause| &mut cause.next);

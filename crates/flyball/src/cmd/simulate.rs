@@ -132,7 +132,8 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
 fn run_once(args: &Args, source: &Source) -> crate::Result<String> {
     let mut scenario = source.scenario()?;
     if let Some(way) = args.assist {
-        scenario.assist(way)?
+        scenario
+            .assist(way)?
             .into_iter()
             .for_each(output::to_stderr);
     }
