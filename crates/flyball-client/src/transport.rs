@@ -189,6 +189,7 @@ impl Transport {
     }
 
     /// The same transport, whose requests go through `send`. That gets the original one.
+    #[must_use]
     pub fn wrapped<F>(
         self,
         send: impl Fn(Transport, Request<Full<Bytes>>) -> F + Clone + Send + Sync + 'static,
@@ -237,19 +238,8 @@ where
 
 #[cfg(test)]
 mod tests {
-    use tokio::io::{AsyncReadExt, AsyncWriteExt};
-    use tokio::net::TcpListener;
 
     use super::*;
-
-    /// Accepts one connection, returns `answer`, and returns the request.
-    async fn serve_once(listener: TcpListener, answer: &str) -> String {
-        let (mut stream, _) = listener.accept().await.expect("a connection");
-        let mut asked = vec![0; 4096];
-        let read = stream.read(&mut asked).await.expect("a request");
-        stream.write_all(answer.as_bytes()).await.expect("sent");
-        String::from_utf8_lossy(&asked[..read]).into_owned()
-    }
 
     #[tokio::test]
     async fn the_error_names_a_missing_kubeconfig() {

@@ -27,13 +27,11 @@ pub fn in_force(options: &Annotated, now: Instant, busy_pods: Option<i32>) -> In
         .pause
         .filter(|one| one.until.is_none_or(|end| now.0 < end));
     let busy = options.least_loaded.as_ref().and_then(|one| one.busy);
-    let mut found = InForce::default();
-    found.safer = rules(options).collect();
-    found.minimum = open.map(|open| Minimum::new(open.replicas, open.until.into()));
-    found.fallback = options
+    let minimum = open.map(|open| Minimum::new(open.replicas, open.until.into()));
+    let fallback = options
         .fallback
         .map(|one| Fallback::new(one.replicas, Span(one.after_ms)));
-    found.busy = busy.map(|one| {
+    let busy = busy.map(|one| {
         let timeout = Span(one.timeout_ms);
         let busy = busy_pods.map_or(Busy::uncounted(timeout), |pods| Busy::new(pods, timeout));
         if one.has_own_timeout {
@@ -42,11 +40,18 @@ pub fn in_force(options: &Annotated, now: Instant, busy_pods: Option<i32>) -> In
             busy.until_jobs_end()
         }
     });
-    found.pause = pause.map(|one| {
+    let pause = pause.map(|one| {
         let until = one.until.map(|end| time::print(end).into());
         Pause::new(one.up, one.down, until)
     });
-    found
+
+    InForce {
+        safer: rules(options).collect(),
+        minimum,
+        fallback,
+        busy,
+        pause,
+    }
 }
 
 /// The same options if only `safe_replicas` are sure to keep the busy pods.

@@ -91,16 +91,18 @@ fn findings(
         kept.retain(|one| !is_accepted || one.rule.id != "keda-refuses");
 
         for finding in kept.into_iter().filter(|one| one.severity > Severity::Info) {
-            let mut one = LintFinding::default();
-            one.rule = finding.rule.id;
-            one.is_error = finding.severity == Severity::Error;
-            one.field = if item.is_autoscaler() {
+            let field = if item.is_autoscaler() {
                 finding.field
             } else {
                 format!("{} {}", finding.object, finding.field)
             };
-            one.message = finding.message;
-            one.help = finding.help;
+            let one = LintFinding {
+                rule: finding.rule.id,
+                is_error: finding.severity == Severity::Error,
+                field,
+                message: finding.message,
+                help: finding.help,
+            };
             found
                 .entry(format!("{namespace}/{name}"))
                 .or_default()

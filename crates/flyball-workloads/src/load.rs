@@ -52,7 +52,6 @@ pub mod sample;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_api::InputError;
 use flyball_api::object::{is_being_deleted, name, namespace, uid};
 use flyball_api::time::{self, UnixMs};
 use serde_json::{Map, Value};
@@ -60,7 +59,7 @@ use serde_json::{Map, Value};
 use self::curve::{Curve, Nano, UNIT, amount};
 use self::feedback::{Retries, Rules};
 use self::jobs::JobQueue;
-use super::object::{annotation, created_ms, is_ready, put, text};
+use super::object::{annotation, created_ms, is_ready, text};
 use super::owner::workloads_of;
 use super::view::{Kind, ObjectKey, View};
 

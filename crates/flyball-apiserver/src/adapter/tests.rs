@@ -102,7 +102,7 @@ impl Provider for Cluster {
         Vec::new()
     }
 
-    fn served(&self, code: http::StatusCode) {
+    fn served(&self, code: StatusCode) {
         self.codes.lock().unwrap().push(code.as_u16());
     }
 }

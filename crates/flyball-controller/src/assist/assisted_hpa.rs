@@ -592,7 +592,7 @@ impl AssistedHpa {
                 "Flyball has set the replica count",
                 "the built-in controller's",
             ),
-            _ => ("Flyball has woken the built-in controller", "its"),
+            Way::Wake => ("Flyball has woken the built-in controller", "its"),
         };
         let earlier = gained.map(|time| {
             format!(

@@ -49,7 +49,7 @@ pub(crate) fn reported_error(hpa: &HorizontalPodAutoscaler, index: usize) -> Opt
     let is_empty = entry.is_some_and(|entry| entry.r#type.is_empty());
     condition
         .map(|one| &*one.message)
-        .or(is_empty.then_some(""))
+        .or_else(|| is_empty.then_some(""))
 }
 
 /// `None` for CPU and memory, which need no adapter.

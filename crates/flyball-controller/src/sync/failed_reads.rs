@@ -192,7 +192,7 @@ impl State {
             let together_ms = read
                 .is_own
                 .then(|| adapter.add_read(Some(now_ms), period_ms));
-            if let Some(began_ms) = streak_ms.or(together_ms.flatten()) {
+            if let Some(began_ms) = streak_ms.or_else(|| together_ms.flatten()) {
                 adapter.pause.add_run(began_ms, period_ms, now_ms);
             }
         } else if now_ms - (until_ms - PAUSES[step] * period_ms) > RETURN_PERIODS * period_ms {

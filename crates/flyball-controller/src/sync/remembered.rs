@@ -129,8 +129,10 @@ mod tests {
 
     #[test]
     fn the_same_replica_count_for_another_reason_is_a_new_decision() {
-        let mut schedule = InForce::default();
-        schedule.minimum = Some(Minimum::new(3, "18:00".into()));
+        let schedule = InForce {
+            minimum: Some(Minimum::new(3, "18:00".into())),
+            ..InForce::default()
+        };
 
         let by_min_replicas = gist(3, &InForce::default());
         let by_schedule = gist(2, &schedule);

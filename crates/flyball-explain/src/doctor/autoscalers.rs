@@ -1,15 +1,8 @@
 //! Do the autoscalers work? The answers are those of `flyball explain`.
 
-use flyball_core::release::Release;
-use flyball_core::time::Instant;
-use serde_json::Value;
-
-use super::diagnosis::doctor_options;
 use super::{DELAYED, Finding, UNKNOWN, WARNING};
-use crate::input::bundle::Bundle;
 use crate::print::overview::Row;
-use crate::print::summary::{headline, row_of_report};
-use crate::report::Report;
+use crate::print::summary::headline;
 use crate::report::group::Group;
 use crate::statement::Id;
 

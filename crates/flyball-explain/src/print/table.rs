@@ -297,6 +297,7 @@ mod tests {
             reasons: Vec::new(),
             other_problem: None,
             is_hurt: false,
+            has_blind_spot: false,
             routine: None,
             group,
             cause: Id::PodsPending.as_str(),

@@ -77,8 +77,10 @@ fn described(number: u64, workload: &Workload, report: &Report) -> String {
 
 /// Whether the table lists it, even if it also has a routine finding.
 fn has_row(mut report: Report) -> bool {
-    let mut routine = LintFinding::default();
-    routine.rule = "no-room-to-scale";
+    let routine = LintFinding {
+        rule: "no-room-to-scale",
+        ..LintFinding::default()
+    };
     report.add_findings(vec![routine]);
 
     let table = Table::new(vec![row_of_report(&report)], None, Listing::Findings);

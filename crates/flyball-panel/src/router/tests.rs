@@ -379,8 +379,10 @@ async fn only_a_request_with_the_token_gets_the_own_scenario() {
             name: "own".to_owned(),
             text: scenario.to_string(),
         });
-        let mut options = Options::default();
-        options.token = Some(token.clone());
+        let options = Options {
+            token: Some(token.clone()),
+            ..Options::default()
+        };
         let request = Request::get("/api/presets")
             .header(HOST, "localhost")
             .header("authorization", format!("Bearer {shown}"));

@@ -119,7 +119,7 @@ impl Workload {
 
 /// Computes the arrivals of each queue once, up to second `end`. Random ones depend on the `seed`.
 pub(crate) fn tabulate(load: &mut Load, end: Second, seed: u64) {
-    for (_, queue) in &mut load.queues {
+    for queue in load.queues.values_mut() {
         let drawn = |second| i64::try_from(queue.drawn(second, seed)).ok();
         queue.table = (0..=i64::from(end)).map(drawn).collect();
     }

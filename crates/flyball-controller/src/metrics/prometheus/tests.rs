@@ -215,8 +215,10 @@ fn answers_without_a_whole_result_are_errors_of_their_kind() {
 /// What a server on this machine receives from a client for the endpoint that `change` makes of its address.
 async fn received(change: impl FnOnce(&mut Endpoint)) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let mut endpoint = Endpoint::default();
-    endpoint.url = format!("{}/prefix/", listener.local_addr().unwrap());
+    let mut endpoint = Endpoint {
+        url: format!("{}/prefix/", listener.local_addr().unwrap()),
+        ..Endpoint::default()
+    };
     change(&mut endpoint);
     let client = Prometheus::at(&endpoint, &Environment::default(), Clock::system()).unwrap();
     let client = client.with_header("X-Scope-OrgID: shop").unwrap();

@@ -140,7 +140,7 @@ impl Trouble {
             Caveat::Steps { seconds } => Some(Self::Steps(seconds)),
             Caveat::Late => Some(Self::Late),
             Caveat::Old => Some(Self::Old),
-            _ => None,
+            Caveat::Unchanged => None,
         }
     }
 

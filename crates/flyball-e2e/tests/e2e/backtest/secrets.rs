@@ -82,6 +82,10 @@ struct Scene {
 
 impl Scene {
     fn new() -> Self {
+        #[expect(
+            clippy::disallowed_methods,
+            reason = "the real Prometheus and the CLI use the wall clock"
+        )]
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();
         let now = now.as_secs() as i64;
         let objects = cluster::objects(now * 1000);
@@ -235,8 +239,8 @@ impl Scene {
 
     fn search_panel(&mut self) {
         let own = self.start("panel hpa.json --load cpu=2 --load jobs=5", "own");
-        let line = own.line();
-        let (address, token) = line["http://".len()..].split_once("/#token=").unwrap();
+        let printed = own.line();
+        let (address, token) = printed["http://".len()..].split_once("/#token=").unwrap();
         assert!(get_with_token(address, "/api/presets", token).contains(MARK));
         for path in ["/api/presets", "/api/about"] {
             let response = get(address, path);
@@ -245,8 +249,8 @@ impl Scene {
         }
 
         let live = self.start("panel shop/web", "live");
-        let line = live.line();
-        let (address, token) = line["http://".len()..].split_once("/#live=").unwrap();
+        let printed = live.line();
+        let (address, token) = printed["http://".len()..].split_once("/#live=").unwrap();
         let response = until(SOON, || {
             let response = get_with_token(address, "/api/live?autoscaler=shop/web", token);
             let is_complete = response.contains(DIAGNOSIS) && response.contains("syncs");

@@ -78,8 +78,10 @@ impl Workload {
         let mut report = Report::new(&Bundle::new(self.objects(name)), name, &options).unwrap();
 
         if let Some(rule) = self.lint {
-            let mut finding = LintFinding::default();
-            finding.rule = rule;
+            let finding = LintFinding {
+                rule,
+                ..LintFinding::default()
+            };
             report.add_findings(vec![finding]);
         }
         report

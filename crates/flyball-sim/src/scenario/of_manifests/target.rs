@@ -164,7 +164,7 @@ pub(super) fn correct_reference(
     let field = match matched {
         Match::WrongGroup => "apiVersion",
         Match::WrongCase => "kind",
-        _ => return None,
+        Match::Exact => return None,
     };
     let reference = &mut hpa["spec"]["scaleTargetRef"];
     let written = reference[field].as_str()?;

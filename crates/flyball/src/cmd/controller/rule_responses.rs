@@ -1,7 +1,7 @@
 //! Puts the values of an adapter's rules into the form that the server of the metrics APIs needs.
 
 use flyball_api::selector::Selector;
-use flyball_apiserver::adapter::extension::{Described, RuleReadings, RuleRefusal};
+use flyball_apiserver::adapter::rules::{Described, RuleReadings, RuleRefusal};
 use flyball_apiserver::adapter::{Metric, Reading};
 use flyball_controller::metrics::rules::values::{RuleValue, RuleValues};
 use flyball_controller::metrics::rules::{RuleError, Rules};

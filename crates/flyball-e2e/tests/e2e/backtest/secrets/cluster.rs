@@ -257,13 +257,10 @@ fn respond(path: &str, query: &str, objects: &[Value]) -> Option<Value> {
     }
 
     let mut resources = RESOURCES.iter().filter(|[own, ..]| *own == version);
-    let (resource, rest) = match rest {
-        ["namespaces", _, resource, rest @ ..] | [resource, rest @ ..] => (resource, rest),
-        [] => {
-            let listed = resources.map(|[_, name, kind]| json!({"name": name, "kind": kind, "namespaced": true, "verbs": ["get", "list"]}));
-            let list = json!({"kind": "APIResourceList", "groupVersion": version, "resources": listed.collect::<Value>()});
-            return list["resources"][0].is_object().then_some(list);
-        }
+    let (["namespaces", _, resource, rest @ ..] | [resource, rest @ ..]) = rest else {
+        let listed = resources.map(|[_, name, kind]| json!({"name": name, "kind": kind, "namespaced": true, "verbs": ["get", "list"]}));
+        let list = json!({"kind": "APIResourceList", "groupVersion": version, "resources": listed.collect::<Value>()});
+        return list["resources"][0].is_object().then_some(list);
     };
     if version == EXTERNAL {
         return Some(failure(500, &error("adapter")));

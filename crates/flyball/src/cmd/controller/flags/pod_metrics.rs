@@ -146,17 +146,17 @@ impl PodMetricsArgs {
         }
 
         let named = &self.prometheus_credentials_for;
-        let names = urls.keys().cloned().collect::<Vec<_>>().join(", ");
+        let known = urls.keys().cloned().collect::<Vec<_>>().join(", ");
         if let Some(unknown) = named.iter().find(|name| !urls.contains_key(*name)) {
             let why = format!(
-                "--prometheus-credentials-for names {unknown}, but the Prometheus servers are: {names}"
+                "--prometheus-credentials-for names {unknown}, but the Prometheus servers are: {known}"
             );
             return Err(UsageError(why).into());
         }
         let has_credentials = self.access.has_login() || self.access.has_headers();
         if has_credentials && urls.len() > 1 && named.is_empty() {
             let why = format!(
-                "there are several Prometheus servers ({names}), and credentials go only to their own: \
+                "there are several Prometheus servers ({known}), and credentials go only to their own: \
                  name it with --prometheus-credentials-for=NAME"
             );
             return Err(UsageError(why).into());
