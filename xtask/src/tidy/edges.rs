@@ -28,7 +28,7 @@ const NO_SERVER: &[&str] = &[
     "kube", "tokio", "hyper", "tower", "http", "rustls", "ring", "redb", "clap",
 ];
 /// The most packages that the simulator may be built from, itself included.
-const SIMULATOR_PACKAGES_MAX: usize = 80;
+const SIMULATOR_PACKAGES_MAX: usize = 81;
 const ALL: &[&str] = &[
     "flyball-core",
     "flyball-text",

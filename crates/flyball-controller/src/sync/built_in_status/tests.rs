@@ -1,3 +1,5 @@
+//! The values in a status never mean fewer pods than the built-in controller has recommended.
+
 use flyball_core::decide::decide;
 use flyball_core::groups::{GroupRule, Sums, Tally};
 use flyball_core::history::History;
