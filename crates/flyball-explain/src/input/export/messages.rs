@@ -25,7 +25,7 @@ static CREDENTIALS: LazyLock<[Regex; 9]> = LazyLock::new(|| {
         // The login of a URL can have any character, and in quotes also a space.
         format!(r#"("{SCHEME})([^"]*)@"#),
         format!(r#"({SCHEME})([^\s"]*)@"#),
-        r#"((?:^|[\s"'`(=]))([^\s"'`(=:]+:[^\s"/][^\s"]*)@"#.to_owned(),
+        r#"((?:^|[\s"'`(=]))([^\s"'`(=:]*:[^\s"/][^\s"]*)@"#.to_owned(),
         format!(
             r#"(?i)((?:{CREDENTIAL}|secret|\bsig|\buser(?:name| id)?)=)("[^"]*"|'[^']*'|[^\s"'&;`]+)"#
         ),
@@ -160,9 +160,9 @@ fn is_host(before: &str, word: &str, after: &str) -> bool {
         ".amazonaws.com",
         ".windows.net",
     ];
-    const BEFORE_HOSTS: [&str; 11] = [
-        "tcp", "udp", "to", "at", "host", "server", "address", "endpoint", "broker", "reach",
-        "resolve",
+    const BEFORE_HOSTS: [&str; 12] = [
+        "tcp", "udp", "to", "at", "host", "server", "addr", "address", "endpoint", "broker",
+        "reach", "resolve",
     ];
     const OF_KUBERNETES: [&str; 5] = ["spec.", "status.", "k8s.io", "keda.sh", "flyball.dev"];
 
@@ -185,11 +185,16 @@ fn is_host(before: &str, word: &str, after: &str) -> bool {
     let setting = before.rsplit([' ', ';', '`', '"']).next();
     let setting = setting.unwrap_or_default().to_lowercase();
 
+    // PostgreSQL's driver puts the name in brackets after the address.
+    let before_port = before.strip_suffix(" (").map(|text| split_port(text).0);
+
     has_domain && !port.is_empty()
+        || before_port.is_some_and(|text| text.ends_with(ADDRESS)) && after.starts_with(')')
         || previous != "webhook" && PRIVATE_DOMAINS.iter().any(|end| name.ends_with(end))
         || BEFORE_HOSTS.contains(&previous.as_str()) && (is_plain_domain || !port.is_empty())
         || previous == "lookup" && (after.starts_with(" on ") || before.ends_with(": lookup "))
-        || ["host=", "server=", "[hidden]@"].contains(&setting.as_str()) && !after.starts_with('(')
+        || ["host=", "server=", "source=", "[hidden]@"].contains(&setting.as_str())
+            && !after.starts_with('(')
 }
 
 /// Applies [`without_secrets`] to the messages of an object: that of an event or a failed request, and those in its status.

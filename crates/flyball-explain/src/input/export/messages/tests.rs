@@ -22,6 +22,22 @@ fn an_error_keeps_all_but_its_credentials_and_addresses() {
             "redis://[hidden]@[address]:6379, then https://[address].",
         ),
         (
+            "dial tcp: address :pw@cache:6379: too many colons in address",
+            "dial tcp: address [hidden]@[address]:6379: too many colons in address",
+        ),
+        (
+            "Data Source=db.example,1433;Initial Catalog=shop",
+            "Data Source=[address],1433;Initial Catalog=shop",
+        ),
+        (
+            "10.4.5.6:5432 (primary): dial error",
+            "[address]:5432 ([address]): dial error",
+        ),
+        (
+            "Servers: [{ Addr: mongo:27017, Type: Unknown }]",
+            "Servers: [{ Addr: [address]:27017, Type: Unknown }]",
+        ),
+        (
             "invalid DSN me:p/w@tcp(db:3306)/shop",
             "invalid DSN [hidden]@tcp([address]:3306)/shop",
         ),
