@@ -381,7 +381,8 @@ async fn a_list_that_keeps_failing_is_reported_without_gaps_while_single_request
             assert_eq!(stage.troubles().len(), 1);
         }
 
-        stage.hurt(|_, _| None, Duration::from_secs(30)).await;
+        // Only the next list shows that lists work again, and it waits for eight periods after the second failure.
+        stage.hurt(|_, _| None, Duration::from_secs(135)).await;
         assert_eq!(stage.troubles(), [] as [&str; 0]);
     }
 }
