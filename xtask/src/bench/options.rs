@@ -88,7 +88,8 @@ mod tests {
 
     #[test]
     fn what_comes_after_two_dashes_is_for_the_controller() {
-        let words = "--flyball Cargo.toml --only moving,c --hpas 20 -- --status-min-interval 60s";
+        let words =
+            "--flyball Cargo.toml --only moving,steady --hpas 20 -- --status-min-interval 60s";
         let words: Vec<_> = words.split(' ').collect();
         let options = Options::parse(&words).unwrap();
         let names: Vec<_> = options.only.iter().map(|one| one.name).collect();
