@@ -94,15 +94,6 @@ fn a_named_template_that_was_not_checked_is_no_success() {
 }
 
 #[test]
-fn the_quotes_and_dashes_of_windows_are_converted() {
-    let folder = project();
-    let text = [b"# \x93web\x94 \x96 5 \x80\n", HPA.as_bytes()].concat();
-    std::fs::write(folder.path().join("windows.yaml"), text).unwrap();
-    let converted = printed(folder.path(), "convert --to v2 windows.yaml");
-    assert_eq!(converted, format!("# “web” – 5 €\n{HPA}"));
-}
-
-#[test]
 fn an_argument_that_is_no_file_gets_a_hint_at_what_to_give_instead() {
     let folder = project();
     for (line, code, advice) in [

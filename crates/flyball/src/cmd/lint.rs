@@ -174,6 +174,11 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
 
     if args.fix {
         fix::carry_out(&fix::plan(&linter, &mut report), args.write)?;
+        for one in &report.unreadable {
+            let place = format!("{}:{}:{}", one.file, one.line, one.column);
+            let line = format!("{place}: {}; {}", one.message, one.help);
+            output::to_stderr(output::harmless(&line));
+        }
         fix::say_what_is_left(&report, args.show.into());
         manifest_files::notes(&report.notes);
         return ended(&report, args.fail_on.into());
