@@ -229,11 +229,12 @@ def patched(worker: Worker, patch: Json | list[Json] | None) -> Settings:
     else:
         spec = patch["spec"] if patch else {}
 
+    metadata = spec["triggers"][0]["metadata"] if "triggers" in spec else spec
     behavior = spec.get("advanced", {}).get("horizontalPodAutoscalerConfig", {}).get("behavior", {})
     policies = behavior.get("scaleUp", {}).get("policies", [])
 
     return Settings(
-        threshold=float(spec.get(worker.target_field, today.threshold)),
+        threshold=float(metadata.get(worker.target_field, today.threshold)),
         minimum=spec.get("minReplicaCount", today.minimum),
         maximum=spec.get("maxReplicaCount", today.maximum),
         down_window=behavior.get("scaleDown", {}).get("stabilizationWindowSeconds"),
