@@ -33,7 +33,8 @@ pub fn in_force(options: &Annotated, now: Instant, busy_pods: Option<i32>) -> In
         .map(|one| Fallback::new(one.replicas, Span(one.after_ms)));
     let busy = busy.map(|one| {
         let timeout = Span(one.timeout_ms);
-        let busy = busy_pods.map_or(Busy::uncounted(timeout), |pods| Busy::new(pods, timeout));
+        let busy =
+            busy_pods.map_or_else(|| Busy::uncounted(timeout), |pods| Busy::new(pods, timeout));
         if one.has_own_timeout {
             busy
         } else {

@@ -107,8 +107,10 @@ impl LivePanel {
             live: Some(self.live),
             ..Sights::default()
         };
-        let mut options = Options::default();
-        options.page_url = page_url;
+        let options = Options {
+            page_url,
+            ..Options::default()
+        };
         flyball_panel::serve(self.listener, sights, &options).await
     }
 }

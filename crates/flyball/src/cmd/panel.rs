@@ -106,8 +106,10 @@ async fn simulate(
     listener: TcpListener,
     page_url: Option<String>,
 ) -> crate::Result<()> {
-    let mut options = Options::default();
-    options.page_url = page_url;
+    let mut options = Options {
+        page_url,
+        ..Options::default()
+    };
     let own = own.and_then(|(place, sources)| {
         let source = sources.first();
         options.is_recorded = source.is_some_and(|it| it.export.measured_cpu.is_some());

@@ -49,7 +49,7 @@ pub fn run_sample(out: &mut dyn Write) -> Result<Tally> {
 }
 
 fn with_timing(mut tally: Tally, days: u64, out: &mut dyn Write) -> Result<Tally> {
-    let timing = timing::run(&Vec::from_iter(0..days), out)?;
+    let timing = timing::run(&(0..days).collect::<Vec<_>>(), out)?;
     tally.passed += timing.passed;
     tally.failed += timing.failed;
     Ok(tally)

@@ -103,21 +103,21 @@ impl PodMetricsArgs {
             return Ok(None);
         }
 
-        let mut settings = Settings::default();
-        settings.timeout = self.pod_metrics_timeout;
-        settings.keep = self.pod_metrics_keep;
-        settings.bytes_max = self.pod_metrics_max_bytes;
-        settings.series_max = self.pod_metrics_max_series;
-        settings.host_network = self.pod_metrics_host_network;
-        settings
-            .namespace_label
-            .clone_from(&self.pod_metrics_namespace_label);
-        settings.other_namespace_labels = self
-            .pod_metrics_other_namespace_labels
-            .iter()
-            .cloned()
-            .collect();
-        settings.unconfined = self.pod_metrics_unconfined.iter().cloned().collect();
+        let mut settings = Settings {
+            timeout: self.pod_metrics_timeout,
+            keep: self.pod_metrics_keep,
+            bytes_max: self.pod_metrics_max_bytes,
+            series_max: self.pod_metrics_max_series,
+            host_network: self.pod_metrics_host_network,
+            namespace_label: self.pod_metrics_namespace_label.clone(),
+            other_namespace_labels: self
+                .pod_metrics_other_namespace_labels
+                .iter()
+                .cloned()
+                .collect(),
+            unconfined: self.pod_metrics_unconfined.iter().cloned().collect(),
+            ..Settings::default()
+        };
         for (name, (url, access)) in self.servers()? {
             let client = access.client(&url);
             let client = client.with_context(|| format!("the server {name}"))?;

@@ -244,7 +244,7 @@ impl Day {
 
                 let is_undone = by == ARGO_CD && to != from;
                 let pause = is_undone.then_some(PAUSE_AFTER_UNDO_SECONDS);
-                pause.or((to > from).then_some(window))
+                pause.or_else(|| (to > from).then_some(window))
             }
             Event::Restart => Some(window),
             Event::Jobs { seconds } => {
