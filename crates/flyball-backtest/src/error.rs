@@ -1,7 +1,7 @@
 //! Why a whole backtest fails. What only concerns one autoscaler is in its row.
 
+use flyball_client::prometheus::QueryError;
 use flyball_cluster::client::ClusterError;
-use flyball_controller::metrics::prometheus::QueryError;
 use thiserror::Error;
 
 /// Why there is no report.

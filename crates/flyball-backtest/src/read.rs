@@ -20,7 +20,7 @@ mod topics;
 use std::collections::BTreeMap;
 
 use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
-use flyball_controller::metrics::prometheus::QueryError;
+use flyball_client::prometheus::QueryError;
 use flyball_sim::tune::study::trials::ALMOST_A_DAY;
 
 use crate::metric::{Aim, Metric, MetricType};

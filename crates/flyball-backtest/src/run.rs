@@ -8,9 +8,9 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use flyball_api::time;
+use flyball_client::prometheus::{Prometheus, QueryError};
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
-use flyball_controller::metrics::prometheus::{Prometheus, QueryError};
 use flyball_explain::input::export::messages::without_secrets;
 use flyball_sim::engine::figures::capacity::Yardstick;
 use flyball_sim::scenario::Controller;

@@ -4,7 +4,8 @@
 //! It follows client-go, so that Flyball connects as kubectl does, and behaves like kube-controller-manager on a bad network. It knows
 //! nothing about autoscalers.
 //!
-//! In [`transport`], `kubeconfig.rs` reads the file, `credentials.rs` logs in, and `failure.rs` words the errors.
+//! In [`transport`], `kubeconfig.rs` reads the file, `credentials.rs` logs in, and `failure.rs` words the errors. [`prometheus`] sends queries
+//! through the same connections.
 
 pub mod api_client;
 pub mod api_error;
@@ -12,6 +13,7 @@ pub mod causes;
 pub mod discovery;
 pub mod failures;
 pub mod path;
+pub mod prometheus;
 pub mod rest_mapper;
 #[cfg(any(test, feature = "testing"))]
 pub mod scripted;

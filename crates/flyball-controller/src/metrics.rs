@@ -3,7 +3,6 @@
 //! A source returns what it has read, or an error. It must not fill in a missing value: the decision has its own rules for those.
 
 pub mod apis;
-pub mod prometheus;
 pub mod rules;
 pub mod sources;
 pub mod totals;

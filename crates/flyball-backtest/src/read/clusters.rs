@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_controller::metrics::prometheus::QueryError;
+use flyball_client::prometheus::QueryError;
 use flyball_text::command_line::CommandLine;
 use flyball_text::words::harmless;
 

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use flyball_controller::metrics::prometheus::Prometheus;
+use flyball_client::prometheus::Prometheus;
 
 use super::clusters;
 use super::place::Place;

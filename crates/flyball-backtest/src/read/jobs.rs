@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use flyball_api::InputError;
 use flyball_api::simulation::values::parse_counter;
-use flyball_controller::metrics::prometheus::QueryError;
+use flyball_client::prometheus::QueryError;
 use regex::Regex;
 
 use super::query::quoted;

@@ -3,7 +3,7 @@
 //! Unless a scrape honours labels, those of its target win: `namespace` is then that of kube-state-metrics, and the object's own
 //! is `exported_namespace`. The same can happen to `pod` and `container`, but never to the series of cAdvisor.
 
-use flyball_controller::metrics::prometheus::Series;
+use flyball_client::prometheus::Series;
 
 use super::query::quoted;
 

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use flyball_controller::metrics::prometheus::{Prometheus, Series};
+use flyball_client::prometheus::{Prometheus, Series};
 use flyball_text::words::harmless;
 
 use super::place::Place;

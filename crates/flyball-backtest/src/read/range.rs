@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use flyball_controller::metrics::prometheus::{Prometheus, QueryError, Series};
+use flyball_client::prometheus::{Prometheus, QueryError, Series};
 
 use super::replicas::Replicas;
 use super::samples::Labels;

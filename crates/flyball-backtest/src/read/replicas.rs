@@ -1,7 +1,7 @@
 //! Replicas of Prometheus behind one address. The API server sends each request to a random one. They scrape at different times, so
 //! samples that belong together must come in one answer. One of them may also lack a time that the other has.
 
-use flyball_controller::metrics::prometheus::{Prometheus, QueryError, Series};
+use flyball_client::prometheus::{Prometheus, QueryError, Series};
 
 /// So many requests reach both of two replicas in 511 of 512 cases.
 const TRIES: usize = 10;

@@ -8,7 +8,7 @@ mod nodes;
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use flyball_controller::metrics::prometheus::{Prometheus, QueryError};
+use flyball_client::prometheus::{Prometheus, QueryError};
 use flyball_explain::report::past::PastQuestion;
 use flyball_explain::report::past::scrape::Scrapes;
 use flyball_explain::report::past::topic::Topic;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use flyball_controller::metrics::prometheus::QueryError;
+use flyball_client::prometheus::QueryError;
 use flyball_explain::report::past::PastQuestion;
 use flyball_explain::report::past::scrape::{Scrape, Scrapes};
 use flyball_explain::report::past::topic::{Topic, TopicSeries};

@@ -21,6 +21,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_client::api_client::ApiClient;
+use flyball_client::prometheus::Prometheus;
 use flyball_clock::Clock;
 use flyball_manifest::adapter::AdapterConfig;
 use flyball_manifest::adapter::catalog::rule_match::RuleMatch;
@@ -30,7 +31,6 @@ use thiserror::Error;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
-use crate::metrics::prometheus::Prometheus;
 use crate::metrics::sources::Settings;
 use problems::{ProblemCause, RuleProblem};
 use query::RuleQuery;

@@ -6,13 +6,13 @@ mod source;
 use std::path::PathBuf;
 
 use flyball_backtest::{BacktestError, cluster};
+use flyball_client::prometheus::Prometheus;
 use flyball_client::transport::Transport;
 use flyball_client::transport::amazon::credentials::AwsCredentials;
 use flyball_client::transport::amazon::{is_region, region_of_workspace, signed};
 use flyball_client::transport::direct::{Endpoint, SetupError, connect_to};
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
-use flyball_controller::metrics::prometheus::Prometheus;
 
 use crate::connection::KubeconfigArgs;
 use crate::exit::{CommandError, Context as _, UsageError};

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use flyball_api::selector::LabelSelector;
 use flyball_api::{object, time};
 use flyball_client::path::{collection, segment, with_query};
+use flyball_client::prometheus::Prometheus;
 use flyball_cluster::client::Cluster;
-use flyball_controller::metrics::prometheus::Prometheus;
 use serde::Deserialize as _;
 use serde_json::Value;
 

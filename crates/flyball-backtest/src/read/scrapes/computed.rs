@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use flyball_controller::metrics::prometheus::QueryError;
+use flyball_client::prometheus::QueryError;
 use flyball_explain::report::past::scrape::{Scrapes, TARGET_TYPES};
 
 use super::{ScrapeReader, assemble};

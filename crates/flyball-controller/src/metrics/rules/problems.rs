@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use flyball_client::prometheus::QueryError;
 use flyball_manifest::adapter::catalog::outline::RuleOutline;
 
 use super::query::describe;
-use crate::metrics::prometheus::QueryError;
 
 /// One thing that an operator must correct.
 #[derive(Clone, Debug, PartialEq, Eq)]

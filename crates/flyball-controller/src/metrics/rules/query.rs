@@ -1,10 +1,10 @@
 //! The query of a rule for one request, and the words for its errors.
 
+use flyball_client::prometheus::QueryError;
 use flyball_manifest::adapter::catalog::rule_match::RuleMatch;
 use flyball_series::source::request::{Request, Subject};
 
 use super::RuleError;
-use crate::metrics::prometheus::QueryError;
 
 /// **Bound:** the characters of a query in an error, which becomes a condition and an event.
 const QUOTED_MAX: usize = 400;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use flyball_client::prometheus::QueryError;
 use flyball_clock::Clock;
 use flyball_manifest::adapter::AdapterConfig;
 use flyball_manifest::adapter::catalog::outline::RuleOutline;
@@ -18,7 +19,6 @@ use super::problems::{Outcomes, RuleProblem, is_about_query};
 use super::query::{RuleQuery, describe};
 use super::values::RuleValues;
 use super::{RuleError, RuleSettings, repeat};
-use crate::metrics::prometheus::QueryError;
 
 const LISTING_TIME_LIMIT: Duration = Duration::from_mins(1);
 /// **Bound:** the queries of one rule that are in progress.

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_api::time::UnixMs;
+use flyball_client::prometheus::{QueryResult, Series};
 use flyball_core::pod::Sample;
 use flyball_core::time::{Instant, Span};
 use flyball_hpa::metrics_list::Samples;
@@ -11,7 +12,6 @@ use flyball_manifest::adapter::selectors::name_list;
 
 use super::RuleError;
 use super::query::RuleQuery;
-use crate::metrics::prometheus::{QueryResult, Series};
 
 /// Above this, thousandths do not fit into an integer.
 const VALUE_MAX: f64 = 9e15;

@@ -3,6 +3,7 @@
 mod idle;
 
 use flyball_api::time::UnixMs;
+use flyball_client::prometheus::Prometheus;
 use flyball_series::NoValue;
 use flyball_series::confine::{ConfinedQuery, confine};
 use flyball_series::source::{Metric, Spec};
@@ -14,7 +15,6 @@ use super::findings::Findings;
 use super::findings::query::{QueryFindings, Row};
 use super::trouble::Trouble;
 use super::{Shared, lock};
-use crate::metrics::prometheus::Prometheus;
 use idle::IdleSeries;
 
 /// For this time after a selector has matched, that is not checked again.

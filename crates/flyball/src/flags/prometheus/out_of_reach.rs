@@ -1,7 +1,7 @@
 //! What to type if Prometheus is out of reach, for the failure that was seen.
 
 use flyball_backtest::BacktestError;
-use flyball_controller::metrics::prometheus::QueryError;
+use flyball_client::prometheus::QueryError;
 use flyball_text::command_line::CommandLine;
 
 use super::{ADDRESS_VARIABLE, TOKEN_VARIABLE, service};

@@ -2,9 +2,9 @@
 
 use flyball_backtest::read::same_cluster::{Mismatch, compare_with_cluster};
 use flyball_backtest::subject::Subject;
+use flyball_client::prometheus::Prometheus;
 use flyball_client::transport::direct::namespaces_of;
 use flyball_cluster::client::Cluster;
-use flyball_controller::metrics::prometheus::Prometheus;
 use thiserror::Error;
 
 use super::{PrometheusArgs, service};

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use flyball_client::prometheus::{Prometheus, Series};
 use flyball_manifest::adapter::catalog::rule_match::RuleMatch;
 use flyball_manifest::adapter::selectors::{SeriesSelector, name_list};
-
-use crate::metrics::prometheus::{Prometheus, Series};
 
 /// **Bound:** the values of a label that a message shows.
 const EXAMPLES_MAX: usize = 5;

@@ -42,10 +42,11 @@ pub struct Series {
 
 /// The result of a query.
 #[derive(Debug)]
-pub(crate) struct QueryResult {
+pub struct QueryResult {
     /// `vector`, `matrix` or `scalar`.
-    pub(crate) kind: String,
-    pub(crate) series: Vec<Series>,
+    pub kind: String,
+    /// Its series.
+    pub series: Vec<Series>,
 }
 
 /// What becomes of an answer that lacks the data of a store.

@@ -17,15 +17,15 @@ use http::{HeaderMap, HeaderName, HeaderValue, Request, Response, StatusCode, he
 use http_body_util::{BodyExt, Full};
 use tower::BoxError;
 
-pub(crate) use self::answer::QueryResult;
+pub use self::answer::QueryResult;
 use self::answer::{PartialAnswers, ResponseReader, ResultReader};
 pub use self::answer::{QueryError, Series};
-use flyball_client::causes::reasons;
-use flyball_client::path::with_query;
-use flyball_client::transport::direct::{Endpoint, SetupError, connect_to};
-use flyball_client::transport::environment::Environment;
-use flyball_client::transport::gzip::compressed;
-use flyball_client::transport::{Body, Transport};
+use crate::causes::reasons;
+use crate::path::with_query;
+use crate::transport::direct::{Endpoint, SetupError, connect_to};
+use crate::transport::environment::Environment;
+use crate::transport::gzip::compressed;
+use crate::transport::{Body, Transport};
 
 use self::listing::ListingReader;
 
@@ -114,7 +114,7 @@ impl Prometheus {
     }
 
     /// The same client, which can send queries that name thousands of pods.
-    pub(crate) fn with_long_requests(self) -> Self {
+    pub fn with_long_requests(self) -> Self {
         Self {
             posts_long_requests: true,
             ..self
@@ -122,7 +122,7 @@ impl Prometheus {
     }
 
     /// The same client for a caller that will ask again anyway. A wait would hold a worker of the autoscaler, or keep an old value in use.
-    pub(crate) fn without_waits(self) -> Self {
+    pub fn without_waits(self) -> Self {
         Self {
             waits: false,
             ..self
@@ -130,24 +130,25 @@ impl Prometheus {
     }
 
     /// The same client, which leaves it to the server whether an answer may lack the data of a store.
-    pub(crate) fn with_partial_answers(self) -> Self {
+    pub fn with_partial_answers(self) -> Self {
         Self {
             partial_answers: PartialAnswers::Accepted,
             ..self
         }
     }
 
-    pub(crate) const fn time_limit(&self) -> Duration {
+    /// How long a query may take.
+    pub const fn time_limit(&self) -> Duration {
         self.time_limit
     }
 
     /// The result of `query` at the server's present time, with its type.
-    pub(crate) async fn evaluate(&self, query: &str) -> Result<QueryResult, QueryError> {
+    pub async fn evaluate(&self, query: &str) -> Result<QueryResult, QueryError> {
         self.query("query", &[("query", query)]).await
     }
 
     /// The names and labels of the series that a selector has matched since a time in Unix seconds. The size limit does not apply.
-    pub(crate) async fn series_labels(
+    pub async fn series_labels(
         &self,
         selector: &str,
         since: i64,

@@ -1,6 +1,6 @@
 //! The client against scripted servers. The tests of `flyball backtest` use it with a real Prometheus.
 
-use flyball_client::scripted::{Answer, Scripted, failure};
+use crate::scripted::{Answer, Scripted, failure};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
@@ -255,7 +255,7 @@ async fn a_server_gets_only_the_credentials_of_its_endpoint() {
 #[tokio::test]
 async fn an_answer_is_compressed_and_its_unpacked_size_is_limited() {
     let answer = success("scalar", &json!([5, "1.5"])).to_string() + &" ".repeat(1 << 20);
-    let server = flyball_client::scripted::serving_gzip(answer.as_bytes(), |_| ());
+    let server = crate::scripted::serving_gzip(answer.as_bytes(), |_| ());
     let client = Prometheus::through(server, "", Clock::system());
 
     let whole = client.instant("a", None).await;
