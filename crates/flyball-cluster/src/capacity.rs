@@ -12,12 +12,11 @@ use std::time::Duration;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::autoscaling::zero::reports_scaling_disabled;
 use flyball_api::gates::{Gate, Gates};
-use flyball_controller::config::Kind;
-use flyball_controller::key::kind_of;
-use flyball_controller::schedule::period;
 use flyball_explain::input::bundle::{Bundle, BundleError};
 use flyball_hpa::keda::period::period_source;
 use flyball_hpa::keda::{self, Owner};
+use flyball_hpa::kind::{Kind, kind_of};
+use flyball_hpa::period;
 use serde::Deserialize as _;
 use serde_json::Value;
 

@@ -17,7 +17,7 @@ use flyball_client::transport::gateway::{is_gateway_page, marking_gateway_pages}
 use flyball_client::transport::gzip::compressed;
 use flyball_client::transport::{Body, Transport};
 use flyball_clock::Clock;
-use flyball_controller::config::Kind;
+use flyball_hpa::kind::Kind;
 use http::Method;
 use prometheus::Registry;
 use serde_json::Value;

@@ -5,7 +5,7 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::keda;
 use flyball_api::options::names::SCALE_DOWN_METRIC;
 use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
-use flyball_controller::config::Kind;
+use flyball_hpa::kind::Kind;
 use flyball_series::source::request::Request;
 use flyball_series::source::{API_VERSION, KIND, MetricSource, PLURAL, serving};
 use serde::Deserialize as _;

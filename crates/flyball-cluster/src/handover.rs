@@ -1,6 +1,6 @@
 //! Hands an autoscaler over to the other kind. It does not decide which of the two acts; `flyball-controller` does.
 //!
-//! The old autoscaler is deleted last, after a controller has shown that the new autoscaler works (`flyball_controller::config::trial`). So a
+//! The old autoscaler is deleted last, after a controller has shown that the new autoscaler works (`flyball_hpa::trial`). So a
 //! handover can end at any request, and the next one goes on from there.
 
 mod copy;
@@ -17,9 +17,10 @@ use flyball_api::options::names::OPTIONS;
 use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_client::api_client::FIELD_MANAGER;
 use flyball_client::path::{collection, segment};
-use flyball_controller::config::Kind;
-use flyball_controller::config::trial::{self, Failure};
 use flyball_explain::doctor::scalers::argo_cd::argo_cd_advice;
+use flyball_hpa::kind::Kind;
+use flyball_hpa::trial;
+use flyball_hpa::trial::Failure;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 use thiserror::Error;
@@ -543,7 +544,7 @@ impl<'a> Handover<'a> {
 
 fn is_outdated(autoscaler: &Value) -> bool {
     HorizontalPodAutoscaler::deserialize(autoscaler)
-        .is_ok_and(|twin| flyball_controller::sync::twin_conflict::outdated::is_outdated(&twin))
+        .is_ok_and(|twin| flyball_hpa::outdated::is_outdated(&twin))
 }
 
 fn owners(object: &Value) -> impl Iterator<Item = &Value> {

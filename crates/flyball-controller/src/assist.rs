@@ -35,12 +35,12 @@ use flyball_clock::Clock;
 use flyball_core::time::Instant;
 use flyball_hpa::assist::period::assisted_period;
 use flyball_hpa::assist::{Way, mark};
+use flyball_hpa::kind::Kind;
 use flyball_hpa::settings::Controller;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use crate::cache::hpa_cache::{HpaCache, key_of};
-use crate::config::Kind;
 use crate::events::sink::EventRecorder;
 use crate::key::ObjectKey;
 use crate::schedule::lanes::Lanes;

@@ -4,7 +4,6 @@
 //! Source: pkg/controller/podautoscaler/config/v1alpha1/defaults.go, cmd/kube-controller-manager/app/options, v1.37.2.
 
 pub mod spread;
-pub mod trial;
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -14,6 +13,7 @@ use flyball_client::api_client::Rate;
 use flyball_core::policy::{Options, Profile, Settings};
 use flyball_core::release::Release;
 use flyball_core::time::Span;
+use flyball_hpa::kind::Kind;
 use flyball_hpa::settings::{self, Controller};
 
 use self::spread::Spread;
@@ -50,46 +50,6 @@ pub enum Detail {
     Steps,
     /// Also what it was based on, so that it can be computed again.
     Inputs,
-}
-
-/// A kind of HPA.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Default)]
-pub enum Kind {
-    /// `autoscaling/v2`, for clusters whose built-in controller is off or is only observed.
-    #[default]
-    Native,
-    /// `autoscaling.flyball.dev/v2`, a copy of the kind for clusters whose built-in controller
-    /// cannot be turned off.
-    Twin,
-}
-
-impl Kind {
-    /// The short name of the twin, as kubectl knows it.
-    pub(crate) const TWIN: &str = "fhpa";
-
-    /// The name that kubectl accepts in `NAME/web`.
-    pub fn short_name(self) -> &'static str {
-        match self {
-            Self::Native => "hpa",
-            Self::Twin => Self::TWIN,
-        }
-    }
-
-    /// API group.
-    pub fn group(self) -> &'static str {
-        match self {
-            Self::Native => "autoscaling",
-            Self::Twin => "autoscaling.flyball.dev",
-        }
-    }
-
-    /// Group and version of the objects.
-    pub fn api_version(self) -> &'static str {
-        match self {
-            Self::Native => "autoscaling/v2",
-            Self::Twin => flyball_api::autoscaling::TWIN,
-        }
-    }
 }
 
 /// The configuration. Each field is one flag.

@@ -2,18 +2,7 @@
 
 use std::fmt;
 
-use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-
-use crate::config::Kind;
-
-/// The kind of an HPA. In lists, only native ones have no `apiVersion`.
-pub fn kind_of(hpa: &HorizontalPodAutoscaler) -> Kind {
-    if hpa.api_version == Kind::Twin.api_version() {
-        Kind::Twin
-    } else {
-        Kind::Native
-    }
-}
+use flyball_hpa::kind::Kind;
 
 /// Namespace, name and kind of an HPA.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -41,7 +30,13 @@ impl fmt::Display for ObjectKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.kind {
             Kind::Native => write!(f, "{}/{}", self.namespace, self.name),
-            Kind::Twin => write!(f, "{}/{}/{}", self.namespace, Kind::TWIN, self.name),
+            Kind::Twin => write!(
+                f,
+                "{}/{}/{}",
+                self.namespace,
+                self.kind.short_name(),
+                self.name
+            ),
         }
     }
 }

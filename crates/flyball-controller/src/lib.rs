@@ -2,7 +2,7 @@
 //! `flyball-core` decide, and writes the result.
 //!
 //! Each of these folders uses only those before it: `telemetry`, `events`, `schedule` (when to sync), `cache`
-//! (watches), `scale`, `metrics`, `sync`, `shadow`, `assist`, `run` and `leader`. `rights` lists the permissions that they need.
+//! (watches), `scale`, `metrics`, `sync`, `shadow`, `assist`, `run` and `leader`. `rights` explains a missing permission.
 
 pub mod assist;
 pub mod cache;

@@ -7,7 +7,6 @@ pub mod lanes;
 pub(crate) mod lateness;
 pub(crate) mod limit;
 pub mod overdue;
-pub mod period;
 pub mod queue;
 pub mod queue_metrics;
 pub(crate) mod waits;

@@ -23,10 +23,11 @@ use flyball_core::policy::Settings;
 use flyball_core::release::Release;
 use flyball_core::snapshot::ScaleView;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::kind::Kind;
 
 use crate::cache::hpa_cache::key_of;
 use crate::cache::watch::Change;
-use crate::config::{Config, Kind};
+use crate::config::Config;
 use crate::key::ObjectKey;
 use crate::metrics::totals::KnownTotal;
 use crate::sync::report::{Course, SyncReport};

@@ -12,7 +12,7 @@ use flyball_api::autoscaling::{self, TWIN};
 use flyball_client::prometheus::{Prometheus, Series};
 use flyball_cluster::client::Cluster;
 use flyball_cluster::client::connect::server_time;
-use flyball_controller::config::Kind;
+use flyball_hpa::kind::Kind;
 use flyball_text::words::harmless;
 use futures::future::join_all;
 

@@ -6,8 +6,6 @@ use flyball_api::autoscaling::TWIN;
 use flyball_api::selector::Selector;
 use flyball_api::target::group;
 use flyball_client::path::{collection, with_query};
-use flyball_controller::config::Kind;
-use flyball_controller::rights::{RIGHTS, Source};
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
 use flyball_explain::doctor::apis::{self, Api};
@@ -25,6 +23,8 @@ use flyball_explain::print::summary::row_of_report;
 use flyball_explain::report::group::Group;
 use flyball_explain::report::only_for_rows;
 use flyball_explain::report::scaled_object::report_without_hpa;
+use flyball_hpa::kind::Kind;
+use flyball_hpa::permissions::{RIGHTS, Source};
 use futures::stream::{self, StreamExt as _};
 use serde_json::{Value, json};
 
@@ -411,7 +411,7 @@ async fn checked(cluster: &Cluster, rights: Vec<Right>) -> Vec<(Right, Result<bo
 /// The rights of a controller for the built-in kind, with those for the targets of these autoscalers.
 async fn of_controller(cluster: &Cluster, namespace: &str, autoscalers: &[Value]) -> Vec<Right> {
     let mut rights = Vec::new();
-    let mut add = |row: &flyball_controller::rights::Right, group: &str, resource: &str| {
+    let mut add = |row: &flyball_hpa::permissions::Right, group: &str, resource: &str| {
         let namespace = if row.source == Source::LeaseNamespace {
             LEASE_NAMESPACE
         } else {

@@ -1,7 +1,8 @@
 //! The new autoscaler of a handover, made from the old one. It sends no request.
 
 use flyball_api::options::SYNC_PERIOD;
-use flyball_controller::config::{Kind, trial};
+use flyball_hpa::kind::Kind;
+use flyball_hpa::trial;
 use serde_json::{Value, json};
 
 const PERIOD: &str = "syncPeriodSeconds";

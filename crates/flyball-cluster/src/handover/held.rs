@@ -2,10 +2,10 @@
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::options::Annotated;
-use flyball_controller::config::Kind;
 use flyball_core::options::OVERRIDDEN;
 use flyball_core::options::messages::replicas_without_options;
 use flyball_core::time::Instant;
+use flyball_hpa::kind::Kind;
 use flyball_hpa::options::in_force;
 use serde::Deserialize as _;
 

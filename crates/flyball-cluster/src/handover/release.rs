@@ -1,6 +1,6 @@
 //! Finds the twins that a Helm release of Flyball scales, for the chart's hook before a rollback.
 
-use flyball_controller::config::Kind;
+use flyball_hpa::kind::Kind;
 
 use super::every;
 use crate::client::{Cluster, ClusterError};

@@ -3,7 +3,7 @@
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::deployer::Deployer;
 use flyball_api::options::names::{is_option, short};
-use flyball_controller::config::Kind;
+use flyball_hpa::kind::Kind;
 use serde::Deserialize as _;
 use serde_json::Value;
 

@@ -6,10 +6,11 @@ use std::sync::{Arc, Mutex};
 use flyball_clock::Clock;
 use flyball_controller::cache::hpa_cache::{HpaCache, HpaHandler, Records};
 use flyball_controller::cache::selector_store::{Search, SelectorStore};
-use flyball_controller::config::{Config, Kind};
+use flyball_controller::config::Config;
 use flyball_controller::schedule::queue_metrics::QueueMetrics;
 use flyball_controller::schedule::workqueue::WorkQueue;
 use flyball_controller::telemetry::monitor::Monitor;
+use flyball_hpa::kind::Kind;
 use prometheus::Registry;
 
 /// A handler that has seen no HPA yet.

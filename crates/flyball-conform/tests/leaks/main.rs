@@ -11,11 +11,12 @@ use std::time::Duration;
 
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
-use flyball_controller::config::{Config, Detail, Kind};
+use flyball_controller::config::{Config, Detail};
 use flyball_controller::run::Surroundings;
 use flyball_controller::run::setup::Setup;
 use flyball_controller::sync::history::HistoryPlace;
 use flyball_controller::sync::report::{Observer, SyncReport};
+use flyball_hpa::kind::Kind;
 use flyball_testkit::Server;
 use prometheus::Registry;
 use stats_alloc::{INSTRUMENTED_SYSTEM, StatsAlloc};

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use flyball_client::status::WireStatus;
 use flyball_client::transport::{Body, Transport};
 use flyball_clock::Clock;
+use flyball_hpa::kind::Kind;
 use futures::future::{join_all, select_all};
 use http::{Request, Response};
 use http_body_util::{BodyExt, Full};
@@ -14,7 +15,6 @@ use tokio::sync::watch;
 use tower::{BoxError, service_fn};
 
 use crate::cache::watch::{Change, Sink};
-use crate::config::Kind;
 
 /// How long syncs wait for a list that has failed. A server that restarts is back by then. A list
 /// that is only slow is waited for without a limit.

@@ -11,14 +11,15 @@ use flyball_api::defaults;
 use flyball_api::gates::{Gate, Gates};
 use flyball_api::selector::Selector;
 use flyball_hpa::keda::period::fields_of_period;
+use flyball_hpa::kind::{Kind, kind_of};
+use flyball_hpa::trial;
 
 use crate::cache::consistency::ConsistencyStore;
 use crate::cache::scaled_objects::ScaledObjects;
 use crate::cache::selector_store::SelectorStore;
 use crate::cache::watch::{Change, Sink, Watched};
 use crate::config::spread::Spread;
-use crate::config::{Kind, trial};
-use crate::key::{ObjectKey, kind_of};
+use crate::key::ObjectKey;
 use crate::schedule::workqueue::WorkQueue;
 use crate::telemetry::monitor::Monitor;
 

@@ -16,11 +16,11 @@ use flyball_clock::Clock;
 use flyball_hpa::assist::triggers::limit_of_reads;
 use flyball_hpa::keda::period::period_source;
 use flyball_hpa::keda::{self, Owner};
+use flyball_hpa::period::sync_period;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
 use crate::cache::watch::{Change, Sink, Source, Watched};
-use crate::schedule::period::sync_period;
 
 /// How long a first list usually takes at most. All syncs wait this long, so that they begin with the right period.
 const USUAL_WAIT: Duration = Duration::from_secs(1);

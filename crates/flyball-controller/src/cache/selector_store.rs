@@ -7,9 +7,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_api::selector::Selector;
+use flyball_hpa::kind::Kind;
 
 use crate::cache::labelled::ByLabel;
-use crate::config::Kind;
 use crate::key::ObjectKey;
 
 /// When a search ends.

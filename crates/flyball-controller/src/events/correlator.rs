@@ -383,7 +383,7 @@ mod tests {
         correlator.forget(&ObjectKey::new("default", "mail"));
         correlator.forget(&ObjectKey::new("shop", "web"));
         correlator.forget(&ObjectKey {
-            kind: crate::config::Kind::Twin,
+            kind: flyball_hpa::kind::Kind::Twin,
             ..ObjectKey::new("default", "web")
         });
         repeated(send(&mut correlator, "no metrics", 1));

@@ -4,9 +4,11 @@
 
 use std::path::Path;
 
-use super::manifest::rule;
-use super::{RIGHTS, Right, Role, Source};
-use crate::config::Kind;
+use flyball_hpa::kind::Kind;
+use flyball_hpa::permissions::{RIGHTS, Right, Source};
+
+use super::Role;
+use super::manifest::{is_scale, rule};
 
 /// Each mode of the chart, and the role it has. Its shadow watches the built-in kind alone.
 const MODES: [(&str, Role); 3] = [
@@ -23,7 +25,7 @@ fn the_chart_gives_the_rights_of_the_table() {
     for (mode, role) in MODES {
         let rows = RIGHTS
             .iter()
-            .filter(|right| right.source == Source::Files && !right.is_scale());
+            .filter(|right| right.source == Source::Files && !is_scale(right));
         let rows = rows.filter(|right| mode != "shadow" || right.kind != Some(Kind::Twin));
         text += &template(mode, rows, role);
     }

@@ -7,8 +7,10 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use super::{RIGHTS, Reach, Right, Role, Source};
-use crate::config::Kind;
+use flyball_hpa::kind::Kind;
+use flyball_hpa::permissions::{RIGHTS, Right, Source};
+
+use super::{Reach, Role};
 
 const ROLES: [Role; 3] = [Role::Native, Role::Twin, Role::Shadow];
 
@@ -44,11 +46,11 @@ fn no_file_gives_a_right_to_secrets_or_to_everything() {
     }
 }
 
-impl Right {
-    pub(super) fn is_scale(&self) -> bool {
-        let mut resources = self.resources.iter();
-        resources.all(|resource| resource.ends_with("/scale"))
-    }
+pub(super) fn is_scale(right: &Right) -> bool {
+    right
+        .resources
+        .iter()
+        .all(|resource| resource.ends_with("/scale"))
 }
 
 impl Role {
@@ -150,7 +152,7 @@ fn granted(kind: &str, metadata: &str, rules: &str, role: Role) -> [String; 2] {
 fn rules(source: Source, role: Role) -> String {
     // One rule for the scale of every kind takes the place of those for single kinds.
     let is_granted = |right: &&Right| {
-        if right.is_scale() {
+        if is_scale(right) {
             right.group == "*" && source == Source::Files
         } else {
             right.source == source

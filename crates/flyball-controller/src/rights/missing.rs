@@ -8,6 +8,7 @@ use bytes::Bytes;
 use flyball_api::time::UnixMs;
 use flyball_client::transport::{Body, Transport};
 use flyball_clock::Clock;
+use flyball_hpa::permissions::{Right, Source};
 use http::{Request, Response, StatusCode};
 use http_body_util::{BodyExt, Full};
 use prometheus::core::Collector;
@@ -15,7 +16,7 @@ use prometheus::{IntGaugeVec, Opts};
 use tower::{BoxError, service_fn};
 
 use super::request::Asked;
-use super::{Reach, Right, Role, Source};
+use super::{Reach, Role};
 
 /// **Bound:** missing permissions that are remembered: those in the table, and one or two for each
 /// other kind that is scaled.

@@ -2,10 +2,9 @@
 //!
 //! Source: apiserver pkg/endpoints/request/requestinfo.go, v1.37.2, as far as the controller's requests need it.
 
+use flyball_hpa::permissions::switched::SWITCHED;
+use flyball_hpa::permissions::{RIGHTS, Right};
 use http::{Method, Uri};
-
-use super::switched::SWITCHED;
-use super::{RIGHTS, Right};
 
 /// Verb, resource and namespace of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,7 +1,8 @@
 //! Counts how many metrics the built-in controller reads from each adapter. With more reads, the same delay makes its syncs later.
 
+use flyball_hpa::kind::Kind;
+
 use super::Parts;
-use crate::config::Kind;
 use crate::schedule::lanes::{Lanes, MetricsApi};
 use crate::sync::adapter_reads::reads_of_sync;
 

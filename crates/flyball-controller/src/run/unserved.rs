@@ -7,11 +7,12 @@ use flyball_api::options::names::is_option;
 use flyball_api::options::scale_down::{MANAGE_SCALE_DOWN, ManagedScaleDown, disables_scale_down};
 use flyball_api::options::{Annotated, Problem};
 use flyball_client::api_client::FIELD_MANAGER;
+use flyball_hpa::kind::Kind;
 use flyball_hpa::period_events::ONLY_TWINS;
 
 use super::{Loops, Parts};
 use crate::cache::hpa_cache::key_of;
-use crate::config::{Kind, Mode};
+use crate::config::Mode;
 use crate::events::reminders::{Reminders, invalid_options};
 use crate::sync::act::regarding;
 

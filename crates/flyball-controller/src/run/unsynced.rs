@@ -10,15 +10,16 @@ use flyball_client::api_client::{ApiClient, Call};
 use flyball_client::api_error::{ApiError, Asked};
 use flyball_client::path;
 use flyball_hpa::heartbeat::Heartbeat;
+use flyball_hpa::kind::Kind;
+use flyball_hpa::outdated::is_outdated;
 use prometheus::IntGauge;
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::{Loops, Parts};
 use crate::cache::hpa_cache::key_of;
-use crate::config::{Kind, Mode};
+use crate::config::Mode;
 use crate::key::ObjectKey;
-use crate::sync::twin_conflict::outdated::is_outdated;
 
 const CHECK_EVERY: Duration = Duration::from_mins(1);
 const RESOURCE: &str = "horizontalpodautoscalers";

@@ -15,12 +15,12 @@ use flyball_client::api_client::ApiClient;
 use flyball_clock::Clock;
 use flyball_core::message;
 use flyball_core::outcome::{Effect, OnFailure, Outcome, WriteResult};
+use flyball_hpa::kind::kind_of;
 
 use crate::cache::hpa_cache::Records;
 use crate::config::Mode;
 use crate::events::event::{Event, EventType, Regarding};
 use crate::events::sink::EventRecorder;
-use crate::key::kind_of;
 use crate::scale::client::{ScaleClient, ScaleTarget};
 use crate::schedule::lanes::{self, Backend};
 use crate::sync::gather::FoundScale;

@@ -23,15 +23,16 @@ use flyball_clock::Clock;
 use flyball_core::outcome::Action;
 use flyball_core::policy::Settings;
 use flyball_core::time::Instant;
+use flyball_hpa::kind::{Kind, kind_of};
 use futures::future::{OptionFuture, join};
 use tokio_util::sync::CancellationToken;
 
 use crate::cache::consistency::StaleCache;
 use crate::cache::hpa_cache::{HpaCache, HpaHandler, Records};
-use crate::config::{Config, Detail, Kind, Mode, Ownership};
+use crate::config::{Config, Detail, Mode, Ownership};
 use crate::events::event::{Event, EventType};
 use crate::events::reminders::Reminders;
-use crate::key::{ObjectKey, kind_of};
+use crate::key::ObjectKey;
 use crate::schedule::workqueue::Next;
 use crate::sync::act::Actor;
 use crate::sync::failed_reads::FailedReads;

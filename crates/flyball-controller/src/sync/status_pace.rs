@@ -13,11 +13,11 @@ use flyball_api::autoscaling::v2::{
 use flyball_api::gates::Gates;
 use flyball_api::time::UnixMs;
 use flyball_hpa::heartbeat::Heartbeat;
+use flyball_hpa::kind::{Kind, kind_of};
+use flyball_hpa::period::sync_period;
 
-use crate::config::Kind;
 use crate::config::spread::{WHOLE_PPM, place_ppm};
-use crate::key::{ObjectKey, kind_of};
-use crate::schedule::period::sync_period;
+use crate::key::ObjectKey;
 use crate::sync::act::waiting::WaitingStatuses;
 
 /// The pace of these writes. **Bound:** one time and one status for each HPA, removed with it. Cheap to clone.

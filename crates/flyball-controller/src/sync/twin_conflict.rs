@@ -2,16 +2,14 @@
 //! Two HPAs of the same kind are recognized by their selectors, as in upstream
 //! ([`crate::cache::selector_store`]).
 
-pub mod outdated;
-
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::target::serving_group;
+use flyball_hpa::kind::kind_of;
+use flyball_hpa::trial::is_unproven;
 
 use crate::cache::hpa_cache::key_of;
-use crate::config::trial::is_unproven;
-use crate::key::kind_of;
 use crate::sync::gather::group_of;
 
 /// If an HPA of the other kind takes precedence over `hpa` on its target, returns that one.

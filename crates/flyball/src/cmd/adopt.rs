@@ -5,7 +5,7 @@ use flyball_cluster::client::Cluster;
 use flyball_cluster::handover::release::twins_of_release;
 use flyball_cluster::handover::{Handover, every};
 use flyball_cluster::helm_release::JobCreator;
-use flyball_controller::config::Kind;
+use flyball_hpa::kind::Kind;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use thiserror::Error;
 

@@ -7,7 +7,7 @@ use flyball_cluster::dependents::{
     KeptMetrics, on_scale_down, on_served_metrics, on_sources, replaces_built_in, switched_adapter,
 };
 use flyball_cluster::helm_release::JobCreator;
-use flyball_controller::config::Kind;
+use flyball_hpa::kind::Kind;
 use flyball_text::command_line::CommandLine;
 use thiserror::Error;
 

@@ -17,13 +17,14 @@ use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
 use flyball_controller::assist::ASSIST_WORKERS;
 use flyball_controller::config::spread::Spread;
-use flyball_controller::config::{Config, Detail, Kind, Mode, Ownership};
+use flyball_controller::config::{Config, Detail, Mode, Ownership};
 use flyball_controller::leader::lease::Ended;
 use flyball_controller::rights::{MissingRights, Reach, Role};
 use flyball_controller::run::setup::Setup;
 use flyball_controller::telemetry::admin::Readers;
 use flyball_core::release::Release;
 use flyball_hpa::assist::Way;
+use flyball_hpa::kind::Kind;
 use tokio::net::TcpListener;
 
 use crate::connection::KubeconfigArgs;

@@ -7,8 +7,8 @@ use flyball_cluster::client::{Cluster, ClusterError};
 use flyball_cluster::collect;
 use flyball_cluster::collect::scaled_objects::summary_scope;
 use flyball_cluster::pod_owners::owners_of_pod;
-use flyball_controller::config::Kind;
 use flyball_explain::input::unread::{NotRead, not_checked};
+use flyball_hpa::kind::Kind;
 use serde_json::Value;
 use thiserror::Error;
 

@@ -7,7 +7,7 @@ use std::fmt;
 use flyball_api::json::text;
 use flyball_api::keda;
 use flyball_cluster::pod_owners::PodOwner;
-use flyball_controller::config::Kind;
+use flyball_hpa::kind::Kind;
 use flyball_trace::record::DecisionRecord;
 use serde_json::{Value, json};
 

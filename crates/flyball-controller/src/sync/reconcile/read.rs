@@ -13,18 +13,20 @@ use flyball_api::selector::Selector;
 use flyball_core::failure::{ComputeError, ScaleProblem};
 use flyball_core::needs::{Needs, needs};
 use flyball_core::snapshot::ScaleView;
+use flyball_hpa::kind::kind_of;
+use flyball_hpa::outdated;
 
 use super::Reconciler;
 use super::attempt::Attempt;
 use super::decide::{BusyPodFacts, Facts};
 use crate::cache::hpa_cache::key_of;
-use crate::key::{ObjectKey, kind_of};
+use crate::key::ObjectKey;
 use crate::scale::watched::WatchedScale;
 use crate::sync::gather::{FoundScale, TimedReading};
 use crate::sync::idle::{LoadReader, TargetPods};
 use crate::sync::remembered::{Gist, Remembered};
 use crate::sync::report::SyncReport;
-use crate::sync::twin_conflict::{first_of_other_kind, outdated};
+use crate::sync::twin_conflict::first_of_other_kind;
 
 /// A scale that was read longer ago is read again before the decision, because a slow metrics API
 /// can take minutes.

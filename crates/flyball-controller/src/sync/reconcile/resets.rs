@@ -11,13 +11,13 @@ use flyball_api::options::names::is_for_flyball;
 use flyball_api::options::scale_down::disables_scale_down;
 use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
+use flyball_hpa::kind::Kind;
 use flyball_hpa::lower;
 use flyball_hpa::write_record::ScaleWrite;
 use flyball_hpa::writer::Writer;
 
 use super::Reconciler;
 use crate::cache::hpa_cache::key_of;
-use crate::config::Kind;
 use crate::events::event::Event;
 use crate::key::ObjectKey;
 use crate::scale::write_records::{TargetWrites, WriteRecords};

@@ -1,4 +1,4 @@
-//! Tries out whether an autoscaler could scale its target ([`crate::config::trial`]). It changes nothing, also not the history or the
+//! Tries out whether an autoscaler could scale its target ([`flyball_hpa::trial`]). It changes nothing, also not the history or the
 //! selectors of a sync, because another autoscaler still acts.
 
 use std::sync::Arc;
@@ -8,15 +8,16 @@ use flyball_api::selector::Selector;
 use flyball_api::time::Time;
 use flyball_core::policy::Policy;
 use flyball_core::snapshot::ScaleView;
+use flyball_hpa::kind::{Kind, kind_of};
 use flyball_hpa::reading::Gathered;
+use flyball_hpa::trial::Failure;
+use flyball_hpa::{outdated, trial};
 
 use super::Reconciler;
-use crate::config::trial::{self, Failure};
-use crate::config::{Kind, Mode};
-use crate::key::kind_of;
+use crate::config::Mode;
 use crate::scale::client::ScaleTarget;
 use crate::sync::gather::FoundScale;
-use crate::sync::twin_conflict::{first_of_other_kind, outdated, same_kind_and_target};
+use crate::sync::twin_conflict::{first_of_other_kind, same_kind_and_target};
 
 impl Reconciler {
     /// `hpa` with the conditions that say whether it can take over: the result of a trial if one is due, and whether it is

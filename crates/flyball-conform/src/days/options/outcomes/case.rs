@@ -7,6 +7,7 @@ use flyball_controller::config::{self, Config};
 use flyball_controller::run::setup::Setup;
 use flyball_core::release::Release;
 use flyball_hpa::assist::Way;
+use flyball_hpa::kind::Kind;
 use serde_json::json;
 
 use crate::days::options::cluster::Cluster;
@@ -122,7 +123,7 @@ impl Mode {
                 setup.assist = Some(Way::Wake);
                 setup.manage_scale_down = true;
             }
-            Self::Twin => setup.config.kinds = [config::Kind::Twin].into(),
+            Self::Twin => setup.config.kinds = [Kind::Twin].into(),
             Self::Replace => {}
         }
         setup

@@ -8,6 +8,8 @@ use flyball_api::autoscaling::is_scaling_disabled;
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition};
 use flyball_api::time::Time;
 
+use crate::kind::Kind;
+
 /// Each new value asks for one trial.
 pub const ANNOTATION: &str = "autoscaling.flyball.dev/trial";
 /// The type of the condition with the result. Its message begins with the value of the annotation.
@@ -27,28 +29,28 @@ pub enum Failure {
 /// last trial counts. The controller of Kubernetes makes no trials, but it acts at once, so for `autoscaling/v2` the usual conditions
 /// count, too.
 pub fn result(hpa: &HorizontalPodAutoscaler) -> Option<Result<(), Failure>> {
-    let is_native = hpa.api_version != super::Kind::Twin.api_version();
+    let is_native = hpa.api_version != Kind::Twin.api_version();
     reported(hpa).or_else(|| shown_by_syncs(hpa).filter(|_| is_native))
 }
 
 /// The value of the annotation.
-pub(crate) fn asked(hpa: &HorizontalPodAutoscaler) -> Option<&str> {
+pub fn asked(hpa: &HorizontalPodAutoscaler) -> Option<&str> {
     hpa.metadata.annotations.get(ANNOTATION).map(String::as_str)
 }
 
 /// The value of the annotation, if that trial has no result yet.
-pub(crate) fn due(hpa: &HorizontalPodAutoscaler) -> Option<&str> {
+pub fn due(hpa: &HorizontalPodAutoscaler) -> Option<&str> {
     asked(hpa).filter(|_| reported(hpa).is_none())
 }
 
 /// Whether it was made to take over, and no sync has shown that it works.
-pub(crate) fn is_unproven(hpa: &HorizontalPodAutoscaler) -> bool {
+pub fn is_unproven(hpa: &HorizontalPodAutoscaler) -> bool {
     let is_idle = || condition(hpa, "ScalingActive").is_some_and(|one| one.status != "True");
     asked(hpa).is_some() && (shown_by_syncs(hpa) != Some(Ok(())) || is_idle())
 }
 
 /// Puts the result of the trial `id` into the status.
-pub(crate) fn report(
+pub fn report(
     hpa: &mut HorizontalPodAutoscaler,
     id: &str,
     result: &Result<(), Failure>,
@@ -110,7 +112,6 @@ fn condition<'h>(
 mod tests {
     use serde_json::{Value, json};
 
-    use super::super::Kind;
     use super::*;
 
     /// An autoscaler that asks for the trial 2, with conditions as `type status reason`.

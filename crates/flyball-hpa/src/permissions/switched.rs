@@ -2,13 +2,15 @@
 
 use super::{ROW, Right, Source};
 
+const SOURCES: &str = "metrics.flyball.dev";
+
 const SWITCHED_ROW: Right = Right {
     source: Source::User,
     ..ROW
 };
 
 /// The rows, which come after those of [`RIGHTS`](super::RIGHTS).
-pub(super) const SWITCHED: &[Right] = &[
+pub const SWITCHED: &[Right] = &[
     Right {
         group: "autoscaling",
         resources: &["horizontalpodautoscalers"],
@@ -39,7 +41,7 @@ pub(super) const SWITCHED: &[Right] = &[
         ..SWITCHED_ROW
     },
     Right {
-        group: flyball_series::source::GROUP,
+        group: SOURCES,
         resources: &["metricsources"],
         verbs: &["list", "watch"],
         purpose: "--pod-metrics finds what to scrape.",
@@ -47,7 +49,7 @@ pub(super) const SWITCHED: &[Right] = &[
         ..SWITCHED_ROW
     },
     Right {
-        group: flyball_series::source::GROUP,
+        group: SOURCES,
         resources: &["metricsources/status"],
         verbs: &["patch"],
         purpose: "--pod-metrics reports how many pods answered.",

@@ -3,13 +3,12 @@
 
 use std::sync::Arc;
 
+use crate::trial;
 use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition, HorizontalPodAutoscalerSpec,
 };
 use flyball_api::time::Time;
 use flyball_core::failure::ScaleProblem;
-
-use crate::config::trial;
 
 const CONDITION: &str = "Outdated";
 
@@ -20,7 +19,7 @@ pub fn is_outdated(twin: &HorizontalPodAutoscaler) -> bool {
 }
 
 /// Fails if `hpa` is an outdated twin.
-pub(crate) fn check(hpa: &HorizontalPodAutoscaler) -> Result<(), ScaleProblem> {
+pub fn check(hpa: &HorizontalPodAutoscaler) -> Result<(), ScaleProblem> {
     if !is_outdated(hpa) {
         return Ok(());
     }
@@ -34,7 +33,7 @@ pub(crate) fn check(hpa: &HorizontalPodAutoscaler) -> Result<(), ScaleProblem> {
 }
 
 /// `twin` with the condition set or removed. `acting` is the HPA to which it gives way now.
-pub(crate) fn marked(
+pub fn marked(
     twin: &Arc<HorizontalPodAutoscaler>,
     acting: Option<&HorizontalPodAutoscaler>,
     now: Time,

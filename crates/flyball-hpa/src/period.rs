@@ -2,13 +2,11 @@
 
 use std::time::Duration;
 
+use crate::kind::{Kind, kind_of};
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::gates::{Gate, Gates};
 use flyball_api::options::{Options, SYNC_PERIOD as ANNOTATION};
 use flyball_core::message::{Event, Message, Reason};
-
-use crate::config::Kind;
-use crate::key::kind_of;
 
 /// The sync period of an HPA, if it has its own.
 pub fn sync_period(hpa: &HorizontalPodAutoscaler, gates: Gates) -> Option<Duration> {
@@ -26,7 +24,7 @@ pub fn complaint(hpa: &HorizontalPodAutoscaler, gates: Gates) -> Option<Event> {
 }
 
 /// Twins need no feature gate, because installing them is a choice already.
-pub(crate) fn is_allowed(hpa: &HorizontalPodAutoscaler, gates: Gates) -> bool {
+pub fn is_allowed(hpa: &HorizontalPodAutoscaler, gates: Gates) -> bool {
     gates.enabled(Gate::ConfigurableSyncPeriod) || kind_of(hpa) == Kind::Twin
 }
 
