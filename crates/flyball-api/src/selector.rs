@@ -14,6 +14,9 @@ pub use self::object::{LabelSelector, LabelSelectorRequirement, describe};
 use crate::field::{FieldError, FieldPath, aggregate};
 use crate::name;
 
+/// The labels of an object.
+pub type Labels = BTreeMap<String, String>;
+
 /// How a requirement compares a label. Upstream: apimachinery selection/operator.go.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Operator {

@@ -12,6 +12,7 @@ pub mod api_error;
 pub mod causes;
 pub mod discovery;
 pub mod failures;
+pub mod object_kinds;
 pub mod path;
 pub mod prometheus;
 pub mod rest_mapper;

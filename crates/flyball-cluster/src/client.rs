@@ -104,7 +104,8 @@ impl From<ConnectionError> for ClusterError {
 #[derive(Clone, Debug)]
 pub struct Cluster {
     pub(crate) client: ApiClient,
-    pub(crate) clock: Clock,
+    /// The source of time.
+    pub clock: Clock,
     /// The time limit for a metric, and for the checks of `doctor`.
     pub(crate) request_timeout: Duration,
     pub(crate) waits: Waits,
@@ -221,14 +222,14 @@ impl Cluster {
     }
 
     /// Creates an object in the collection at `path`.
-    pub(crate) async fn create(&self, path: &str, object: &Value) -> Result<Value, ClusterError> {
+    pub async fn create(&self, path: &str, object: &Value) -> Result<Value, ClusterError> {
         self.post(path, object)
             .await
             .map_err(|error| self.explained(error))
     }
 
     /// Deletes the object at `path` with these options.
-    pub(crate) async fn delete(&self, path: &str, options: &Value) -> Result<(), ClusterError> {
+    pub async fn delete(&self, path: &str, options: &Value) -> Result<(), ClusterError> {
         self.send(Method::DELETE, path, Some((JSON, options)))
             .await
             .map_err(|error| self.explained(error))?;

@@ -1,4 +1,4 @@
-//! What the commands of `flyball` read from a cluster and do to it, with the client of the controller. Each module is the work of
+//! What the commands of `flyball` read from a cluster and do to it. Each module is the work of
 //! one command. Nothing here parses flags, prints, or reads the environment.
 
 pub mod adapter;
@@ -15,7 +15,6 @@ pub mod lint;
 pub mod list;
 pub mod pod_owners;
 pub mod quota_pods;
-pub mod staging;
 pub mod timeline;
 pub mod unchecked;
 pub mod zones;

@@ -29,6 +29,7 @@ mod sample;
 mod scenario_file;
 mod signal;
 mod socket;
+mod staging;
 mod text_file;
 mod when;
 

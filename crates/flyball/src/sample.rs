@@ -3,9 +3,10 @@
 use flyball_api::time::Time;
 use flyball_clock::Clock;
 use flyball_cluster::client::{Cluster, ClusterError};
-use flyball_cluster::staging;
 use flyball_workloads::load::LOAD;
 use serde_json::{Value, json};
+
+use crate::staging;
 
 /// The description of the sample.
 const STORY: &str =

@@ -3,8 +3,8 @@
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::object;
 use flyball_api::target::{group, serving_group};
+use flyball_client::object_kinds::read_kinds;
 use flyball_client::path::{collection, segment, with_query};
-use flyball_controller::metrics::rules::kinds::read_kinds;
 use flyball_manifest::adapter::kinds::Kinds;
 use serde_json::Value;
 

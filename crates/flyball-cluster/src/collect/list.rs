@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use flyball_api::selector::Labels;
 use flyball_api::wire::nullable;
 use flyball_client::api_error::ApiError;
 use flyball_client::path::with_query;
-use flyball_controller::cache::labelled::Labels;
 use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_api::selector::Selector;
-use flyball_controller::cache::labelled::Labels;
+use flyball_api::selector::{Labels, Selector};
 
 /// The selectors of one namespace with their owners, each under one label that it requires.
 pub(super) struct SelectorIndex<'a, T> {

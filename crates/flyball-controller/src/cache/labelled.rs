@@ -3,10 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use flyball_api::selector::Selector;
-
-/// The labels of an object.
-pub type Labels = BTreeMap<String, String>;
+use flyball_api::selector::{Labels, Selector};
 
 /// So many groups are compared with a selector one by one. Most namespaces have no more, and an
 /// index would take more memory than their pods.

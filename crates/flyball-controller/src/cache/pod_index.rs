@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use flyball_api::pod::Pod;
-use flyball_api::selector::Selector;
+use flyball_api::selector::{Labels, Selector};
 use flyball_core::pod::{Phase, PodFacts};
 use flyball_hpa::pod::PodDetail;
 
-use crate::cache::labelled::{Labelled, Labels};
+use crate::cache::labelled::Labelled;
 use crate::cache::scrape_target::{self, Target};
 use crate::cache::watch::{Change, FromProtobuf, Sink, Watched};
 

@@ -5,11 +5,10 @@ use std::sync::Arc;
 
 use flyball_api::pod::{PodCondition, PodMeta};
 use flyball_api::protobuf::{Malformed, bytes, integer, repeated, text, time};
+use flyball_api::selector::Labels;
 use flyball_api::time::Time;
 use flyball_api::wire::nullable;
 use serde::Deserialize;
-
-use super::labelled::Labels;
 
 /// A pod whose condition `Ready` has changed later than this after its start has been ready.
 const FIRST_STATUS_MS: i64 = 5000;

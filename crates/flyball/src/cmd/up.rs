@@ -15,7 +15,7 @@ use flyball_client::api_client::Rate;
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_cluster::client::{Cluster, ClusterError};
-use flyball_cluster::{collect, lease, staging};
+use flyball_cluster::{collect, lease};
 use flyball_controller::config::{Config, Detail};
 use flyball_controller::rights::{MissingRights, Reach, Role};
 use flyball_controller::run::setup::Setup;
@@ -37,7 +37,7 @@ use crate::cmd::plane::ServerArgs;
 use crate::journal::RecordArgs;
 use crate::live_panel::{LivePanel, PageArgs};
 use crate::scenario_file::LoadArgs;
-use crate::{data_dir, leader, output, sample, scenario_file, signal, socket};
+use crate::{data_dir, leader, output, sample, scenario_file, signal, socket, staging};
 use filter::Filter;
 
 /// **Bound:** decisions that wait to be printed. If the terminal is paused, lines are lost, but syncs continue.

@@ -8,14 +8,14 @@ use std::sync::Arc;
 
 use flyball_api::pod::PodMeta;
 use flyball_api::protobuf::{self, Field, Fields, Malformed};
-use flyball_api::selector::Selector;
+use flyball_api::selector::{Labels, Selector};
 use flyball_client::transport::Body;
 use flyball_hpa::metrics_list::{PodMetrics, Samples};
 use serde::de::{Error as _, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
-use crate::cache::labelled::{Labelled, Labels};
+use crate::cache::labelled::Labelled;
 use crate::cache::watch::read_in_parts;
 
 /// The metrics of pods by their names.

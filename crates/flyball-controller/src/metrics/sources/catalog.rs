@@ -5,7 +5,7 @@ use std::fmt::Display;
 use std::sync::{Arc, Mutex};
 
 use flyball_api::field::aggregate;
-use flyball_api::selector::Selector;
+use flyball_api::selector::{Labels, Selector};
 use flyball_api::time::UnixMs;
 use flyball_series::plan::plan_of_valid_metrics;
 use flyball_series::source::request::Request;
@@ -17,7 +17,6 @@ use super::findings::{Findings, Reading};
 use super::pace::Pacer;
 use super::trouble::Trouble;
 use super::{Shared, Unavailable, lock, queries, rounds};
-use crate::cache::labelled::Labels;
 use crate::cache::watch::{Change, Sink, Watched};
 
 /// The first rounds of the sources in a list are spread over this time.

@@ -1,10 +1,8 @@
 //! Which series in the result of a query a request is about.
 
-use flyball_api::selector::Requirement;
+use flyball_api::selector::{Labels, Requirement};
 use flyball_series::source::Metric;
 use flyball_series::source::request::{Request, Subject};
-
-use crate::cache::labelled::Labels;
 
 #[derive(Clone, Copy)]
 pub(in crate::metrics::sources) struct Filter<'a> {

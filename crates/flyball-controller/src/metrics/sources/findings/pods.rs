@@ -7,7 +7,7 @@ mod window;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_api::selector::Selector;
+use flyball_api::selector::{Labels, Selector};
 use flyball_api::time::UnixMs;
 use flyball_series::history::History;
 use flyball_series::history::events::LONGEST_WINDOW_MS;
@@ -16,7 +16,6 @@ use flyball_series::source::MetricSource;
 use flyball_series::{Caveat, Measurement, NoValue, Samples};
 
 use super::{LastResult, PodValues, Reading, Trouble, Value, value};
-use crate::cache::labelled::Labels;
 use crate::metrics::sources::targets::Target;
 use rest::Rest;
 

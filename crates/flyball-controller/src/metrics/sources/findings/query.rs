@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use flyball_api::selector::Labels;
 use flyball_api::time::UnixMs;
 
 use super::{Filter, KeptValues, LastResult, PodValues, Reading, Trouble, Value, value};
-use crate::cache::labelled::Labels;
 
 /// One series of a result, with its value.
 pub(in crate::metrics::sources) type Row = (Labels, f64);

@@ -5,11 +5,11 @@
 
 use std::collections::BTreeMap;
 
+use flyball_api::selector::Labels;
 use flyball_api::time::UnixMs;
 use flyball_series::history::pauses::LONGEST_PAUSE_MS;
 
 use super::{Prometheus, Row, ask};
-use crate::cache::labelled::Labels;
 
 #[derive(Default)]
 pub(super) struct IdleSeries {

@@ -4,10 +4,9 @@
 use std::time::Duration;
 
 use flyball_api::time::Time;
+use flyball_cluster::client::{Cluster, ClusterError};
 use flyball_sim::scenario::{Placed, Scenario};
 use serde_json::{Value, json};
-
-use crate::client::{Cluster, ClusterError};
 
 /// Most pods need about two seconds; if some take much longer, the scenario starts without them.
 const READY_WITHIN: Duration = Duration::from_secs(10);
@@ -15,7 +14,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(100);
 
 /// Creates the objects, and starts the loads as soon as there are pods, as in the simulator.
 /// Objects of an earlier run with the same names get the settings of the scenario.
-pub async fn begin(cluster: &Cluster, scenario: &Scenario) -> Result<(), ClusterError> {
+pub(crate) async fn begin(cluster: &Cluster, scenario: &Scenario) -> Result<(), ClusterError> {
     let clock = &cluster.clock;
     let workloads = || scenario.workloads_at(&Time::from_millis(clock.now_ms()).to_string());
     for placed in workloads() {
@@ -54,7 +53,7 @@ async fn put(cluster: &Cluster, placed: &Placed) -> Result<(), ClusterError> {
 }
 
 /// Waits until the Deployments at `paths` have all their pods.
-pub async fn first_pods(cluster: &Cluster, paths: &[String]) -> Result<(), ClusterError> {
+pub(crate) async fn first_pods(cluster: &Cluster, paths: &[String]) -> Result<(), ClusterError> {
     let clock = &cluster.clock;
     let until = clock
         .now_ms()
@@ -77,7 +76,11 @@ pub async fn first_pods(cluster: &Cluster, paths: &[String]) -> Result<(), Clust
 }
 
 /// Creates the object if it is missing.
-pub async fn make(cluster: &Cluster, path: &str, object: &Value) -> Result<(), ClusterError> {
+pub(crate) async fn make(
+    cluster: &Cluster,
+    path: &str,
+    object: &Value,
+) -> Result<(), ClusterError> {
     match cluster.create(path, object).await {
         Ok(_) | Err(ClusterError::Exists) => Ok(()),
         Err(error) => Err(error),
@@ -85,7 +88,7 @@ pub async fn make(cluster: &Cluster, path: &str, object: &Value) -> Result<(), C
 }
 
 /// Changes the templates at the scenario's times, counted from now. Ends after the last one.
-pub async fn roll_out(cluster: Cluster, scenario: Scenario) {
+pub(crate) async fn roll_out(cluster: Cluster, scenario: Scenario) {
     let clock = &cluster.clock;
     let begun_ms = clock.now_ms();
     let deployments = scenario.workloads_at("").into_iter().filter(is_deployment);
