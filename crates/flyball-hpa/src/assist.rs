@@ -21,7 +21,7 @@ use flyball_core::release::{Change, Release};
 use flyball_core::time::{Instant, Span};
 use serde::{Deserialize, Serialize};
 
-use crate::period_events::NO_WAKE;
+use crate::messages::period_events::NO_WAKE;
 
 /// The reason of the event that a workload has grown earlier.
 pub const ASSISTED: &str = "Assisted";

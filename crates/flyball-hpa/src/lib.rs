@@ -5,17 +5,15 @@
 //! depends on.
 
 pub mod assist;
-pub mod heartbeat;
 pub mod idle;
 pub mod keda;
 pub mod kind;
-pub mod late_syncs;
 pub mod lower;
+pub mod messages;
 pub mod metrics_list;
 pub mod options;
 pub mod outdated;
 pub mod period;
-pub mod period_events;
 pub mod permissions;
 pub mod pod;
 pub mod pod_load;

@@ -11,7 +11,7 @@ use std::num::NonZeroUsize;
 use flyball_api::time::UnixMs;
 use flyball_client::token_bucket::TokenBucket;
 use flyball_hpa::assist::scale_down::{SCALE_DOWN_MANAGED, SCALE_DOWN_NOT_MANAGED};
-use flyball_hpa::period_events::{PERIOD_APPLIED, PERIOD_IGNORED};
+use flyball_hpa::messages::period_events::{PERIOD_APPLIED, PERIOD_IGNORED};
 use lru::LruCache;
 
 use crate::events::event::{Event, EventType, Regarding, StoredEvent};

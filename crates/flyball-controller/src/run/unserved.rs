@@ -8,7 +8,7 @@ use flyball_api::options::scale_down::{MANAGE_SCALE_DOWN, ManagedScaleDown, disa
 use flyball_api::options::{Annotated, Problem};
 use flyball_client::api_client::FIELD_MANAGER;
 use flyball_hpa::kind::Kind;
-use flyball_hpa::period_events::ONLY_TWINS;
+use flyball_hpa::messages::period_events::ONLY_TWINS;
 
 use super::{Loops, Parts};
 use crate::cache::hpa_cache::key_of;

@@ -7,7 +7,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use flyball_api::time::UnixMs;
 use flyball_core::message::Reason;
-use flyball_hpa::late_syncs::LateSyncsMessage;
+use flyball_hpa::messages::late_syncs::LateSyncsMessage;
 
 use crate::config::Mode;
 use crate::events::event::{Event, EventType};

@@ -5,10 +5,10 @@ use flyball_api::gates::Gates;
 use flyball_api::options::SYNC_PERIOD;
 use flyball_hpa::keda::period::{has_period_only_on_hpa, period_source};
 use flyball_hpa::kind::{Kind, kind_of};
-use flyball_hpa::period::{complaint, is_allowed, sync_period};
-use flyball_hpa::period_events::{
+use flyball_hpa::messages::period_events::{
     PERIOD_APPLIED, PERIOD_GATE_ADVICE, PERIOD_GATE_IS_OFF, PERIOD_IGNORED,
 };
+use flyball_hpa::period::{complaint, is_allowed, sync_period};
 
 use crate::events::event::{Event, EventType};
 use crate::sync::act::lower_event;

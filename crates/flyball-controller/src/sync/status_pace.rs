@@ -12,8 +12,8 @@ use flyball_api::autoscaling::v2::{
 };
 use flyball_api::gates::Gates;
 use flyball_api::time::UnixMs;
-use flyball_hpa::heartbeat::Heartbeat;
 use flyball_hpa::kind::{Kind, kind_of};
+use flyball_hpa::messages::heartbeat::Heartbeat;
 use flyball_hpa::period::sync_period;
 
 use crate::config::spread::{WHOLE_PPM, place_ppm};

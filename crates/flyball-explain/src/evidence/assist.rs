@@ -9,7 +9,7 @@ use flyball_hpa::assist::triggers::{limit_of_reads, limit_of_values};
 use flyball_hpa::assist::{ASSISTED, FAILED, LIMITED, Limit, Way};
 use flyball_hpa::keda::{self, Owner};
 use flyball_hpa::lower;
-use flyball_hpa::period_events::{ONLY_TWINS, PERIOD_IGNORED, says_no_wake};
+use flyball_hpa::messages::period_events::{ONLY_TWINS, PERIOD_IGNORED, says_no_wake};
 use flyball_hpa::settings::Controller;
 use serde::Deserialize as _;
 use serde_json::Value;

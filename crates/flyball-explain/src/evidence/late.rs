@@ -2,7 +2,7 @@
 
 use flyball_core::message::Reason;
 use flyball_core::time::{Instant, Span};
-use flyball_hpa::late_syncs::LateSyncsMessage;
+use flyball_hpa::messages::late_syncs::LateSyncsMessage;
 use serde_json::Value;
 
 use crate::input::rescales::last_seen;

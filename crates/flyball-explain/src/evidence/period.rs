@@ -16,7 +16,7 @@ use flyball_hpa::keda::period::{
     has_copied_period, has_period_only_on_hpa, period_source, shows_period_writer,
 };
 use flyball_hpa::keda::{self, Owner};
-use flyball_hpa::period_events::{PERIOD_APPLIED, PERIOD_GATE_IS_OFF, PERIOD_IGNORED};
+use flyball_hpa::messages::period_events::{PERIOD_APPLIED, PERIOD_GATE_IS_OFF, PERIOD_IGNORED};
 use flyball_hpa::settings::Controller;
 use flyball_hpa::writer::Writer;
 use serde::Deserialize as _;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use flyball_hpa::period_events::PERIOD_IGNORED;
+use flyball_hpa::messages::period_events::PERIOD_IGNORED;
 
 use super::{Fact, counts};
 use crate::change::Next;

@@ -4,7 +4,7 @@
 use flyball_core::behavior::bounds::Limit;
 use flyball_core::behavior::stabilize::Held;
 use flyball_core::time::{Instant, Span};
-use flyball_hpa::heartbeat::Heartbeat;
+use flyball_hpa::messages::heartbeat::Heartbeat;
 
 use super::Finding;
 use super::period::{is_scale_up_due, status_age};

@@ -2,7 +2,7 @@
 
 use flyball_api::options::SYNC_PERIOD;
 use flyball_core::time::Span;
-use flyball_hpa::period_events::{PERIOD_GATE_ADVICE, PERIOD_GATE_IS_OFF};
+use flyball_hpa::messages::period_events::{PERIOD_GATE_ADVICE, PERIOD_GATE_IS_OFF};
 use serde_json::json;
 
 use super::Finding;
