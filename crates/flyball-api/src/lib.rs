@@ -55,6 +55,7 @@ pub mod go_text;
 mod input_error;
 pub mod json;
 pub mod keda;
+pub mod kinds;
 pub mod list;
 pub mod meta;
 pub mod metric_kind;

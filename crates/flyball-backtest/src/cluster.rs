@@ -3,13 +3,14 @@
 
 use std::time::Duration;
 
+use flyball_api::kinds::{self, Resource};
 use flyball_api::selector::LabelSelector;
-use flyball_api::simulation::kinds::SIMULATED_KINDS;
+use flyball_api::simulation::kinds::{RECORDED_KINDS, SIMULATED_KINDS};
 use flyball_client::path::{collection, segment, with_query};
 use flyball_client::prometheus::{Prometheus, QueryError};
 use flyball_clock::Clock;
 use flyball_cluster::client::{Cluster, ClusterError};
-use flyball_cluster::list::{self, Resource};
+use flyball_cluster::list;
 use flyball_cluster::quota_pods::QuotaPods;
 use flyball_cluster::zones::note_zones;
 use flyball_workloads::object::{created_ms, items, ready_since, text};
@@ -22,7 +23,7 @@ use crate::read::query::DESIRED;
 use crate::subject::Subject;
 
 /// The workloads that autoscalers usually scale.
-const WORKLOADS: [Resource; 3] = [list::DEPLOYMENTS, list::STATEFUL_SETS, list::ROLLOUTS];
+const WORKLOADS: [Resource; 3] = [kinds::DEPLOYMENTS, kinds::STATEFUL_SETS, kinds::ROLLOUTS];
 
 /// The Services of usual installations: a part of the name, the port of the pods, and the path of the API. Those that keep the
 /// longest past come first.
@@ -45,8 +46,10 @@ pub async fn objects(
     namespace: Option<&str>,
     mut skipped: impl FnMut(&str, ClusterError),
 ) -> Result<Vec<Value>, ClusterError> {
-    let settings = SIMULATED_KINDS.iter().filter(|kind| !kind.is_recorded);
-    let resources: Vec<_> = settings.map(Resource::of).chain(WORKLOADS).collect();
+    let settings = SIMULATED_KINDS
+        .into_iter()
+        .filter(|kind| !RECORDED_KINDS.contains(kind));
+    let resources: Vec<_> = settings.chain(WORKLOADS).collect();
 
     let mut objects = Vec::new();
     let mut pods = QuotaPods::default();

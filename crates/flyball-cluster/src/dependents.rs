@@ -3,20 +3,20 @@
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::keda;
+use flyball_api::kinds::{METRIC_SOURCES, Resource, SCALED_OBJECTS};
 use flyball_api::options::names::SCALE_DOWN_METRIC;
 use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
 use flyball_hpa::kind::Kind;
 use flyball_series::source::request::Request;
-use flyball_series::source::{API_VERSION, KIND, MetricSource, PLURAL, serving};
+use flyball_series::source::{KIND, MetricSource, serving};
 use serde::Deserialize as _;
 use serde_json::Value;
 
 use crate::adapter::api_services::{ApiService, ApiServices, group_of};
 use crate::client::{Cluster, ClusterError};
 use crate::helm_release::Arguments;
-use crate::list::{Resource, SCALED_OBJECTS, autoscalers_with};
+use crate::list::autoscalers_with;
 
-const SOURCES: Resource = Resource::new(API_VERSION, PLURAL, KIND);
 const SERVES: &str = "--serve-custom-metrics";
 const HAS_RULES: &str = "--adapter-config";
 
@@ -84,7 +84,7 @@ pub async fn on_served_metrics(
     service: &str,
     kept: KeptMetrics<'_>,
 ) -> Result<Vec<String>, ClusterError> {
-    let objects = watched(cluster, home, release, SERVES, SOURCES).await?;
+    let objects = watched(cluster, home, release, SERVES, METRIC_SOURCES).await?;
     let (sources, autoscalers) = sources_and_autoscalers(&objects);
     let controllers = Arguments::of_release(cluster, home, release).await?;
     let has_rules = controllers.iter().any(|one| one.has(HAS_RULES));
@@ -142,7 +142,7 @@ pub async fn on_sources(
     release: &str,
     kind: Kind,
 ) -> Result<Vec<String>, ClusterError> {
-    let objects = watched(cluster, home, release, "--pod-metrics", SOURCES).await?;
+    let objects = watched(cluster, home, release, "--pod-metrics", METRIC_SOURCES).await?;
     let (sources, autoscalers) = sources_and_autoscalers(&objects);
 
     let depends = |object: &&Value| {

@@ -3,37 +3,30 @@
 
 use std::fmt::Write as _;
 
+use flyball_api::kinds::{self, Resource};
 use flyball_client::path::{collection, with_query};
 use flyball_explain::evidence::period::unused::has_period_annotation;
 use flyball_explain::input::unread::unread_resource;
 use serde_json::Value;
 
 use crate::client::{Cluster, ClusterError};
-use crate::list::{self, LIMIT_RANGES, RESOURCE_QUOTAS, Resource, VERTICAL_AUTOSCALERS};
+use crate::list;
 use crate::quota_pods::QuotaPods;
 
 /// What is read besides the autoscalers.
 const RESOURCES: [Resource; 12] = [
-    list::DEPLOYMENTS,
-    list::STATEFUL_SETS,
-    Resource::new("policy/v1", "poddisruptionbudgets", "PodDisruptionBudget"),
-    LIMIT_RANGES,
-    RESOURCE_QUOTAS,
-    Resource::new("v1", "persistentvolumeclaims", "PersistentVolumeClaim"),
-    VERTICAL_AUTOSCALERS,
-    list::SCALED_OBJECTS,
-    Resource::new(
-        "http.keda.sh/v1beta1",
-        "interceptorroutes",
-        "InterceptorRoute",
-    ),
-    Resource::new(
-        "http.keda.sh/v1alpha1",
-        "httpscaledobjects",
-        "HTTPScaledObject",
-    ),
-    Resource::new("metrics.flyball.dev/v1", "metricsources", "MetricSource"),
-    list::ROLLOUTS,
+    kinds::DEPLOYMENTS,
+    kinds::STATEFUL_SETS,
+    kinds::BUDGETS,
+    kinds::LIMIT_RANGES,
+    kinds::RESOURCE_QUOTAS,
+    kinds::VOLUME_CLAIMS,
+    kinds::VERTICAL_AUTOSCALERS,
+    kinds::SCALED_OBJECTS,
+    kinds::INTERCEPTOR_ROUTES,
+    kinds::HTTP_SCALED_OBJECTS,
+    kinds::METRIC_SOURCES,
+    kinds::ROLLOUTS,
 ];
 
 /// All objects of a namespace, or of the cluster, as JSON, one in each line.
@@ -59,7 +52,7 @@ pub async fn objects(
     list::autoscalers_with(cluster, namespace, &RESOURCES, add, skip).await?;
 
     for (resource, error) in failures {
-        if resource.may_exist(cluster).await {
+        if cluster.may_have(resource).await {
             let _ = writeln!(items, "{}", unread_resource(resource.short_name()));
             skipped(resource.short_name(), error);
         }

@@ -2,60 +2,23 @@
 
 use serde_json::Value;
 
+use crate::kinds::{self, Resource};
 use crate::target::Reference;
 
-/// A kind that changes a simulation.
-#[derive(Clone, Copy, Debug)]
-pub struct SimulatedKind {
-    /// Its group and version.
-    pub api_version: &'static str,
-    /// Its name in paths, such as `resourcequotas`.
-    pub plural: &'static str,
-    /// Its name in manifests.
-    pub kind: &'static str,
-    /// Whether it tells about pods or their metrics. A backtest takes that from the recorded past instead.
-    pub is_recorded: bool,
-}
-
-/// All of them. A bundle keeps the fields that `flyball-explain` lists for each.
-pub const SIMULATED_KINDS: [SimulatedKind; 8] = [
-    setting("keda.sh/v1alpha1", "scaledobjects", "ScaledObject"),
-    setting("v1", "limitranges", "LimitRange"),
-    setting("v1", "resourcequotas", "ResourceQuota"),
-    setting(
-        "autoscaling.k8s.io/v1",
-        "verticalpodautoscalers",
-        "VerticalPodAutoscaler",
-    ),
-    setting("policy/v1", "poddisruptionbudgets", "PodDisruptionBudget"),
-    recorded("metrics.flyball.dev/v1", "metricsources", "MetricSource"),
-    recorded("v1", "pods", "Pod"),
-    recorded("metrics.k8s.io/v1beta1", "pods", "PodMetrics"),
+/// The kinds that change a simulation. A bundle keeps the fields that `flyball-explain` lists for each.
+pub const SIMULATED_KINDS: [Resource; 8] = [
+    kinds::SCALED_OBJECTS,
+    kinds::LIMIT_RANGES,
+    kinds::RESOURCE_QUOTAS,
+    kinds::VERTICAL_AUTOSCALERS,
+    kinds::BUDGETS,
+    kinds::METRIC_SOURCES,
+    kinds::PODS,
+    kinds::POD_METRICS,
 ];
 
-const fn setting(
-    api_version: &'static str,
-    plural: &'static str,
-    kind: &'static str,
-) -> SimulatedKind {
-    SimulatedKind {
-        api_version,
-        plural,
-        kind,
-        is_recorded: false,
-    }
-}
-
-const fn recorded(
-    api_version: &'static str,
-    plural: &'static str,
-    kind: &'static str,
-) -> SimulatedKind {
-    SimulatedKind {
-        is_recorded: true,
-        ..setting(api_version, plural, kind)
-    }
-}
+/// Those that tell about pods or their metrics. A backtest takes that from the recorded past instead.
+pub const RECORDED_KINDS: [Resource; 3] = [kinds::METRIC_SOURCES, kinds::PODS, kinds::POD_METRICS];
 
 /// Whether the simulation of an autoscaler reads an object of this `kind` that was collected around it.
 pub fn is_simulated_with(autoscaler: &Value, kind: &str, object: &Value) -> bool {

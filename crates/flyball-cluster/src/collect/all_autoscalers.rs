@@ -1,11 +1,12 @@
 //! Collects all autoscalers, without the objects that they scale.
 
 use flyball_api::keda;
+use flyball_api::kinds::{Resource, SCALED_OBJECTS};
 use flyball_hpa::keda::period::fields_of_period;
 use serde_json::Value;
 
 use crate::client::{Cluster, ClusterError};
-use crate::list::{Resource, SCALED_OBJECTS, autoscalers_with};
+use crate::list::autoscalers_with;
 
 /// All autoscalers, of one namespace or of the cluster.
 ///

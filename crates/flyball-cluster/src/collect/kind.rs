@@ -2,9 +2,9 @@
 
 use std::borrow::Cow;
 
+use flyball_api::kinds::{self, Resource};
 use flyball_client::path::{collection, with_query};
 use flyball_client::rest_mapper::Mapping;
-use flyball_series::source;
 
 /// A kind that can be listed.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -17,27 +17,17 @@ pub(super) struct Kind {
     fields: &'static str,
 }
 
-pub(super) static PODS: Kind = Kind::new("", "v1", "Pod", "pods");
-pub(super) static REPLICA_SETS: Kind = Kind::new("apps", "v1", "ReplicaSet", "replicasets");
-pub(super) static QUOTAS: Kind = Kind::new("", "v1", "ResourceQuota", "resourcequotas");
-pub(super) static SCALED_OBJECTS: Kind =
-    Kind::new("keda.sh", "v1alpha1", "ScaledObject", "scaledobjects");
-pub(super) static SOURCES: Kind =
-    Kind::new(source::GROUP, source::VERSION, source::KIND, source::PLURAL);
-pub(super) static VERTICALS: Kind = Kind::new(
-    "autoscaling.k8s.io",
-    "v1",
-    "VerticalPodAutoscaler",
-    "verticalpodautoscalers",
-);
-pub(super) static API_SERVICES: Kind =
-    Kind::new("apiregistration.k8s.io", "v1", "APIService", "apiservices");
+pub(super) static PODS: Kind = Kind::of(kinds::PODS);
+pub(super) static REPLICA_SETS: Kind = Kind::of(kinds::REPLICA_SETS);
+pub(super) static QUOTAS: Kind = Kind::of(kinds::RESOURCE_QUOTAS);
+pub(super) static SCALED_OBJECTS: Kind = Kind::of(kinds::SCALED_OBJECTS);
+pub(super) static SOURCES: Kind = Kind::of(kinds::METRIC_SOURCES);
+pub(super) static VERTICALS: Kind = Kind::of(kinds::VERTICAL_AUTOSCALERS);
+pub(super) static API_SERVICES: Kind = Kind::of(kinds::API_SERVICES);
 
 /// The targets whose scale follows from the object itself.
-pub(super) static PLAIN_TARGETS: [Kind; 2] = [
-    Kind::new("apps", "v1", "Deployment", "deployments"),
-    Kind::new("apps", "v1", "StatefulSet", "statefulsets"),
-];
+pub(super) static PLAIN_TARGETS: [Kind; 2] =
+    [Kind::of(kinds::DEPLOYMENTS), Kind::of(kinds::STATEFUL_SETS)];
 
 /// The events that show what happened to a workload. A field selector can name only one kind.
 pub(super) static EVENTS: [Kind; 4] = [
@@ -55,23 +45,19 @@ pub(super) static NODE_SCALE_UPS: [Kind; 2] = [
 pub(super) static REFUSALS: Kind = Kind::events("reason=FailedCreate");
 
 impl Kind {
-    const fn new(
-        group: &'static str,
-        version: &'static str,
-        name: &'static str,
-        resource: &'static str,
-    ) -> Self {
+    const fn of(resource: Resource) -> Self {
+        let (group, version) = resource.group_and_version();
         Self {
             group: Cow::Borrowed(group),
             version: Cow::Borrowed(version),
-            name: Cow::Borrowed(name),
-            resource: Cow::Borrowed(resource),
+            name: Cow::Borrowed(resource.kind),
+            resource: Cow::Borrowed(resource.plural),
             fields: "",
         }
     }
 
     const fn events(fields: &'static str) -> Self {
-        let mut kind = Self::new("", "v1", "Event", "events");
+        let mut kind = Self::of(kinds::EVENTS);
         kind.fields = fields;
         kind
     }

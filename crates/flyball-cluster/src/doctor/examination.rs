@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_api::autoscaling::TWIN;
+use flyball_api::kinds::TWINS;
 use flyball_api::selector::Selector;
 use flyball_api::target::group;
 use flyball_client::path::{collection, with_query};
@@ -39,7 +40,6 @@ use crate::collect::collected::Collected;
 use crate::collect::reader::Reader;
 use crate::collect::sources::uses_flyball;
 use crate::diagnosis::{compare_statuses, diagnose};
-use crate::list::TWINS;
 use crate::unchecked::not_listed;
 
 /// Requests that are sent at the same time.
@@ -343,7 +343,7 @@ impl Examiner<'_> {
     async fn unread_twins(&self) -> Option<NotRead> {
         self.groups.get(group(TWIN))?;
 
-        match TWINS.try_list(self.cluster, self.only()).await {
+        match self.cluster.try_list(TWINS, self.only()).await {
             Ok(()) | Err(ClusterError::Missing(_)) => None,
             Err(error) => Some(not_listed(TWINS.short_name(), &error)),
         }

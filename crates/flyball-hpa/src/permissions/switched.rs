@@ -1,8 +1,10 @@
 //! The permissions that only a flag needs. The chart grants each with the switch of that flag, so they are not in `deploy/rbac`.
 
+use flyball_api::kinds::METRIC_SOURCES;
+
 use super::{ROW, Right, Source};
 
-const SOURCES: &str = "metrics.flyball.dev";
+const SOURCES: &str = METRIC_SOURCES.group_and_version().0;
 
 const SWITCHED_ROW: Right = Right {
     source: Source::User,
