@@ -2,7 +2,7 @@
 
 pub mod jobs;
 pub mod kind;
-pub mod scalers;
+pub mod queue_scalers;
 
 use serde_json::Value;
 

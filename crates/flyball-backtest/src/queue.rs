@@ -10,7 +10,7 @@ use flyball_api::simulation::annotations::ACCEPTABLE_WAIT;
 pub(crate) use flyball_api::simulation::annotations::FINISHED_JOBS;
 use flyball_manifest::keda::{COMPOSITE_METRIC, SCALED_OBJECT, ScaledObject};
 use flyball_sim::Second;
-use flyball_sim::engine::figures::capacity::given_wait;
+use flyball_sim::engine::figures::yardstick::given_wait;
 use flyball_sim::engine::keda::plan::is_sum;
 use flyball_sim::scenario::queues::queue_metric;
 use flyball_sim::scenario::workers::GivenWorkers;

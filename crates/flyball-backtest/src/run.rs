@@ -12,7 +12,7 @@ use flyball_client::prometheus::{Prometheus, QueryError};
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
 use flyball_explain::input::export::messages::without_secrets;
-use flyball_sim::engine::figures::capacity::Yardstick;
+use flyball_sim::engine::figures::yardstick::Yardstick;
 use flyball_sim::scenario::Controller;
 use flyball_sim::scenario::unit::Seconds;
 use futures::{StreamExt as _, stream};

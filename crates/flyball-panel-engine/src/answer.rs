@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_manifest::yaml;
-use flyball_sim::engine::figures::capacity::{Capacity, Yardstick, overload_words};
+use flyball_sim::engine::figures::capacity::{Capacity, overload_words};
 use flyball_sim::engine::figures::usage::{Usage, stays_overloaded, waits};
+use flyball_sim::engine::figures::yardstick::Yardstick;
 use flyball_sim::engine::recording::Recording;
 use flyball_sim::engine::run::Replay;
 use flyball_sim::engine::world::World;

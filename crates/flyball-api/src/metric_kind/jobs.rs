@@ -5,7 +5,8 @@ use std::fmt;
 use serde_json::Value;
 
 use super::kind::METRIC_KIND;
-use super::{has_any, names_time, scalers, words};
+use super::queue_scalers;
+use super::{has_any, names_time, words};
 
 /// Words for jobs that a pod has taken.
 const RUNNING: &str = "busy executing processing reserved running unacked unacknowledged";
@@ -67,7 +68,7 @@ impl CountedJobs {
             _ => Self::of_name(text("metricName")),
         };
 
-        scalers::counted_jobs(trigger)
+        queue_scalers::counted_jobs(trigger)
             .or_else(of_names)
             .or_else(|| Self::of_name(trigger["name"].as_str()?))
     }

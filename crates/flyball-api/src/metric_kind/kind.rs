@@ -3,7 +3,8 @@
 use serde_json::Value;
 
 use super::jobs::{CountedJobs, QueueObstacle, names_unfinished_work};
-use super::scalers::{self, MetricAge};
+use super::queue_scalers;
+use super::queue_scalers::MetricAge;
 use super::{LEVELS, has_any, names_time, queries_time, words};
 
 /// The annotation with `load`, `backlog`, or a list such as `rps=load,jobs=backlog`. The first entry that fits a metric applies.
@@ -82,13 +83,13 @@ impl MetricKind {
     /// How old the value of a metric is; `None` if no delay is known.
     pub fn age(metric: &Value, manifest: &Value) -> Option<MetricAge> {
         let reading = Reading::of_metric(custom_name(metric)?, manifest);
-        scalers::age(reading.own_name(), reading.trigger)
+        queue_scalers::age(reading.own_name(), reading.trigger)
     }
 
     /// Whether the workers behind a metric usually take jobs before they have room for them.
     pub fn has_usual_prefetch(metric: &Value, manifest: &Value) -> bool {
         let reading = custom_name(metric).map(|name| Reading::of_metric(name, manifest));
-        reading.is_some_and(|it| scalers::has_usual_prefetch(it.own_name(), it.trigger))
+        reading.is_some_and(|it| queue_scalers::has_usual_prefetch(it.own_name(), it.trigger))
     }
 
     /// The value of [`METRIC_KIND`] that gives the metrics of an HPA, and the triggers of its formula, their kinds without the

@@ -1,4 +1,6 @@
 //! Objects from files as situations: what `kubectl get -o yaml` prints, and answers of the metrics APIs beside them.
+//!
+//! What `flyball bundle` writes into a file, and what it redacts, is in `export`.
 
 mod answers;
 mod index;

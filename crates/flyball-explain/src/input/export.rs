@@ -2,7 +2,7 @@
 //!
 //! - An object keeps only the fields that `fields.rs` lists, and only the labels that a selector uses.
 //! - A message of another program loses its credentials and addresses (`messages.rs`). A diagnosis only ever sees that form.
-//! - On request, each word that is not listed is replaced (`rename.rs`).
+//! - On request, each word that is not listed is replaced (`redact.rs`).
 //!
 //! A patch has only what changes, which `flyball_manifest::change::patch` sees to.
 
@@ -11,7 +11,7 @@ mod labels;
 pub mod manifests;
 pub mod messages;
 pub mod parse;
-mod rename;
+pub mod redact;
 mod scaled_object;
 
 use serde_json::Value;
@@ -53,12 +53,6 @@ pub fn share_scenario(scenario: &mut Value) {
         }
     }
     labels::drop_unselected(std::slice::from_mut(scenario));
-}
-
-/// Replaces every word that a user may have chosen, also in messages. The same word gets the same new word everywhere, so
-/// that selectors still match and pods still belong to their owners.
-pub fn redact(objects: &mut [Value]) {
-    rename::all(objects);
 }
 
 #[cfg(test)]

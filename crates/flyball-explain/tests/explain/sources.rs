@@ -4,7 +4,8 @@
 
 use flyball_core::time::Instant;
 use flyball_explain::input::bundle::Bundle;
-use flyball_explain::input::export::{redact, share};
+use flyball_explain::input::export::redact::redact;
+use flyball_explain::input::export::share;
 use flyball_explain::input::question::Question;
 use flyball_explain::input::situation::Memory;
 use flyball_explain::report::explanation::Explanation;

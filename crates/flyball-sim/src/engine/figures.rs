@@ -11,6 +11,7 @@ pub mod overload;
 pub mod usage;
 pub mod waits;
 mod words;
+pub mod yardstick;
 
 use std::borrow::Cow;
 

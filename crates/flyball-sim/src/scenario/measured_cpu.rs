@@ -2,7 +2,7 @@
 
 use flyball_manifest::objects::Object;
 
-use crate::engine::figures::capacity::Yardstick;
+use crate::engine::figures::yardstick::Yardstick;
 use crate::scenario::load_argument::Wish;
 
 /// Where the measured CPU usage of a load is from.

@@ -4,7 +4,8 @@ use flyball_api::time::Time;
 use flyball_cluster::client::Cluster;
 use flyball_cluster::client::connect::{server_info, server_time};
 use flyball_cluster::collect::reader::Reader;
-use flyball_explain::input::export::{COLLECTED, redact, set_minor_version, share};
+use flyball_explain::input::export::redact::redact;
+use flyball_explain::input::export::{COLLECTED, set_minor_version, share};
 use serde_json::{Value, json};
 
 use crate::connection::ClusterArgs;

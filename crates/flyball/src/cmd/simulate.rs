@@ -11,7 +11,7 @@ use clap::builder::PossibleValuesParser;
 use flyball_api::InputError;
 use flyball_hpa::assist::Way;
 use flyball_sim::Second;
-use flyball_sim::engine::figures::capacity::Yardstick;
+use flyball_sim::engine::figures::yardstick::Yardstick;
 use flyball_sim::engine::timing::{has_means, have_different_periods};
 use flyball_sim::engine::world::World;
 use flyball_sim::output::report::rated::mean::rate_all_timings;

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use flyball_hpa::assist::Way;
-use flyball_sim::engine::figures::capacity::Yardstick;
 use flyball_sim::engine::figures::measured_cpu::set_was_at_limit;
+use flyball_sim::engine::figures::yardstick::Yardstick;
 use flyball_sim::scenario::Scenario;
 use flyball_sim::scenario::fit::RecordingFit;
 use flyball_sim::scenario::same_load::{is_note_on_load, share_load};

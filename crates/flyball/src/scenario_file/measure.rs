@@ -1,7 +1,8 @@
 //! The flags that say what overload is and what pods cost.
 
 use flyball_api::simulation::values::parse_wait;
-use flyball_sim::engine::figures::capacity::{Given, Yardstick, set_overload_weight, set_wait};
+use flyball_sim::engine::figures::capacity::{Given, set_overload_weight};
+use flyball_sim::engine::figures::yardstick::{Yardstick, set_wait};
 use flyball_sim::scenario::measured_cpu::MeasuredCpu;
 use flyball_sim::tune::study::score::OVERLOAD_WEIGHT;
 

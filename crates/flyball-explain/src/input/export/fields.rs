@@ -1,6 +1,6 @@
 //! The fields of each kind that a bundle, a link or a shared scenario has. If an explanation or a simulation begins to read another field, add it here.
 //!
-//! `words.txt` and `phrases.txt` list what `--redact` keeps. If an explanation begins to read another message, add it there.
+//! `redact/words.txt` and `redact/phrases.txt` list what `--redact` keeps. If an explanation begins to read another message, add it there.
 
 use flyball_api::autoscaling::annotations::decides;
 use flyball_api::json::annotate;

@@ -4,6 +4,7 @@ use flyball_core::time::Instant;
 use flyball_hpa::settings::Controller;
 use serde_json::json;
 
+use super::redact::redact;
 use super::*;
 use crate::input::bundle::Bundle;
 use crate::input::export::manifests::as_manifests;

@@ -7,8 +7,6 @@ use std::str::FromStr;
 
 use flyball_api::InputError;
 use flyball_api::pod::admitted::AdmittedPod;
-use flyball_api::simulation::annotations::ACCEPTABLE_WAIT;
-use flyball_api::simulation::values::parse_wait;
 use flyball_core::metric::Aim;
 use flyball_core::ratio::Band;
 use flyball_core::request::PodLevel;
@@ -16,8 +14,8 @@ use flyball_text::words::harmless;
 use flyball_workloads::load::curve::{MILLI, amount};
 use serde::Serialize;
 
-use super::old_targets::OldTargets;
 use super::waits::{USUAL_WAIT, Waits};
+use super::yardstick::Yardstick;
 use crate::Second;
 use crate::engine::demand::Demand;
 use crate::engine::queue::ReadQueue;
@@ -30,56 +28,6 @@ pub(crate) const NEAR_PERCENT: i64 = 80;
 
 /// **Bound:** a capacity from the user, so that the sum over the pods does not overflow.
 const MILLI_MAX: i64 = 1 << 46;
-
-/// What the user says about capacity and cost. By default, the capacity is the CPU request.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Yardstick {
-    /// What one pod can serve.
-    pub capacity: Vec<Given>,
-    /// Whether the load is the recorded usage of pods, which can't exceed their limits.
-    pub is_recorded: bool,
-    /// Whether today's targets are used instead of limits and requests.
-    pub is_target: bool,
-    /// The price of one pod for one hour, in any currency.
-    pub price: Option<f64>,
-    /// How many running pods a missing one counts as, when settings are compared.
-    pub(crate) overload_weight: Option<f64>,
-    /// How much CPU a pod can count on.
-    pub(crate) burst: Burst,
-    /// Whether only the load at second 0 was measured.
-    pub(crate) is_from_status: bool,
-    /// Whether the recorded pods were at their CPU limit; `None` if a replay has to show that.
-    pub(crate) was_at_limit: Option<bool>,
-    pub(super) old_targets: OldTargets,
-    /// The seconds that a job may wait. It replaces the autoscaler's annotation.
-    pub(crate) wait: Option<Second>,
-}
-
-/// Sets the seconds that a job may wait.
-pub const fn set_wait(yardstick: &mut Yardstick, wait: Option<Second>) {
-    yardstick.wait = wait;
-}
-
-/// The seconds that a job may wait, if the user has said that with a flag or in this annotation.
-pub fn given_wait(
-    yardstick: &Yardstick,
-    annotation: Option<&str>,
-) -> Result<Option<Second>, InputError> {
-    let annotated = annotation.filter(|_| yardstick.wait.is_none());
-    let annotated = annotated.map(parse_wait).transpose();
-
-    Ok(yardstick
-        .wait
-        .or(annotated.map_err(|why| why.at(ACCEPTABLE_WAIT))?))
-}
-
-impl Yardstick {
-    /// [`given_wait`] for an autoscaler.
-    pub(crate) fn wait_of(&self, autoscaler: &Autoscaler) -> Result<Option<Second>, InputError> {
-        let annotation = autoscaler.hpa.metadata.annotations.get(ACCEPTABLE_WAIT);
-        given_wait(self, annotation.map(String::as_str))
-    }
-}
 
 /// How far a pod can go above its CPU request. No node reserves that, so only the user can say it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

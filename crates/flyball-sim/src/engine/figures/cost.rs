@@ -1,4 +1,4 @@
-//! What pods cost: their time, weighted by their requests relative to today's.
+//! What pods cost: their time, weighted by their requests relative to today's. The price of a pod is in `yardstick.rs`.
 
 use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
 use serde::{Deserialize, Serialize};

@@ -4,8 +4,9 @@ use std::ops::RangeInclusive;
 
 use flyball_workloads::load::curve::MILLI;
 
-use super::capacity::{Yardstick, limit};
+use super::capacity::limit;
 use crate::engine::demand::Demand;
+use crate::engine::figures::yardstick::Yardstick;
 use crate::engine::run::Replay;
 use crate::engine::world::World;
 use crate::loads::replicas::{RecordedPods, value_at};

@@ -7,7 +7,7 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_core::metric::Aim;
 
 use super::name;
-use crate::engine::figures::capacity::Yardstick;
+use crate::engine::figures::yardstick::Yardstick;
 use crate::engine::world::Autoscaler;
 
 /// The autoscalers of the unchanged manifests.

@@ -1,7 +1,7 @@
 //! Delays the metrics of a workload that come from a slow monitoring service.
 
 use flyball_api::metric_kind::kind::MetricKind;
-use flyball_api::metric_kind::scalers::MetricAge;
+use flyball_api::metric_kind::queue_scalers::MetricAge;
 use flyball_text::screen::duration::duration_in_words;
 use serde_json::{Value, json};
 

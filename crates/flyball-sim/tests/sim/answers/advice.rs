@@ -1,6 +1,6 @@
 //! Advice answers the question that was asked, and names a metric that can't work.
 
-use flyball_sim::engine::figures::capacity::Yardstick;
+use flyball_sim::engine::figures::yardstick::Yardstick;
 use flyball_sim::output::report::rated::Rated;
 use flyball_sim::tune::study::verdict::Verdict;
 use flyball_sim::tune::study::{Goal, Study};

@@ -3,8 +3,9 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::engine::figures::capacity::{Capacity, Yardstick};
+use crate::engine::figures::capacity::Capacity;
 use crate::engine::figures::usage::above_target;
+use crate::engine::figures::yardstick::Yardstick;
 use crate::scenario::read::Document;
 
 const SPIKE: &str = include_str!("../../../../../../scenarios/article-spike.yaml");

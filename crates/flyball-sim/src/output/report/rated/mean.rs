@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use flyball_api::InputError;
 
 use super::Rated;
-use crate::engine::figures::capacity::Yardstick;
 use crate::engine::figures::mean::{mean, mean_count, mean_size};
 use crate::engine::figures::usage::Usage;
+use crate::engine::figures::yardstick::Yardstick;
 use crate::engine::timing::{TIMINGS, needs_timings, timings};
 use crate::engine::world::World;
 use crate::output::report::{AutoscalerReport, FiguresReport, tenths};

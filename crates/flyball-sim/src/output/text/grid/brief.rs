@@ -5,9 +5,10 @@ use std::ops::Range;
 use flyball_api::InputError;
 
 use super::{columns, plain, short};
-use crate::engine::figures::capacity::{Basis, Capacity, Line, Yardstick, overload_words};
+use crate::engine::figures::capacity::{Basis, Capacity, Line, overload_words};
 use crate::engine::figures::cost::PodSize;
 use crate::engine::figures::usage::mean::mean_usage;
+use crate::engine::figures::yardstick::Yardstick;
 use crate::engine::run::Replay;
 use crate::engine::timing::{has_means, needs_timings, timings_note};
 use crate::engine::world::World;

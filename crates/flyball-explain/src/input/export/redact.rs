@@ -1,4 +1,4 @@
-//! Replaces the words in objects by meaningless ones.
+//! `flyball bundle --redact`: replaces the words in objects by meaningless ones.
 //!
 //! Only these stay: quantities and times in the fields for them, valid options, the words of Kubernetes in `words.txt`, and in messages the
 //! phrases in `phrases.txt`. Nothing may be derived from a word, so that it can't be guessed from its replacement.
@@ -44,13 +44,13 @@ const LABELS: [&str; 5] = [
 
 /// In lower case, with their plurals.
 static WORDS: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
-    let words = entries(include_str!("words.txt")).flat_map(str::split_whitespace);
+    let words = entries(include_str!("redact/words.txt")).flat_map(str::split_whitespace);
     let forms = words.flat_map(|word| [word.to_lowercase(), plural(word)]);
     forms.collect()
 });
 
 static PHRASES: LazyLock<Vec<&str>> =
-    LazyLock::new(|| entries(include_str!("phrases.txt")).collect());
+    LazyLock::new(|| entries(include_str!("redact/phrases.txt")).collect());
 
 fn entries(file: &str) -> impl Iterator<Item = &str> {
     file.lines()
@@ -60,8 +60,9 @@ fn entries(file: &str) -> impl Iterator<Item = &str> {
 /// Gets a word and the field that it is in, and returns the new word.
 type Rename<'r> = dyn FnMut(&str, &str) -> String + 'r;
 
-/// Replaces the words of all objects.
-pub(super) fn all(objects: &mut [Value]) {
+/// Replaces every word that a user may have chosen, also in messages. The same word gets the same new word everywhere, so
+/// that selectors still match and pods still belong to their owners.
+pub fn redact(objects: &mut [Value]) {
     let mut words = BTreeSet::new();
     let mut kinds = BTreeSet::new();
     for object in objects.iter_mut() {
