@@ -11,12 +11,11 @@ use flyball_sim::engine::queue::assumed_count;
 use flyball_sim::engine::run::Replay;
 use flyball_sim::engine::start::start_at_target;
 use flyball_sim::engine::world::World;
-use flyball_sim::tune::Rule;
 use flyball_sim::tune::study::backlog::assumed_kind;
 use flyball_sim::tune::study::minimum::warning_on_minimum;
 use flyball_sim::tune::study::queue::QueueSummary;
 use flyball_sim::tune::study::verdict::{Verdict, search_for_first_screen};
-use flyball_sim::tune::study::{Goal, Study, set_manifest};
+use flyball_sim::tune::study::{Goal, Rule, Study, set_manifest};
 use flyball_text::screen::duration::duration_in_words;
 
 use crate::cause::{Causes, Reach};

@@ -4,7 +4,7 @@ mod html;
 mod svg;
 pub mod terminal;
 
-use flyball_sim::tune::Surge;
+use flyball_sim::tune::study::Surge;
 use flyball_text::screen::Screen;
 use flyball_text::screen::duration::duration_in_words;
 use flyball_text::words::{grouped, harmless};

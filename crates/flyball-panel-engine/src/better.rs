@@ -10,8 +10,7 @@ use flyball_sim::tune::selection::full_name;
 use flyball_sim::tune::study::backlog::FixedBacklog;
 use flyball_sim::tune::study::minimum::record::CpuRecord;
 use flyball_sim::tune::study::suggestion::suggest;
-use flyball_sim::tune::study::{Goal, Study, set_manifest};
-use flyball_sim::tune::{Rule, Surge};
+use flyball_sim::tune::study::{Goal, Rule, Study, Surge, set_manifest};
 use serde::Serialize;
 use serde_json::Value;
 

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use serde::Deserialize;
 
 use crate::part::{MergeError, Part, WHOLE};
-use crate::tune::Found;
+use crate::tune::full_search::Found;
 
 #[derive(Deserialize)]
 struct Header {

@@ -1,7 +1,7 @@
 //! Searches for better settings of an autoscaler: the best trade-offs between the cost of pods and
 //! the overload, for one or more scenarios.
 //!
-//! A [`Study`] gives advice in seconds. The full [`search`] finds the whole front, and can run in
+//! A [`Study`] gives advice in seconds. The [`full_search`] finds the whole front, and can run in
 //! parts; a study can try its points.
 //!
 //! ```text
@@ -21,28 +21,21 @@
 //! | knob | a field of the autoscaler that the search may change |
 //! | setting | a value for each knob |
 //! | day | a scenario with one seed |
-//! | pain | what overload costs the users, see [`Pain`] |
+//! | pain | what overload costs the users, see [`full_search::Pain`] |
 //! | front | the settings for which no other is better in both cost and pain |
 //! | island | a part of the search with one value of the target |
 
 mod ceiling;
 pub mod cells;
-mod days;
-mod found;
-mod front;
+pub mod error;
+pub mod full_search;
 mod knob;
-pub mod problem;
 pub mod request;
-mod score;
-mod search;
+mod seeds;
 pub mod selection;
 pub mod study;
 
-pub use found::{Found, Header, Point};
 pub use knob::{Knob, Setting};
-pub use score::{Pain, Score};
-pub use search::search;
-pub use study::{Alternative, Reaction, Rule, Surge, Tradeoff};
 
 #[cfg(test)]
 mod tests;

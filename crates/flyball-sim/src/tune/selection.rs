@@ -4,8 +4,9 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::keda::HPA_PREFIX;
 use serde_json::Value;
 
-use super::problem::TuneError;
 use crate::engine::world::{Autoscaler, World};
+use crate::scenario::Scenario;
+use crate::tune::error::TuneError;
 
 /// Whether `wanted` means the autoscaler or ScaledObject `name`. KEDA puts a prefix before the name
 /// of a ScaledObject.
@@ -89,4 +90,26 @@ const fn or_default(namespace: &str) -> &str {
     } else {
         namespace
     }
+}
+
+/// Checks that the autoscalers of these worlds are the same, and have the fields that matter.
+pub(super) fn check_alike(
+    scenarios: &[Scenario],
+    worlds: &[(World, usize)],
+) -> Result<(), TuneError> {
+    let mut hpas = worlds.iter().map(|(world, at)| &world.autoscalers[*at].hpa);
+    let first = hpas.next().ok_or(TuneError::Nothing)?;
+    if scenarios.iter().any(|it| is_first_version(it, first)) {
+        return Err(TuneError::FirstVersion);
+    }
+    if hpas.any(|other| other.spec != first.spec) {
+        return Err(TuneError::Unlike);
+    }
+    Ok(())
+}
+
+fn is_first_version(scenario: &Scenario, hpa: &HorizontalPodAutoscaler) -> bool {
+    let mut manifests = scenario.workloads.iter().map(|workload| &workload.hpa);
+    manifests
+        .any(|manifest| is_manifest_of(manifest, hpa) && manifest["apiVersion"] == "autoscaling/v1")
 }

@@ -6,13 +6,14 @@ use std::sync::atomic::AtomicUsize;
 use flyball_manifest::Node;
 use serde_json::{Value, json};
 
+use super::full_search::*;
 use super::*;
 use crate::engine::run::Nobody;
 use crate::merge::merge;
 use crate::part::{Part, WHOLE};
 use crate::scenario::Scenario;
 use crate::scenario::read::Document;
-use crate::tune::problem::{Options, Problem};
+use crate::tune::full_search::problem::{Options, Problem};
 
 const RAMP: &str = include_str!("../../../../scenarios/article-ramp.yaml");
 const SPIKE: &str = include_str!("../../../../scenarios/article-spike.yaml");

@@ -17,7 +17,8 @@ use flyball_sim::engine::figures::capacity::Burst;
 use flyball_sim::part::{Part, WHOLE};
 use flyball_sim::scenario::Scenario;
 use flyball_sim::scenario::load_argument::doubts::UnitDoubt;
-use flyball_sim::tune::problem::{Options, Problem};
+use flyball_sim::tune::full_search::problem::{Options, Problem};
+use flyball_sim::tune::full_search::{Found, Pain, search};
 use flyball_sim::tune::study::backlog::FixedBacklog;
 use flyball_sim::tune::study::kept::keeps_a_field;
 use flyball_sim::tune::study::queue::QueueSummary;
@@ -25,7 +26,6 @@ use flyball_sim::tune::study::suggestion::SuggestedChange;
 use flyball_sim::tune::study::text::{DetailedVerdict, FirstScreen, use_names_of};
 use flyball_sim::tune::study::verdict::{Verdict, search_for_first_screen, set_contradiction};
 use flyball_sim::tune::study::{Fields, Goal, Study, set_manifest};
-use flyball_sim::tune::{Found, Pain, search};
 use serde_json::Value;
 
 use self::delivery::Delivery;
@@ -508,7 +508,7 @@ fn full_search(
         return Ok(None);
     }
     let problem = problem(args, scenarios, hpa)?;
-    flyball_sim::tune::problem::note_on_search(&problem)
+    flyball_sim::tune::full_search::problem::note_on_search(&problem)
         .into_iter()
         .for_each(output::to_stderr);
 

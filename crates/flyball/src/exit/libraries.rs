@@ -20,7 +20,7 @@ use flyball_sim::part::MergeError;
 use flyball_sim::scenario::BuildError;
 use flyball_sim::scenario::load_argument::WishError;
 use flyball_sim::scenario::of_manifests::Missing;
-use flyball_sim::tune::problem::TuneError;
+use flyball_sim::tune::error::TuneError;
 use flyball_sim::tune::study::StudyError;
 
 use super::{Exit, HasExitCode, exit_code};

@@ -12,7 +12,7 @@ use flyball_sim::scenario::assumptions::Assumption;
 use flyball_sim::scenario::load_argument::Wish;
 use flyball_sim::scenario::read::{Document, Refused};
 use flyball_sim::sweep::variants::Variants;
-use flyball_sim::tune::problem::TuneError;
+use flyball_sim::tune::error::TuneError;
 use flyball_sim::tune::study::start::Start;
 use serde_json::Value;
 

@@ -16,8 +16,8 @@ use super::suggestion::Suggestion;
 use super::tradeoffs::add;
 use super::{Alternative, Fields, Study, Surge, Tested, Tradeoff};
 use crate::engine::figures::usage::Usage;
-use crate::tune::Found;
-use crate::tune::problem::TuneError;
+use crate::tune::error::TuneError;
+use crate::tune::full_search::Found;
 use crate::tune::study::levers::Lever;
 
 /// A search with fewer candidates looks for no remedy for flaps.

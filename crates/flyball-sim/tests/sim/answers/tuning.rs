@@ -3,10 +3,10 @@
 use std::sync::atomic::AtomicUsize;
 
 use flyball_sim::part::WHOLE;
-use flyball_sim::tune::problem::{Options, Problem};
+use flyball_sim::tune::full_search::problem::{Options, Problem};
+use flyball_sim::tune::full_search::{Pain, search};
 use flyball_sim::tune::study::verdict::Verdict;
 use flyball_sim::tune::study::{Fields, Goal, Study};
-use flyball_sim::tune::{Pain, search};
 use serde_json::{Value, json};
 
 use super::{read, resource, run, workload};

@@ -8,11 +8,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Error, Value};
 
 use super::front::Front;
-use super::knob::Setting;
 use super::problem::Problem;
 use super::score::{Pain, Score};
-use super::study::Study;
 use crate::part::{MergeError, Part, WHOLE};
+use crate::tune::knob::Setting;
+use crate::tune::study::Study;
 use crate::tune::study::verdict::Verdict;
 
 /// The version of this format. Later releases may add fields to a version, but don't change or
@@ -87,7 +87,7 @@ impl PartialOrd for Fields {
 }
 
 impl Header {
-    pub(super) fn new(problem: &Problem, part: Part, runs: usize, today: Score) -> Self {
+    pub(crate) fn new(problem: &Problem, part: Part, runs: usize, today: Score) -> Self {
         Self {
             flyball: "tune".to_owned(),
             schema: SCHEMA,
@@ -125,7 +125,7 @@ impl Found {
     }
 
     /// Keeps the points that belong to the front.
-    pub(super) fn of(mut header: Header, points: impl Iterator<Item = Point>) -> Self {
+    pub(crate) fn of(mut header: Header, points: impl Iterator<Item = Point>) -> Self {
         let mut front = Front::default();
         for point in points {
             front.add(point.score, Fields(point.set));

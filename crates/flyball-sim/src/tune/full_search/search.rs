@@ -12,10 +12,10 @@ use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use super::days::Days;
 use super::found::{Found, Header, Point};
 use super::front::Front;
-use super::knob::{KNOBS, Setting};
 use super::problem::Problem;
 use super::score::Score;
 use crate::part::Part;
+use crate::tune::knob::{KNOBS, Setting};
 
 /// Searches for the front with at most `runs` simulations in all parts together. `ran` counts the
 /// finished ones.

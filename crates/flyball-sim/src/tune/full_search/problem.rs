@@ -10,19 +10,19 @@ use flyball_core::request::PodLevel;
 use flyball_core::step::Hold;
 use flyball_manifest::change::patched;
 use serde_json::Value;
-use thiserror::Error;
 
-use super::ceiling::Ceiling;
 use super::days::Days;
 use super::found::Found;
-use super::knob::{Knob, Room, Setting, knobs};
 use super::score::{Pain, Score};
-use super::selection::is_manifest_of;
 use crate::engine::demand::Demand;
 use crate::engine::figures::Figures;
 use crate::engine::timing::{needs_timings, timings_note};
-use crate::engine::world::{Workload, World};
-use crate::scenario::{BuildError, Scenario};
+use crate::engine::world::Workload;
+use crate::scenario::Scenario;
+use crate::tune::ceiling::Ceiling;
+use crate::tune::error::TuneError;
+use crate::tune::knob::{Knob, Room, Setting, knobs};
+use crate::tune::selection::{check_alike, is_manifest_of};
 
 /// Options of a search.
 #[derive(Clone, Debug)]
@@ -40,60 +40,6 @@ pub struct Options {
     pub peak_percent: Option<i64>,
     /// The name of the autoscaler. Required if there are several.
     pub autoscaler: Option<String>,
-}
-
-/// Why an autoscaler can't be tuned.
-#[derive(Debug, Error)]
-pub enum TuneError {
-    /// A scenario can't be run.
-    #[error(transparent)]
-    Build(#[from] BuildError),
-    /// There are no scenarios.
-    #[error("there is no scenario: give a file, or a folder with scenarios")]
-    Nothing,
-    /// The scenario has no autoscaler.
-    #[error(
-        "the scenario has no autoscaler: add hpa: with your HorizontalPodAutoscaler to a workload"
-    )]
-    NoAutoscaler,
-    /// The scenario has no autoscaler with this name.
-    #[error("there is no autoscaler {wanted}: the scenario has {}", .known.join(", "))]
-    Autoscaler {
-        /// The name that was given.
-        wanted: String,
-        /// The names of the autoscalers.
-        known: Vec<String>,
-    },
-    /// No name was given, and the scenario doesn't have exactly one autoscaler.
-    #[error("give the name of an autoscaler: the scenario has {}", .known.join(", "))]
-    Unnamed {
-        /// The names of the autoscalers.
-        known: Vec<String>,
-    },
-    /// autoscaling/v1 does not have the fields that matter.
-    #[error(
-        "the autoscaler is autoscaling/v1, which has few settings to tune: convert it with `flyball convert --to v2`"
-    )]
-    FirstVersion,
-    /// The autoscalers differ between the scenarios.
-    #[error("the scenarios have different autoscalers: tune them one by one")]
-    Unlike,
-    /// No metric of the autoscaler has a load and a target.
-    #[error(
-        "no metric of the autoscaler has a load and a target, so overload can't be measured: add a load for one of them"
-    )]
-    Unmeasured,
-    /// There is no point with this number.
-    #[error("there is no point {number}: the last point is {last}")]
-    Point {
-        /// The requested number, from 1.
-        number: usize,
-        /// The highest number.
-        last: usize,
-    },
-    /// The points were found for another scenario.
-    #[error("the result of the search is from another scenario, or from a search with other flags")]
-    OtherPoints,
 }
 
 /// One autoscaler and the days on which it is tested.
@@ -244,7 +190,7 @@ impl Problem {
     }
 
     /// The score of any autoscaler on these days.
-    pub(super) fn score_of(&self, hpa: &HorizontalPodAutoscaler) -> Score {
+    pub(crate) fn score_of(&self, hpa: &HorizontalPodAutoscaler) -> Score {
         self.days.clone().score(hpa)
     }
 
@@ -260,7 +206,7 @@ impl Problem {
     /// Whether a setting also works on days with a slightly different load: it must not have more
     /// flaps there than today's setting. If it does not have more overload than today's, this must
     /// hold there, too.
-    pub(super) fn is_steady(
+    pub(crate) fn is_steady(
         &self,
         other_days: &mut Days,
         setting: &Setting,
@@ -274,12 +220,12 @@ impl Problem {
     }
 
     /// A copy of the days with a slightly different load, for another thread.
-    pub(super) fn other_days(&self) -> Days {
+    pub(crate) fn other_days(&self) -> Days {
         self.other_days.unshared()
     }
 
     /// A copy of the days for another thread.
-    pub(super) fn own_days(&self) -> Days {
+    pub(crate) fn own_days(&self) -> Days {
         self.days.unshared()
     }
 }
@@ -304,26 +250,4 @@ fn cpu_percent(workload: &Workload) -> i64 {
     } else {
         100
     }
-}
-
-/// Checks that the autoscalers of these worlds are the same, and have the fields that matter.
-pub(super) fn check_alike(
-    scenarios: &[Scenario],
-    worlds: &[(World, usize)],
-) -> Result<(), TuneError> {
-    let mut hpas = worlds.iter().map(|(world, at)| &world.autoscalers[*at].hpa);
-    let first = hpas.next().ok_or(TuneError::Nothing)?;
-    if scenarios.iter().any(|it| is_first_version(it, first)) {
-        return Err(TuneError::FirstVersion);
-    }
-    if hpas.any(|other| other.spec != first.spec) {
-        return Err(TuneError::Unlike);
-    }
-    Ok(())
-}
-
-fn is_first_version(scenario: &Scenario, hpa: &HorizontalPodAutoscaler) -> bool {
-    let mut manifests = scenario.workloads.iter().map(|workload| &workload.hpa);
-    manifests
-        .any(|manifest| is_manifest_of(manifest, hpa) && manifest["apiVersion"] == "autoscaling/v1")
 }

@@ -5,7 +5,7 @@ use super::score::Score;
 /// Settings in the order of rising cost and falling pain. Of settings with equal results, the first
 /// in the order of `K` is kept.
 #[derive(Clone, Debug)]
-pub(super) struct Front<K> {
+pub(crate) struct Front<K> {
     points: Vec<(Score, K)>,
 }
 
@@ -18,7 +18,7 @@ impl<K> Default for Front<K> {
 impl<K: Ord> Front<K> {
     /// Adds a setting and removes those that are now worse. Returns `false` if a setting that is at
     /// least as good is present.
-    pub(super) fn add(&mut self, score: Score, key: K) -> bool {
+    pub(crate) fn add(&mut self, score: Score, key: K) -> bool {
         let cost = |score: &Score| (score.cost(), score.pain);
         let at = self
             .points
@@ -43,18 +43,18 @@ impl<K: Ord> Front<K> {
     }
 
     /// Whether a setting with this score could be added.
-    pub(super) fn can_add(&self, score: &Score) -> bool {
+    pub(crate) fn can_add(&self, score: &Score) -> bool {
         let mut points = self.points.iter();
         !points.any(|(known, _)| known.cost() < score.cost() && known.pain <= score.pain)
     }
 
     /// All settings, the cheapest first.
-    pub(super) fn into_points(self) -> Vec<(Score, K)> {
+    pub(crate) fn into_points(self) -> Vec<(Score, K)> {
         self.points
     }
 
     /// All settings, the cheapest first.
-    pub(super) fn points(&self) -> &[(Score, K)] {
+    pub(crate) fn points(&self) -> &[(Score, K)] {
         &self.points
     }
 }

@@ -5,21 +5,23 @@ use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 
-use super::problem::{Options, TuneError};
+use super::problem::Options;
 use super::score::{Pain, Score};
-use super::selection::find;
 use crate::engine::figures::Figures;
 use crate::engine::figures::mean::mean_figures;
 use crate::engine::run::{Nobody, run};
 use crate::engine::world::World;
-use crate::scenario::{Scenario, Workload};
+use crate::scenario::Scenario;
+use crate::tune::error::TuneError;
+use crate::tune::seeds::{depends_on_seed, seeded};
+use crate::tune::selection::find;
 
 /// The number of days with a slightly different load on which settings are tested as well.
 const VARIATIONS: u64 = 2;
 
 /// The worlds of all days, each with the index of the tuned autoscaler.
 #[derive(Clone, Debug)]
-pub(super) struct Days {
+pub(crate) struct Days {
     pub worlds: Vec<(World, usize)>,
     pain: Pain,
     /// Whether settings with different sync periods are tried.
@@ -27,7 +29,7 @@ pub(super) struct Days {
 }
 
 impl Days {
-    pub(super) fn of(scenarios: &[Scenario], options: &Options) -> Result<Self, TuneError> {
+    pub(crate) fn of(scenarios: &[Scenario], options: &Options) -> Result<Self, TuneError> {
         let mut worlds = Vec::new();
         for scenario in scenarios {
             let seeds = if depends_on_seed(scenario)? {
@@ -56,7 +58,7 @@ impl Days {
     }
 
     /// A copy for another thread, see [`World::unshared`].
-    pub(super) fn unshared(&self) -> Self {
+    pub(crate) fn unshared(&self) -> Self {
         let worlds = self.worlds.iter();
         Self {
             worlds: worlds.map(|(world, at)| (world.unshared(), *at)).collect(),
@@ -65,12 +67,12 @@ impl Days {
     }
 
     /// Runs an autoscaler on every day.
-    pub(super) fn score(&mut self, hpa: &HorizontalPodAutoscaler) -> Score {
+    pub(crate) fn score(&mut self, hpa: &HorizontalPodAutoscaler) -> Score {
         let pain = self.pain;
         Score::of(&self.figures(hpa), pain)
     }
 
-    pub(super) fn figures(&mut self, hpa: &HorizontalPodAutoscaler) -> Vec<Figures> {
+    pub(crate) fn figures(&mut self, hpa: &HorizontalPodAutoscaler) -> Vec<Figures> {
         let days = self.worlds.iter_mut().map(|(world, at)| {
             world.autoscalers[*at] = world.autoscalers[*at].with(hpa.clone());
             let mut all = if self.compares_periods {
@@ -84,7 +86,7 @@ impl Days {
     }
 
     /// The first day with slightly different loads.
-    pub(super) fn varied(&self) -> Self {
+    pub(crate) fn varied(&self) -> Self {
         let first = self.worlds.first().into_iter();
         let worlds = first
             .flat_map(|(world, at)| (1..=VARIATIONS).map(move |seed| (world.varied(seed), *at)));
@@ -93,25 +95,4 @@ impl Days {
             ..*self
         }
     }
-}
-
-/// The scenario with another seed.
-pub(super) fn seeded(scenario: &Scenario, later: u64) -> Scenario {
-    Scenario {
-        seed: scenario.seed.wrapping_add(later),
-        ..scenario.clone()
-    }
-}
-
-/// Whether the seed changes anything: the loads, or times that pods take.
-pub(super) fn depends_on_seed(scenario: &Scenario) -> Result<bool, TuneError> {
-    let one = scenario.world()?;
-    let other = seeded(scenario, 1).world()?;
-    let mut pairs = one.workloads.iter().zip(&other.workloads);
-    let is_range = |workload: &Workload| {
-        let settings = serde_json::json!([workload.startup, workload.odd_pods]);
-        settings.to_string().contains("..")
-    };
-    Ok(pairs.any(|(one, other)| one.loads != other.loads)
-        || scenario.workloads.iter().any(is_range))
 }

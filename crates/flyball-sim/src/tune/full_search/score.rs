@@ -46,7 +46,7 @@ const ACTION_COST: i64 = 30;
 
 impl Score {
     /// The results of all days together.
-    pub(super) fn of(days: &[Figures], pain: Pain) -> Self {
+    pub(crate) fn of(days: &[Figures], pain: Pain) -> Self {
         let suffered = |day: &Figures| match pain {
             Pain::Above => day.seconds_above_target,
             Pain::Unserved => day.unserved_milli,
@@ -76,7 +76,7 @@ impl Score {
     }
 
     /// Whether the scores are equal in the fields that older releases wrote.
-    pub(super) fn is_like(&self, other: &Self) -> bool {
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
         let written = |score: &Self| {
             let Self {
                 pod_seconds,

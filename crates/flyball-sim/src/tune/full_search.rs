@@ -1,0 +1,12 @@
+//! The full search of `flyball tune --runs`: it finds the whole front of trade-offs, and can run in parts.
+
+mod days;
+mod found;
+mod front;
+pub mod problem;
+mod score;
+mod search;
+
+pub use found::{Found, Header, Point};
+pub use score::{Pain, Score};
+pub use search::search;
