@@ -4,6 +4,7 @@ use std::any::TypeId;
 use std::time::Duration;
 
 use clap::Arg;
+use flyball_api::duration::format_millis;
 use flyball_api::duration::written::parse_duration;
 use flyball_api::gates;
 
@@ -72,6 +73,11 @@ pub(crate) fn duration(text: &str) -> Result<Duration, String> {
     let millis =
         parse_duration(text).ok_or("must be a duration with a unit, such as 15s, 5m or 2 days")?;
     Ok(Duration::from_millis(millis.try_into().unwrap_or(0)))
+}
+
+/// A duration as the default of a flag. clap needs a text that exists until the program ends.
+pub(crate) fn printed(duration: Duration) -> &'static str {
+    format_millis(duration.as_millis() as i64).leak()
 }
 
 /// A sync period. Kubernetes accepts zero and less: the next sync then follows at once.

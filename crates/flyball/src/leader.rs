@@ -13,7 +13,9 @@ use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
 use flyball_cluster::lease;
-use flyball_controller::leader::lease::{Candidate, LeaseSettings};
+use flyball_controller::leader::lease::{
+    Candidate, LEASE_DURATION, LeaseSettings, RENEW_DEADLINE, RETRY_PERIOD,
+};
 use flyball_controller::leader::term::Term;
 use flyball_controller::sync::history::HistoryPlace;
 use prometheus::Registry;
@@ -89,15 +91,15 @@ pub(crate) struct LeaderArgs {
     lease: String,
 
     /// How long the other replicas wait for a leader that does not renew
-    #[arg(long = "leader-elect-lease-duration", value_name = "DURATION", default_value = "15s", value_parser = go_flag::positive_duration)]
+    #[arg(long = "leader-elect-lease-duration", value_name = "DURATION", default_value = go_flag::printed(LEASE_DURATION), value_parser = go_flag::positive_duration)]
     lease_duration: Duration,
 
     /// How long a leader continues without renewing
-    #[arg(long = "leader-elect-renew-deadline", value_name = "DURATION", default_value = "10s", value_parser = go_flag::positive_duration)]
+    #[arg(long = "leader-elect-renew-deadline", value_name = "DURATION", default_value = go_flag::printed(RENEW_DEADLINE), value_parser = go_flag::positive_duration)]
     renew_deadline: Duration,
 
     /// Time between attempts
-    #[arg(long = "leader-elect-retry-period", value_name = "DURATION", default_value = "2s", value_parser = go_flag::positive_duration)]
+    #[arg(long = "leader-elect-retry-period", value_name = "DURATION", default_value = go_flag::printed(RETRY_PERIOD), value_parser = go_flag::positive_duration)]
     retry_period: Duration,
 }
 

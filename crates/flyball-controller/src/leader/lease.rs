@@ -24,6 +24,13 @@ use election::Election;
 
 pub use metrics::ElectionMetrics;
 
+/// The default of [`LeaseSettings::lease_duration`].
+pub const LEASE_DURATION: Duration = Duration::from_secs(15);
+/// The default of [`LeaseSettings::renew_deadline`].
+pub const RENEW_DEADLINE: Duration = Duration::from_secs(10);
+/// The default of [`LeaseSettings::retry_period`].
+pub const RETRY_PERIOD: Duration = Duration::from_secs(2);
+
 /// Attempts to release the Lease. The first may conflict with a renewal that is still pending.
 const RELEASE_TRIES: usize = 3;
 
@@ -81,9 +88,9 @@ impl LeaseSettings {
             namespace: namespace.to_owned(),
             name: name.to_owned(),
             identity: identity.to_owned(),
-            lease_duration: Duration::from_secs(15),
-            renew_deadline: Duration::from_secs(10),
-            retry_period: Duration::from_secs(2),
+            lease_duration: LEASE_DURATION,
+            renew_deadline: RENEW_DEADLINE,
+            retry_period: RETRY_PERIOD,
         }
     }
 
