@@ -33,6 +33,7 @@ pub mod unit;
 mod unused_settings;
 pub mod workers;
 
+use flyball_core::release::Release;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -96,6 +97,7 @@ pub struct Controller {
 
 /// The Kubernetes version whose arithmetic is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(remote = "Profile")]
 pub enum Profile {
     /// Kubernetes 1.33 and later.
     #[serde(rename = "upstream")]
@@ -106,6 +108,9 @@ pub enum Profile {
     /// Utilization with its decimals, and not in whole percent. No version of Kubernetes does this.
     #[serde(rename = "fraction")]
     Fraction,
+    /// A release, such as `1.34`. `release.rs` reads and writes it.
+    #[serde(skip)]
+    Release(Release),
 }
 
 /// How pods without a sample are counted.

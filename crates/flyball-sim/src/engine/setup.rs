@@ -16,7 +16,7 @@ const ASSIST: &str = "flyball.dev/assist";
 /// How one autoscaler is run.
 #[derive(Debug, Default)]
 pub(crate) struct Setup {
-    /// The Kubernetes release of its controller, if the scenario names one.
+    /// The Kubernetes release of its controller. It is only read: earlier releases of `flyball up` put it on their HPAs.
     pub release: Option<Release>,
     /// What KEDA does alongside it, if it belongs to a ScaledObject.
     pub keda: Option<Plan>,
@@ -52,9 +52,6 @@ impl Setup {
             return;
         }
 
-        if let Some(release) = self.release {
-            annotations[RELEASE] = release.name().into();
-        }
         if let Some(plan) = &self.keda {
             annotations[KEDA] = json!(plan).to_string().into();
         }

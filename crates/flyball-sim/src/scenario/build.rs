@@ -1,7 +1,6 @@
 //! Converts a scenario to a world that can run: autoscalers become policies of the core, and loads
 //! become tables.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -13,7 +12,6 @@ use flyball_api::pod::{Pod, PodSpec};
 use flyball_api::selector::{LabelSelector, Selector};
 use flyball_api::target::is_kind;
 use flyball_core::policy::{self, Settings};
-use flyball_core::release::Release;
 use flyball_core::time::Span;
 use flyball_manifest::keda::{COMPOSITE_METRIC, SCALED_OBJECT};
 use flyball_workloads::load::curve::{Curve, MILLI};
@@ -25,7 +23,7 @@ use thiserror::Error;
 
 use super::keda::Managed;
 use super::unit::Seconds;
-use super::{Controller, MissingPods, Profile, Scenario, release};
+use super::{Controller, MissingPods, Profile, Scenario};
 use crate::Second;
 use crate::engine::figures::old_targets::OldTargets;
 use crate::engine::queue::tabulate;
@@ -80,7 +78,7 @@ impl Scenario {
             .map(|(index, described)| workload(described, index, end, self.seed).map(Arc::new))
             .collect::<Result<_, BuildError>>()?;
         let hpas = self.workloads.iter().map(|workload| &workload.hpa);
-        let autoscalers = autoscalers(&self.controller, None, hpas, &workloads)?;
+        let autoscalers = autoscalers(&self.controller, hpas, &workloads)?;
 
         for Autoscaler {
             hpa, keda, target, ..
@@ -118,15 +116,10 @@ impl Document {
         };
 
         let flags = &self.value["controller"];
-        let named = release::of_flags(flags);
-        let mut others = Cow::Borrowed(flags);
-        if named.is_some() {
-            others.to_mut()["profile"] = Value::Null;
-        }
         let controller = if flags.is_null() {
             Controller::default()
         } else {
-            Controller::deserialize(&*others).map_err(unreadable)?
+            Controller::deserialize(flags).map_err(unreadable)?
         };
 
         let workloads = self.value["workloads"].as_array().into_iter().flatten();
@@ -134,18 +127,16 @@ impl Document {
         // A ScaledObject renames loads and can add one for its formula, so the loads can't be
         // copied.
         if hpas.clone().any(|hpa| hpa["kind"] == SCALED_OBJECT) {
-            let mut scenario =
-                Scenario::deserialize(&*release::without(&self.value)).map_err(unreadable)?;
+            let mut scenario = Scenario::deserialize(&self.value).map_err(unreadable)?;
             scenario.convert_scaled_objects();
             scenario.complete_queues();
-            scenario.take_release(flags);
             return scenario.world();
         }
 
         Ok(World {
             end: base.end,
             workloads: base.workloads.clone(),
-            autoscalers: autoscalers(&controller, named, hpas, &base.workloads)?,
+            autoscalers: autoscalers(&controller, hpas, &base.workloads)?,
         })
     }
 }
@@ -169,7 +160,6 @@ impl OldTargets {
 /// has none.
 fn autoscalers<'m>(
     controller: &Controller,
-    named: Option<Release>,
     hpas: impl Iterator<Item = &'m Value>,
     workloads: &[Arc<Workload>],
 ) -> Result<Vec<Autoscaler>, BuildError> {
@@ -187,7 +177,7 @@ fn autoscalers<'m>(
         };
         let hpa = autoscaling::stored(manifest).map_err(unreadable)?;
         let mut settings = settings.clone();
-        if let Some(release) = named.or_else(|| Setup::of(&hpa).release) {
+        if let Some(release) = controller.release().or_else(|| Setup::of(&hpa).release) {
             settings.gates = settings.gates.in_release(release);
             flyball_hpa::release::limit_to(&mut settings, &hpa, release);
         }
@@ -213,7 +203,7 @@ impl Controller {
             span(self.cpu_initialization_period, settings.cpu_initialization);
         settings.readiness_delay = span(self.initial_readiness_delay, settings.readiness_delay);
         settings.profile = match self.profile {
-            None | Some(Profile::Upstream) => policy::Profile::Upstream,
+            None | Some(Profile::Upstream | Profile::Release(_)) => policy::Profile::Upstream,
             Some(Profile::Upstream132) => policy::Profile::Upstream132,
             Some(Profile::Fraction) => policy::Profile::Fraction,
         };

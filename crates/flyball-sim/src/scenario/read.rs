@@ -11,7 +11,7 @@ use thiserror::Error;
 
 use super::keda::{Managed, share_minimum};
 use super::size::LOAD_DAYS_MAX;
-use super::{Scenario, csv, release, target_types};
+use super::{Scenario, csv, target_types};
 use crate::engine::fleet::PODS_MAX;
 
 /// Kept in a static, because creating it takes longer than a short run. The feature gate is on,
@@ -194,7 +194,7 @@ impl Document {
     /// itself that can't be read.
     pub fn scenario(&self) -> Result<Scenario, Refused> {
         let mut scenario: Scenario =
-            serde_path_to_error::deserialize(&*release::without(&self.value)).map_err(|error| {
+            serde_path_to_error::deserialize(&self.value).map_err(|error| {
                 let path = error.path().to_string();
                 let why = error.into_inner().to_string();
                 let advice = suggestion(&why);
@@ -204,7 +204,6 @@ impl Document {
         problems.extend(self.load_problems(&scenario));
         scenario.convert_scaled_objects();
         scenario.complete_queues();
-        scenario.take_release(&self.value["controller"]);
         problems.extend(self.size_problems(&scenario));
         if problems.is_empty() {
             Ok(scenario)

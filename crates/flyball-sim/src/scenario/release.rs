@@ -1,56 +1,57 @@
 //! A release of Kubernetes as the profile of a scenario, such as `controller.profile: "1.34"`.
-//!
-//! The released type of the profile can't get more values. So once a scenario is read, each
-//! autoscaler has the release in its [`Setup`].
-
-use std::borrow::Cow;
 
 use flyball_core::release::Release;
 use schemars::{Schema, SchemaGenerator, json_schema};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
-use super::{Profile, Scenario};
+use super::{Controller, Profile, Scenario};
 use crate::engine::setup::Setup;
 
-/// The release that the flags of a controller name. Without quotes, YAML reads it as a number.
-pub(super) fn of_flags(flags: &Value) -> Option<Release> {
-    match &flags["profile"] {
-        Value::String(name) => Release::named(name),
-        Value::Number(name) => Release::named(&name.to_string()),
-        _ => None,
+// With `remote`, serde derives functions of the type instead of these traits. They handle all other variants.
+impl<'de> Deserialize<'de> for Profile {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let value = Value::deserialize(deserializer)?;
+        let release = match &value {
+            Value::String(name) => Release::named(name),
+            // Without quotes, YAML reads a release as a number.
+            Value::Number(name) => Release::named(&name.to_string()),
+            _ => None,
+        };
+
+        match release {
+            Some(release) => Ok(Self::Release(release)),
+            None => Self::deserialize(&value).map_err(D::Error::custom),
+        }
     }
 }
 
-/// A scenario without the release in its profile.
-pub(super) fn without(scenario: &Value) -> Cow<'_, Value> {
-    let mut scenario = Cow::Borrowed(scenario);
-    if of_flags(&scenario["controller"]).is_some() {
-        scenario.to_mut()["controller"]["profile"] = Value::Null;
+impl Serialize for Profile {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Self::Release(release) => serializer.serialize_str(release.name()),
+            _ => Self::serialize(self, serializer),
+        }
     }
-    scenario
+}
+
+impl Controller {
+    /// The release that its profile names.
+    pub(super) const fn release(&self) -> Option<Release> {
+        match self.profile {
+            Some(Profile::Release(release)) => Some(release),
+            _ => None,
+        }
+    }
 }
 
 impl Scenario {
-    /// The release of Kubernetes that its profile names.
+    /// The release of Kubernetes that its profile names, or else the annotation of an autoscaler.
     pub fn release(&self) -> Option<Release> {
-        self.workloads
-            .iter()
-            .find_map(|one| Setup::of_manifest(&one.hpa).release)
-    }
-
-    /// Gives the autoscalers the release that these flags of the controller name.
-    pub(super) fn take_release(&mut self, flags: &Value) {
-        let Some(release) = of_flags(flags) else {
-            return;
-        };
-
-        let setup = Setup {
-            release: Some(release),
-            ..Setup::default()
-        };
-        for workload in &mut self.workloads {
-            setup.add_to(&mut workload.hpa);
-        }
+        let mut hpas = self.workloads.iter().map(|workload| &workload.hpa);
+        let stored = || hpas.find_map(|hpa| Setup::of_manifest(hpa).release);
+        self.controller.release().or_else(stored)
     }
 }
 
@@ -58,4 +59,25 @@ pub(super) fn schema(generator: &mut SchemaGenerator) -> Schema {
     let minors = Release::OLDEST.minor()..=Release::NEWEST.minor();
     let names: Vec<_> = minors.map(|minor| Release::nearest(minor).name()).collect();
     json_schema!({"anyOf": [generator.subschema_for::<Profile>(), {"enum": names}, {"type": "null"}]})
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_profile_is_written_as_it_was_read() {
+        for (read, written) in [
+            (json!("fraction"), "fraction"),
+            (json!("upstream-1.32"), "upstream-1.32"),
+            (json!("1.34"), "1.34"),
+            (json!(1.34), "1.34"),
+        ] {
+            let profile: Profile = serde_json::from_value(read).unwrap();
+            assert_eq!(json!(profile), written);
+        }
+        assert!(serde_json::from_value::<Profile>(json!("1.2")).is_err());
+    }
 }
