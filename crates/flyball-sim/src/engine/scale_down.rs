@@ -29,6 +29,11 @@ pub(crate) fn effective_options(hpa: &HorizontalPodAutoscaler) -> Annotated {
     options.beside_built_in()
 }
 
+/// Whether Flyball scales it down, alongside the built-in controller.
+pub(crate) fn is_managed(hpa: &HorizontalPodAutoscaler) -> bool {
+    ManagedScaleDown::of(&effective_options(hpa)).is_some()
+}
+
 /// The policy of any autoscaler. `built_in` is the sync period of the built-in controller.
 pub(crate) fn policy(
     hpa: &HorizontalPodAutoscaler,

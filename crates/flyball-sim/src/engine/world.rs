@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::options::{Annotated, Options};
 use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::pod::availability::Availability;
@@ -204,7 +203,7 @@ impl Autoscaler {
 
     /// Whether Flyball scales it down, alongside the built-in controller.
     pub(crate) fn has_managed_scale_down(&self) -> bool {
-        ManagedScaleDown::of(&self.options()).is_some()
+        scale_down::is_managed(&self.hpa)
     }
 }
 

@@ -2,7 +2,6 @@
 //! `flyball controller --assist` alongside it.
 
 use flyball_api::autoscaling;
-use flyball_api::options::scale_down::ManagedScaleDown;
 use flyball_api::options::{Annotated, Options, PREFIX, SYNC_PERIOD};
 use flyball_core::time::Span;
 use flyball_hpa::assist::{Limit, Way};
@@ -11,7 +10,7 @@ use serde_json::Value;
 use super::Scenario;
 use super::build::BuildError;
 use crate::engine::assist::{is_left_to_its_controller, left_out};
-use crate::engine::scale_down::effective_options;
+use crate::engine::scale_down::is_managed;
 use crate::engine::setup::Setup;
 use crate::engine::world::Autoscaler;
 
@@ -36,10 +35,8 @@ impl Scenario {
         for workload in self.workloads.iter_mut().filter(|one| !one.hpa.is_null()) {
             setup.add_to(&mut workload.hpa);
 
-            let keeps_options = autoscaling::stored(&workload.hpa).is_ok_and(|hpa| {
-                let options = effective_options(&hpa);
-                ManagedScaleDown::of(&options).is_some()
-            });
+            let keeps_options =
+                autoscaling::stored(&workload.hpa).is_ok_and(|hpa| is_managed(&hpa));
             if !keeps_options
                 && let Some(Value::Object(annotations)) =
                     workload.hpa.pointer_mut("/metadata/annotations")

@@ -221,13 +221,12 @@ fn autoscaler(
     settings: &Settings,
     default_period: Second,
 ) -> Result<Autoscaler, BuildError> {
-    let mut autoscaler = Autoscaler::new(hpa, settings, default_period, 0);
-    let Autoscaler { hpa, policy, .. } = &autoscaler;
+    let namespace = &hpa.metadata.namespace;
     let reference = &hpa.spec.scale_target_ref;
     let is_target = |workload: &Arc<Workload>| {
         is_kind(&reference.kind, &workload.kind)
             && *workload.name == *reference.name
-            && workload.namespace == policy.target.namespace
+            && *workload.namespace == **namespace
     };
 
     let described =
@@ -237,13 +236,12 @@ fn autoscaler(
         let known = known.map(|one| described(&one.kind, &one.name, &one.namespace));
         BuildError::Target {
             autoscaler: hpa.metadata.name.clone(),
-            target: described(&reference.kind, &reference.name, &policy.target.namespace),
+            target: described(&reference.kind, &reference.name, namespace),
             known: known.collect::<Vec<_>>().join(", "),
         }
     })?;
 
-    autoscaler.target = target;
-    Ok(autoscaler)
+    Ok(Autoscaler::new(hpa, settings, default_period, target))
 }
 
 /// For an API server, a field without a value is absent. Templates often leave such fields, as in
