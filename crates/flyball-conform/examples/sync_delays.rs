@@ -191,12 +191,12 @@ async fn main() -> Result<()> {
         config.workers, config.rate, config.spread
     );
     let registry = Registry::new();
-    let surroundings = Surroundings {
-        transport: Transport::connect(Some(&kubeconfig)).await?,
-        clock: clock.clone(),
-        registry: registry.clone(),
-        observer: Arc::new(Unobserved),
-    };
+    let surroundings = Surroundings::new(
+        Transport::connect(Some(&kubeconfig)).await?,
+        clock.clone(),
+        registry.clone(),
+        Arc::new(Unobserved),
+    );
     let controller = Controller::start(config, surroundings)?;
     clock.sleep(WARM_UP).await;
     let sources = ["global", "spec"];

@@ -72,15 +72,15 @@ impl Cluster {
         config.gates = config.gates.with(Gate::ConfigurableSyncPeriod, true);
         let server = Server::new(population, Clock::starting_at(1_767_225_607_000));
         let registry = Registry::new();
-        let surroundings = Surroundings {
-            transport: server.transport(),
-            clock: server.clock.clone(),
-            registry: registry.clone(),
-            observer: Arc::new(Ends(
+        let surroundings = Surroundings::new(
+            server.transport(),
+            server.clock.clone(),
+            registry.clone(),
+            Arc::new(Ends(
                 server.clone(),
                 Mutex::new(vec![None; population.hpas]),
             )),
-        };
+        );
         Controller::start(config, surroundings)?;
         Ok(Self { server, registry })
     }

@@ -13,6 +13,7 @@ use flyball_client::api_client::Rate;
 use flyball_core::policy::{Options, Profile, Settings};
 use flyball_core::release::Release;
 use flyball_core::time::Span;
+use flyball_hpa::assist::Way;
 use flyball_hpa::kind::Kind;
 use flyball_hpa::settings::{self, Controller};
 
@@ -26,6 +27,28 @@ pub enum Mode {
     Act,
     /// Writes nothing and only reports its decisions, while another controller acts.
     Shadow,
+    /// `--assist`: works alongside the built-in controller, and syncs no HPA.
+    Assist {
+        /// What it does when a scale-up is due.
+        way: Way,
+        /// `--manage-scale-down`: scale down the HPAs that ask for it. It includes [`Config::idle_pods_first`].
+        manages_scale_down: bool,
+    },
+}
+
+impl Mode {
+    /// Assist mode without managed scale-down.
+    pub const fn assist(way: Way) -> Self {
+        Self::Assist {
+            way,
+            manages_scale_down: false,
+        }
+    }
+
+    /// Whether the controller writes to the cluster.
+    pub const fn acts(self) -> bool {
+        !matches!(self, Self::Shadow)
+    }
 }
 
 /// What to do if another controller owns the status of an HPA.
@@ -52,8 +75,26 @@ pub enum Detail {
     Inputs,
 }
 
-/// The configuration. Each field is one flag.
+/// Where the history is stored: in the ConfigMaps `NAME-0` to `NAME-15` of a namespace.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HistoryPlace {
+    pub(crate) namespace: String,
+    pub(crate) name: String,
+}
+
+impl HistoryPlace {
+    /// The place for the replicas that compete for this Lease: its namespace, and its name with `-history`.
+    pub fn beside_lease(namespace: &str, lease: &str) -> Self {
+        Self {
+            namespace: namespace.to_owned(),
+            name: format!("{lease}-history"),
+        }
+    }
+}
+
+/// What a controller does. By default, the same as the built-in controller. A new flag gets a field here.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a separate setting")]
 pub struct Config {
     /// `--concurrent-horizontal-pod-autoscaler-syncs`: requests at the same time.
     pub workers: usize,
@@ -95,6 +136,18 @@ pub struct Config {
     pub detail: Detail,
     /// `--explain-events`: send an event when the replica count or the reason why it stays changes.
     pub explain_events: bool,
+    /// `--idle-pods-first`: mark the least loaded pods before a scale-down, for the HPAs that ask for it.
+    pub idle_pods_first: bool,
+    /// `--keep-history`: where to store the history for windows and rate policies.
+    pub history: Option<HistoryPlace>,
+    /// `--adapter-qps`: the rate limit for each of the custom and external metrics APIs; `None` for that of `rate`.
+    pub adapter_rate: Option<Rate>,
+    /// `--yield-to-adapters=false`: make all reads when they are due, however slowly an adapter responds.
+    pub never_yields: bool,
+    /// Without `--shared-reads-from`: start rounds later than the other shared reads, once single requests are too many.
+    pub rounds_only_if_needed: bool,
+    /// Renew the condition `Synced` of twins. The built-in controller has no such writes.
+    pub heartbeats: bool,
 }
 
 impl Default for Config {
@@ -127,6 +180,12 @@ impl Default for Config {
             options: Options::default(),
             detail: Detail::default(),
             explain_events: false,
+            idle_pods_first: false,
+            history: None,
+            adapter_rate: None,
+            never_yields: false,
+            rounds_only_if_needed: false,
+            heartbeats: false,
         }
     }
 }
@@ -159,7 +218,7 @@ impl Config {
     /// Whether one request may read for many HPAs. A shadow reads as the other controller does, and
     /// shared values are older.
     pub fn shares_reads(&self) -> bool {
-        self.shared_reads_from > 0 && self.mode == Mode::Act
+        self.shared_reads_from > 0 && self.mode.acts()
     }
 
     /// What an explanation needs to know of a controller with this configuration.

@@ -32,8 +32,8 @@ impl Role {
     pub fn of(mode: Mode, kinds: &[Kind]) -> Self {
         match mode {
             Mode::Shadow => Self::Shadow,
-            Mode::Act if kinds.contains(&Kind::Native) => Self::Native,
-            Mode::Act => Self::Twin,
+            Mode::Act | Mode::Assist { .. } if kinds.contains(&Kind::Native) => Self::Native,
+            Mode::Act | Mode::Assist { .. } => Self::Twin,
         }
     }
 

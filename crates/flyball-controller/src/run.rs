@@ -7,7 +7,6 @@ mod failing;
 pub(crate) mod reading;
 mod rounds;
 mod scale_watches;
-pub mod setup;
 mod syncs;
 mod unserved;
 mod unsynced;
@@ -35,10 +34,11 @@ use crate::cache::pod_index::IndexedPod;
 use crate::cache::pod_watch::{PodWatcher, WatchedPods};
 use crate::cache::selector_store::{Search, SelectorStore};
 use crate::cache::watch::{Change, Sink, Source};
-use crate::config::{Config, Mode};
+use crate::config::Config;
 use crate::events::sink::{self, EventSink};
 use crate::key::ObjectKey;
 use crate::metrics::apis::MetricsClient;
+use crate::metrics::sources::Sources;
 use crate::schedule::lanes::Lanes;
 use crate::schedule::lanes::health::Health;
 use crate::schedule::limit::Rates;
@@ -57,7 +57,6 @@ use assisting::AssistParts;
 use built_in_statuses::BuiltInStatuses;
 use rounds::Rounds;
 use scale_watches::ScaleWatches;
-use setup::Setup;
 use syncs::Syncs;
 
 /// How often the discovery cache is emptied; the same as in kube-controller-manager.
@@ -83,6 +82,30 @@ pub struct Surroundings {
     pub registry: Registry,
     /// Receives its reports.
     pub observer: Arc<dyn Observer>,
+    /// The MetricSources, which are asked before the metrics APIs. Without them, the controller starts its own watch of pods.
+    pub sources: Option<Sources>,
+    /// Look for twins without a controller through this connection. The permission for that is optional, so the connection
+    /// should not report a refusal.
+    pub twin_search: Option<Transport>,
+}
+
+impl Surroundings {
+    /// Without MetricSources, and without the search for twins.
+    pub fn new(
+        transport: Transport,
+        clock: Clock,
+        registry: Registry,
+        observer: Arc<dyn Observer>,
+    ) -> Self {
+        Self {
+            transport,
+            clock,
+            registry,
+            observer,
+            sources: None,
+            twin_search: None,
+        }
+    }
 }
 
 /// A running controller.
@@ -93,11 +116,11 @@ pub struct Controller {
     ready: watch::Receiver<bool>,
 }
 
-impl Setup {
+impl Controller {
     /// Starts every loop of a controller. Fails only if a metric is registered already.
-    pub fn start(self, surroundings: Surroundings) -> prometheus::Result<Controller> {
+    pub fn start(config: Config, surroundings: Surroundings) -> prometheus::Result<Self> {
         let stop = CancellationToken::new();
-        let parts = Parts::assemble(self, surroundings, &stop)?;
+        let parts = Parts::assemble(config, surroundings, &stop)?;
         let queue = parts.handler.queue.clone();
 
         let tasks = TaskTracker::new();
@@ -105,19 +128,12 @@ impl Setup {
         tasks.spawn(parts.run(announce, stop.clone()));
         tasks.close();
 
-        Ok(Controller {
+        Ok(Self {
             stop,
             tasks,
             queue,
             ready,
         })
-    }
-}
-
-impl Controller {
-    /// Starts every loop. Fails only if a metric is registered already.
-    pub fn start(config: Config, surroundings: Surroundings) -> prometheus::Result<Self> {
-        Setup::from(config).start(surroundings)
     }
 
     /// Whether the caches are filled and syncs run.
@@ -146,9 +162,6 @@ impl Controller {
 /// A controller whose parts are connected, but don't run yet.
 struct Parts {
     config: Config,
-    adapter_rate: Option<Rate>,
-    never_yields: bool,
-    rounds_only_if_needed: bool,
     clock: Clock,
     transport: Transport,
     twin_search: Option<Transport>,
@@ -165,17 +178,18 @@ struct Parts {
 
 impl Parts {
     fn assemble(
-        mut setup: Setup,
+        mut config: Config,
         surroundings: Surroundings,
         stop: &CancellationToken,
     ) -> prometheus::Result<Self> {
-        let assisting = AssistParts::prepare(&mut setup, &surroundings.registry)?;
-        let config = &setup.config;
+        let assisting = AssistParts::prepare(&mut config, &surroundings.registry)?;
         let Surroundings {
             transport,
             clock,
             registry,
             observer,
+            sources,
+            twin_search,
         } = surroundings;
 
         let monitor = Monitor::register(&registry)?;
@@ -190,15 +204,16 @@ impl Parts {
         };
 
         let (recorder, sink) = sink::channel(client(config.rate), clock.clone());
-        let handler = handler(config, &clock, queue_metrics, monitor);
+        let handler = handler(&config, &clock, queue_metrics, monitor);
 
         let records = handler.records.clone();
-        let gatherer = reading::gatherer(&setup, client, records.clone(), &clock);
+        let pods_of_sources = sources.as_ref().map(Sources::watched_pods);
+        let gatherer = reading::gatherer(&config, sources, client, records.clone(), &clock);
         let mapper = gatherer.mapper.clone();
         let metrics = gatherer.metrics.clone();
 
         let mut pace = StatusPace::new(config.status_min_interval);
-        if setup.heartbeats {
+        if config.heartbeats {
             pace.add_heartbeats(config.sync_period);
         }
         let actor = Actor {
@@ -211,34 +226,32 @@ impl Parts {
             pace,
         };
 
-        let mut reconciler = Reconciler::new(config, &handler, gatherer, actor, observer);
+        let mut reconciler = Reconciler::new(&config, &handler, gatherer, actor, observer);
         reconciler.stop = stop.clone();
         // A shadow writes nothing, so it marks no pods and stores no history.
-        if config.mode == Mode::Act {
+        if config.mode.acts() {
             let client = || {
                 let metrics = client_metrics.clone();
                 ApiClient::new(transport.clone(), clock.clone(), config.rate, metrics)
             };
-            if setup.idle_pods_first || setup.manage_scale_down {
+            let manages_scale_down = assisting.as_ref().is_some_and(|it| it.manages_scale_down);
+            if config.idle_pods_first || manages_scale_down {
                 reconciler.marker = Some(Marker::new(client(), clock.clone(), stop.clone()));
             }
-            if let Some(place) = &setup.history {
+            if let Some(place) = &config.history {
                 reconciler.keeper = Some(Keeper::new(place, &client(), &clock));
             }
         }
 
         Ok(Self {
-            config: setup.config,
-            adapter_rate: setup.adapter_rate,
-            never_yields: setup.never_yields,
-            rounds_only_if_needed: setup.rounds_only_if_needed,
-            twin_search: setup.twin_search,
+            config,
+            twin_search,
             clock,
             transport,
             client_metrics,
             health,
             handler,
-            pods_of_sources: setup.pods,
+            pods_of_sources,
             assisting,
             mapper,
             metrics,
@@ -248,17 +261,14 @@ impl Parts {
     }
 
     async fn run(self, announce: watch::Sender<bool>, stop: CancellationToken) {
-        tracing::info!(
-            acts = self.config.mode == Mode::Act,
-            "Starting HPA controller"
-        );
+        tracing::info!(acts = self.config.mode.acts(), "Starting HPA controller");
         let lanes = Lanes::with_rates(
             self.config.workers,
             self.rates(),
             self.config.sync_period,
             self.clock.clone(),
         );
-        if self.never_yields {
+        if self.config.never_yields {
             lanes.never_yield();
         }
 
@@ -272,12 +282,12 @@ impl Parts {
     fn rates(&self) -> Rates {
         Rates {
             kube_api: self.config.rate,
-            adapter: self.adapter_rate,
+            adapter: self.config.adapter_rate,
         }
     }
 
     fn replaces_built_in(&self) -> bool {
-        self.config.mode == Mode::Act && self.config.kinds.contains(&Kind::Native)
+        self.config.mode.acts() && self.config.kinds.contains(&Kind::Native)
     }
 
     /// Runs syncs until `stop`, then waits for those in progress.
@@ -400,14 +410,14 @@ impl Parts {
             gap_of_requests: Duration::try_from_secs_f64(self.config.rate.per_second.recip())
                 .unwrap_or_default(),
             members_min: self.config.shared_reads_from,
-            only_if_needed: self.rounds_only_if_needed,
+            only_if_needed: self.config.rounds_only_if_needed,
             gates: self.config.gates,
             gauge: self.handler.monitor.in_rounds.clone(),
         })
     }
 
     fn write_statuses_of_sources(&self, loops: &Loops) {
-        if let (Some(sources), Mode::Act) = (self.metrics.sources(), self.config.mode) {
+        if let Some(sources) = self.metrics.sources().filter(|_| self.config.mode.acts()) {
             let transport = self.transport.clone();
             let metrics = self.client_metrics.clone();
             let client = ApiClient::new(transport, self.clock.clone(), self.config.rate, metrics);

@@ -13,11 +13,11 @@ use flyball_client::transport::Transport;
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
 use flyball_cluster::lease;
+use flyball_controller::config::HistoryPlace;
 use flyball_controller::leader::lease::{
     Candidate, LEASE_DURATION, LeaseSettings, RENEW_DEADLINE, RETRY_PERIOD,
 };
 use flyball_controller::leader::term::Term;
-use flyball_controller::sync::history::HistoryPlace;
 use prometheus::Registry;
 use thiserror::Error;
 

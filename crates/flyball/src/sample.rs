@@ -133,12 +133,12 @@ mod tests {
         begin(&cluster, &clock).await.unwrap();
 
         let desired = Arc::new(Desired::default());
-        let surroundings = Surroundings {
+        let surroundings = Surroundings::new(
             transport,
-            clock: clock.clone(),
-            registry: prometheus::Registry::new(),
-            observer: desired.clone(),
-        };
+            clock.clone(),
+            prometheus::Registry::new(),
+            desired.clone(),
+        );
         let _controller = Controller::start(Config::default(), surroundings).unwrap();
 
         for (second, replicas) in [(9, 2), (25, 6), (90, 6), (179, 2)] {

@@ -98,12 +98,12 @@ impl Scene {
                 Ok(refusal)
             }
         });
-        let surroundings = Surroundings {
-            transport: Transport::in_process(service),
-            clock: self.cluster.clock.clone(),
-            registry: Registry::new(),
-            observer: Arc::new(Unobserved),
-        };
+        let surroundings = Surroundings::new(
+            Transport::in_process(service),
+            self.cluster.clock.clone(),
+            Registry::new(),
+            Arc::new(Unobserved),
+        );
         let config = Config {
             kinds: kinds.iter().copied().collect(),
             ..Config::default()

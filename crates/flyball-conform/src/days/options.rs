@@ -21,10 +21,9 @@ use std::time::Duration;
 use anyhow::Result;
 use flyball_api::gates::Gate;
 use flyball_clock::Clock;
-use flyball_controller::config::{Config, Detail};
+use flyball_controller::config::{Config, Detail, Mode};
 use flyball_controller::leader::lifecycle::run_replica;
 use flyball_controller::run::Surroundings;
-use flyball_controller::run::setup::Setup;
 use flyball_core::release::{Change, Release};
 use flyball_hpa::assist::Way;
 use flyball_sim::engine::world::START;
@@ -109,19 +108,19 @@ async fn live(seed: u64, bug: Option<Bug>) -> Report {
         )
     });
 
-    let setup = Setup {
-        config: Config {
-            detail: Detail::Inputs,
-            ..Config::default().in_release(Some(release))
-        },
+    let assisting = Mode::Assist {
+        way: Way::Wake,
+        manages_scale_down: manages,
+    };
+    let config = Config {
+        mode: if assists { assisting } else { Mode::Act },
+        detail: Detail::Inputs,
         idle_pods_first: true,
-        assist: assists.then_some(Way::Wake),
-        manage_scale_down: manages,
-        ..Setup::default()
+        ..Config::default().in_release(Some(release))
     };
     let start = || {
         let client = server.cluster().next_client();
-        Process::start(&server, client, setup.clone(), bug)
+        Process::start(&server, client, config.clone(), bug)
     };
     let mut flyball = start();
 
@@ -164,13 +163,13 @@ async fn live(seed: u64, bug: Option<Bug>) -> Report {
 }
 
 /// Our controller in the role of the built-in one. Before 1.37, an edit causes no sync.
-fn built_in(release: Release) -> Setup {
+fn built_in(release: Release) -> Config {
     let mut config = Config::default().in_release(Some(release));
     config.gates = config
         .gates
         .with(Gate::ConfigurableSyncPeriod, false)
         .with(Gate::Generation, release.has(Change::Generation));
-    Setup::from(config)
+    config
 }
 
 /// A running controller.
@@ -180,16 +179,16 @@ struct Process {
 }
 
 impl Process {
-    fn start(server: &Server, client: Client, setup: Setup, bug: Option<Bug>) -> Self {
-        let surroundings = Surroundings {
-            transport: server.transport(client, bug),
-            clock: server.clock(),
-            registry: Registry::new(),
-            observer: Arc::new(server.observer(client)),
-        };
+    fn start(server: &Server, client: Client, config: Config, bug: Option<Bug>) -> Self {
+        let surroundings = Surroundings::new(
+            server.transport(client, bug),
+            server.clock(),
+            Registry::new(),
+            Arc::new(server.observer(client)),
+        );
 
         let stop = CancellationToken::new();
-        let run = run_replica(setup, surroundings, None, stop.clone(), drop);
+        let run = run_replica(config, surroundings, None, stop.clone(), drop);
         // It fails only if the registry is not new.
         let main = tokio::spawn(async { drop(run.await) });
         Self { stop, main }

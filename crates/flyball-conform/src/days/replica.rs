@@ -6,12 +6,11 @@ use anyhow::Result;
 use bytes::Bytes;
 use flyball_client::api_client::{ApiClient, ClientMetrics, Rate};
 use flyball_client::transport::Transport;
-use flyball_controller::config::Config;
+use flyball_controller::config::{Config, HistoryPlace};
 use flyball_controller::leader::lease::{Candidate, Ended, LeaseSettings};
 use flyball_controller::leader::lifecycle::run_replica;
 use flyball_controller::leader::term::Term;
 use flyball_controller::run::{Controller, Surroundings};
-use flyball_controller::sync::history::HistoryPlace;
 use futures::FutureExt as _;
 use http::{Method, Request};
 use http_body_util::{BodyExt as _, Full};
@@ -108,12 +107,7 @@ async fn run(
         Some(Bug::EndedWindows) => witness.watch(transport, without_recommendations),
         _ => witness.watch(transport, |body| body),
     };
-    let surroundings = Surroundings {
-        transport,
-        clock,
-        registry: Registry::new(),
-        observer: Arc::new(witness),
-    };
+    let surroundings = Surroundings::new(transport, clock, Registry::new(), Arc::new(witness));
     let config = Config {
         gates: gates(),
         shared_reads_from: setup.shared_reads_from,
@@ -127,14 +121,13 @@ async fn run(
         return Ok(Ended::Lost);
     }
 
-    let controller = flyball_controller::run::setup::Setup {
-        config,
+    let config = Config {
         history: setup
             .keeps_history
             .then(|| HistoryPlace::beside_lease(namespace, name)),
-        ..flyball_controller::run::setup::Setup::default()
+        ..config
     };
-    Ok(run_replica(controller, surroundings, Some(candidate), stop, drop).await?)
+    Ok(run_replica(config, surroundings, Some(candidate), stop, drop).await?)
 }
 
 /// Planted bug: each new size is larger than the decision by 100.

@@ -66,12 +66,12 @@ pub(super) fn start(line: Line, config: Config) -> anyhow::Result<(Clock, World,
 }
 
 fn start_in(world: &World, clock: &Clock, config: Config) -> anyhow::Result<Controller> {
-    let surroundings = Surroundings {
-        transport: Transport::in_process(Cluster(world.clone())),
-        clock: clock.clone(),
-        registry: Registry::new(),
-        observer: Arc::new(Scribe(world.clone())),
-    };
+    let surroundings = Surroundings::new(
+        Transport::in_process(Cluster(world.clone())),
+        clock.clone(),
+        Registry::new(),
+        Arc::new(Scribe(world.clone())),
+    );
     Ok(Controller::start(config, surroundings)?)
 }
 

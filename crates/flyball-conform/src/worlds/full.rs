@@ -50,12 +50,12 @@ async fn play(scenario: &Scenario) -> Result<Vec<Vec<DecisionRecord>>> {
     let scribe = Arc::new(Scribe::default());
     let mut controller = Controller::start(
         controller_config(scenario, gates),
-        Surroundings {
-            transport: Transport::in_process(plane.service()),
-            clock: clock.clone(),
-            registry: Registry::new(),
-            observer: Arc::clone(&scribe) as Arc<dyn Observer>,
-        },
+        Surroundings::new(
+            Transport::in_process(plane.service()),
+            clock.clone(),
+            Registry::new(),
+            Arc::clone(&scribe) as Arc<dyn Observer>,
+        ),
     )?;
     controller.wait_until_ready().await;
     let autoscalers = scenario.autoscalers();

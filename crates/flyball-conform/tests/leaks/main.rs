@@ -11,10 +11,8 @@ use std::time::Duration;
 
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
-use flyball_controller::config::{Config, Detail};
-use flyball_controller::run::Surroundings;
-use flyball_controller::run::setup::Setup;
-use flyball_controller::sync::history::HistoryPlace;
+use flyball_controller::config::{Config, Detail, HistoryPlace};
+use flyball_controller::run::{Controller, Surroundings};
 use flyball_controller::sync::report::{Observer, SyncReport};
 use flyball_hpa::kind::Kind;
 use flyball_testkit::Server;
@@ -36,13 +34,13 @@ async fn the_controller_for_twins_holds_no_more_memory_in_the_evening_than_in_th
     let clock = Clock::starting_at(1_767_225_600_000);
     let cluster = ChangingCluster::new(clock.clone());
     let failed_syncs = Arc::new(FailedSyncs::default());
-    let surroundings = Surroundings {
-        transport: Transport::in_process(Server::new(cluster.clone(), clock.clone())),
-        clock: clock.clone(),
-        registry: Registry::new(),
-        observer: failed_syncs.clone(),
-    };
-    let _controller = setup().start(surroundings).unwrap();
+    let surroundings = Surroundings::new(
+        Transport::in_process(Server::new(cluster.clone(), clock.clone())),
+        clock.clone(),
+        Registry::new(),
+        failed_syncs.clone(),
+    );
+    let _controller = Controller::start(config(), surroundings).unwrap();
     // So that no round begins at the moment of a count.
     clock.sleep(Duration::from_secs(7)).await;
 
@@ -73,19 +71,17 @@ async fn the_controller_for_twins_holds_no_more_memory_in_the_evening_than_in_th
 }
 
 /// With rounds, and with the features that remember something of an autoscaler or its pods.
-fn setup() -> Setup {
-    Setup {
-        config: Config {
-            kinds: [Kind::Twin].into(),
-            shared_reads_from: 1,
-            detail: Detail::Inputs,
-            explain_events: true,
-            ..Config::default()
-        },
+fn config() -> Config {
+    Config {
+        kinds: [Kind::Twin].into(),
+        shared_reads_from: 1,
+        detail: Detail::Inputs,
+        explain_events: true,
+
         idle_pods_first: true,
         history: Some(HistoryPlace::beside_lease("flyball", "flyball")),
         heartbeats: true,
-        ..Setup::default()
+        ..Config::default()
     }
 }
 

@@ -16,7 +16,7 @@ use flyball_hpa::assist::Way;
 use prometheus::Registry;
 use serde_json::{Value, json};
 
-use crate::run::setup::Setup;
+use crate::config::{Config, Mode};
 use crate::run::{Controller, Surroundings};
 use crate::sync::report::Unobserved;
 
@@ -59,14 +59,14 @@ struct World {
 impl World {
     /// Two pods and a queue of 20, with a period of 3 s.
     async fn start(way: Way, hpa: Value) -> Self {
-        let setup = Setup {
-            assist: Some(way),
-            ..Setup::default()
+        let config = Config {
+            mode: Mode::assist(way),
+            ..Config::default()
         };
-        Self::with_setup(setup, hpa).await
+        Self::with_config(config, hpa).await
     }
 
-    async fn with_setup(setup: Setup, hpa: Value) -> Self {
+    async fn with_config(config: Config, hpa: Value) -> Self {
         let server = Scripted::default();
         let clock = Clock::starting_at(946_684_800_000);
         let list = |items: Value| json!({"metadata": {"resourceVersion": "10"}, "items": items});
@@ -85,13 +85,13 @@ impl World {
         patched["metadata"]["generation"] = 2.into();
         server.serve(&format!("PATCH {HPA}"), patched);
         let registry = Registry::new();
-        let surroundings = Surroundings {
-            transport: server.transport(),
-            clock: clock.clone(),
-            registry: registry.clone(),
-            observer: Arc::new(Unobserved),
-        };
-        let controller = setup.start(surroundings);
+        let surroundings = Surroundings::new(
+            server.transport(),
+            clock.clone(),
+            registry.clone(),
+            Arc::new(Unobserved),
+        );
+        let controller = Controller::start(config, surroundings);
         let world = Self {
             server,
             clock,
@@ -266,15 +266,15 @@ async fn an_hpa_with_the_field_for_the_period_is_left_to_its_controller() {
 #[tokio::test(start_paused = true)]
 async fn a_period_that_the_rate_limit_does_not_allow_is_reported_unless_the_workload_is_at_zero() {
     for (replicas, reasons) in [(2, vec!["SyncsLate"]), (0, Vec::new())] {
-        let setup = Setup {
-            assist: Some(Way::Wake),
+        let config = Config {
+            mode: Mode::assist(Way::Wake),
             adapter_rate: Some(Rate {
                 per_second: 0.26,
                 burst: 1,
             }),
-            ..Setup::default()
+            ..Config::default()
         };
-        let world = World::with_setup(setup, hpa("True")).await;
+        let world = World::with_config(config, hpa("True")).await;
 
         world.set(replicas, 20);
         world.count(QUEUE, 120).await;
@@ -285,17 +285,17 @@ async fn a_period_that_the_rate_limit_does_not_allow_is_reported_unless_the_work
 
 #[tokio::test(start_paused = true)]
 async fn the_first_turn_of_a_workload_at_zero_takes_no_share_of_the_adapter_limit() {
-    let setup = Setup {
-        assist: Some(Way::Wake),
+    let config = Config {
+        mode: Mode::assist(Way::Wake),
         adapter_rate: Some(Rate {
             per_second: 0.01,
             burst: 0,
         }),
-        ..Setup::default()
+        ..Config::default()
     };
     let mut at_zero = hpa("False");
     at_zero["status"]["conditions"][0]["reason"] = "ScalingDisabled".into();
-    let world = World::with_setup(setup, at_zero).await;
+    let world = World::with_config(config, at_zero).await;
 
     world.set(0, 20);
 

@@ -7,8 +7,8 @@ use std::time::Duration;
 use flyball_clock::Clock;
 use tokio_util::sync::CancellationToken;
 
+use crate::config::Config;
 use crate::leader::lease::{Candidate, Ended};
-use crate::run::setup::Setup;
 use crate::run::{Controller, Surroundings};
 
 /// How long syncs in progress may take after the process was asked to end. Kubernetes kills a pod after 30 s.
@@ -19,7 +19,7 @@ const WIND_DOWN_MAX: Duration = Duration::from_secs(10);
 ///
 /// After [`Ended::Lost`] the process has to end: its syncs may still run, but their writes are refused.
 pub async fn run_replica(
-    setup: Setup,
+    config: Config,
     mut surroundings: Surroundings,
     mut candidate: Option<Candidate>,
     stop: CancellationToken,
@@ -33,7 +33,7 @@ pub async fn run_replica(
     }
 
     let clock = surroundings.clock.clone();
-    let controller = Arc::new(setup.start(surroundings)?);
+    let controller = Arc::new(Controller::start(config, surroundings)?);
     started(controller.clone());
 
     let idle = CancellationToken::new();

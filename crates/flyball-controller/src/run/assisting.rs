@@ -6,32 +6,37 @@ use flyball_client::api_client::ApiClient;
 use flyball_hpa::assist::Way;
 use prometheus::Registry;
 
-use super::{Loops, Parts, Setup};
+use super::{Loops, Parts};
 use crate::assist::{AssistMetrics, Assistant, TurnDelays};
+use crate::config::{Config, Mode};
 use crate::schedule::lanes::Lanes;
 use crate::schedule::lateness::Lateness;
 
 /// What `--assist` needs before the parts are connected.
 pub(super) struct AssistParts {
     way: Way,
-    manages_scale_down: bool,
+    pub(super) manages_scale_down: bool,
     metrics: AssistMetrics,
 }
 
 impl AssistParts {
     /// In assist mode, registers the metrics, and leaves all HPAs to the built-in controller.
     pub(super) fn prepare(
-        setup: &mut Setup,
+        config: &mut Config,
         registry: &Registry,
     ) -> prometheus::Result<Option<Self>> {
-        let Some(way) = setup.assist else {
+        let Mode::Assist {
+            way,
+            manages_scale_down,
+        } = config.mode
+        else {
             return Ok(None);
         };
-        setup.config.kinds.clear();
+        config.kinds.clear();
         let metrics = AssistMetrics::register(registry)?;
         Ok(Some(Self {
             way,
-            manages_scale_down: setup.manage_scale_down,
+            manages_scale_down,
             metrics,
         }))
     }

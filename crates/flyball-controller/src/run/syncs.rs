@@ -110,7 +110,7 @@ impl Syncs {
             self.lateness.forget(&run.key);
         } else if run.origin != Origin::Event
             && let Some(event) = self.lateness.ended(&run.key, due, waits, clock.now_ms())
-            && let Some(hpa) = cache.get(&run.key).filter(|_| actor.mode == Mode::Act)
+            && let Some(hpa) = cache.get(&run.key).filter(|_| actor.mode.acts())
         {
             actor.recorder.record(&regarding(&hpa), event);
         }
@@ -148,7 +148,7 @@ impl Syncs {
                 adapters(hpa).any(|(index, _)| observer.known_total(hpa, index).is_none())
             }
             // While a metric fails, syncs repeat its error, so that the other metrics keep their period. A shadow would differ with that.
-            Mode::Act => !failed_reads.is_failing(hpa),
+            Mode::Act | Mode::Assist { .. } => !failed_reads.is_failing(hpa),
         };
         let waiting = cache.get(key).filter(waits);
         waiting.map_or(0, |hpa| failed_reads.paused_until_ms(&hpa))

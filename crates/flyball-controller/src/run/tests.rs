@@ -9,8 +9,8 @@ use flyball_core::message::Reason;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::config::Ownership;
 use crate::config::spread::Spread;
+use crate::config::{Mode, Ownership};
 use crate::sync::report::{Course, SyncReport};
 
 mod backends;
@@ -133,12 +133,12 @@ impl World {
         let clock = Clock::starting_at(946_684_800_000);
         let registry = Registry::new();
         let reports = Arc::new(Reports::default());
-        let surroundings = Surroundings {
-            transport: server.transport(),
-            clock: clock.clone(),
-            registry: registry.clone(),
-            observer: reports.clone(),
-        };
+        let surroundings = Surroundings::new(
+            server.transport(),
+            clock.clone(),
+            registry.clone(),
+            reports.clone(),
+        );
         let config = Config {
             workers: 1,
             ..config
@@ -671,12 +671,12 @@ async fn an_hpa_is_synced_again_after_a_panic() {
     }
     let clock = Clock::starting_at(946_684_800_000);
     let reports = Arc::new(Reports::default());
-    let surroundings = Surroundings {
-        transport: World::cluster(vec![hpa(1, 10)], Vec::new()).transport(),
-        clock: clock.clone(),
-        registry: Registry::new(),
-        observer: Arc::new(Panics(reports.clone())),
-    };
+    let surroundings = Surroundings::new(
+        World::cluster(vec![hpa(1, 10)], Vec::new()).transport(),
+        clock.clone(),
+        Registry::new(),
+        Arc::new(Panics(reports.clone())),
+    );
     Controller::start(Config::default(), surroundings).unwrap();
     clock.sleep(Duration::from_secs(31)).await;
     assert_eq!(reports.0.lock().unwrap().len(), 3);

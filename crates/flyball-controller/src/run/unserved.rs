@@ -12,7 +12,6 @@ use flyball_hpa::messages::period_events::ONLY_TWINS;
 
 use super::{Loops, Parts};
 use crate::cache::hpa_cache::key_of;
-use crate::config::Mode;
 use crate::events::reminders::{Reminders, invalid_options};
 use crate::sync::act::regarding;
 
@@ -36,7 +35,7 @@ impl Parts {
     pub(super) fn report_unserved_options(&self, loops: &Loops) {
         let kinds = &self.config.kinds;
         let mode = self.config.mode;
-        if mode != Mode::Act || kinds.contains(&Kind::Native) || !kinds.contains(&Kind::Twin) {
+        if !mode.acts() || kinds.contains(&Kind::Native) || !kinds.contains(&Kind::Twin) {
             return;
         }
 

@@ -18,7 +18,6 @@ use serde_json::Value;
 
 use super::{Loops, Parts};
 use crate::cache::hpa_cache::key_of;
-use crate::config::Mode;
 use crate::key::ObjectKey;
 
 const CHECK_EVERY: Duration = Duration::from_mins(1);
@@ -58,7 +57,7 @@ impl Parts {
     }
 
     pub(super) fn report_twins_without_controller(&self, loops: &Loops) {
-        let scales_twins = self.config.mode == Mode::Act && self.config.kinds.contains(&Kind::Twin);
+        let scales_twins = self.config.mode.acts() && self.config.kinds.contains(&Kind::Twin);
         let Some(transport) = self.twin_search.clone().filter(|_| !scales_twins) else {
             return;
         };

@@ -107,7 +107,7 @@ impl Lateness {
         self.metrics.late_syncs(cause.rate_limit()).inc();
 
         // A shadow that holds back delays no workload.
-        if let Some(held_back) = cause.held_back().filter(|_| self.mode == Mode::Act) {
+        if let Some(held_back) = cause.held_back().filter(|_| self.mode.acts()) {
             self.metrics.held_back_syncs(held_back).inc();
         }
     }

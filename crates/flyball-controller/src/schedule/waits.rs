@@ -34,7 +34,7 @@ impl Waits {
         // A shadow that yields delays no workload, so that must not fire an alert.
         let of_shadow_ms = match mode {
             Mode::Shadow => self.yielding_ms,
-            Mode::Act => 0,
+            Mode::Act | Mode::Assist { .. } => 0,
         };
 
         (self.total_ms - self.paused_ms - of_shadow_ms).max(0)

@@ -176,7 +176,7 @@ impl Actor {
         event: Event,
         report: &mut SyncReport,
     ) {
-        if self.mode == Mode::Act {
+        if self.mode.acts() {
             self.recorder.record(&regarding(hpa), event.clone());
         }
         report.events.push(event);

@@ -26,6 +26,7 @@ use futures::future::join_all;
 use siphasher::sip::SipHasher13;
 use tokio_util::sync::CancellationToken;
 
+use crate::config::HistoryPlace;
 use crate::events::event::{Event, EventType};
 use crate::key::ObjectKey;
 use crate::schedule::lanes;
@@ -48,23 +49,6 @@ const PAUSE_AFTER_FAILURE: Duration = Duration::from_secs(10);
 const AGE_MAX: Span = Span::seconds(600);
 /// An HPA whose first sync is later than this after a failed read is new, and has lost nothing.
 const FIRST_SYNCS: Span = Span::seconds(60);
-
-/// Where the history is stored: in the ConfigMaps `NAME-0` to `NAME-15` of a namespace.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct HistoryPlace {
-    namespace: String,
-    name: String,
-}
-
-impl HistoryPlace {
-    /// The place for the replicas that compete for this Lease: its namespace, and its name with `-history`.
-    pub fn beside_lease(namespace: &str, lease: &str) -> Self {
-        Self {
-            namespace: namespace.to_owned(),
-            name: format!("{lease}-history"),
-        }
-    }
-}
 
 /// The history of all HPAs. Cheap to clone.
 #[derive(Clone, Debug)]

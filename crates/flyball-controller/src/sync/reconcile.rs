@@ -277,7 +277,7 @@ impl Reconciler {
     /// The other controller that owns the status, if the HPA has to be left alone. A shadow writes
     /// nothing, and a twin has no other controller.
     fn foreign(&self, hpa: &HorizontalPodAutoscaler) -> Option<ForeignStatus> {
-        if self.actor.mode != Mode::Act || kind_of(hpa) != Kind::Native {
+        if !self.actor.mode.acts() || kind_of(hpa) != Kind::Native {
             return None;
         }
         match self.ownership {

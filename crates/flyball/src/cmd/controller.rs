@@ -20,9 +20,7 @@ use flyball_controller::config::spread::Spread;
 use flyball_controller::config::{Config, Detail, Mode, Ownership};
 use flyball_controller::leader::lease::Ended;
 use flyball_controller::rights::{MissingRights, Reach, Role};
-use flyball_controller::run::setup::Setup;
 use flyball_controller::telemetry::admin::Readers;
-use flyball_core::release::Release;
 use flyball_hpa::assist::Way;
 use flyball_hpa::kind::Kind;
 use tokio::net::TcpListener;
@@ -233,32 +231,33 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     let transport = rights.watch(transport);
     // A shadow scales nothing, so it needs no Lease.
     let candidate = match args.mode() {
-        Mode::Act => args.leader.candidate(transport.clone(), clock.clone())?,
+        Mode::Act | Mode::Assist { .. } => {
+            args.leader.candidate(transport.clone(), clock.clone())?
+        }
         Mode::Shadow => None,
     };
     let journal = args.record.journal()?;
 
-    let mut setup = args.setup(release?);
-    setup.twin_search = Some(cluster.transport().clone());
-    if let Some(mut settings) = pod_metrics {
+    let config = args.config().in_release(release?);
+    let sources = if let Some(mut settings) = pod_metrics {
         // Real autoscalers depend on the sources that a shadow serves, so their owners must see what is wrong.
         settings.writes_statuses =
             args.mode() == Mode::Shadow && args.custom_metrics.serve_custom_metrics.is_some();
 
         let rules = adapter_rules::RulesFile::read(&args.adapter_rules, &settings)?;
-        let sources =
-            flags::pod_metrics::start(settings, &setup.config, &transport, &clock, &stop)?;
+        let sources = flags::pod_metrics::start(settings, &config, &transport, &clock, &stop)?;
         if let Some(rules) = rules {
             rules.serve(&sources, &clock);
         }
-        setup.pods = Some(sources.watched_pods());
-        setup.sources = Some(sources);
-    }
+        Some(sources)
+    } else {
+        None
+    };
 
     let registry = prometheus::Registry::new();
     custom_metrics::start(
         &args.custom_metrics,
-        setup.sources.as_ref(),
+        sources.as_ref(),
         &transport,
         &clock,
         &registry,
@@ -268,15 +267,17 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
         transport,
         rights,
         registry,
-        observer: observer::observer(&setup.config, cluster, clock.clone(), journal),
+        sources: sources.clone(),
+        twin_search: Some(cluster.transport().clone()),
+        observer: observer::observer(&config, cluster, clock.clone(), journal),
         clock,
         stop,
         readers: args.decision_readers,
     };
-    if let (ModeName::Metrics, Some(sources)) = (args.mode, &setup.sources) {
-        return metrics_only::serve(replica, sources.clone(), listener).await;
+    if let (ModeName::Metrics, Some(sources)) = (args.mode, sources) {
+        return metrics_only::serve(replica, sources, listener).await;
     }
-    if replica.serve(setup, listener, candidate).await? == Ended::Lost {
+    if replica.serve(config, listener, candidate).await? == Ended::Lost {
         return Err(args.leader.lost().into());
     }
     Ok(())
@@ -286,6 +287,11 @@ impl Args {
     fn mode(&self) -> Mode {
         if matches!(self.mode, ModeName::Shadow | ModeName::Metrics) {
             Mode::Shadow
+        } else if let Some(way) = self.assist.assist {
+            Mode::Assist {
+                way,
+                manages_scale_down: self.assist.manage_scale_down,
+            }
         } else {
             Mode::Act
         }
@@ -316,25 +322,6 @@ impl Args {
             return Err(UsageError(why.to_owned()));
         }
         Ok(())
-    }
-
-    /// What the flags ask for, except the MetricSources, which have to be started.
-    fn setup(&self, release: Option<Release>) -> Setup {
-        Setup {
-            config: self.config().in_release(release),
-            assist: self.assist.assist,
-            manage_scale_down: self.assist.manage_scale_down,
-            idle_pods_first: self.features.idle_pods_first,
-            history: self
-                .features
-                .keep_history
-                .then(|| self.leader.history_place()),
-            adapter_rate: self.adapter_qps.map(with_usual_burst),
-            never_yields: !self.yield_to_adapters,
-            rounds_only_if_needed: self.autoscaler.rounds_only_if_needed(),
-            heartbeats: true,
-            ..Setup::default()
-        }
     }
 
     fn config(&self) -> Config {
@@ -368,6 +355,15 @@ impl Args {
             } else {
                 Ownership::Respect
             },
+            idle_pods_first: self.features.idle_pods_first,
+            history: self
+                .features
+                .keep_history
+                .then(|| self.leader.history_place()),
+            adapter_rate: self.adapter_qps.map(with_usual_burst),
+            never_yields: !self.yield_to_adapters,
+            rounds_only_if_needed: self.autoscaler.rounds_only_if_needed(),
+            heartbeats: true,
             ..config
         }
     }
@@ -454,11 +450,7 @@ mod tests {
         let applied = |line: &str| {
             let mut args = parse(&line.split(' ').collect::<Vec<_>>())?;
             args.apply_mode().map_err(|error| error.0)?;
-            Ok::<_, String>(format!(
-                "{:?} {:?}",
-                args.assist.assist.take(),
-                args.config()
-            ))
+            Ok::<_, String>(format!("{:?}", args.config()))
         };
         for (mode, flags) in [
             ("--mode=assist", "--assist"),

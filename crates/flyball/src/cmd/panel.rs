@@ -168,12 +168,12 @@ async fn watch(args: Args, arguments: &Arguments, listener: TcpListener) -> crat
         namespaces: namespace.iter().cloned().collect(),
         ..args.autoscaler.config().in_release(release)
     };
-    let surroundings = Surroundings {
+    let surroundings = Surroundings::new(
         transport,
-        clock: clock.clone(),
-        registry: Registry::new(),
-        observer: Arc::new(Shown(live_panel.live())),
-    };
+        clock.clone(),
+        Registry::new(),
+        Arc::new(Shown(live_panel.live())),
+    );
 
     let mut troubles = live_panel.troubles(config.controller(), namespace);
     let first_table = Notify::new();

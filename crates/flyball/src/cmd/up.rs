@@ -18,7 +18,6 @@ use flyball_cluster::client::{Cluster, ClusterError};
 use flyball_cluster::{collect, lease};
 use flyball_controller::config::{Config, Detail};
 use flyball_controller::rights::{MissingRights, Reach, Role};
-use flyball_controller::run::setup::Setup;
 use flyball_controller::sync::report::{Observer, SyncReport};
 use flyball_controller::telemetry::admin::Readers;
 use flyball_core::release::Release;
@@ -137,8 +136,12 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         terminal: printer,
         panel: live_panel.live(),
     };
-    let rounds_only_if_needed = args.autoscaler.rounds_only_if_needed();
-    let config = config_of(args.autoscaler, gates, scenario.as_ref())?;
+    let config = Config {
+        rounds_only_if_needed: args.autoscaler.rounds_only_if_needed(),
+        // Here the controller may do everything, so an option that needs a permission works without a flag.
+        idle_pods_first: true,
+        ..config_of(args.autoscaler, gates, scenario.as_ref())?
+    };
     let rights = MissingRights::new(Role::Native, Reach::Cluster, clock.clone())?;
     let end = CancellationToken::new();
     let replica = Replica {
@@ -148,6 +151,8 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         clock,
         stop: end.clone(),
         readers: Readers::Loopback,
+        sources: None,
+        twin_search: None,
         observer: recorded(Arc::new(printer), journal),
     };
     let introduction = Introduction {
@@ -164,8 +169,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         .troubles(config.controller(), None)
         .keep_current();
     let mut showing = tokio::spawn(live_panel.serve(args.page.page_url));
-    let setup = setup(config, rounds_only_if_needed);
-    let mut scaling = tokio::spawn(replica.serve(setup, metrics, None));
+    let mut scaling = tokio::spawn(replica.serve(config, metrics, None));
     let ended = tokio::select! {
         biased;
         never = troubles => match never {},
@@ -182,16 +186,6 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     }
     plane.shutdown().await;
     ended
-}
-
-/// Here the controller may do everything, so an option that needs a permission works without a flag.
-fn setup(config: Config, rounds_only_if_needed: bool) -> Setup {
-    Setup {
-        config,
-        rounds_only_if_needed,
-        idle_pods_first: true,
-        ..Setup::default()
-    }
 }
 
 /// Reads a scenario, and says what of it does not run here.

@@ -1,7 +1,6 @@
 //! What can happen to a twin after its handover: it loses its controller, its HPA comes back, or it has to return.
 
-use flyball_controller::config::Mode;
-use flyball_controller::run::setup::Setup;
+use flyball_controller::config::{Config, Mode};
 
 use super::*;
 use crate::handover::release::twins_of_release;
@@ -10,22 +9,20 @@ impl Scene {
     /// A controller with heartbeats and the search for twins, as `flyball controller` starts it.
     async fn watchful_controller(&self, mode: Mode, kind: Kind, registry: &Registry) -> Controller {
         let transport = self.cluster.transport();
-        let setup = Setup {
-            config: Config {
-                mode,
-                kinds: [kind].into(),
-                ..Config::default()
-            },
+        let config = Config {
+            mode,
+            kinds: [kind].into(),
             heartbeats: true,
-            twin_search: Some(transport.clone()),
-            ..Setup::default()
+            ..Config::default()
         };
-        let controller = setup.start(Surroundings {
-            transport: transport.clone(),
-            clock: self.cluster.clock.clone(),
-            registry: registry.clone(),
-            observer: Arc::new(Unobserved),
-        });
+        let mut surroundings = Surroundings::new(
+            transport.clone(),
+            self.cluster.clock.clone(),
+            registry.clone(),
+            Arc::new(Unobserved),
+        );
+        surroundings.twin_search = Some(transport.clone());
+        let controller = Controller::start(config, surroundings);
 
         self.pass(20).await;
         controller.unwrap()

@@ -1,7 +1,6 @@
 //! Situations in which a read or an early scale-up would harm the workload.
 
 use super::*;
-use crate::config::Mode;
 
 impl World {
     pub(super) fn set_manager(&self, manager: Option<&str>, replicas: i32) -> Value {
@@ -76,12 +75,12 @@ async fn an_ordinary_scale_down_is_no_undone_write() {
         (None, 9, 0),
         (Some("helm"), 300, 2),
     ] {
-        let mut setup = Setup {
-            assist: Some(Way::Write),
-            ..Setup::default()
+        let config = Config {
+            mode: Mode::assist(Way::Write),
+            downscale_stabilization: Duration::from_mins(1),
+            ..Config::default()
         };
-        setup.config.downscale_stabilization = Duration::from_mins(1);
-        let world = World::with_setup(setup, hpa("True")).await;
+        let world = World::with_config(config, hpa("True")).await;
 
         world.reverse(manager, seconds, replicas).await;
 
@@ -103,15 +102,16 @@ async fn the_surge_of_a_rollout_is_no_reason_to_scale_up() {
 
 #[tokio::test(start_paused = true)]
 async fn a_trigger_whose_value_depends_on_the_last_read_is_not_read() {
-    for assist in [Some(Way::Wake), Some(Way::Write), None] {
-        let mut setup = Setup {
-            assist,
-            ..Setup::default()
+    for mode in [
+        Mode::assist(Way::Wake),
+        Mode::assist(Way::Write),
+        Mode::Shadow,
+    ] {
+        let config = Config {
+            mode,
+            ..Config::default()
         };
-        if assist.is_none() {
-            setup.config.mode = Mode::Shadow;
-        }
-        let world = World::with_setup(setup, hpa("True")).await;
+        let world = World::with_config(config, hpa("True")).await;
 
         for is_cached in [false, true] {
             let mut owner = scaled_object(&json!({SYNC_PERIOD: "3"}), "False");
@@ -119,9 +119,9 @@ async fn a_trigger_whose_value_depends_on_the_last_read_is_not_read() {
             world.server.send(SCALED_OBJECTS, "MODIFIED", &owner);
             world.count(QUEUE, 1).await;
 
-            assert_eq!(world.count(QUEUE, 60).await > 0, is_cached, "{assist:?}");
+            assert_eq!(world.count(QUEUE, 60).await > 0, is_cached, "{mode:?}");
             let messages = json!(world.sent("/message")).to_string();
-            assert_eq!(messages.contains("excludePersistentLag"), assist.is_some());
+            assert_eq!(messages.contains("excludePersistentLag"), mode.acts());
         }
     }
 }

@@ -45,18 +45,20 @@ fn five_removed() -> Value {
     json!({"metadata": {"annotations": {"autoscaling.flyball.dev/scale-changes-v1": list}}})
 }
 
-fn managing() -> Setup {
-    Setup {
-        assist: Some(Way::Wake),
-        manage_scale_down: true,
-        ..Setup::default()
+fn managing() -> Config {
+    Config {
+        mode: Mode::Assist {
+            way: Way::Wake,
+            manages_scale_down: true,
+        },
+        ..Config::default()
     }
 }
 
 impl World {
     /// Six pods for a load that needs two. The ScaledObject has the annotation, a period of 3 s, and `more`.
     pub(super) async fn managed(hpa: Value, more: &[(&str, &str)]) -> Self {
-        let world = Self::with_setup(managing(), hpa).await;
+        let world = Self::with_config(managing(), hpa).await;
         world.annotate(more);
         world.set(6, 20);
         world
@@ -147,16 +149,16 @@ async fn the_decision_is_reported_long_after_other_events_would_be_dropped() {
 
 #[tokio::test(start_paused = true)]
 async fn without_the_field_or_the_flag_it_only_warns() {
-    let without_flag = Setup {
-        manage_scale_down: false,
+    let without_flag = Config {
+        mode: Mode::assist(Way::Wake),
         ..managing()
     };
 
-    for (setup, hpa, advice) in [
+    for (config, hpa, advice) in [
         (managing(), hpa("True"), "selectPolicy to Disabled"),
         (without_flag, disabled(), "--manage-scale-down"),
     ] {
-        let world = World::with_setup(setup, hpa).await;
+        let world = World::with_config(config, hpa).await;
         world.annotate(&[]);
         world.set(6, 20);
 
@@ -341,7 +343,7 @@ async fn it_gives_back_the_pods_of_several_steps() {
 
 #[tokio::test(start_paused = true)]
 async fn it_gives_back_what_an_earlier_process_has_stored() {
-    let world = World::with_setup(managing(), with_slow_scale_up()).await;
+    let world = World::with_config(managing(), with_slow_scale_up()).await;
     world.server.serve(RESTORE, five_removed());
 
     world.annotate(&[]);
@@ -460,7 +462,7 @@ async fn without_a_watch_the_status_tells_a_reset_from_a_scale_up() {
 
 #[tokio::test(start_paused = true)]
 async fn the_window_goes_on_if_the_metrics_were_read_before_the_handover() {
-    let world = World::with_setup(managing(), disabled()).await;
+    let world = World::with_config(managing(), disabled()).await;
     world.set(6, 20);
     world.written(40).await;
 

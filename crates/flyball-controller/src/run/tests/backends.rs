@@ -135,12 +135,12 @@ impl Stage {
         let server = Server::new(cluster.clone(), clock.clone());
         let reports = Arc::new(Reports::default());
         let registry = Registry::new();
-        let surroundings = Surroundings {
-            transport: Transport::in_process(server.clone()),
-            clock: clock.clone(),
-            registry: registry.clone(),
-            observer: reports.clone(),
-        };
+        let surroundings = Surroundings::new(
+            Transport::in_process(server.clone()),
+            clock.clone(),
+            registry.clone(),
+            reports.clone(),
+        );
         // No watch event ever shows the controller its own writes, so the check would stop all
         // syncs.
         let gates = Gates::default().with(Gate::StaleCacheCheck, false);

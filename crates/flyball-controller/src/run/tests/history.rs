@@ -1,27 +1,27 @@
 //! `--keep-history`: what a second controller makes of what the first one has stored.
 
 use super::*;
-use crate::sync::history::HistoryPlace;
+use crate::config::HistoryPlace;
 
 const MAPS: &str = "/api/v1/namespaces/flyball/configmaps";
 const MINUTE: Duration = Duration::from_mins(1);
 const START_MS: i64 = 946_684_800_000;
 
 impl World {
-    /// A controller with this setup, whose clock starts at `now_ms`. Its cache need not show its own writes.
-    pub(super) async fn with_setup(server: Scripted, mut setup: Setup, now_ms: i64) -> Self {
+    /// A controller with this configuration, whose clock starts at `now_ms`. Its cache need not show its own writes.
+    pub(super) async fn with_config(server: Scripted, mut config: Config, now_ms: i64) -> Self {
         let clock = Clock::starting_at(now_ms);
         let registry = Registry::new();
         let reports = Arc::new(Reports::default());
-        let surroundings = Surroundings {
-            transport: server.transport(),
-            clock: clock.clone(),
-            registry: registry.clone(),
-            observer: reports.clone(),
-        };
+        let surroundings = Surroundings::new(
+            server.transport(),
+            clock.clone(),
+            registry.clone(),
+            reports.clone(),
+        );
 
-        setup.config.gates = setup.config.gates.with(Gate::StaleCacheCheck, false);
-        let mut controller = setup.start(surroundings).unwrap();
+        config.gates = config.gates.with(Gate::StaleCacheCheck, false);
+        let mut controller = Controller::start(config, surroundings).unwrap();
         controller.wait_until_ready().await;
         Self {
             server,
@@ -67,11 +67,11 @@ fn requests(verb: &str) -> impl Iterator<Item = String> {
 }
 
 async fn leader(server: Scripted, now_ms: i64) -> World {
-    let setup = Setup {
+    let config = Config {
         history: Some(HistoryPlace::beside_lease("flyball", "lease")),
-        ..Setup::default()
+        ..Config::default()
     };
-    World::with_setup(server, setup, now_ms).await
+    World::with_config(server, config, now_ms).await
 }
 
 /// An HPA that may add or remove one pod in two minutes, without windows.

@@ -59,11 +59,11 @@ fn cluster_with(options: &[(&str, &str)]) -> Scripted {
 }
 
 async fn start(server: Scripted) -> World {
-    let setup = Setup {
+    let config = Config {
         idle_pods_first: true,
-        ..Setup::default()
+        ..Config::default()
     };
-    World::with_setup(server, setup, 946_684_800_000).await
+    World::with_config(server, config, 946_684_800_000).await
 }
 
 impl World {

@@ -29,7 +29,7 @@ fn conflict() -> Answer {
 
 impl World {
     async fn of(server: Scripted) -> Self {
-        Self::with_setup(server, Setup::default(), 946_684_800_000).await
+        Self::with_config(server, Config::default(), 946_684_800_000).await
     }
 
     /// The replica counts that were sent to the API server.

@@ -198,22 +198,18 @@ impl Run {
         let stop = CancellationToken::new();
         let sources =
             Sources::start(settings, transport, self.clock.clone(), stop.clone()).unwrap();
-        let setup = Setup {
-            pods: Some(sources.watched_pods()),
-            sources: Some(sources),
-            config: Config {
-                sync_period: Duration::from_secs(3),
-                ..Config::default()
-            },
-            ..Setup::default()
+        let config = Config {
+            sync_period: Duration::from_secs(3),
+            ..Config::default()
         };
-        let surroundings = Surroundings {
-            transport: self.server.transport(),
-            clock: self.clock.clone(),
-            registry: Registry::new(),
-            observer: Arc::new(Unobserved),
-        };
-        let controller = setup.start(surroundings).unwrap();
+        let mut surroundings = Surroundings::new(
+            self.server.transport(),
+            self.clock.clone(),
+            Registry::new(),
+            Arc::new(Unobserved),
+        );
+        surroundings.sources = Some(sources);
+        let controller = Controller::start(config, surroundings).unwrap();
         self.flyball = Some((controller, stop));
         self.clock.sleep(Duration::from_millis(100)).await;
     }

@@ -62,8 +62,8 @@ impl Day {
         self.controller.stop().await;
         self.cluster.state().set_watches(Watches::Work);
         self.clock.sleep(Duration::from_secs(1)).await;
-        let setup = self.config.clone().into();
-        self.controller = start(&self.cluster, &self.clock, setup, &Registry::new());
+        let config = self.config.clone();
+        self.controller = start(&self.cluster, &self.clock, config, &Registry::new());
     }
 
     async fn live(seed: u64, shared_reads_from: usize) -> Cluster {
@@ -80,14 +80,14 @@ impl Day {
     }
 }
 
-fn start(cluster: &Cluster, clock: &Clock, setup: Setup, registry: &Registry) -> Controller {
-    let surroundings = Surroundings {
-        transport: cluster.transport(),
-        clock: clock.clone(),
-        registry: registry.clone(),
-        observer: Arc::new(Unobserved),
-    };
-    setup.start(surroundings).unwrap()
+fn start(cluster: &Cluster, clock: &Clock, config: Config, registry: &Registry) -> Controller {
+    let surroundings = Surroundings::new(
+        cluster.transport(),
+        clock.clone(),
+        registry.clone(),
+        Arc::new(Unobserved),
+    );
+    Controller::start(config, surroundings).unwrap()
 }
 
 /// What happens in one odd second. It must not depend on what the controller has done.

@@ -104,7 +104,7 @@ impl Health {
     pub(crate) fn for_mode(self, mode: Mode) -> Self {
         let slow_adapter_ms = match mode {
             Mode::Shadow => self.slow_list_ms,
-            Mode::Act => PROMPT_MS,
+            Mode::Act | Mode::Assist { .. } => PROMPT_MS,
         };
         Self {
             slow_adapter_ms,

@@ -13,7 +13,7 @@ use http::Method;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::HistoryPlace;
+use crate::config::HistoryPlace;
 
 const KEY: &str = "history.json";
 /// Syncs wait for a read or a write, with all its attempts.

@@ -24,7 +24,6 @@ use super::managed::ManagedSync;
 use super::options::EffectiveOptions;
 use super::preconditions::{Outdated, PendingWrite};
 use super::read::TargetScale;
-use crate::config::Mode;
 use crate::sync::history::StoredHistory;
 use crate::sync::idle::TargetPods;
 use crate::sync::remembered::Remembered;
@@ -171,7 +170,7 @@ impl<'a> Attempt<'a> {
 
         if self.managed.is_some() {
             self.reconciler.follow_write(self.hpa, write);
-        } else if self.reconciler.actor.mode == Mode::Act {
+        } else if self.reconciler.actor.mode.acts() {
             self.reconciler.writes().wrote(&report.hpa, write, None);
         }
     }

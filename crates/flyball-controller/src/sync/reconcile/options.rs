@@ -10,7 +10,6 @@ use serde_json::{Map, Value, json};
 
 use super::Reconciler;
 use super::preconditions::Outdated;
-use crate::config::Mode;
 use crate::events::event::{Event, EventType};
 use crate::events::reminders::invalid_options;
 use crate::schedule::lanes;
@@ -29,7 +28,7 @@ pub(super) struct EffectiveOptions {
 impl Reconciler {
     /// A shadow has no options, because it is compared with a controller that ignores them.
     pub(super) fn effective_options(&self, hpa: &Arc<HorizontalPodAutoscaler>) -> EffectiveOptions {
-        let acts = self.actor.mode == Mode::Act;
+        let acts = self.actor.mode.acts();
         let scaled_objects = &self.cache.scaled_objects;
         // Ask this before reading the options: the ScaledObjects can arrive in between.
         let is_unknown = acts && scaled_objects.is_unknown(hpa);

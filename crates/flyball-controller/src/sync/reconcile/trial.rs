@@ -14,7 +14,6 @@ use flyball_hpa::trial::Failure;
 use flyball_hpa::{outdated, trial};
 
 use super::Reconciler;
-use crate::config::Mode;
 use crate::scale::client::ScaleTarget;
 use crate::sync::gather::FoundScale;
 use crate::sync::twin_conflict::{first_of_other_kind, same_kind_and_target};
@@ -28,7 +27,7 @@ impl Reconciler {
         policy: &Policy,
     ) -> Arc<HorizontalPodAutoscaler> {
         let hpa = &self.with_outdated(hpa);
-        let Some(id) = trial::due(hpa).filter(|_| self.actor.mode == Mode::Act) else {
+        let Some(id) = trial::due(hpa).filter(|_| self.actor.mode.acts()) else {
             return hpa.clone();
         };
         let result = Box::pin(self.trial(hpa, policy)).await;

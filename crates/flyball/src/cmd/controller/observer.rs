@@ -27,7 +27,7 @@ pub(crate) fn observer(
     journal: Option<Journal>,
 ) -> Arc<dyn Observer> {
     let observer: Arc<dyn Observer> = match config.mode {
-        Mode::Act => Arc::new(Logged),
+        Mode::Act | Mode::Assist { .. } => Arc::new(Logged),
         Mode::Shadow => {
             let shadow = Arc::new(Shadow::new(config, clock.clone()));
             tokio::spawn(super::release::follow(shadow.clone(), cluster, clock));

@@ -4,10 +4,11 @@ use std::sync::{Arc, OnceLock};
 
 use flyball_client::transport::Transport;
 use flyball_clock::Clock;
+use flyball_controller::config::Config;
 use flyball_controller::leader::lease::{Candidate, ElectionMetrics, Ended};
 use flyball_controller::leader::lifecycle::run_replica;
+use flyball_controller::metrics::sources::Sources;
 use flyball_controller::rights::MissingRights;
-use flyball_controller::run::setup::Setup;
 use flyball_controller::run::{Controller, Surroundings};
 use flyball_controller::sync::report::Observer;
 use flyball_controller::telemetry::admin::{Admin, Probes, Readers};
@@ -32,13 +33,17 @@ pub(crate) struct Replica {
     pub(crate) readers: Readers,
     /// Receives the reports of syncs.
     pub(crate) observer: Arc<dyn Observer>,
+    /// See [`Surroundings::sources`].
+    pub(crate) sources: Option<Sources>,
+    /// See [`Surroundings::twin_search`].
+    pub(crate) twin_search: Option<Transport>,
 }
 
 impl Replica {
     /// Runs the admin endpoint immediately, and the controller while this replica leads, until `stop`.
     pub(crate) async fn serve(
         self,
-        setup: Setup,
+        config: Config,
         listener: TcpListener,
         candidate: Option<Candidate>,
     ) -> crate::Result<Ended> {
@@ -50,6 +55,8 @@ impl Replica {
             stop,
             readers,
             observer,
+            sources,
+            twin_search,
         } = self;
 
         let running = Running::default();
@@ -81,12 +88,14 @@ impl Replica {
             clock,
             registry,
             observer,
+            sources,
+            twin_search,
         };
         let started = move |controller| {
             // It is set only here, so this cannot fail.
             let _ = running.set(controller);
         };
-        Ok(run_replica(setup, surroundings, candidate, stop, started).await?)
+        Ok(run_replica(config, surroundings, candidate, stop, started).await?)
     }
 }
 

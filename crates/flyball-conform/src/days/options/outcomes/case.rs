@@ -4,7 +4,6 @@ use std::fmt;
 use std::ops::Range;
 
 use flyball_controller::config::{self, Config};
-use flyball_controller::run::setup::Setup;
 use flyball_core::release::Release;
 use flyball_hpa::assist::Way;
 use flyball_hpa::kind::Kind;
@@ -113,20 +112,22 @@ impl Mode {
         matches!(self, Self::Twin | Self::Replace)
     }
 
-    pub(super) fn setup(self) -> Setup {
-        let mut setup = Setup::from(Config::default().in_release(Some(self.release())));
+    pub(super) fn config(self) -> Config {
+        let mut config = Config::default().in_release(Some(self.release()));
         match self {
-            Self::Shadow => setup.config.mode = config::Mode::Shadow,
-            Self::Wake => setup.assist = Some(Way::Wake),
-            Self::Write => setup.assist = Some(Way::Write),
+            Self::Shadow => config.mode = config::Mode::Shadow,
+            Self::Wake => config.mode = config::Mode::assist(Way::Wake),
+            Self::Write => config.mode = config::Mode::assist(Way::Write),
             Self::Managed | Self::ManagedWake | Self::ManagedWrite => {
-                setup.assist = Some(Way::Wake);
-                setup.manage_scale_down = true;
+                config.mode = config::Mode::Assist {
+                    way: Way::Wake,
+                    manages_scale_down: true,
+                };
             }
-            Self::Twin => setup.config.kinds = [Kind::Twin].into(),
+            Self::Twin => config.kinds = [Kind::Twin].into(),
             Self::Replace => {}
         }
-        setup
+        config
     }
 
     /// Gives the autoscaler what this mode needs. A managed scale-down keeps busy pods if the workload `has_jobs`.

@@ -77,7 +77,7 @@ impl Day {
                 && self.starts_flyball(second)
             {
                 let client = server.cluster().next_client();
-                let started = Process::start(&server, client, mode.setup(), None);
+                let started = Process::start(&server, client, mode.config(), None);
                 if let Some(killed) = flyball.replace(started) {
                     killed.stop.cancel();
                 }
@@ -293,7 +293,7 @@ fn reset(cluster: &mut Cluster, manager: &'static str) {
 
 #[cfg(test)]
 mod tests {
-    use flyball_controller::run::setup::Setup;
+    use flyball_controller::config::Config;
 
     use super::*;
 
@@ -316,11 +316,11 @@ mod tests {
 
         let client = cluster.next_client();
         let server = Server::new(0, cluster, Clock::starting_at(START.0));
-        let setup = Setup {
+        let config = Config {
             idle_pods_first: true,
-            ..Setup::default()
+            ..Config::default()
         };
-        let _flyball = Process::start(&server, client, setup, None);
+        let _flyball = Process::start(&server, client, config, None);
         server.clock().sleep(Duration::from_secs(320)).await;
         assert_eq!(server.cluster().warnings, [""; 0]);
 

@@ -34,32 +34,32 @@ impl Role {
     pub(super) const ALL: [Self; 4] = [Self::Shadow, Self::Assist, Self::Twin, Self::Replace];
 
     /// As the chart starts it.
-    fn setup(self) -> Setup {
+    fn setup(self) -> Config {
         // Writes change nothing in this cluster, so the check would stop all syncs.
         let gates = Gates::default().with(Gate::StaleCacheCheck, false);
-        let mut setup = Setup::from(Config {
+        let mut setup = Config {
             gates: gates.with(Gate::ConfigurableSyncPeriod, self == Self::Replace),
             workers: WORKERS,
             rate: UNLIMITED,
             shared_reads_from: 0,
             ..Config::default()
-        });
+        };
         setup.adapter_rate = Some(Rate {
             per_second: 20.0,
             burst: 30,
         });
 
         match self {
-            Self::Shadow | Self::ShadowOfTotals => setup.config.mode = Mode::Shadow,
+            Self::Shadow | Self::ShadowOfTotals => setup.mode = Mode::Shadow,
             Self::Assist => {
-                setup.assist = Some(Way::Wake);
-                setup.config.workers = ASSIST_WORKERS;
+                setup.mode = Mode::assist(Way::Wake);
+                setup.workers = ASSIST_WORKERS;
             }
-            Self::Twin => setup.config.kinds = [Kind::Twin].into(),
+            Self::Twin => setup.kinds = [Kind::Twin].into(),
             Self::Replace => {}
         }
         if matches!(self, Self::Twin | Self::Replace) {
-            setup.config.spread = Spread::of_percent(100).unwrap();
+            setup.spread = Spread::of_percent(100).unwrap();
         }
         setup
     }
@@ -219,7 +219,7 @@ pub(super) struct Case {
     pub(super) one_status_changes_in: Option<usize>,
     /// For the first autoscalers, the seconds at which their workload begins to need one more pod.
     pub(super) jumps: Vec<Vec<u64>>,
-    pub(super) change_setup: fn(&mut Setup),
+    pub(super) change_setup: fn(&mut Config),
 }
 
 impl Case {
@@ -354,19 +354,19 @@ impl Stage {
             reads: self.flyball_reads.clone(),
             clock: self.clock.clone(),
         };
-        let surroundings = Surroundings {
-            transport: Transport::in_process(Server::new(cluster, self.clock.clone())),
-            clock: self.clock.clone(),
-            registry: self.registry.clone(),
-            observer: match role {
+        let surroundings = Surroundings::new(
+            Transport::in_process(Server::new(cluster, self.clock.clone())),
+            self.clock.clone(),
+            self.registry.clone(),
+            match role {
                 Role::ShadowOfTotals => Arc::new(Compared(self.shadow.clone())),
                 _ => Arc::new(crate::sync::report::Unobserved),
             },
-        };
+        );
 
         let mut setup = role.setup();
         (case.change_setup)(&mut setup);
-        setup.start(surroundings).unwrap();
+        Controller::start(setup, surroundings).unwrap();
     }
 
     async fn run_until(&self, seconds: u64) {

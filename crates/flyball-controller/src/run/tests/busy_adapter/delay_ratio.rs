@@ -57,7 +57,7 @@ const ACTING: [Role; 3] = [Role::Assist, Role::Twin, Role::Replace];
 fn the_wait_for_a_worker_counts() {
     let mut case = fast_autoscalers(30, Source::Takes(1200));
     case.change_setup = |setup| {
-        setup.config.workers = 5;
+        setup.workers = 5;
         setup.never_yields = true;
     };
 

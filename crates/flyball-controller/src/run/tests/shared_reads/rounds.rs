@@ -409,13 +409,13 @@ async fn rounds_start_at_200_autoscalers_or_when_single_requests_exceed_the_limi
         let cluster = Cluster::new(clock.clone());
         (0..autoscalers).for_each(|app| cluster.state().create(app));
 
-        let mut setup = Setup {
+        let mut config = Config {
             rounds_only_if_needed,
-            ..Setup::default()
+            ..Config::default()
         };
-        setup.config.rate.per_second = per_second;
+        config.rate.per_second = per_second;
         let registry = Registry::new();
-        let controller = start(&cluster, &clock, setup, &registry);
+        let controller = start(&cluster, &clock, config, &registry);
         clock.sleep(Duration::from_secs(1)).await;
         controller.stop().await;
 

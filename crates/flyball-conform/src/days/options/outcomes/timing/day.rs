@@ -186,7 +186,7 @@ impl Day {
 
             if starts && has_flyball {
                 let client = server.cluster().next_client();
-                let started = Process::start(&server, client, mode.setup(), None);
+                let started = Process::start(&server, client, mode.config(), None);
                 if let Some(killed) = flyball.replace(started) {
                     killed.stop.cancel();
                 }
