@@ -33,7 +33,6 @@ use crate::metrics::totals::KnownTotal;
 use crate::sync::report::{Course, SyncReport};
 
 pub mod cause;
-pub mod page;
 pub mod past;
 mod pods;
 pub mod published;
@@ -45,12 +44,12 @@ mod rhythm;
 pub mod settings;
 pub mod watching;
 
-use cause::Why;
-use page::{Autoscaler, Difference, Example, OtherSetting, Page};
+use cause::Cause;
 use past::Past;
 use published::Published;
 use record::{Common, Record};
 use replay::Sight;
+use report::{Autoscaler, Difference, Example, OtherSetting, ShadowReport};
 use rhythm::Rhythm;
 use settings::{Evidence, Setting};
 
@@ -233,7 +232,7 @@ impl Shadow {
     }
 
     /// The report up to now.
-    pub fn page(&self) -> Page {
+    pub fn report(&self) -> ShadowReport {
         let state = self.state();
         let mut autoscalers: Vec<Autoscaler> = state
             .records
@@ -242,13 +241,14 @@ impl Shadow {
             .collect();
         // A stable sort: HPAs with equally many differences stay in order of names.
         autoscalers.sort_by_key(|one| std::cmp::Reverse(one.decisions - one.agreed));
-        Page {
+        ShadowReport {
             since: print(self.since),
             until: print(Instant(self.clock.now_ms())),
             decisions: autoscalers.iter().map(|one| one.decisions).sum(),
             agreed: autoscalers.iter().map(|one| one.agreed).sum(),
             settings: self.other_settings(&state),
             autoscalers,
+            not_compared: state.records.values().map(|one| one.not_compared).sum(),
         }
     }
 
@@ -263,7 +263,7 @@ impl Shadow {
             let seconds = |span: Span| format!("{}s", (span.0 + 500) / 1000);
             let own = seconds(self.period);
             let other = seconds(other);
-            (cause::Cause::SyncPeriod, own, other.clone(), other)
+            (Cause::SyncPeriod, own, other.clone(), other)
         });
         let all = explained.chain(period);
         let all = all.filter_map(|(cause, shadow, other_from, other_to)| {
@@ -279,7 +279,7 @@ impl Shadow {
 
     fn other_profile(&self, state: &State) -> Option<OtherSetting> {
         let mut causes = (state.records.values()).flat_map(|record| record.differences.keys());
-        let is_cause = causes.any(|why| matches!(why, Why::Release(_)));
+        let is_cause = causes.any(|cause| matches!(cause, Cause::Release(_)));
         is_cause.then(|| OtherSetting {
             flag: "--profile".to_owned(),
             shadow: self.settings.profile_name().to_owned(),
@@ -299,14 +299,12 @@ fn autoscaler(key: &ObjectKey, record: &Record) -> Autoscaler {
         Kind::Twin => format!("{}/{}", key.kind.short_name(), key.name),
     };
 
-    let unnamed = record.differences.keys().copied();
-    let unnamed = unnamed.filter(|why| !matches!(why, Why::Known(_)));
-    let all = unnamed.chain(cause::Cause::ALL.map(Why::Known));
-    let differences = all.filter_map(|why| {
-        let (count, last) = record.differences.get(&why)?;
-        Some(Difference {
-            cause: why.cause(),
-            text: why.text(),
+    let differences = record
+        .differences
+        .iter()
+        .map(|(&cause, (count, last))| Difference {
+            cause,
+            text: cause.text(),
             count: *count,
             last: Example {
                 at: print(last.at),
@@ -314,8 +312,7 @@ fn autoscaler(key: &ObjectKey, record: &Record) -> Autoscaler {
                 other: last.other,
                 shadow: last.shadow,
             },
-        })
-    });
+        });
 
     Autoscaler {
         namespace: key.namespace.clone(),

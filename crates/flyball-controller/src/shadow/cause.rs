@@ -3,10 +3,22 @@
 use flyball_core::release::Change;
 use serde::{Deserialize, Serialize};
 
-/// The cause of a difference.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+/// The cause of a difference; those that need attention come first. In JSON, the first three are `unexplained`, and only the
+/// text tells them apart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Cause {
+    /// The cluster has a release that differs from the shadow's profile by this change.
+    #[serde(rename = "unexplained", skip_deserializing)]
+    Release(#[serde(skip_serializing)] Change),
+    /// The sync of the other controller fails, and that of the shadow doesn't.
+    #[serde(rename = "unexplained", skip_deserializing)]
+    OtherFails,
+    /// The opposite, although the shadow could read the metrics.
+    #[serde(rename = "unexplained", skip_deserializing)]
+    ShadowFails,
+    /// With the same values, the shadow decides differently, and no other setting explains it.
+    Unexplained,
     /// The other controller has a different `--horizontal-pod-autoscaler-tolerance`.
     Tolerance,
     /// It has a different `--horizontal-pod-autoscaler-downscale-stabilization`.
@@ -17,39 +29,27 @@ pub enum Cause {
     SyncPeriod,
     /// The shadow cannot read a metric that the other controller can.
     MissingMetric,
+    /// Somebody else scaled the target.
+    ScaledByOther,
     /// The two read different values of a metric, or different pods.
     OtherSample,
     /// The two decided some seconds apart, and a window or a rate policy ended in between.
     OtherTime,
     /// The HPA changed between the two decisions.
     ChangedInBetween,
-    /// Somebody else scaled the target.
-    ScaledByOther,
     /// The decision depends on a time before the shadow was started.
     WindowNotSeen,
-    /// With the same values, the shadow decides differently, and no other setting explains it.
-    Unexplained,
 }
 
 impl Cause {
-    /// All causes; those that need attention come first.
-    pub const ALL: [Self; 11] = [
-        Self::Unexplained,
-        Self::Tolerance,
-        Self::DownscaleStabilization,
-        Self::InitializationPeriods,
-        Self::SyncPeriod,
-        Self::MissingMetric,
-        Self::ScaledByOther,
-        Self::OtherSample,
-        Self::OtherTime,
-        Self::ChangedInBetween,
-        Self::WindowNotSeen,
-    ];
-
     /// The cause in a sentence.
-    pub const fn text(self) -> &'static str {
-        match self {
+    pub fn text(self) -> String {
+        let text = match self {
+            Self::Release(change) => return format!("the releases of Kubernetes differ: {change}"),
+            Self::OtherFails => "only the shadow can decide; the status of the HPA says why",
+            Self::ShadowFails => {
+                "only the other controller can decide; the log of the shadow says why"
+            }
             Self::Tolerance => "the other controller has a different tolerance",
             Self::DownscaleStabilization => {
                 "the other controller has a different downscale stabilization"
@@ -65,7 +65,8 @@ impl Cause {
             Self::ScaledByOther => "another controller or a person scaled the target",
             Self::WindowNotSeen => "the decision depends on a time before the shadow was started",
             Self::Unexplained => "the same values lead to a different decision",
-        }
+        };
+        text.to_owned()
     }
 
     /// The flag to compare, if a setting differs.
@@ -84,35 +85,21 @@ impl Cause {
     }
 }
 
-/// A cause, or one that the released list of causes has no name for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Why {
-    /// The cluster has a release that differs from the shadow's profile by this change.
-    Release(Change),
-    /// The sync of the other controller fails, and that of the shadow doesn't.
-    OtherFails,
-    /// The opposite, although the shadow could read the metrics.
-    ShadowFails,
-    Known(Cause),
-}
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
 
-impl Why {
-    /// The nearest cause, for programs.
-    pub(super) const fn cause(self) -> Cause {
-        match self {
-            Self::Release(_) | Self::OtherFails | Self::ShadowFails => Cause::Unexplained,
-            Self::Known(cause) => cause,
-        }
-    }
+    use super::*;
 
-    pub(super) fn text(self) -> String {
-        match self {
-            Self::Release(change) => format!("the releases of Kubernetes differ: {change}"),
-            Self::OtherFails => "only the shadow can decide; the status of the HPA says why".into(),
-            Self::ShadowFails => {
-                "only the other controller can decide; the log of the shadow says why".into()
-            }
-            Self::Known(cause) => cause.text().into(),
+    #[test]
+    fn programs_see_the_newer_causes_as_unexplained() {
+        let release = Cause::Release(Change::Tolerance);
+        for cause in [release, Cause::OtherFails, Cause::ShadowFails] {
+            assert_eq!(json!(cause), "unexplained");
+            assert_eq!(
+                Cause::deserialize(json!(cause)).unwrap(),
+                Cause::Unexplained
+            );
         }
     }
 }

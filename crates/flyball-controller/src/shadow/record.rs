@@ -17,7 +17,7 @@ use flyball_core::time::{Instant, Span};
 use flyball_hpa::reading::Gathered;
 
 use crate::metrics::totals::{self, KnownTotal};
-use crate::shadow::cause::{Cause, Why};
+use crate::shadow::cause::Cause;
 use crate::shadow::past::{self, Past};
 use crate::shadow::published::{self, Published};
 use crate::shadow::release;
@@ -70,7 +70,7 @@ pub(super) struct Record {
     pub(super) decisions: u64,
     pub(super) agreed: u64,
     pub(super) not_compared: u64,
-    pub(super) differences: BTreeMap<Why, (u64, Disagreement)>,
+    pub(super) differences: BTreeMap<Cause, (u64, Disagreement)>,
 }
 
 /// A published decision that the shadow cannot explain yet. Its next sync may.
@@ -314,7 +314,7 @@ impl Record {
         // The other controller may recover at its next sync.
         if std::mem::replace(&mut self.in_doubt, true) {
             let size = sight.scale.spec;
-            let why = change.map_or(Why::OtherFails, Why::Release);
+            let why = change.map_or(Cause::OtherFails, Cause::Release);
             let difference = Disagreement {
                 at,
                 from: size,
@@ -373,13 +373,13 @@ impl Record {
         let why = if let Some(failure) = failure {
             failure
         } else if sight.scale.spec != last.to {
-            Why::Known(Cause::ScaledByOther)
+            Cause::ScaledByOther
         } else if common.other_is_slower {
-            Why::Known(Cause::SyncPeriod)
+            Cause::SyncPeriod
         } else if !sight.values.is_empty() && sight.values != last.values {
             release::in_decision(common.release, &self.question(&standing, common), &[sight])
                 .or_else(|| release::in_pods(common.release, &self.policy, &[sight]))
-                .map_or(Why::Known(Cause::OtherSample), Why::Release)
+                .map_or(Cause::OtherSample, Cause::Release)
         } else {
             self.why(&standing, &[sight], shadow, common)
         };
@@ -393,15 +393,15 @@ impl Record {
         has_failed: bool,
         published: &Published,
         common: &Common<'_>,
-    ) -> Option<Why> {
+    ) -> Option<Cause> {
         if misses_metric(sight, published) {
-            return Some(Why::Known(Cause::MissingMetric));
+            return Some(Cause::MissingMetric);
         }
         let mut pairs = sight.values.iter().zip(&published.values);
         let lacks = pairs.any(|(own, other)| *own == Slot::Empty && *other != Slot::Empty);
         (has_failed || lacks).then(|| {
             release::in_pods(common.release, &self.policy, &[sight])
-                .map_or(Why::ShadowFails, Why::Release)
+                .map_or(Cause::ShadowFails, Cause::Release)
         })
     }
 
@@ -412,7 +412,7 @@ impl Record {
         after: &Sight,
         shadow: Option<i32>,
         common: &Common<'_>,
-    ) -> Option<Why> {
+    ) -> Option<Cause> {
         let published = &waiting.published;
         if waiting.policy != self.policy {
             return None;
@@ -422,18 +422,18 @@ impl Record {
             let is_kept = published.from == published.to && after.scale.spec == published.to;
             let differs = is_kept && shadow != Some(published.to);
             let change = || release::in_pods(common.release, &self.policy, &[after]);
-            return differs.then(change)?.map(Why::Release);
+            return differs.then(change)?.map(Cause::Release);
         };
 
         // In its first sync, a controller may not know yet that another HPA selects the same pods.
-        if failure == Why::ShadowFails && waiting.before.history.recommendations.is_none() {
+        if failure == Cause::ShadowFails && waiting.before.history.recommendations.is_none() {
             return None;
         }
 
         // Pods may have changed since the other controller saw them, so one failure proves little.
         let fails = |before| self.own_failure(before, self.decided.is_none(), published, common);
         let is_lasting = self.sight.as_ref().is_none_or(|one| fails(one).is_some());
-        (is_lasting || failure == Why::Known(Cause::MissingMetric)).then_some(failure)
+        (is_lasting || failure == Cause::MissingMetric).then_some(failure)
     }
 
     /// Compares a published decision with the shadow's decision from the same values.
@@ -520,7 +520,7 @@ impl Record {
         self.agreed += 1;
     }
 
-    fn differ(&mut self, why: Why, last: Disagreement) {
+    fn differ(&mut self, why: Cause, last: Disagreement) {
         self.decisions += 1;
         let (count, latest) = self.differences.entry(why).or_insert((0, last));
         *count += 1;

@@ -239,9 +239,11 @@ impl World {
     }
 
     fn causes(&self) -> Vec<Cause> {
-        let page = self.shadow.page();
+        let page = self.shadow.report();
         let all = page.autoscalers.iter().flat_map(|one| &one.differences);
-        all.map(|difference| difference.cause).collect()
+        // As programs see them, for which several are `Unexplained`.
+        all.map(|one| serde_json::from_value(json!(one.cause)).expect("a cause"))
+            .collect()
     }
 }
 
@@ -284,7 +286,7 @@ async fn controllers_with_the_same_settings_agree_on_every_kind_of_metric() {
             let hpa = hpa(&metric, &behavior);
             let mut world = World::new(hpa, &Config::default(), Settings::default());
             world.run(40).await;
-            let page = world.shadow.page();
+            let page = world.shadow.report();
             assert!(page.decisions >= 100, "{page}");
             assert_eq!(page.agreed, page.decisions, "{metric} {behavior}\n{page}");
         }
@@ -313,7 +315,7 @@ async fn a_decision_is_repeated_with_the_pods_from_before_its_own_change() {
         assert_eq!(world.replicas, replicas);
         assert_eq!(world.causes(), [], "to {replicas}");
     }
-    assert_eq!(world.shadow.page().agreed, 5);
+    assert_eq!(world.shadow.report().agreed, 5);
 }
 
 #[tokio::test(start_paused = true)]
@@ -350,7 +352,7 @@ async fn another_tolerance_is_named_with_its_value() {
         };
         let mut world = World::new(hpa(&cpu(), &Value::Null), &config, settings);
         world.run(40).await;
-        let page = world.shadow.page();
+        let page = world.shadow.report();
         assert!(world.causes().contains(&Cause::Tolerance), "{page}");
         assert!(!world.causes().contains(&Cause::Unexplained), "{page}");
         let setting = &page.settings[0];
@@ -375,7 +377,7 @@ async fn another_stabilization_window_is_named() {
         };
         let mut world = World::new(hpa(&cpu(), &Value::Null), &config, settings);
         world.run(40).await;
-        let page = world.shadow.page();
+        let page = world.shadow.report();
         let causes = world.causes();
         assert!(causes.contains(&Cause::DownscaleStabilization), "{page}");
         assert!(!causes.contains(&Cause::Unexplained), "{page}");
@@ -403,7 +405,7 @@ async fn a_shadow_that_starts_later_has_not_seen_the_window_and_says_so_until_it
     world.run(20).await;
     let causes = world.causes();
     let allowed = |cause: &Cause| *cause == Cause::WindowNotSeen;
-    assert!(causes.iter().all(allowed), "{}", world.shadow.page());
+    assert!(causes.iter().all(allowed), "{}", world.shadow.report());
 }
 
 #[tokio::test(start_paused = true)]
@@ -450,13 +452,13 @@ async fn a_controller_that_has_stopped_does_not_agree() {
     let hpa = hpa(&cpu(), &Value::Null);
     let mut world = World::new(hpa, &Config::default(), Settings::default());
     world.run(3).await;
-    let agreed = world.shadow.page().agreed;
+    let agreed = world.shadow.report().agreed;
     world.load = 9000;
     for _ in 0..10 {
         world.shadow_syncs();
         world.clock.sleep(Duration::from_secs(15)).await;
     }
-    assert_eq!(world.shadow.page().agreed, agreed);
+    assert_eq!(world.shadow.report().agreed, agreed);
     assert_eq!(world.causes(), [Cause::OtherSample]);
 }
 
@@ -487,7 +489,7 @@ async fn edits_without_a_generation_are_no_differences() {
             world.shadow_syncs();
         }
         world.run(10).await;
-        let page = world.shadow.page();
+        let page = world.shadow.report();
         assert!(page.decisions >= 80, "{page}");
         assert_eq!(page.agreed, page.decisions, "{behavior}\n{page}");
     }
@@ -504,7 +506,7 @@ async fn a_decision_that_only_one_release_can_make_is_a_difference_with_its_prof
         let mut world = World::older(hpa.clone(), cluster, own);
         world.renamed = Some("main");
         world.run(5).await;
-        let page = world.shadow.page();
+        let page = world.shadow.report();
         assert!(page.decisions >= 10 && page.agreed == 0, "{page}");
         let printed = page.to_string();
         assert!(printed.contains(text), "{page}");
@@ -539,7 +541,7 @@ async fn the_release_is_named_if_the_same_values_give_other_replicas() {
         world.shadow_syncs();
         world.other_syncs();
         world.shadow_syncs();
-        let page = world.shadow.page();
+        let page = world.shadow.report();
         assert!(page.to_string().contains(text), "{page}");
     }
 }
@@ -561,17 +563,18 @@ fn a_summary_comes_first_and_percentages_are_rounded_down() {
         values_from_status: name == "api",
         differences: Vec::new(),
     };
-    let mut page = Page {
+    let mut page = ShadowReport {
         since: "2026-01-01T00:00:00Z".to_owned(),
         until: "2026-01-01T01:00:00Z".to_owned(),
         decisions: 4000,
         agreed: 3999,
         settings: Vec::new(),
         autoscalers: vec![one("web", 1999), one("api", 2000)],
+        not_compared: 0,
     };
     page.autoscalers[0].differences.push(Difference {
         cause: Cause::Tolerance,
-        text: Cause::Tolerance.text().to_owned(),
+        text: Cause::Tolerance.text(),
         count: 1,
         last: example,
     });
@@ -580,7 +583,7 @@ fn a_summary_comes_first_and_percentages_are_rounded_down() {
     let summary = "99.9% of 4,000 decisions of 2 HPAs agree; 1 HPA differs";
     assert_eq!(first, Some(summary));
     assert!(text.contains("for 1 HPA, it took External and Object values from the status"));
-    let read: Page =
+    let read: ShadowReport =
         serde_json::from_str(&serde_json::to_string(&page).expect("json")).expect("it");
     assert_eq!(read, page);
 }
@@ -592,7 +595,7 @@ async fn skipped_syncs_are_counted_and_neither_agree_nor_differ() {
     let hpa = hpa(&metrics()[0], &behaviors()[0]);
     let mut world = World::new(hpa, &Config::default(), Settings::default());
     world.run(2).await;
-    let before = world.shadow.page();
+    let before = world.shadow.report();
 
     for load in LOADS {
         let key = key_of(&world.hpa);
@@ -604,17 +607,15 @@ async fn skipped_syncs_are_counted_and_neither_agree_nor_differ() {
         world.clock.sleep(Duration::from_secs(15)).await;
     }
 
-    let report = report::ShadowReport::of(&world.shadow);
-    assert_eq!(report.page.autoscalers, before.autoscalers);
+    let report = world.shadow.report();
+    assert_eq!(report.autoscalers, before.autoscalers);
     assert_eq!(report.not_compared, LOADS.len() as u64);
     assert!(report.to_string().contains(" syncs were not compared, "));
 
-    // The released type must read the new report, and the new type an old one.
-    let json = serde_json::to_string(&report).unwrap();
-    assert_eq!(serde_json::from_str::<Page>(&json).unwrap(), report.page);
-    let old = serde_json::to_string(&before).unwrap();
-    let old: report::ShadowReport = serde_json::from_str(&old).unwrap();
-    assert_eq!(old.page, before);
+    // The report of an older shadow lacks the count.
+    let mut old = json!(before);
+    old.as_object_mut().unwrap().remove("notCompared").unwrap();
+    assert_eq!(serde_json::from_value::<ShadowReport>(old).unwrap(), before);
 }
 
 #[tokio::test(start_paused = true)]
@@ -641,7 +642,7 @@ async fn skipped_syncs_cause_no_difference_later() {
                 world.clock.sleep(rest).await;
             }
 
-            let page = world.shadow.page();
+            let page = world.shadow.report();
             assert_eq!(page.agreed, page.decisions, "{behavior} {skipped} {page:?}");
             assert!(page.agreed >= 20);
         }

@@ -4,8 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
 use flyball_clock::Clock;
-use flyball_controller::shadow::page::PATH;
-use flyball_controller::shadow::report::ShadowReport;
+use flyball_controller::shadow::report::{PATH, ShadowReport};
 use flyball_controller::telemetry::admin::client;
 use flyball_controller::telemetry::admin::client::PageError;
 use thiserror::Error;

@@ -4,7 +4,7 @@ use flyball_core::time::Span;
 use flyball_hpa::reading::Gathered;
 
 use super::{Common, PendingDecision, Record, SECONDS_LATE_MAX};
-use crate::shadow::cause::{Cause, Why};
+use crate::shadow::cause::Cause;
 use crate::shadow::published::Influence;
 use crate::shadow::release;
 use crate::shadow::replay::{PodsBetween, Question, Sight};
@@ -20,28 +20,28 @@ impl Record {
         sights: &[&Sight],
         shadow: i32,
         common: &mut Common<'_>,
-    ) -> Why {
+    ) -> Cause {
         let PendingDecision { published, at, .. } = waiting;
         let question = self.question(waiting, common);
         if let Some(change) = release::in_decision(common.release, &question, sights) {
-            return Why::Release(change);
+            return Cause::Release(change);
         }
 
         let recently = at.minus(self.period(common)).minus(self.period(common));
         if !published.current_spec || self.changed_at.is_some_and(|changed| changed >= recently) {
-            return Why::Known(Cause::ChangedInBetween);
+            return Cause::ChangedInBetween;
         }
 
         let low = published.from.min(shadow);
         let high = published.from.max(shadow);
         let moved_less = (low..=high).contains(&published.to);
         if !self.past.is_complete(*at) && published.past != Influence::None && moved_less {
-            return Why::Known(Cause::WindowNotSeen);
+            return Cause::WindowNotSeen;
         }
 
         match release::in_pods(common.release, &waiting.policy, sights) {
-            Some(change) => Why::Release(change),
-            None => Why::Known(self.cause(waiting, sights, common)),
+            Some(change) => Cause::Release(change),
+            None => self.cause(waiting, sights, common),
         }
     }
 

@@ -24,7 +24,7 @@ async fn a_pause_of_the_other_controller_is_not_blamed_on_its_tolerance() {
         world.clock.sleep(LATER).await;
     }
     assert_eq!(
-        (world.causes(), world.shadow.page().settings),
+        (world.causes(), world.shadow.report().settings),
         (vec![], vec![])
     );
 }

@@ -10,8 +10,7 @@ use flyball_controller::config::{Config, Mode};
 use flyball_controller::key::ObjectKey;
 use flyball_controller::metrics::totals::KnownTotal;
 use flyball_controller::shadow::Shadow;
-use flyball_controller::shadow::page::PATH;
-use flyball_controller::shadow::report::ShadowReport;
+use flyball_controller::shadow::report::PATH;
 use flyball_controller::sync::report::{Observer, SyncReport};
 use flyball_core::history::History;
 use flyball_trace::text;
@@ -119,7 +118,7 @@ impl Observer for Compared {
     }
 
     fn page(&self, path: &str) -> Option<serde_json::Value> {
-        let page = (path == PATH).then(|| ShadowReport::of(&self.0))?;
+        let page = (path == PATH).then(|| self.0.report())?;
         serde_json::to_value(page).ok()
     }
 }

@@ -158,7 +158,7 @@ fn a_shadow_reads_each_external_metric_once_and_agrees_with_all_scale_ups() {
     for hpa in 0..10 {
         assert_eq!(stage.flyball_reads.within(hpa, 0..end).len(), 1);
     }
-    let page = stage.shadow.page();
+    let page = stage.shadow.report();
     assert!(
         page.decisions >= 200 && page.agreed == page.decisions,
         "{page}"
