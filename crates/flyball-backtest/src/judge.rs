@@ -14,8 +14,8 @@ use flyball_sim::engine::world::World;
 use flyball_sim::tune::study::backlog::assumed_kind;
 use flyball_sim::tune::study::minimum::warning_on_minimum;
 use flyball_sim::tune::study::queue::QueueSummary;
-use flyball_sim::tune::study::verdict::{Verdict, search_for_first_screen};
-use flyball_sim::tune::study::{Goal, Rule, Study, set_manifest};
+use flyball_sim::tune::study::verdict::Verdict;
+use flyball_sim::tune::study::{Goal, Rule, Study};
 use flyball_text::screen::duration::duration_in_words;
 
 use crate::cause::{Causes, Reach};
@@ -214,7 +214,7 @@ impl Judge<'_> {
         goal.may_save = self.past.throttling == Throttling::Rare;
         goal.peak_percent = self.options.peak_percent;
         goal.fixed.clone_from(&self.options.keep);
-        set_manifest(&mut goal, &self.subject.manifest);
+        goal.set_manifest(&self.subject.manifest);
 
         let fixed = metrics.iter().enumerate();
         let fixed = fixed.filter(|(_, metric)| metric.why_fixed().is_some());
@@ -255,7 +255,7 @@ impl Judge<'_> {
     /// The pod-hours of the advice.
     fn advised_pod_hours(&self, today: &Model<'_>, world: World) -> Result<f64, String> {
         let study = Study::new(world, &self.goal(&today.metrics)).map_err(|why| why.to_string())?;
-        let verdict = search_for_first_screen(&study, study.usual_candidates(), &mut |_| true);
+        let verdict = study.search_for_first_screen(study.usual_candidates(), &mut |_| true);
         Ok(verdict.advised.pod_hours())
     }
 

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::simulation::annotations::{ACCEPTABLE_WAIT, START_TIME};
 use flyball_api::{autoscaling, time};
-use flyball_sim::engine::queue::set_arrivals;
 use flyball_sim::engine::run::Edit;
 use flyball_sim::engine::table::Table;
 use flyball_sim::engine::world::World;
@@ -146,7 +145,7 @@ impl Model<'_> {
         }
 
         if let Some((jobs, _)) = &self.queue {
-            set_arrivals(&mut world, &jobs.each_second());
+            world.set_arrivals(&jobs.each_second());
         }
         Ok(world)
     }

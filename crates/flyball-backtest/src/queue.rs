@@ -10,7 +10,6 @@ use flyball_api::simulation::annotations::ACCEPTABLE_WAIT;
 pub(crate) use flyball_api::simulation::annotations::FINISHED_JOBS;
 use flyball_manifest::keda::{COMPOSITE_METRIC, SCALED_OBJECT, ScaledObject};
 use flyball_sim::Second;
-use flyball_sim::engine::figures::yardstick::given_wait;
 use flyball_sim::engine::keda::plan::is_sum;
 use flyball_sim::scenario::queues::queue_metric;
 use flyball_sim::scenario::workers::GivenWorkers;
@@ -163,7 +162,10 @@ impl Queue {
             },
             job_ms: options.jobs.job_ms,
             workers: workers.map_err(String::from)?,
-            wait: given_wait(&options.yardstick, annotation(ACCEPTABLE_WAIT)).map_err(invalid)?,
+            wait: options
+                .yardstick
+                .given_wait(annotation(ACCEPTABLE_WAIT))
+                .map_err(invalid)?,
         }))
     }
 }

@@ -159,6 +159,15 @@ impl Cluster {
         self.get(path).await.map_err(|error| self.explained(error))
     }
 
+    /// The same cluster with another time limit for metrics.
+    #[must_use]
+    pub fn with_request_timeout(self, request_timeout: Duration) -> Self {
+        Self {
+            request_timeout,
+            ..self
+        }
+    }
+
     /// The minor version of the server's Kubernetes, such as 34. `None` if it doesn't tell, which some clusters forbid.
     pub async fn minor_version(&self) -> Option<u8> {
         let limited = self.with_time_limit(self.request_timeout);
@@ -294,13 +303,5 @@ impl Cluster {
             body: body.map(|(media_type, body)| (media_type, body.to_string().into_bytes())),
         };
         self.client.object(call).await
-    }
-}
-
-/// The same cluster with another time limit for metrics.
-pub fn with_request_timeout(cluster: Cluster, request_timeout: Duration) -> Cluster {
-    Cluster {
-        request_timeout,
-        ..cluster
     }
 }

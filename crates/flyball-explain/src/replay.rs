@@ -10,14 +10,13 @@ use flyball_core::groups::{GroupRule, Groups, Sums};
 use flyball_core::history::History;
 use flyball_core::metric::{Metric, Named};
 use flyball_core::options::PODS_BUSY;
-use flyball_core::options::busy::with_unknown_pods;
 use flyball_core::outcome::WriteResult;
 use flyball_core::policy::Policy;
 use flyball_core::snapshot::Previous;
 use flyball_core::step::Steps;
 use flyball_core::time::Instant;
 use flyball_hpa::lower;
-use flyball_hpa::options::{in_force, with_safe_replicas};
+use flyball_hpa::options::in_force;
 use flyball_hpa::reading::Gathered;
 use flyball_trace::convert;
 use flyball_trace::inputs::Summed;
@@ -143,8 +142,8 @@ fn verdict(
     };
     // The settings of a record have the autoscaler's safer rules already.
     let options = in_force(&Annotated::of(autoscaler), inputs.now, then.busy_pods());
-    let options = with_safe_replicas(options, then.safe_replicas());
-    let options = with_unknown_pods(options, then.unknown_pods());
+    let options = options.with_safe_replicas(then.safe_replicas());
+    let options = options.with_unknown_pods(then.unknown_pods());
     let verdict = inputs.verdict(Some(&options), &written, then.written_at);
     Ok((inputs, verdict))
 }

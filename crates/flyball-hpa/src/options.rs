@@ -55,14 +55,6 @@ pub fn in_force(options: &Annotated, now: Instant, busy_pods: Option<i32>) -> In
     }
 }
 
-/// The same options if only `safe_replicas` are sure to keep the busy pods.
-pub fn with_safe_replicas(mut options: InForce, safe_replicas: Option<i32>) -> InForce {
-    if let Some((busy, replicas)) = options.busy.as_mut().zip(safe_replicas) {
-        *busy = busy.with_safe_replicas(replicas);
-    }
-    options
-}
-
 /// A time after `now` before which [`in_force`] stays the same.
 pub fn same_until(options: &Annotated, now: Instant) -> Instant {
     let schedule = options.schedule.as_ref().map(|one| one.same_until(now.0));

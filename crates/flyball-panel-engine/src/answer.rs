@@ -142,7 +142,7 @@ impl Question {
     pub(crate) fn yardstick(&self, prepared: &Prepared) -> Yardstick {
         let mut yardstick = Yardstick::default();
         yardstick.is_recorded = self.recorded;
-        prepared.old_targets.apply_to(&mut yardstick);
+        yardstick.old_targets.clone_from(&prepared.old_targets);
         yardstick
     }
 }

@@ -10,7 +10,7 @@ use flyball_sim::tune::selection::full_name;
 use flyball_sim::tune::study::backlog::FixedBacklog;
 use flyball_sim::tune::study::minimum::record::CpuRecord;
 use flyball_sim::tune::study::suggestion::suggest;
-use flyball_sim::tune::study::{Goal, Rule, Study, Surge, set_manifest};
+use flyball_sim::tune::study::{Goal, Rule, Study, Surge};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -101,7 +101,7 @@ fn found(question: &Question) -> Result<Found, InputError> {
     let mut goal = Goal::default();
     goal.autoscaler = Some(full_name(&world.autoscalers[0]));
     goal.yardstick = yardstick;
-    set_manifest(&mut goal, today);
+    goal.set_manifest(today);
     let study = Study::new(world, &goal).map_err(InputError::new)?;
     let mut verdict = study.search(study.usual_candidates(), &mut |_| true);
     let record = CpuRecord::of_workload(&document.value()["workloads"][0], None);

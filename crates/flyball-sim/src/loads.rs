@@ -115,7 +115,7 @@ pub struct Reading {
     /// Converts the values to those of the metric, as from requests to cores.
     pub factor: Option<f64>,
     /// The column or the number of the pods, if the values are those of an average one.
-    pub(crate) replicas: Option<String>,
+    pub replicas: Option<String>,
     pub(crate) pod: PodAmounts,
     /// How many times the measured traffic is simulated.
     pub(crate) growth: Option<f64>,

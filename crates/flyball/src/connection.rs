@@ -9,8 +9,8 @@ use flyball_client::transport::choice::{ChosenCluster, ClusterChoice};
 use flyball_client::transport::kubeconfig::server_address;
 use flyball_client::transport::{ConnectError, Transport};
 use flyball_clock::Clock;
+use flyball_cluster::client::Cluster;
 use flyball_cluster::client::connect::connect;
-use flyball_cluster::client::{Cluster, with_request_timeout};
 use flyball_text::command_line::{CommandLine, export_commands};
 use thiserror::Error;
 
@@ -169,7 +169,7 @@ impl KubeconfigArgs {
         let chosen = self.find().map_err(|error| self.with_advice(error))?;
         let mut cluster = Cluster::new(chosen.for_user(progress::make_way)?, Clock::system());
         if let Some(limit) = request_timeout {
-            cluster = with_request_timeout(cluster, limit);
+            cluster = cluster.with_request_timeout(limit);
         }
 
         let limit = request_timeout.unwrap_or(CONNECT_LIMIT);

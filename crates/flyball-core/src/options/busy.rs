@@ -63,12 +63,24 @@ impl Busy {
     }
 }
 
-/// The same options if the load of so many of the pods that a scale-down waits for is `unknown`.
-pub fn with_unknown_pods(mut options: InForce, unknown: i32) -> InForce {
-    if let Some(busy) = &mut options.busy {
-        busy.unknown = unknown;
+impl InForce {
+    /// The same options if the load of so many of the pods that a scale-down waits for is `unknown`.
+    #[must_use]
+    pub fn with_unknown_pods(mut self, unknown: i32) -> Self {
+        if let Some(busy) = &mut self.busy {
+            busy.unknown = unknown;
+        }
+        self
     }
-    options
+
+    /// The same options if only `safe_replicas` are sure to keep the busy pods.
+    #[must_use]
+    pub fn with_safe_replicas(mut self, safe_replicas: Option<i32>) -> Self {
+        if let Some((busy, replicas)) = self.busy.as_mut().zip(safe_replicas) {
+            *busy = busy.with_safe_replicas(replicas);
+        }
+        self
+    }
 }
 
 /// For how long a scale-down has waited for busy pods, if one does.

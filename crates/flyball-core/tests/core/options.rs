@@ -2,7 +2,7 @@
 
 use flyball_core::condition::{Condition, ConditionKind, ConditionState, Phrase};
 use flyball_core::failure::{ComputeError, ScaleProblem};
-use flyball_core::options::busy::{Busy, with_unknown_pods};
+use flyball_core::options::busy::Busy;
 use flyball_core::options::{
     Fallback, InForce, METRICS_FAILING, Minimum, OVERRIDDEN, Override, Pause, SAFER_RULES,
     overridden,
@@ -180,7 +180,7 @@ fn a_timeout_that_ends_no_jobs_starts_when_no_pod_reports_one() {
     world.options.busy = Some(Busy::new(5, Span::seconds(120)).until_jobs_end());
 
     let sizes = [0, 0, 0, 4, 5, 0, 5, 5, 5].map(|unknown| {
-        world.options = with_unknown_pods(world.options.clone(), unknown);
+        world.options = world.options.clone().with_unknown_pods(unknown);
         step(&mut world)
     });
 

@@ -125,14 +125,16 @@ pub(crate) fn tabulate(load: &mut Load, end: Second, seed: u64) {
     }
 }
 
-/// Replaces the arrivals of the first workload's queues with these, in billionths of a job for each second.
-pub fn set_arrivals(world: &mut World, arrivals: &Arc<[i64]>) {
-    let loads = &mut Arc::make_mut(&mut world.workloads[0]).carries;
+impl World {
+    /// Replaces the arrivals of the first workload's queues with these, in billionths of a job for each second.
+    pub fn set_arrivals(&mut self, arrivals: &Arc<[i64]>) {
+        let loads = &mut Arc::make_mut(&mut self.workloads[0]).carries;
 
-    for (_, queue) in loads
-        .iter_mut()
-        .flat_map(|it| Arc::make_mut(it).queues.iter_mut())
-    {
-        queue.table = Some(arrivals.clone());
+        for (_, queue) in loads
+            .iter_mut()
+            .flat_map(|it| Arc::make_mut(it).queues.iter_mut())
+        {
+            queue.table = Some(arrivals.clone());
+        }
     }
 }

@@ -56,11 +56,6 @@ impl RecordedPods {
     }
 }
 
-/// Lets a reading multiply the values by this column, or by this number of pods.
-pub fn set_replicas(reading: &mut Reading, replicas: Option<String>) {
-    reading.replicas = replicas;
-}
-
 impl Candidates {
     /// If the user has named a column or a number, that is the only one.
     pub(super) fn among(all: &[Series], reading: &Reading) -> Result<Self, MeasuredError> {

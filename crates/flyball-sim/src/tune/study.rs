@@ -103,19 +103,20 @@ pub struct Goal {
     /// Fields of which the load can't show what other values would do, in the same form. They stay
     /// as they are, too, and no alternative changes them.
     pub unknown: Vec<String>,
-    start: Start,
+    /// What decides the replicas at second 0.
+    pub start: Start,
     /// The HPA or ScaledObject that the user has written; null if that is not known.
     manifest: Value,
     names: FieldNames,
 }
 
-/// Lets a study take the paths and the triggers of the HPA or ScaledObject that the user has written.
-pub fn set_manifest(goal: &mut Goal, manifest: &Value) {
-    goal.manifest = manifest.clone();
-    goal.names = FieldNames::of(manifest);
-}
-
 impl Goal {
+    /// Lets a study take the paths and the triggers of the HPA or ScaledObject that the user has written.
+    pub fn set_manifest(&mut self, manifest: &Value) {
+        self.manifest = manifest.clone();
+        self.names = FieldNames::of(manifest);
+    }
+
     /// Whether a field must stay as it is.
     fn keeps(&self, field: &str) -> bool {
         self.keeping(field).is_some() || self.is_unknown(field)

@@ -24,8 +24,8 @@ use flyball_sim::tune::study::kept::keeps_a_field;
 use flyball_sim::tune::study::queue::QueueSummary;
 use flyball_sim::tune::study::suggestion::SuggestedChange;
 use flyball_sim::tune::study::text::{DetailedVerdict, FirstScreen, use_names_of};
-use flyball_sim::tune::study::verdict::{Verdict, search_for_first_screen, set_contradiction};
-use flyball_sim::tune::study::{Fields, Goal, Study, set_manifest};
+use flyball_sim::tune::study::verdict::Verdict;
+use flyball_sim::tune::study::{Fields, Goal, Study};
 use serde_json::Value;
 
 use self::delivery::Delivery;
@@ -217,7 +217,7 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
     let contradiction = sources
         .iter()
         .find_map(|it| it.export.contradiction.clone());
-    set_contradiction(&mut verdict, contradiction);
+    verdict.contradiction = contradiction;
 
     if !args.output.is_text() {
         let problem = problem(args, &scenarios, hpa)?;
@@ -440,7 +440,7 @@ fn goal(args: &Args, source: Option<&Source>) -> Goal {
     goal.yardstick.is_target = args.pain == Some(OverloadMeasure::Above);
     goal.yardstick.is_recorded &= args.pain.is_none();
     if args.pain == Some(OverloadMeasure::Unserved) {
-        Burst::ToLimit.apply_to(&mut goal.yardstick);
+        goal.yardstick.burst = Burst::ToLimit;
     }
 
     goal.has_period = args.feature_gates.enabled(Gate::ConfigurableSyncPeriod);
@@ -448,8 +448,8 @@ fn goal(args: &Args, source: Option<&Source>) -> Goal {
     goal.seeds = args.seeds;
     if let Some(source) = source {
         goal.autoscaler.clone_from(&source.hpa);
-        source.export.start.apply_to(&mut goal);
-        set_manifest(&mut goal, source.manifest().unwrap_or(&Value::Null));
+        goal.start = source.export.start;
+        goal.set_manifest(source.manifest().unwrap_or(&Value::Null));
     }
     goal.fixed.clone_from(&args.keep);
     goal
@@ -469,7 +469,7 @@ fn verdict(args: &Args, study: &Study, found: Option<&Found>) -> crate::Result<V
         if prints_all || args.point.is_some() {
             study.search_from(found, candidates, &mut go_on)
         } else {
-            search_for_first_screen(study, candidates, &mut go_on)
+            study.search_for_first_screen(candidates, &mut go_on)
         }
     });
 

@@ -3,7 +3,6 @@
 use std::path::Path;
 
 use flyball_hpa::assist::Way;
-use flyball_sim::engine::figures::measured_cpu::set_was_at_limit;
 use flyball_sim::engine::figures::yardstick::Yardstick;
 use flyball_sim::scenario::Scenario;
 use flyball_sim::scenario::fit::RecordingFit;
@@ -231,8 +230,8 @@ impl ScenarioArgs {
     /// What overload is, and what pods cost.
     pub(crate) fn yardstick(&self, source: &Source) -> Yardstick {
         let mut yardstick = self.measure.yardstick(source.export.measured_cpu);
-        set_was_at_limit(&mut yardstick, source.export.was_at_limit);
-        source.old_targets.apply_to(&mut yardstick);
+        yardstick.was_at_limit = source.export.was_at_limit;
+        yardstick.old_targets.clone_from(&source.old_targets);
         yardstick
     }
 

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use flyball_manifest::objects::Object;
-use flyball_sim::loads::replicas::{RecordedPods, set_replicas};
+use flyball_sim::loads::replicas::RecordedPods;
 use flyball_sim::loads::{FORMATS, Reading};
 use flyball_sim::scenario::load_argument::arrivals::QueueArgument;
 use flyball_sim::scenario::load_argument::doubts::{LoadDoubts, UnitDoubt};
@@ -251,7 +251,7 @@ impl<'a> Loads<'a> {
         reading.columns.clone_from(&self.args.load_column);
         reading.unit.clone_from(&self.args.load_unit);
         reading.factor = self.args.load_factor;
-        set_replicas(&mut reading, self.args.load_replicas.clone());
+        reading.replicas.clone_from(&self.args.load_replicas);
         reading
     }
 

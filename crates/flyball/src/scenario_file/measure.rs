@@ -1,8 +1,8 @@
 //! The flags that say what overload is and what pods cost.
 
 use flyball_api::simulation::values::parse_wait;
-use flyball_sim::engine::figures::capacity::{Given, set_overload_weight};
-use flyball_sim::engine::figures::yardstick::{Yardstick, set_wait};
+use flyball_sim::engine::figures::capacity::Given;
+use flyball_sim::engine::figures::yardstick::Yardstick;
 use flyball_sim::scenario::measured_cpu::MeasuredCpu;
 use flyball_sim::tune::study::score::OVERLOAD_WEIGHT;
 
@@ -31,7 +31,7 @@ impl MeasureArgs {
             measured.apply_to(&mut yardstick);
         }
         yardstick.price = self.price;
-        set_wait(&mut yardstick, self.wait);
+        yardstick.wait = self.wait;
         yardstick
     }
 }
@@ -46,7 +46,7 @@ pub(crate) struct WeightArgs {
 
 impl WeightArgs {
     pub(crate) const fn apply_to(self, yardstick: &mut Yardstick) {
-        set_overload_weight(yardstick, self.overload_weight);
+        yardstick.overload_weight = Some(self.overload_weight);
     }
 }
 

@@ -9,7 +9,6 @@ use serde_json::json;
 use super::workloads::{HPA, NOW, many, on_cpu, on_queues};
 use super::{Reader, Server, again, groups, overview, reports};
 use crate::client::waits::awaited;
-use crate::client::with_request_timeout;
 use crate::collect::metrics::queue::AT_ONCE;
 use crate::doctor::examination::examination;
 
@@ -91,7 +90,7 @@ async fn triggers_that_also_hang_for_the_controller_are_failing_and_are_asked_la
 #[tokio::test(start_paused = true)]
 async fn a_longer_time_limit_gets_the_values_of_a_slow_api() {
     let cluster = mixed(2, (EXTERNAL, 12)).cluster();
-    let cluster = with_request_timeout(cluster, Duration::from_secs(30));
+    let cluster = cluster.with_request_timeout(Duration::from_secs(30));
 
     assert_eq!(
         groups(&again(&mut Reader::new(&cluster)).await, "mail"),
@@ -107,7 +106,7 @@ async fn the_time_limit_cuts_off_no_large_list() {
         "/metrics.k8s.io/v1beta1/pods",
     ] {
         let cluster = mixed(20, (list, 2)).cluster();
-        let cluster = with_request_timeout(cluster, Duration::from_millis(500));
+        let cluster = cluster.with_request_timeout(Duration::from_millis(500));
 
         let found = reports(&again(&mut Reader::new(&cluster)).await, "web");
 

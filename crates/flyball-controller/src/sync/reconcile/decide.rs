@@ -6,13 +6,12 @@ use std::borrow::Cow;
 
 use flyball_core::decide::{Decider, Decision};
 use flyball_core::history::History;
-use flyball_core::options::busy::with_unknown_pods;
 use flyball_core::options::{apply, conclude};
 use flyball_core::outcome::{Outcome, WriteResult};
 use flyball_core::snapshot::Snapshot;
 use flyball_core::step::Steps;
 use flyball_core::time::Instant;
-use flyball_hpa::options::{in_force, with_safe_replicas};
+use flyball_hpa::options::in_force;
 use flyball_hpa::pod_load::ProtectedPods;
 use flyball_trace::inputs::Inputs;
 
@@ -97,8 +96,8 @@ impl Attempt<'_> {
         let protected = busy.count.map(ProtectedPods::total);
         let unknown = busy.count.unwrap_or_default().unknown;
         let options = in_force(&self.options.values, snapshot.now, protected);
-        let options = with_unknown_pods(options, unknown);
-        let mut options = with_safe_replicas(options, busy.safe_replicas);
+        let options = options.with_unknown_pods(unknown);
+        let mut options = options.with_safe_replicas(busy.safe_replicas);
         if let Some(managed) = self.managed {
             managed.add_pauses(self, &mut options);
         }

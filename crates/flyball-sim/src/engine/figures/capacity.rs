@@ -41,18 +41,6 @@ pub enum Burst {
     ToLimit,
 }
 
-impl Burst {
-    /// Lets a yardstick count on this.
-    pub const fn apply_to(self, yardstick: &mut Yardstick) {
-        yardstick.burst = self;
-    }
-}
-
-/// Sets how many running pods a missing one counts as, when settings are compared.
-pub const fn set_overload_weight(yardstick: &mut Yardstick, weight: f64) {
-    yardstick.overload_weight = Some(weight);
-}
-
 /// The user's value for what one pod can serve: `800m`, `150%` of its request, or `METRIC=40`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Given {

@@ -60,11 +60,6 @@ pub fn was_at_limit(world: &World, at: usize, recorded: Option<&RecordedPods>) -
     is_often_at_limit(usage)
 }
 
-/// Stores the result of [`was_at_limit`], so that runs with other settings use it, too.
-pub const fn set_was_at_limit(yardstick: &mut Yardstick, was_at_limit: Option<bool>) {
-    yardstick.was_at_limit = was_at_limit;
-}
-
 /// `usage` has the part of its limit that a pod uses in each second. A load that is often beyond the limit was not cut off by it.
 fn is_often_at_limit(usage: impl Iterator<Item = f64>) -> bool {
     let mut seconds = 0;

@@ -7,7 +7,6 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_core::metric::Aim;
 
 use super::name;
-use crate::engine::figures::yardstick::Yardstick;
 use crate::engine::world::Autoscaler;
 
 /// The autoscalers of the unchanged manifests.
@@ -15,11 +14,6 @@ use crate::engine::world::Autoscaler;
 pub struct OldTargets(pub(crate) Vec<HorizontalPodAutoscaler>);
 
 impl OldTargets {
-    /// Lets a yardstick take capacities from these.
-    pub fn apply_to(&self, yardstick: &mut Yardstick) {
-        yardstick.old_targets.clone_from(self);
-    }
-
     /// The autoscaler with the old target for each metric that had one.
     pub(super) fn restore(&self, autoscaler: &Autoscaler) -> Autoscaler {
         let mut restored = autoscaler.clone();

@@ -21,40 +21,33 @@ pub struct Yardstick {
     /// The price of one pod for one hour, in any currency.
     pub price: Option<f64>,
     /// How many running pods a missing one counts as, when settings are compared.
-    pub(crate) overload_weight: Option<f64>,
+    pub overload_weight: Option<f64>,
     /// How much CPU a pod can count on.
-    pub(crate) burst: Burst,
+    pub burst: Burst,
     /// Whether only the load at second 0 was measured.
     pub(crate) is_from_status: bool,
     /// Whether the recorded pods were at their CPU limit; `None` if a replay has to show that.
-    pub(crate) was_at_limit: Option<bool>,
-    pub(super) old_targets: OldTargets,
+    pub was_at_limit: Option<bool>,
+    /// The targets from which capacities are taken.
+    pub old_targets: OldTargets,
     /// The seconds that a job may wait. It replaces the autoscaler's annotation.
-    pub(crate) wait: Option<Second>,
-}
-
-/// Sets the seconds that a job may wait.
-pub const fn set_wait(yardstick: &mut Yardstick, wait: Option<Second>) {
-    yardstick.wait = wait;
-}
-
-/// The seconds that a job may wait, if the user has said that with a flag or in this annotation.
-pub fn given_wait(
-    yardstick: &Yardstick,
-    annotation: Option<&str>,
-) -> Result<Option<Second>, InputError> {
-    let annotated = annotation.filter(|_| yardstick.wait.is_none());
-    let annotated = annotated.map(parse_wait).transpose();
-
-    Ok(yardstick
-        .wait
-        .or(annotated.map_err(|why| why.at(ACCEPTABLE_WAIT))?))
+    pub wait: Option<Second>,
 }
 
 impl Yardstick {
-    /// [`given_wait`] for an autoscaler.
+    /// The seconds that a job may wait, if the user has said that with a flag or in this annotation.
+    pub fn given_wait(&self, annotation: Option<&str>) -> Result<Option<Second>, InputError> {
+        let annotated = annotation.filter(|_| self.wait.is_none());
+        let annotated = annotated.map(parse_wait).transpose();
+
+        Ok(self
+            .wait
+            .or(annotated.map_err(|why| why.at(ACCEPTABLE_WAIT))?))
+    }
+
+    /// [`Self::given_wait`] for an autoscaler.
     pub(crate) fn wait_of(&self, autoscaler: &Autoscaler) -> Result<Option<Second>, InputError> {
         let annotation = autoscaler.hpa.metadata.annotations.get(ACCEPTABLE_WAIT);
-        given_wait(self, annotation.map(String::as_str))
+        self.given_wait(annotation.map(String::as_str))
     }
 }

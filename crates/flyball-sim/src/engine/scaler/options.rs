@@ -4,7 +4,6 @@ use flyball_api::options::Annotated;
 use flyball_core::decide::{Decider, Decision, decide_with};
 use flyball_core::history::History;
 use flyball_core::metric::Metric;
-use flyball_core::options::busy::with_unknown_pods;
 use flyball_core::options::{InForce, apply};
 use flyball_core::policy::Policy;
 use flyball_core::safer::{SaferRule, SaferRules, container_present};
@@ -71,7 +70,7 @@ impl Options {
         let now = snapshot.now.plus(self.shift);
         if now >= self.until || protected.is_some() {
             let options = in_force(&self.annotated, now, protected.map(ProtectedPods::total));
-            self.in_force = with_unknown_pods(options, protected.unwrap_or_default().unknown);
+            self.in_force = options.with_unknown_pods(protected.unwrap_or_default().unknown);
             self.until = same_until(&self.annotated, now);
             if !R::STATUS {
                 self.in_force.safer = SaferRules::default();

@@ -1,7 +1,6 @@
 //! The replicas with which other settings start. They must be those with which `flyball simulate` starts the changed files, or the
 //! printed results would differ from its own.
 
-use super::Goal;
 use crate::engine::start::at_target;
 use crate::engine::world::{Autoscaler, Workload};
 use crate::scenario::load_argument::Wish;
@@ -29,11 +28,6 @@ impl Start {
         } else {
             Self::AtLeastMinimum
         }
-    }
-
-    /// Lets a study with this goal start like this.
-    pub const fn apply_to(self, goal: &mut Goal) {
-        goal.start = self;
     }
 
     /// The replicas of a workload whose autoscaler `old` is replaced with `new`.

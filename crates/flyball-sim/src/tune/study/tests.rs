@@ -290,7 +290,7 @@ fn the_first_screen_is_the_same_without_the_trade_offs() {
         let study = Study::new(scenario(&changes).world().unwrap(), &Goal::default()).unwrap();
 
         let whole = search(&study, 100);
-        let short = verdict::search_for_first_screen(&study, 100, &mut |_| true);
+        let short = study.search_for_first_screen(100, &mut |_| true);
 
         assert_eq!(
             text::FirstScreen(&short, Screen::PIPE).to_string(),

@@ -81,7 +81,7 @@ pub struct Verdict {
     pub(super) maximum_outcome: Option<MaximumOutcome>,
     /// Why a recording speaks against all of this.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) contradiction: Option<String>,
+    pub contradiction: Option<String>,
     /// The notes with their places in the text.
     #[serde(skip)]
     pub(super) placed_notes: Vec<Note>,
@@ -126,40 +126,35 @@ pub struct Judged {
     pub advised: Usage,
 }
 
-/// Lets a verdict begin with why a recording speaks against it.
-pub fn set_contradiction(verdict: &mut Verdict, sentences: Option<String>) {
-    verdict.contradiction = sentences;
-}
-
-/// Like [`Study::search`], for a caller that only prints the first screen. Trade-offs can take most of the time, so the verdict has
-/// them only if that screen refers to one.
-pub fn search_for_first_screen(
-    study: &Study,
-    candidates: usize,
-    go_on: &mut dyn FnMut(usize) -> bool,
-) -> Verdict {
-    if let Some(queue) = &study.queue {
-        return study.search_queue(queue, Some(Vec::new()), candidates, go_on);
-    }
-
-    let mut descent = Descent::new(study, candidates, go_on);
-    let (advice, steps) = descent.run();
-
-    let needs_tradeoffs = advice.set.is_empty()
-        || has_many_flaps(&advice.results.given)
-        || descent.has_alternative(&advice, &steps);
-    if needs_tradeoffs {
-        study.with_tradeoffs(descent, &advice, &steps, None, candidates)
-    } else {
-        study.verdict(&advice, None, |set| descent.tested(set))
-    }
-}
-
 impl Study {
     /// Tries at most `candidates` settings. `go_on` gets the number so far after each few; if it
     /// returns false, the best until then is judged.
     pub fn search(&self, candidates: usize, go_on: &mut dyn FnMut(usize) -> bool) -> Verdict {
         self.search_from(None, candidates, go_on)
+    }
+
+    /// Like [`Self::search`], for a caller that only prints the first screen. Trade-offs can take most of the time, so the verdict has
+    /// them only if that screen refers to one.
+    pub fn search_for_first_screen(
+        &self,
+        candidates: usize,
+        go_on: &mut dyn FnMut(usize) -> bool,
+    ) -> Verdict {
+        if let Some(queue) = &self.queue {
+            return self.search_queue(queue, Some(Vec::new()), candidates, go_on);
+        }
+
+        let mut descent = Descent::new(self, candidates, go_on);
+        let (advice, steps) = descent.run();
+
+        let needs_tradeoffs = advice.set.is_empty()
+            || has_many_flaps(&advice.results.given)
+            || descent.has_alternative(&advice, &steps);
+        if needs_tradeoffs {
+            self.with_tradeoffs(descent, &advice, &steps, None, candidates)
+        } else {
+            self.verdict(&advice, None, |set| descent.tested(set))
+        }
     }
 
     /// Like [`Self::search`], but it lists the points of a full search as the trade-offs.
