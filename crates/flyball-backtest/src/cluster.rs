@@ -58,7 +58,7 @@ pub async fn objects(
         objects.push(slim(&item));
     };
     let skip = |resource: Resource, error| skipped(&resource.qualified_name(), error);
-    list::autoscalers_with(cluster, namespace, &resources, keep, skip).await?;
+    list::autoscalers(cluster, namespace, &resources, keep, skip).await?;
 
     note_zones(cluster, &mut objects).await;
 

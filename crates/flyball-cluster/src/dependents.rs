@@ -15,7 +15,7 @@ use serde_json::Value;
 use crate::adapter::api_services::{ApiService, ApiServices, group_of};
 use crate::client::{Cluster, ClusterError};
 use crate::helm_release::Arguments;
-use crate::list::autoscalers_with;
+use crate::list;
 
 const SERVES: &str = "--serve-custom-metrics";
 const HAS_RULES: &str = "--adapter-config";
@@ -247,7 +247,7 @@ async fn watched(
                 failure = Some(error);
             }
         };
-        match autoscalers_with(
+        match list::autoscalers(
             cluster,
             namespace,
             &[other],

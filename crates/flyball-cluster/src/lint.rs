@@ -49,7 +49,7 @@ pub async fn objects(
     };
     let mut failures = Vec::new();
     let skip = |resource, error| failures.push((resource, error));
-    list::autoscalers_with(cluster, namespace, &RESOURCES, add, skip).await?;
+    list::autoscalers(cluster, namespace, &RESOURCES, add, skip).await?;
 
     for (resource, error) in failures {
         if cluster.may_have(resource).await {

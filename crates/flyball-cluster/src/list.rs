@@ -40,7 +40,7 @@ fn path(resource: Resource, namespace: Option<&str>) -> String {
 ///
 /// # Errors
 /// The HPAs can't be listed, or there is no such namespace.
-pub async fn autoscalers_with(
+pub async fn autoscalers(
     cluster: &Cluster,
     namespace: Option<&str>,
     others: &[Resource],

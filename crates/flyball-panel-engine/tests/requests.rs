@@ -1,4 +1,4 @@
-//! Requests as the page sends them. Those of the released routes are tested in `flyball-panel`.
+//! Requests as the page sends them. `flyball-panel` tests more of them through its server.
 #![expect(clippy::unwrap_used, reason = "a test fails by a panic")]
 
 use base64::Engine as _;

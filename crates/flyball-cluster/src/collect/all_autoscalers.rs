@@ -6,7 +6,7 @@ use flyball_hpa::keda::period::fields_of_period;
 use serde_json::Value;
 
 use crate::client::{Cluster, ClusterError};
-use crate::list::autoscalers_with;
+use crate::list;
 
 /// All autoscalers, of one namespace or of the cluster.
 ///
@@ -66,7 +66,7 @@ async fn with_others(
         failure = Some(error)
             .filter(|error| !matches!(error, ClusterError::Refused(_) | ClusterError::Gateway(_)));
     };
-    autoscalers_with(cluster, namespace, others, keep, skipped).await?;
+    list::autoscalers(cluster, namespace, others, keep, skipped).await?;
     failure.map_or(Ok(all), Err)
 }
 

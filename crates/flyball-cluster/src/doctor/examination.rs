@@ -82,7 +82,9 @@ struct Explained {
     expects_usage: bool,
 }
 
-/// [`super::examine_with`], with the table of the autoscalers.
+/// Runs every check for the autoscalers of `namespace`; only the first one if the server can't be reached. With `as_controller`,
+/// it also checks the permissions that a controller needs in that namespace. An empty name means all namespaces.
+/// `profile` is the release that the controller of all autoscalers follows, if one was chosen.
 pub async fn examination(
     cluster: &Cluster,
     namespace: &str,

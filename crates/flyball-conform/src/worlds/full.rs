@@ -1,4 +1,4 @@
-//! Runs a scenario on the embedded API server, with the released controller, in virtual time.
+//! Runs a scenario on the embedded API server, with the real controller, in virtual time.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};

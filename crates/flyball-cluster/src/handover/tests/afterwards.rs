@@ -3,6 +3,7 @@
 use flyball_controller::config::{Config, Mode};
 
 use super::*;
+use crate::doctor::examination::examination;
 use crate::handover::release::twins_of_release;
 
 impl Scene {
@@ -29,7 +30,9 @@ impl Scene {
     }
 
     async fn doctor(&self) -> String {
-        let report = crate::doctor::examine_with(&self.cluster, "default", None, None).await;
+        let report = Box::pin(examination(&self.cluster, "default", None, None))
+            .await
+            .report();
         format!("{report:?}")
     }
 

@@ -8,11 +8,7 @@ use serde_json::{Value, json};
 use super::{COLLECTED, scaled_object};
 
 /// If the objects are a bundle, only its autoscaler and what a simulation reads around it, as manifests. Otherwise all of them.
-pub fn as_manifests(objects: Vec<Object>) -> Vec<Object> {
-    manifests_of_bundle(objects, &mut Vec::new())
-}
-
-/// [`as_manifests`]. `notes` gets a warning if the bundle lacks something that changes the simulation.
+/// `notes` gets a warning if the bundle lacks something that changes the simulation.
 pub fn manifests_of_bundle(mut objects: Vec<Object>, notes: &mut Vec<String>) -> Vec<Object> {
     let Some(subject) = objects.iter().find(|object| object.kind == COLLECTED) else {
         return objects;

@@ -7,7 +7,7 @@ use serde_json::json;
 use super::redact::redact;
 use super::*;
 use crate::input::bundle::Bundle;
-use crate::input::export::manifests::as_manifests;
+use crate::input::export::manifests::manifests_of_bundle;
 use crate::input::question::Question;
 use crate::input::situation::Memory;
 use crate::report::explanation::Explanation;
@@ -424,8 +424,8 @@ fn a_limit_range_keeps_its_amounts_also_without_its_name() {
     let mut bundle = [collected, hpa, share_one(range)];
     redact(&mut bundle);
     let text = json!({"kind": "List", "items": bundle}).to_string();
-    let manifests =
-        as_manifests(flyball_manifest::objects::Contents::read("", text.as_bytes()).objects);
+    let objects = flyball_manifest::objects::Contents::read("", text.as_bytes()).objects;
+    let manifests = manifests_of_bundle(objects, &mut Vec::new());
 
     assert!(!text.contains("private"), "{text}");
     assert_eq!(manifests[0].value["spec"]["limits"], limits);
