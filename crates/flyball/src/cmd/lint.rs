@@ -174,11 +174,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
 
     if args.fix {
         fix::carry_out(&fix::plan(&linter, &mut report), args.write)?;
-        for one in &report.unreadable {
-            let place = format!("{}:{}:{}", one.file, one.line, one.column);
-            let line = format!("{place}: {}; {}", one.message, one.help);
-            output::to_stderr(output::harmless(&line));
-        }
+        print_unreadable(&report);
         fix::say_what_is_left(&report, args.show.into());
         manifest_files::notes(&report.notes);
         return ended(&report, args.fail_on.into());
@@ -280,16 +276,7 @@ fn fails_as_unchecked(finding: &Finding) -> bool {
 fn print(report: &Report, files: &[String], form: Form) -> io::Result<()> {
     match form {
         Form::Text => {
-            for one in &report.unreadable {
-                let place = format!(
-                    "{}:{}:{}",
-                    output::harmless(&one.file),
-                    one.line,
-                    one.column
-                );
-                let said = output::harmless(&one.message);
-                output::to_stderr(format_args!("{place}: {said}\n  help: {}", one.help));
-            }
+            print_unreadable(report);
             output::text(&findings_on_screen(&report.findings, output::screen()))
         }
         Form::Json => output::json(&forms::json::json(report)),
@@ -300,6 +287,19 @@ fn print(report: &Report, files: &[String], form: Form) -> io::Result<()> {
         }
         Form::Github => output::verbatim(&forms::github(report)),
         Form::Junit => output::text(&forms::junit(report, files)),
+    }
+}
+
+fn print_unreadable(report: &Report) {
+    for one in &report.unreadable {
+        let place = format!(
+            "{}:{}:{}",
+            output::harmless(&one.file),
+            one.line,
+            one.column
+        );
+        let said = output::harmless(&one.message);
+        output::to_stderr(format_args!("{place}: {said}\n  help: {}", one.help));
     }
 }
 
