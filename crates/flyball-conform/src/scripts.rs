@@ -3,7 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result, bail, ensure};
+use anyhow::{Context as _, Result, ensure};
+use walkdir::WalkDir;
 
 /// A script and its file.
 #[derive(Clone, Debug)]
@@ -22,11 +23,18 @@ pub fn read_all<S>(
     folder: &Path,
     parse: impl Fn(&str) -> Result<Vec<S>>,
 ) -> Result<Vec<Placed<S>>> {
-    let mut files = Vec::new();
-    walk(folder, &mut files)?;
-    files.sort();
     let mut scripts = Vec::new();
-    for path in files {
+    for entry in WalkDir::new(folder).follow_links(true).sort_by_file_name() {
+        let path = entry?.into_path();
+        if path.is_dir() {
+            continue;
+        }
+        ensure!(
+            path.extension().is_some_and(|end| end == "yaml"),
+            "{} would not run: name it *.yaml, or move it",
+            path.display()
+        );
+
         let text =
             fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))?;
         let file = path.strip_prefix(folder).unwrap_or(&path).to_owned();
@@ -38,25 +46,6 @@ pub fn read_all<S>(
         }));
     }
     Ok(scripts)
-}
-
-fn walk(folder: &Path, files: &mut Vec<PathBuf>) -> Result<()> {
-    let entries =
-        fs::read_dir(folder).with_context(|| format!("cannot read {}", folder.display()))?;
-    for entry in entries {
-        let path = entry?.path();
-        if path.is_dir() {
-            walk(&path, files)?;
-        } else if path.extension().is_some_and(|end| end == "yaml") {
-            files.push(path);
-        } else {
-            bail!(
-                "{} would not run: name it *.yaml, or move it",
-                path.display()
-            );
-        }
-    }
-    Ok(())
 }
 
 #[cfg(test)]

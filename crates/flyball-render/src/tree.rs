@@ -6,6 +6,8 @@ use std::fs;
 use std::io;
 use std::path::{Component, Path, PathBuf};
 
+use walkdir::{DirEntry, WalkDir};
+
 use crate::{NotRendered, Options};
 
 /// The extensions of files that are read from a folder.
@@ -186,20 +188,18 @@ pub(crate) fn files_and_templates(paths: &[PathBuf]) -> Vec<PathBuf> {
 /// Links to folders are not followed, because they could form a loop. A folder that cannot be
 /// listed is returned as a file, so that reading it reports the error.
 pub(crate) fn walk(folder: &Path, is_wanted: &dyn Fn(&Path) -> bool, files: &mut Vec<PathBuf>) {
-    let listed: io::Result<Vec<_>> = fs::read_dir(folder).and_then(Iterator::collect);
-    let Ok(mut entries) = listed else {
-        files.push(folder.to_owned());
-        return;
-    };
-    entries.sort_by_key(fs::DirEntry::file_name);
-    for entry in entries {
-        let path = entry.path();
-        if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-            if !is_called(&path, &PASSED_OVER) {
-                walk(&path, is_wanted, files);
-            }
-        } else if is_wanted(&path) && path.is_file() {
-            files.push(path);
+    let entries = WalkDir::new(folder).min_depth(1).sort_by_file_name();
+    let is_passed_over =
+        |entry: &DirEntry| entry.file_type().is_dir() && is_called(entry.path(), &PASSED_OVER);
+
+    for entry in entries
+        .into_iter()
+        .filter_entry(|entry| !is_passed_over(entry))
+    {
+        match entry.map(DirEntry::into_path) {
+            Ok(path) if is_wanted(&path) && path.is_file() => files.push(path),
+            Ok(_) => {}
+            Err(error) => files.push(error.path().unwrap_or(folder).to_owned()),
         }
     }
 }
