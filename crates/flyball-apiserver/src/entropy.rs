@@ -2,13 +2,15 @@
 
 use std::sync::Mutex;
 
+use flyball_workloads::draw::{SplitMix, scramble};
+
 /// Letters of generated names. Upstream: apimachinery util/rand, without vowels and letters that look alike.
 const ALPHABET: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
 
 /// A seeded source; the same seed gives the same names in the same order of requests.
 #[derive(Debug)]
 pub(crate) struct Entropy {
-    state: Mutex<u64>,
+    state: Mutex<SplitMix>,
 }
 
 impl Entropy {
@@ -16,7 +18,9 @@ impl Entropy {
     /// data and the same seed does not repeat earlier uids.
     pub(crate) fn new(seed: u64, revision: u64) -> Self {
         Self {
-            state: Mutex::new(mix(seed) ^ mix(revision.wrapping_add(1))),
+            state: Mutex::new(SplitMix(
+                scramble(seed) ^ scramble(revision.wrapping_add(1)),
+            )),
         }
     }
 
@@ -52,18 +56,10 @@ impl Entropy {
         (self.next() % u64::from(end)) as u32
     }
 
-    /// Sixty-four bits: `SplitMix64`, a generator that repeats only after 2^64 numbers.
     fn next(&self) -> u64 {
         let mut state = self.state.lock().expect("no holder of this lock panics");
-        *state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        mix(*state)
+        state.bits()
     }
-}
-
-fn mix(word: u64) -> u64 {
-    let word = (word ^ (word >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-    let word = (word ^ (word >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-    word ^ (word >> 31)
 }
 
 #[cfg(test)]

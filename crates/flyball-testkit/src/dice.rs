@@ -1,4 +1,6 @@
 //! Random choices that depend only on a seed and a number. Tests record seeds, so the sequence must never change.
+//!
+//! The product's generator is in `flyball-workloads`. With that one here, an edit there would rebuild the tests of every crate.
 
 /// A source of choices.
 #[derive(Debug)]
@@ -8,6 +10,11 @@ impl Dice {
     /// The choices of the `number`th case of `seed`.
     pub fn new(seed: u64, number: u64) -> Self {
         Self(mix(seed) ^ mix(number.wrapping_add(0x5851_f42d_4c95_7f2d)))
+    }
+
+    /// The choices that follow this state of `SplitMix64`.
+    pub fn from_state(state: u64) -> Self {
+        Self(state)
     }
 
     /// A number below `end`, which is above zero.

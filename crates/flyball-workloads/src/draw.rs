@@ -21,12 +21,37 @@ pub fn draw(seed: u64, number: u64, purpose: Purpose) -> u32 {
     (mix(stream.wrapping_add(number)) >> 32) as u32
 }
 
-/// The step of splitmix64: each bit of the result depends on each bit of `state`.
-fn mix(state: u64) -> u64 {
-    let mut mixed = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
-    mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-    mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-    mixed ^ (mixed >> 31)
+/// The generator `SplitMix64`, whose whole state is one number. It repeats only after 2^64 numbers.
+#[derive(Clone, Debug)]
+pub struct SplitMix(pub u64);
+
+impl SplitMix {
+    /// The next sixty-four bits.
+    #[inline]
+    pub const fn bits(&mut self) -> u64 {
+        self.0 = self.0.wrapping_add(GOLDEN_GAMMA);
+        scramble(self.0)
+    }
+
+    /// The next number below `end`, which is above zero.
+    pub const fn below(&mut self, end: u64) -> u64 {
+        self.bits() % end
+    }
+}
+
+/// The step of [`SplitMix`]. Its multiples are spread evenly over all numbers.
+pub const GOLDEN_GAMMA: u64 = 0x9e37_79b9_7f4a_7c15;
+
+/// Each bit of the result depends on each bit of `word`.
+#[inline]
+pub const fn scramble(word: u64) -> u64 {
+    let word = (word ^ (word >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    let word = (word ^ (word >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+    word ^ (word >> 31)
+}
+
+const fn mix(state: u64) -> u64 {
+    SplitMix(state).bits()
 }
 
 #[cfg(test)]

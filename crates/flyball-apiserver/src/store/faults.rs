@@ -4,8 +4,9 @@
 mod load;
 mod trial;
 
+use flyball_workloads::draw::SplitMix;
+
 use super::faulty_disk::Fault;
-use super::faulty_disk::random::Random;
 use trial::{Outcome, Trial};
 
 /// Batches of the script; with a history of eight changes, most of them compact.
@@ -92,15 +93,15 @@ fn a_fault_at_any_operation_loses_and_invents_no_change() {
 /// Runs batches, faults and restarts that depend on `seed`; returns how many faults happened.
 fn random_run(seed: u64) -> u64 {
     let _seed = Seed(seed);
-    let mut random = Random(seed ^ 0x5eed);
+    let mut random = SplitMix(seed ^ 0x5eed);
     let mut trial = Trial::new(seed);
     let mut faults = 0;
     trial.restart(Fault::Error);
 
     for _ in 0..BATCHES {
         if random.below(2) == 0 {
-            let fault = random.of(&Fault::ALL);
-            trial.disk.arm(random.below(40), fault, random.next());
+            let fault = pick(&mut random, &Fault::ALL);
+            trial.disk.arm(random.below(40), fault, random.bits());
         }
 
         trial.step();
@@ -111,7 +112,10 @@ fn random_run(seed: u64) -> u64 {
             trial.disk.make_room();
         }
         if random.below(8) == 0 {
-            trial.restart(random.of(&[Fault::Error, Fault::Kill, Fault::Power]));
+            trial.restart(pick(
+                &mut random,
+                &[Fault::Error, Fault::Kill, Fault::Power],
+            ));
         }
     }
 
@@ -133,4 +137,8 @@ fn seeds_that_have_failed_pass() {
     for seed in REGRESSIONS {
         random_run(*seed);
     }
+}
+
+fn pick<T: Copy>(random: &mut SplitMix, choices: &[T]) -> T {
+    choices[random.below(choices.len() as u64) as usize]
 }

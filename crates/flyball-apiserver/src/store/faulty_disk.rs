@@ -1,15 +1,13 @@
 //! A disk in memory for tests. It fails at one chosen operation, and loses unsynced sectors in a
 //! power failure.
 
-pub(super) mod random;
-
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use flyball_workloads::draw::SplitMix;
 use redb::StorageBackend;
 
 use super::disk::Disk;
-use random::Random;
 
 /// The unit that a power failure keeps or loses.
 const SECTOR: usize = 512;
@@ -86,7 +84,7 @@ impl Content {
     }
 
     /// Writes some of the unsynced sectors to the disk; the others are never written.
-    fn sync_in_part(&mut self, random: &mut Random) {
+    fn sync_in_part(&mut self, random: &mut SplitMix) {
         let share = random.below(101);
         for change in std::mem::take(&mut self.unsynced) {
             match change {
@@ -137,12 +135,12 @@ struct World {
     /// The number of the process; files that an earlier one has opened do nothing.
     life: u64,
     is_dead: bool,
-    random: Option<Random>,
+    random: Option<SplitMix>,
 }
 
 impl World {
-    fn random(&mut self) -> &mut Random {
-        self.random.get_or_insert(Random(1))
+    fn random(&mut self) -> &mut SplitMix {
+        self.random.get_or_insert(SplitMix(1))
     }
 
     /// Frees the memory of files that no process can find any more.
@@ -214,7 +212,7 @@ impl FaultyDisk {
     pub fn arm(&self, after: u64, fault: Fault, seed: u64) {
         let mut world = self.world();
         world.armed = Some((world.operations + after, fault));
-        world.random = Some(Random(seed));
+        world.random = Some(SplitMix(seed));
     }
 
     /// Removes the planned fault.
@@ -354,7 +352,7 @@ impl FaultyFile {
     fn step(
         &self,
         kind: Kind,
-        torn: impl FnOnce(&mut Content, &mut Random),
+        torn: impl FnOnce(&mut Content, &mut SplitMix),
     ) -> io::Result<MutexGuard<'_, World>> {
         let mut world = self.disk.world();
         if world.life != self.life {

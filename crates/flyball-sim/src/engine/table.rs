@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use flyball_workloads::draw::{GOLDEN_GAMMA, SplitMix};
 use flyball_workloads::load::curve::{MILLI, Nano};
 use serde_json::{Map, Value};
 
@@ -84,7 +85,7 @@ impl Table {
     fn varied(&self, seed: u64) -> Self {
         let vary = |(index, value): (usize, &f64)| {
             let minute = (index / 60) as u64;
-            let draw = draw(seed ^ minute.wrapping_mul(0x9E37_79B9_7F4A_7C15));
+            let draw = draw(seed ^ minute.wrapping_mul(GOLDEN_GAMMA));
             (value + (draw * 2.0 - 1.0) * VARIATION * self.most)
                 .max(0.0)
                 .round()
@@ -134,13 +135,10 @@ impl Table {
     }
 }
 
-/// A random number from 0 to 1 (splitmix64).
+/// A random number from 0 to 1.
 #[expect(clippy::cast_precision_loss, reason = "neither number is above 2^53")]
 pub(crate) fn draw(seed: u64) -> f64 {
-    let mut bits = seed.wrapping_add(0x9E37_79B9_7F4A_7C15);
-    bits = (bits ^ (bits >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-    bits = (bits ^ (bits >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
-    ((bits ^ (bits >> 31)) >> 11) as f64 / (1_u64 << 53) as f64
+    (SplitMix(seed).bits() >> 11) as f64 / (1_u64 << 53) as f64
 }
 
 /// One series of a metric.

@@ -4,10 +4,11 @@
 
 use std::collections::BTreeMap;
 
+use flyball_workloads::draw::SplitMix;
 use serde_json::json;
 use tokio::task::JoinSet;
 
-use crate::store::faulty_disk::random::Random;
+use super::pick;
 use crate::store::faulty_disk::{Fault, FaultyDisk};
 use crate::store::state::{Action, Change, Compacted, Event, Revision};
 use crate::store::{CommitError, Key, ResourceName, Store};
@@ -28,7 +29,7 @@ fn change(name: &str, expected: Option<Revision>, version: u64, bytes: usize) ->
 }
 
 /// Writes one object again and again, breaks the disk now and then, and returns each acknowledged version.
-async fn write(store: Store, disk: FaultyDisk, mut random: Random) -> BTreeMap<Revision, String> {
+async fn write(store: Store, disk: FaultyDisk, mut random: SplitMix) -> BTreeMap<Revision, String> {
     let name = format!("writer-{}", random.0);
     let mut acknowledged = BTreeMap::new();
     let mut version = 0;
@@ -36,7 +37,7 @@ async fn write(store: Store, disk: FaultyDisk, mut random: Random) -> BTreeMap<R
         version += 1;
         if random.below(8) == 0 {
             let faults = [Fault::Error, Fault::Torn, Fault::Full, Fault::Unsynced];
-            disk.arm(random.below(30), random.of(&faults), random.next());
+            disk.arm(random.below(30), pick(&mut random, &faults), random.bits());
         }
         let expected = acknowledged.last_key_value().map(|(revision, _)| *revision);
         match store.commit(change(&name, expected, version, 500)).await {
@@ -87,7 +88,7 @@ async fn with_a_failing_disk_watchers_get_exactly_the_acknowledged_changes() {
         }
         let mut writers = JoinSet::new();
         for writer in 0..WRITERS {
-            let random = Random(seed * WRITERS + writer);
+            let random = SplitMix(seed * WRITERS + writer);
             writers.spawn(write(store.clone(), disk.clone(), random));
         }
         let acknowledged: BTreeMap<Revision, String> =

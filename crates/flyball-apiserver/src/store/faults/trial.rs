@@ -4,10 +4,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use flyball_workloads::draw::SplitMix;
 use serde_json::json;
 use tokio::sync::oneshot;
 
-use crate::store::faulty_disk::random::Random;
+use super::pick;
 use crate::store::faulty_disk::{Fault, FaultyDisk};
 use crate::store::state::{Action, Change, Event, Revision, State};
 use crate::store::writer::{Request, Scribe};
@@ -110,7 +111,7 @@ pub(super) struct Trial {
     scribe: Option<Scribe<FaultyDisk>>,
     model: Model,
     watchers: Vec<Watcher>,
-    random: Random,
+    random: SplitMix,
     contents: u64,
 }
 
@@ -126,7 +127,7 @@ impl Trial {
             scribe: None,
             model: Model::default(),
             watchers: (0..WATCHERS).map(watcher).collect(),
-            random: Random(seed),
+            random: SplitMix(seed),
             contents: 0,
         }
     }
@@ -195,8 +196,8 @@ impl Trial {
 
     fn change(&mut self) -> (Change, u64) {
         self.contents += 1;
-        let resource: ResourceName = self.random.of(&RESOURCES).into();
-        let name = self.random.of(&["a", "b", "c", "d", "e"]);
+        let resource: ResourceName = pick(&mut self.random, &RESOURCES).into();
+        let name = pick(&mut self.random, &["a", "b", "c", "d", "e"]);
         let key = Key::new(&resource, "default", name);
         let expected = self.model.live.get(&key).map(|(revision, _)| *revision);
         let is_removal = expected.is_some() && self.random.below(4) == 0;

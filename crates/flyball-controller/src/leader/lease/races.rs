@@ -8,6 +8,7 @@ use bytes::Bytes;
 use flyball_client::api_client::{ClientMetrics, Rate};
 use flyball_client::scripted::failure;
 use flyball_client::transport::Transport;
+use flyball_testkit::Dice;
 use http::{Request, Response, StatusCode};
 use http_body_util::{BodyExt, Full};
 use prometheus::Registry;
@@ -20,23 +21,11 @@ const SEEDS: u64 = 8;
 /// How often each run checks who may write: four times per second of virtual time.
 const LOOKS: u64 = 4 * 1800;
 
-/// A random number generator (splitmix64): the same seed gives the same run.
-struct Chance(u64);
-
-impl Chance {
-    fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (mixed ^ (mixed >> 31)) % bound
-    }
-}
-
 /// The server: the Lease, its version, and what happens to requests.
 struct Server {
     lease: Option<Value>,
     version: u64,
-    chance: Chance,
+    chance: Dice,
     /// Whether requests may take long or fail.
     rough: bool,
 }
@@ -46,7 +35,7 @@ impl Server {
         Arc::new(Mutex::new(Self {
             lease: None,
             version: 0,
-            chance: Chance(seed),
+            chance: Dice::from_state(seed),
             rough,
         }))
     }
@@ -77,8 +66,8 @@ impl Server {
     /// How long a request or a response takes; usually not long.
     fn delay(&mut self) -> Duration {
         let kinds = if self.rough { 6 } else { 1 };
-        let most_ms = [20, 20, 20, 20, 3_000, 40_000][self.chance.below(kinds) as usize];
-        Duration::from_millis(self.chance.below(most_ms))
+        let most_ms = [20, 20, 20, 20, 3_000, 40_000][self.chance.below(kinds)];
+        Duration::from_millis(self.chance.below(most_ms) as u64)
     }
 }
 
@@ -134,7 +123,7 @@ async fn replica(server: Shared, clock: Clock, name: u32, terms: Arc<Mutex<Vec<T
         terms.lock().expect("no panic").push(candidate.term());
         candidate.acquire(&CancellationToken::new()).await;
         let stop = CancellationToken::new();
-        let life = server.lock().expect("no panic").chance.below(300);
+        let life = server.lock().expect("no panic").chance.below(300) as u64;
         let end = stop.clone();
         let sleeper = clock.clone();
         tokio::spawn(async move {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use flyball_e2e::process::workspace;
-use flyball_testkit::cases;
+use flyball_testkit::{Dice, cases};
 use serde_json::Value;
 
 use super::{answers, explain, paste};
@@ -22,26 +22,14 @@ const EXTREME: [&str; 5] = [
     "-9223372036854775807",
 ];
 
-/// SplitMix64.
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, limit: usize) -> usize {
-        self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
-        let mixed = (self.0 ^ self.0 >> 30).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        let mixed = (mixed ^ mixed >> 27).wrapping_mul(0x94D0_49BB_1331_11EB);
-        ((mixed ^ mixed >> 31) % limit.max(1) as u64) as usize
-    }
-}
-
 /// The line with one of its numbers replaced.
-fn with_number(line: &str, numbers: &[&str], random: &mut Random) -> String {
+fn with_number(line: &str, numbers: &[&str], random: &mut Dice) -> String {
     let is_digit = |letter: char| letter.is_ascii_digit();
     let starts = line.match_indices(is_digit).map(|(at, _)| at);
     let starts: Vec<_> = starts
         .filter(|at| line[..*at].ends_with([' ', '\t', '/', '(']))
         .collect();
-    let Some(&at) = starts.get(random.below(starts.len())) else {
+    let Some(&at) = starts.get(random.below(starts.len().max(1))) else {
         return line.to_owned();
     };
     let number = numbers[random.below(numbers.len())];
@@ -53,12 +41,12 @@ fn with_number(line: &str, numbers: &[&str], random: &mut Random) -> String {
 }
 
 /// One kind of damage. A number never becomes another possible number: no reader could notice that.
-fn damage(lines: &mut Vec<String>, random: &mut Random) {
-    let index = random.below(lines.len());
+fn damage(lines: &mut Vec<String>, random: &mut Dice) {
+    let index = random.below(lines.len().max(1));
     let Some(line) = lines.get(index).cloned() else {
         return;
     };
-    let at = random.below(line.len());
+    let at = random.below(line.len().max(1));
     let is_figure = |line: &str| line.contains(['%', '"']) || line.contains(" (avg)");
     match random.below(9) {
         0..=2 => drop(lines.remove(index)),
@@ -128,7 +116,7 @@ fn a_damaged_paste_gets_the_same_answer_or_a_less_certain_one() {
         let text = paste(name);
         let whole = answers(&text);
         for seed in 0..cases(CASES) {
-            let mut random = Random(seed << 32 | text.len() as u64);
+            let mut random = Dice::from_state(seed << 32 | text.len() as u64);
             let mut lines: Vec<_> = text.lines().map(str::to_owned).collect();
             for _ in 0..=random.below(3) {
                 damage(&mut lines, &mut random);
@@ -157,7 +145,7 @@ fn negative_and_huge_values_overflow_nothing() {
     for name in names() {
         let text = paste(&name);
         for seed in 0..cases(CASES / 3) {
-            let mut random = Random(seed << 32 | text.len() as u64);
+            let mut random = Dice::from_state(seed << 32 | text.len() as u64);
             let lines = text.lines().map(|line| match random.below(3) {
                 0 => with_number(line, &EXTREME, &mut random),
                 _ => line.to_owned(),
