@@ -1,4 +1,6 @@
 //! Splits the command lines that tests and pages contain.
+//!
+//! shlex would also interpret double quotes, backslashes and `#`. Here they are plain characters, so a line can have JSON or a path of Windows.
 
 /// Splits a line like a shell, with single quotes only.
 pub fn words(line: &str) -> Vec<String> {

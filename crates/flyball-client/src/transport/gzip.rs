@@ -1,4 +1,7 @@
 //! Asks for compressed responses, and unpacks them while they arrive. Kubernetes compresses those above 128 KiB.
+//!
+//! tower-http's `Decompression` reads only the first member of a gzip stream. The exception for watches, the limit's message and the
+//! yield to time limits would still be needed around it, and they are most of this file.
 
 use std::io::Write as _;
 

@@ -1,6 +1,9 @@
 //! AWS Signature Version 4, in the headers of a request.
 //!
 //! Source: the IAM User Guide, "Create a signed AWS API request".
+//!
+//! aws-sigv4 would replace about 120 lines of a format that never changes, and add 23 crates to every build. A test compares the
+//! signatures with botocore's.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

@@ -1,4 +1,6 @@
 //! Reads a page from the admin endpoint of another process.
+//!
+//! hyper-util's client would only replace the handshake, and would put its own words before the cause of an error.
 
 use std::time::Duration;
 
