@@ -12,8 +12,6 @@ const LABEL_REGEX: &str = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const SUBDOMAIN_REGEX: &str = r"[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*";
 const KEY_REGEX: &str = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]";
 const VALUE_REGEX: &str = "(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?";
-const CONFIG_KEY_REGEX: &str = "[-._a-zA-Z0-9]+";
-
 const LABEL_WORDS: &str = "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', \
      and must start and end with an alphanumeric character";
 const SUBDOMAIN_WORDS: &str = "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, \
@@ -22,8 +20,6 @@ const KEY_WORDS: &str = "must consist of alphanumeric characters, '-', '_' or '.
      alphanumeric character";
 const VALUE_WORDS: &str = "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or \
      '.', and must start and end with an alphanumeric character";
-const CONFIG_KEY_WORDS: &str =
-    "a valid config key must consist of alphanumeric characters, '-', '_' or '.'";
 
 /// A DNS label: namespaces, containers. Upstream: `IsDNS1123Label`.
 pub fn dns_label(text: &str) -> Vec<String> {
@@ -115,22 +111,6 @@ pub fn path_segment(text: &str) -> Vec<String> {
     let held = ["/", "%"].into_iter().filter(|part| text.contains(part));
     held.map(|part| format!("may not contain '{part}'"))
         .collect()
-}
-
-/// A key of a ConfigMap. Upstream: `IsConfigMapKey`.
-pub fn config_key(text: &str) -> Vec<String> {
-    let mut problems = too_long(text, SUBDOMAIN_MAX, "characters");
-    let sound = |b: u8| b.is_ascii_alphanumeric() || b"-._".contains(&b);
-    if text.is_empty() || !text.bytes().all(sound) {
-        let examples = ["key.name", "KEY_NAME", "key-name"];
-        problems.push(no_match(CONFIG_KEY_WORDS, CONFIG_KEY_REGEX, &examples));
-    }
-    match text {
-        "." | ".." => problems.push(format!("must not be '{text}'")),
-        _ if text.starts_with("..") => problems.push("must not start with '..'".to_owned()),
-        _ => {}
-    }
-    problems
 }
 
 /// Whether the text is a DNS label; the length is not checked.
@@ -296,14 +276,5 @@ mod tests {
             "%/",
             &["may not contain '/'", "may not contain '%'"],
         );
-    }
-
-    #[test]
-    fn config_keys() {
-        check(config_key, "a.b_C-9", &[]);
-        check(config_key, "", &["a valid config key"]);
-        check(config_key, "a b", &["a valid config key"]);
-        check(config_key, "..", &["must not be '..'"]);
-        check(config_key, "..a", &["must not start with '..'"]);
     }
 }

@@ -6,11 +6,6 @@ use serde_json::{Map, Value};
 use crate::meta::ObjectMeta;
 use crate::wire::{is_default, nullable};
 
-/// `apiVersion` of the objects here.
-pub const API_VERSION: &str = "autoscaling/v1";
-/// `kind` of the objects here.
-pub const KIND: &str = "Scale";
-
 /// The desired and the observed replica count of a workload. Upstream: k8s.io/api autoscaling/v1/types.go `Scale`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]

@@ -241,12 +241,6 @@ impl Selector {
         self.requirements.as_ref().is_some_and(Vec::is_empty)
     }
 
-    /// Whether no set of labels can match. Requirements that contradict each other are not
-    /// detected.
-    pub const fn is_nothing(&self) -> bool {
-        self.requirements.is_none()
-    }
-
     /// The conditions, all of which must be true. Empty for a selector that matches everything or
     /// nothing.
     pub fn requirements(&self) -> &[Requirement] {

@@ -5,7 +5,6 @@ mod svg;
 pub mod terminal;
 
 use flyball_sim::tune::study::Surge;
-use flyball_text::screen::Screen;
 use flyball_text::screen::duration::duration_in_words;
 use flyball_text::words::{grouped, harmless};
 
@@ -33,11 +32,6 @@ const FIT: &str = "FIT is the time in which the replayed replica count was withi
 const SHORT_FIT: &str =
     "FIT is how well a replay matches the real replicas. --details prints more.";
 const UNSEARCHED: &str = "* Not searched: only about ten settings were tried. --search-time gives the full search more time.";
-
-/// The table with its notes, for a terminal. If it `is_wide`, it has all details.
-pub fn text(report: &Report, is_wide: bool) -> String {
-    terminal::report_on_screen(report, is_wide, Screen::PIPE, None)
-}
 
 /// A line for each autoscaler, with plain numbers.
 pub fn csv(report: &Report) -> String {

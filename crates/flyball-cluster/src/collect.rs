@@ -22,11 +22,9 @@ mod targets;
 mod trimmed;
 mod watch;
 
-use flyball_api::object;
-use flyball_api::selector::Selector;
 use serde_json::Value;
 
-use crate::client::{Cluster, ClusterError};
+use crate::client::Cluster;
 use reader::Reader;
 use trimmed::Trimming;
 
@@ -37,32 +35,6 @@ pub async fn around(cluster: &Cluster, own: &Value) -> Vec<Value> {
 
     let collected = reader.named(std::slice::from_ref(own)).await;
     collected.each().flatten().collect()
-}
-
-/// Calls `reduce` for each autoscaler of a namespace, or of the cluster, with its name and everything that decides it. Only the
-/// results are kept. Without `whole_pods`, pods have only the fields that an explanation reads, which saves memory.
-///
-/// # Errors
-/// The autoscalers can't be listed.
-pub async fn all<T>(
-    cluster: &Cluster,
-    namespace: Option<&str>,
-    whole_pods: bool,
-    reduce: impl Fn(&str, Vec<Value>) -> T,
-) -> Result<Vec<T>, ClusterError> {
-    let mut reader = Reader::new(cluster);
-    reader.trimming = if whole_pods {
-        Trimming::Nothing
-    } else {
-        Trimming::Pods
-    };
-
-    let collected = reader.overview(namespace, &Selector::everything()).await?;
-    let names = collected.autoscalers().iter().map(object::name);
-    Ok(names
-        .zip(collected.each())
-        .map(|(name, objects)| reduce(name, objects))
-        .collect())
 }
 
 #[cfg(test)]

@@ -4,9 +4,6 @@ use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscalerSpec, MetricIdentifier, MetricSpec, PodsMetricSource,
     ResourceMetricSource,
 };
-use flyball_api::options::BusyPods;
-
-use crate::pod_load::{PodLoad, ProtectedPods};
 
 /// The metric that measures the load of a pod: the one that the option names, or else the
 /// autoscaler's first metric with a value for each pod. If the autoscaler has a metric with that
@@ -42,15 +39,4 @@ pub fn load_metric(spec: &HorizontalPodAutoscalerSpec, named: Option<&str>) -> M
     }
 
     metric
-}
-
-/// Whether a ready pod with this load, in thousandths, is busy. One without a load is not idle.
-pub fn is_busy(busy: BusyPods, load: Option<i64>) -> bool {
-    PodLoad::of_fresh(load, Some(busy)).is_protected()
-}
-
-/// How many of the ready pods with these loads, in thousandths, are busy. Pods that are not ready go first whatever their load,
-/// so more replicas would not save them.
-pub fn busy_pods(busy: BusyPods, loads: impl Iterator<Item = Option<i64>>) -> i32 {
-    ProtectedPods::count(loads.map(|load| PodLoad::of_fresh(load, Some(busy)))).total()
 }

@@ -437,9 +437,4 @@ impl Report {
             is_same && (is_same_object || is_elsewhere)
         });
     }
-
-    /// The most severe finding.
-    pub fn worst(&self) -> Option<Severity> {
-        self.findings.iter().map(|finding| finding.severity).max()
-    }
 }

@@ -239,6 +239,7 @@ impl Measured {
     ///
     /// # Errors
     /// The file has no times, no numbers, or is ambiguous.
+    #[cfg(test)]
     pub fn read(text: &str, wanted: &str) -> Result<Self, MeasuredError> {
         let reading = Reading {
             metric: wanted.to_owned(),

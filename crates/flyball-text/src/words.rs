@@ -4,11 +4,6 @@
 
 use std::fmt::Display;
 
-use crate::screen::{Screen, between_words};
-
-/// The columns of a line of [`indented`].
-pub const WIDTH: usize = 80;
-
 /// The text without control characters. Names come from files and clusters, and must neither send commands to a terminal, nor
 /// reverse the text after them.
 pub fn harmless(text: &str) -> String {
@@ -24,18 +19,6 @@ pub fn for_shell(word: &str) -> String {
     } else {
         format!("'{}'", word.replace('\'', r"'\''"))
     }
-}
-
-/// Harmless lines of at most `width` characters. A longer word has a line of its own.
-pub fn wrap(text: &str, width: usize) -> Vec<String> {
-    let text = harmless(text);
-    let lines = textwrap::wrap(&text, between_words(width));
-    lines.into_iter().map(String::from).collect()
-}
-
-/// The text in lines of [`WIDTH`], each with a line end. The first line starts with `first`, the others with as many spaces.
-pub fn indented(first: &str, text: &str) -> String {
-    Screen::terminal(WIDTH).paragraph(first, text)
 }
 
 /// An integer with a comma before each group of three digits: `4,159`.
@@ -82,12 +65,9 @@ mod tests {
 
     #[test]
     fn lines_end_before_the_last_column() {
-        assert_eq!(wrap("one two three", 7), ["one two", "three"]);
-        assert_eq!(wrap("a-very-long-word b", 5), ["a-very-long-word", "b"]);
-        assert_eq!(wrap("\u{1b}[2J", 5), ["\u{fffd}[2J"]);
         let long = "x".repeat(77);
         assert_eq!(
-            indented("- ", &format!("{long} y")),
+            crate::screen::Screen::terminal(80).paragraph("- ", &format!("{long} y")),
             format!("- {long}\n  y\n")
         );
     }

@@ -9,6 +9,7 @@
 use crate::autoscaling::v2::HorizontalPodAutoscaler;
 use crate::field::{FieldError, FieldPath};
 use crate::options::SYNC_PERIOD_SECONDS;
+#[cfg(test)]
 use crate::scale::Scale;
 use std::collections::BTreeSet;
 
@@ -51,6 +52,7 @@ pub fn check(
 }
 
 /// Problems of the replicas in a Scale that replaces `old`.
+#[cfg(test)]
 pub fn check_scale(new: &Scale, old: &Scale) -> Vec<FieldError> {
     let path = FieldPath::new("spec").child("replicas");
     let problem = at_least(new.spec.replicas, 0, &path);

@@ -12,7 +12,6 @@ pub(super) type Trim = fn(&str) -> serde_json::Result<Value>;
 #[derive(Clone, Copy)]
 pub(super) enum Trimming {
     Nothing,
-    Pods,
     PodsAndWorkloads,
 }
 
@@ -20,7 +19,7 @@ impl Trimming {
     /// `None` if the objects of this kind stay whole.
     pub(super) fn of(self, kind: &Kind) -> Option<Trim> {
         match self {
-            Self::Pods | Self::PodsAndWorkloads if *kind == PODS => Some(shared_pod),
+            Self::PodsAndWorkloads if *kind == PODS => Some(shared_pod),
             Self::PodsAndWorkloads if PLAIN_TARGETS.contains(kind) => Some(workload),
             _ => None,
         }

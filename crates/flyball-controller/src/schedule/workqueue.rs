@@ -160,11 +160,6 @@ impl<K: Ord + Clone + fmt::Display> WorkQueue<K> {
         Some(run)
     }
 
-    /// Whether a run of `key` is in progress.
-    pub fn is_running(&self, key: &K) -> bool {
-        self.state().started.contains_key(key)
-    }
-
     /// See [`Queue::is_in_progress`].
     pub(crate) fn is_in_progress(&self, key: &K) -> bool {
         self.state().queue.is_in_progress(key)

@@ -241,16 +241,6 @@ impl Gatherer {
         })
     }
 
-    /// The reading of the only metric of an HPA, if it needs no request of its own.
-    pub async fn shared_reading(
-        &self,
-        hpa: &HorizontalPodAutoscaler,
-        policy: &Policy,
-        selector: &Selector,
-    ) -> Option<Gathered> {
-        self.shared_reading_of(hpa, policy, selector, 0).await
-    }
-
     /// The reading of the metric with this `index` in the spec, if it needs no request of its own.
     pub(crate) async fn shared_reading_of(
         &self,

@@ -40,11 +40,6 @@ pub(crate) fn rules(view: &View<'_>) -> Vec<Safer> {
         .collect()
 }
 
-/// The size after a sync of a controller with these rules.
-pub fn size(situation: &Situation, rules: SaferRules) -> Option<i32> {
-    size_of_pods(situation, &situation.lowered(), rules)
-}
-
 fn size_of_pods(
     situation: &Situation,
     pods: &[(PodFacts, PodDetail)],

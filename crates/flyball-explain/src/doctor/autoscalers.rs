@@ -58,9 +58,3 @@ fn own_id(cause: &str) -> Option<&'static str> {
     own.into_iter()
         .find_map(|(id, own)| (cause == id).then_some(own))
 }
-
-/// The autoscalers were not explained, because each request for their metrics would wait for a time limit.
-pub fn skipped() -> Finding {
-    let text = "The autoscalers were not checked, because a metrics API is too slow.";
-    Finding::problem(ID, text, "Solve that first, and run this command again.")
-}

@@ -9,7 +9,7 @@ use crate::change::{Change, changes};
 use crate::evidence::doubts;
 use crate::input::inputs::{Inputs, Verdict};
 use crate::input::situation::Situation;
-use crate::report::pods::{self, PodRow};
+use crate::report::pods::PodRow;
 use crate::report::{Report, open};
 use crate::sentences::answer;
 use crate::sentences::steps::{Step, steps};
@@ -70,9 +70,10 @@ impl Explanation {
     }
 
     /// The same, with a row for each pod.
+    #[cfg(test)]
     pub fn with_pods(situation: &Situation) -> Self {
         Self {
-            pods: pods::rows(situation),
+            pods: super::pods::rows(situation),
             ..Self::new(situation)
         }
     }

@@ -1,9 +1,11 @@
 //! One report in each form.
 
+use flyball_text::screen::Screen;
+
 use super::{github, junit, sarif};
 use crate::config::Config;
 use crate::output::json::json;
-use crate::output::text::text;
+use crate::output::text::findings_on_screen;
 use crate::{Report, lint};
 
 const FILE: &str = "\
@@ -31,7 +33,10 @@ a b.yaml:7:3: warning[no-room-to-scale]
     7 |   maxReplicas: 4 # <all>
   help: raise maxReplicas, or remove the autoscaler and write spec.replicas
 ";
-    assert_eq!(text(&report().findings), expected);
+    assert_eq!(
+        findings_on_screen(&report().findings, Screen::PIPE),
+        expected
+    );
 }
 
 #[test]

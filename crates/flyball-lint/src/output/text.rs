@@ -11,11 +11,6 @@ use crate::rules::folder_not_checked::is_unchecked_folder;
 
 /// The findings, with an empty line between them. A help text that repeats is only printed the first time. So is a whole finding,
 /// as for the objects of a loop in a template.
-pub fn text(findings: &[Finding]) -> String {
-    findings_on_screen(findings, Screen::PIPE)
-}
-
-/// [`text`] for this screen.
 pub fn findings_on_screen(findings: &[Finding], screen: Screen) -> String {
     let mut repeats = BTreeMap::<_, usize>::new();
     for finding in findings {

@@ -4,7 +4,7 @@ mod days;
 mod found;
 mod front;
 pub mod problem;
-mod score;
+pub(super) mod score;
 mod search;
 
 pub use found::{Found, Header, Point};

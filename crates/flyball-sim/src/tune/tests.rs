@@ -6,8 +6,9 @@ use std::sync::atomic::AtomicUsize;
 use flyball_manifest::Node;
 use serde_json::{Value, json};
 
+use super::full_search::score::Score;
 use super::full_search::*;
-use super::*;
+use super::knob::Setting;
 use crate::engine::run::Nobody;
 use crate::merge::merge;
 use crate::part::{Part, WHOLE};

@@ -20,7 +20,7 @@ use std::sync::Arc;
 
 use flyball_api::pod::admitted::{AdmittedPod, ContainerShare};
 use flyball_api::time::UnixMs;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::super::object::{annotation, items, ready_since, text, time_at};
 use super::super::view::View;
@@ -318,12 +318,6 @@ fn loaded_since(pod: &Value) -> Option<UnixMs> {
 /// The share of a pod with `own` of the `parts` into which the load is divided.
 pub fn share(total: Nano, own: u32, parts: u64) -> Nano {
     total * Nano::from(own) / Nano::from(parts.max(1))
-}
-
-/// Spreads a pod's usage of `resource` over its containers, limited to each container's cpu limit.
-pub fn split(containers: &[Value], load: &Load, resource: &str, whole: Nano) -> Vec<Nano> {
-    let pod = AdmittedPod::of_spec(&json!({"containers": containers}));
-    spread(&pod.shares(&load.shares), resource, whole)
 }
 
 fn spread(shares: &[ContainerShare<'_>], resource: &str, whole: Nano) -> Vec<Nano> {

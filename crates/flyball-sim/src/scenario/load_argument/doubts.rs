@@ -76,12 +76,6 @@ struct Doubt {
     unit: Option<UnitDoubt>,
 }
 
-/// Warnings about the measured loads of a scenario, and about the amounts of the metrics in
-/// `given`. One line each.
-pub fn doubts(scenario: &Value, given: &[&str]) -> Vec<String> {
-    find(scenario, given, &[]).warnings
-}
-
 fn find(scenario: &Value, given: &[&str], wishes: &[Wish]) -> LoadDoubts {
     let mut found = LoadDoubts::default();
     for workload in scenario["workloads"].as_array().into_iter().flatten() {
