@@ -18,5 +18,3 @@ pub mod schedule;
 pub mod shadow;
 pub mod sync;
 pub mod telemetry;
-
-pub use assist::AssistMetrics;

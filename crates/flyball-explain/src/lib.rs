@@ -28,4 +28,3 @@ mod words;
 
 pub use evidence::last_sync::{Cause, LastSync};
 pub use evidence::next_sync::NextSync;
-pub use report::LintFinding;

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use flyball_api::keda;
-use flyball_explain::LintFinding;
 use flyball_explain::evidence::period::unused::UnusedPeriods;
 use flyball_explain::input::bundle::Bundle;
+use flyball_explain::report::LintFinding;
 use flyball_manifest::objects::Object;
 use serde_json::Value;
 

@@ -11,7 +11,7 @@ use flyball_api::options::names::short;
 use flyball_api::simulation::annotations::SIMULATION_ANNOTATIONS;
 use flyball_client::api_client::ClientMetrics;
 use flyball_clock::Clock;
-use flyball_controller::AssistMetrics;
+use flyball_controller::assist::AssistMetrics;
 use flyball_controller::leader::lease::ElectionMetrics;
 use flyball_controller::rights::{MissingRights, Reach, Role};
 use flyball_controller::schedule::queue_metrics::QueueMetrics;

@@ -4,12 +4,11 @@
 
 mod world;
 
-use flyball_explain::LintFinding;
 use flyball_explain::print::brief::brief_text;
 use flyball_explain::print::summary::row_of_report;
 use flyball_explain::print::table::{Listing, Table};
-use flyball_explain::report::Report;
 use flyball_explain::report::group::Group;
+use flyball_explain::report::{LintFinding, Report};
 use flyball_testkit::{Dice, cases};
 use flyball_text::screen::Screen;
 

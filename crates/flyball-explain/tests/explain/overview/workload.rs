@@ -2,9 +2,8 @@
 
 use flyball_api::time::Time;
 use flyball_core::time::Instant;
-use flyball_explain::LintFinding;
 use flyball_explain::input::bundle::Bundle;
-use flyball_explain::report::{Options, Report};
+use flyball_explain::report::{LintFinding, Options, Report};
 use flyball_hpa::settings::Controller;
 use serde_json::{Value, json};
 
