@@ -66,7 +66,7 @@ pub const BUDGETS: Resource = row("policy/v1", "poddisruptionbudgets", "PodDisru
 /// MetricSources.
 pub const METRIC_SOURCES: Resource = row("metrics.flyball.dev/v1", "metricsources", "MetricSource");
 /// The usage of pods.
-pub const POD_METRICS: Resource = row("metrics.k8s.io/v1beta1", "pods", "PodMetrics");
+pub(crate) const POD_METRICS: Resource = row("metrics.k8s.io/v1beta1", "pods", "PodMetrics");
 /// APIServices.
 pub const API_SERVICES: Resource = row("apiregistration.k8s.io/v1", "apiservices", "APIService");
 

@@ -16,7 +16,7 @@ use std::ops::RangeInclusive;
 
 use crate::autoscaling::v2::HorizontalPodAutoscaler;
 
-pub use annotated::{Annotated, BusyPods, Fallback, LeastLoaded, Pause};
+pub use annotated::{Annotated, BusyPods, LeastLoaded};
 pub use problem::Problem;
 
 /// The start of the name of every annotation that sets an option.
@@ -26,7 +26,7 @@ pub const PREFIX: &str = "autoscaling.flyball.dev/";
 pub const SYNC_PERIOD: &str = "autoscaling.flyball.dev/sync-period-seconds";
 
 /// The sync periods that field and annotation may have (KEP-6003).
-pub const SYNC_PERIOD_SECONDS: RangeInclusive<i32> = 3..=3600;
+pub(crate) const SYNC_PERIOD_SECONDS: RangeInclusive<i32> = 3..=3600;
 
 /// The options of one autoscaler. Whether a controller obeys them depends on its feature gates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

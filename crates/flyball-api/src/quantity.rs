@@ -21,7 +21,7 @@ use serde::de::Visitor;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use self::decimal::Decimal;
-pub use self::parse::ParseQuantityError;
+pub(crate) use self::parse::ParseQuantityError;
 use self::scaled::Scaled;
 
 /// The notation a quantity is printed in. Upstream: quantity.go `Format`.
@@ -78,7 +78,7 @@ impl Quantity {
     }
 
     /// `value` units in the given notation. Upstream: quantity.go `NewQuantity`.
-    pub const fn from_units(value: i64, format: Format) -> Self {
+    pub(crate) const fn from_units(value: i64, format: Format) -> Self {
         Self::from_scaled(Scaled { value, scale: 0 }, format)
     }
 

@@ -10,7 +10,8 @@ use std::fmt;
 use serde_json::Value;
 use thiserror::Error;
 
-pub use self::object::{LabelSelector, LabelSelectorRequirement, describe};
+pub(crate) use self::object::LabelSelectorRequirement;
+pub use self::object::{LabelSelector, describe};
 use crate::field::{FieldError, FieldPath, aggregate};
 use crate::name;
 
@@ -50,7 +51,7 @@ pub struct Requirement {
 
 impl Requirement {
     /// Makes a requirement, or returns all its problems, whose paths start with `path`. Upstream: labels/selector.go `NewRequirement`.
-    pub fn try_new(
+    pub(crate) fn try_new(
         path: &FieldPath,
         key: &str,
         operator: Operator,

@@ -3,7 +3,7 @@
 //!
 //! Upstream: kubernetes v1.37.2 pkg/apis/autoscaling/validation/validation.go.
 
-pub mod declarative;
+pub(crate) mod declarative;
 pub mod metadata;
 
 mod behavior;
@@ -70,7 +70,7 @@ pub fn validate_update(
 }
 
 /// Problems of a changed status. Upstream: `ValidateHorizontalPodAutoscalerStatusUpdate`.
-pub fn validate_status_update(
+pub(crate) fn validate_status_update(
     new: &HorizontalPodAutoscaler,
     old: &HorizontalPodAutoscaler,
 ) -> Vec<FieldError> {

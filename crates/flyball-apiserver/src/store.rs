@@ -49,8 +49,9 @@ use tokio::sync::watch;
 pub use faulty_disk::{Fault, FaultyDisk};
 pub use key::{Key, ResourceName};
 pub use log::OPENING;
-pub use past::Past;
-pub use state::{Action, Change, Compacted, Entry, Event, Revision, State};
+pub(crate) use past::Past;
+pub use state::{Action, Change};
+pub(crate) use state::{Compacted, Entry, Event, Revision, State};
 
 use disk::{Disk, FolderDisk};
 use state::Staged;
@@ -58,7 +59,7 @@ use writer::{Scribe, Writer};
 
 /// The number of changes that are kept for watchers that are slow or reconnect. Upstream keeps five minutes; at the 20 changes a second of a
 /// busy small cluster this is about seven.
-pub const HISTORY_MAX: usize = 8192;
+pub(crate) const HISTORY_MAX: usize = 8192;
 
 /// Where a store keeps its log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -270,7 +271,7 @@ impl Store {
     }
 
     /// A receiver that is notified of every change; read the changes with [`State::all_events_after`].
-    pub fn subscribe_all(&self) -> watch::Receiver<Revision> {
+    pub(crate) fn subscribe_all(&self) -> watch::Receiver<Revision> {
         self.memory.read().subscribe_all()
     }
 

@@ -32,6 +32,7 @@ pub mod suggestion;
 mod total;
 
 pub use error::BacktestError;
-pub use read::missing::Missing;
-pub use row::{Outcome, Report, Row};
+use read::missing::Missing;
+use row::Row;
+pub use row::{Outcome, Report};
 pub use run::{Backtest, Options};

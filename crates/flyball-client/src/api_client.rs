@@ -291,7 +291,7 @@ impl ApiClient {
 
     /// The same client, to which `/api` and `/apis` return all resources.
     #[must_use]
-    pub fn with_aggregated_discovery(&self) -> Self {
+    pub(crate) fn with_aggregated_discovery(&self) -> Self {
         Self {
             accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList",
             ..self.clone()

@@ -40,7 +40,7 @@ impl TokenBucket {
     }
 
     /// Takes a token, if necessary one of the future; returns how long to wait before using it.
-    pub fn reserve(&mut self, now_ms: UnixMs) -> Duration {
+    pub(crate) fn reserve(&mut self, now_ms: UnixMs) -> Duration {
         self.refill(now_ms);
         self.tokens -= 1.0;
         if self.tokens >= 0.0 || self.tokens_per_ms <= 0.0 {

@@ -6,7 +6,7 @@ pub mod choice;
 mod connection;
 mod credentials;
 pub mod direct;
-pub mod environment;
+pub(crate) mod environment;
 pub mod failure;
 pub mod gateway;
 pub mod gzip;
@@ -33,7 +33,7 @@ use tower::{BoxError, Service, ServiceExt, service_fn};
 
 use kubeconfig::KubeconfigError;
 pub(crate) use server::CredentialsRenewed;
-pub use server::ServerError;
+pub(crate) use server::ServerError;
 
 use choice::{ClusterChoice, Session};
 use environment::Environment;
@@ -120,7 +120,7 @@ impl Transport {
     }
 
     /// The same, with the given environment. It does not connect yet.
-    pub fn connect_from(
+    pub(crate) fn connect_from(
         kubeconfig: Option<&Path>,
         environment: &Environment,
     ) -> Result<Self, ConnectError> {
@@ -128,7 +128,7 @@ impl Transport {
     }
 
     /// The same, with this context of the kubeconfig in place of the current one.
-    pub fn connect_in_context(
+    pub(crate) fn connect_in_context(
         kubeconfig: Option<&Path>,
         context: Option<&str>,
         environment: &Environment,

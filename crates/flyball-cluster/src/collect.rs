@@ -4,7 +4,7 @@
 //! Start reading at `reader.rs` and `collected.rs`.
 
 pub mod all_autoscalers;
-pub mod collected;
+pub(crate) mod collected;
 pub(crate) mod failure;
 mod kind;
 mod list;

@@ -19,9 +19,9 @@
 //! lets it run all pods, it handles one at a time, and every state in between is compared. There is
 //! no scheduler either; if a template names a node, its pods are bound from the start.
 
-pub mod kubelet;
+pub(crate) mod kubelet;
 pub mod mirror;
 pub mod random;
 pub mod run;
 pub mod script;
-pub mod state;
+pub(crate) mod state;

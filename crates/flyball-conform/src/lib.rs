@@ -24,7 +24,7 @@ pub mod panel;
 pub mod plane;
 pub mod report;
 pub mod scripts;
-pub mod suite;
+mod suite;
 pub mod timeline;
 pub mod vectors;
 pub mod worlds;

@@ -5,8 +5,8 @@
 pub mod applies;
 pub mod difference;
 pub mod matrix;
-pub mod mutation;
-pub mod normalise;
+pub(crate) mod mutation;
+pub(crate) mod normalise;
 pub mod random;
 pub mod run;
 pub mod script;

@@ -21,7 +21,7 @@ pub enum Verdict {
 
 impl Verdict {
     /// Passes when the two values are equal.
-    pub fn equal(expected: &Value, actual: &Value) -> Self {
+    pub(crate) fn equal(expected: &Value, actual: &Value) -> Self {
         if expected == actual {
             return Self::Passed;
         }
@@ -36,7 +36,10 @@ impl Verdict {
 }
 
 /// Runs `check` on a case. A case that cannot be parsed or that panics has failed.
-pub fn checked<T: DeserializeOwned>(case: &Value, check: impl FnOnce(T) -> Verdict) -> Verdict {
+pub(crate) fn checked<T: DeserializeOwned>(
+    case: &Value,
+    check: impl FnOnce(T) -> Verdict,
+) -> Verdict {
     match T::deserialize(case) {
         Err(error) => Verdict::unreadable(error),
         Ok(case) => catch_unwind(AssertUnwindSafe(|| check(case)))
@@ -45,7 +48,7 @@ pub fn checked<T: DeserializeOwned>(case: &Value, check: impl FnOnce(T) -> Verdi
 }
 
 /// The lines that differ, `-` expected, `+` actual, with some lines around them.
-pub fn difference(expected: &str, actual: &str) -> String {
+pub(crate) fn difference(expected: &str, actual: &str) -> String {
     let mut text = String::new();
     let diff = TextDiff::from_lines(expected, actual);
     for group in diff.grouped_ops(CONTEXT_LINES) {

@@ -19,7 +19,7 @@ pub struct Placed<S> {
 ///
 /// # Errors
 /// A file that cannot be read, is not named `*.yaml` or has no script, and an error of `parse`.
-pub fn read_all<S>(
+pub(crate) fn read_all<S>(
     folder: &Path,
     parse: impl Fn(&str) -> Result<Vec<S>>,
 ) -> Result<Vec<Placed<S>>> {

@@ -24,7 +24,7 @@ mod utilization;
 mod validation;
 
 /// A list of cases in a suite's file.
-pub struct List {
+pub(crate) struct List {
     /// Its key in the file.
     pub key: &'static str,
     /// Checks one case; the first argument is the whole file, because it has constants.
@@ -32,7 +32,7 @@ pub struct List {
 }
 
 /// The lists of a suite; `None` if the suite is unknown.
-pub fn lists(suite: &str) -> Option<&'static [List]> {
+pub(crate) fn lists(suite: &str) -> Option<&'static [List]> {
     Some(match suite {
         "behavior" => behavior::LISTS,
         "conversion" => conversion::LISTS,

@@ -70,7 +70,7 @@ fn run_file(file: &Value, out: &mut dyn Write) -> Result<Tally> {
 }
 
 /// The outcome of one case.
-pub enum Outcome {
+pub(crate) enum Outcome {
     /// It was run.
     Ran(Verdict),
     /// It needs something that is not implemented.

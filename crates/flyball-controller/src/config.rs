@@ -46,7 +46,7 @@ impl Mode {
     }
 
     /// Whether the controller writes to the cluster.
-    pub const fn acts(self) -> bool {
+    pub(crate) const fn acts(self) -> bool {
         !matches!(self, Self::Shadow)
     }
 }
@@ -217,7 +217,7 @@ impl Config {
 
     /// Whether one request may read for many HPAs. A shadow reads as the other controller does, and
     /// shared values are older.
-    pub fn shares_reads(&self) -> bool {
+    pub(crate) fn shares_reads(&self) -> bool {
         self.shared_reads_from > 0 && self.mode.acts()
     }
 

@@ -2,7 +2,7 @@
 //!
 //! A sync never waits for an event. If the server is slow, events are dropped.
 
-pub mod correlator;
+pub(crate) mod correlator;
 pub mod event;
 pub(crate) mod reminders;
 pub mod sink;

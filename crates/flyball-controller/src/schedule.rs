@@ -3,10 +3,10 @@
 //! The rules are state machines that take the time as an argument. They must not read an
 //! autoscaler's metrics or replica count.
 
-pub mod lanes;
+pub(crate) mod lanes;
 pub(crate) mod lateness;
 pub(crate) mod limit;
-pub mod overdue;
+pub(crate) mod overdue;
 pub mod queue;
 pub mod queue_metrics;
 pub(crate) mod waits;

@@ -32,17 +32,17 @@ use crate::key::ObjectKey;
 use crate::metrics::totals::KnownTotal;
 use crate::sync::report::{Course, SyncReport};
 
-pub mod cause;
-pub mod past;
+pub(crate) mod cause;
+pub(crate) mod past;
 mod pods;
-pub mod published;
+pub(crate) mod published;
 mod record;
 mod release;
-pub mod replay;
+pub(crate) mod replay;
 pub mod report;
 mod rhythm;
-pub mod settings;
-pub mod watching;
+pub(crate) mod settings;
+pub(crate) mod watching;
 
 use cause::Cause;
 use past::Past;

@@ -84,7 +84,7 @@ pub fn normalize(
 
 impl Normalized {
     /// The condition `AbleToScale`: which window, if any, replaced the recommendation.
-    pub fn able_to_scale(&self) -> Statement {
+    pub(crate) fn able_to_scale(&self) -> Statement {
         let (reason, message) = match self.stabilized.held {
             None => (Reason::ReadyForNewScale, Message::ReadyForNewScale),
             Some(stabilize::Held::Up) => (Reason::ScaleUpStabilized, Message::ScaleUpStabilized),
@@ -96,7 +96,7 @@ impl Normalized {
     }
 
     /// The condition `ScalingLimited`: which policy or bound, if any, limited the replica count.
-    pub fn scaling_limited(&self) -> Statement {
+    pub(crate) fn scaling_limited(&self) -> Statement {
         let (reason, message) = self.limited.by.say();
         Statement {
             kind: ConditionKind::ScalingLimited,

@@ -112,7 +112,7 @@ impl<T: std::fmt::Display> std::fmt::Display for Phrase<T> {
 
 /// A condition to set.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Statement {
+pub(crate) struct Statement {
     /// Which condition.
     pub kind: ConditionKind,
     /// Its status.
@@ -125,7 +125,7 @@ pub struct Statement {
 
 impl Statement {
     /// A condition with status `True`.
-    pub const fn holds(kind: ConditionKind, reason: Reason, message: Message) -> Self {
+    pub(crate) const fn holds(kind: ConditionKind, reason: Reason, message: Message) -> Self {
         Self {
             kind,
             state: ConditionState::True,
@@ -135,7 +135,7 @@ impl Statement {
     }
 
     /// A condition with status `False`.
-    pub const fn fails(kind: ConditionKind, reason: Reason, message: Message) -> Self {
+    pub(crate) const fn fails(kind: ConditionKind, reason: Reason, message: Message) -> Self {
         Self {
             kind,
             state: ConditionState::False,
@@ -148,7 +148,7 @@ impl Statement {
 /// Sets a condition, or adds it. Its time changes only if its status does; reason and message are
 /// always replaced. A new condition with an empty status gets no time. Upstream: horizontal.go
 /// `setConditionInList`, 1.37.2.
-pub fn set(conditions: &mut Vec<Condition>, statement: Statement, now: Instant) {
+pub(crate) fn set(conditions: &mut Vec<Condition>, statement: Statement, now: Instant) {
     let Statement {
         kind,
         state,

@@ -74,7 +74,7 @@ impl MetricFailure {
     }
 
     /// The text in the combined error: a prefix for the kind of source, then the cause.
-    pub fn error_text(&self) -> impl fmt::Display + '_ {
+    pub(crate) fn error_text(&self) -> impl fmt::Display + '_ {
         fmt::from_fn(|f| self.write_error(f))
     }
 

@@ -10,7 +10,7 @@
     clippy::cast_possible_truncation,
     reason = "the range is checked, and Go truncates"
 )]
-pub fn f64_to_i32(x: f64) -> i32 {
+pub(crate) fn f64_to_i32(x: f64) -> i32 {
     if x > -2_147_483_649.0 && x < 2_147_483_648.0 {
         x as i32
     } else {
@@ -23,7 +23,7 @@ pub fn f64_to_i32(x: f64) -> i32 {
     clippy::cast_possible_truncation,
     reason = "the range is checked, and Go truncates"
 )]
-pub fn f64_to_i64(x: f64) -> i64 {
+pub(crate) fn f64_to_i64(x: f64) -> i64 {
     if (-9_223_372_036_854_775_808.0..9_223_372_036_854_775_808.0).contains(&x) {
         x as i64
     } else {
@@ -33,7 +33,7 @@ pub fn f64_to_i64(x: f64) -> i64 {
 
 /// `int32(x)` of an integer: the low 32 bits.
 #[expect(clippy::cast_possible_truncation, reason = "Go keeps the low 32 bits")]
-pub const fn i64_to_i32(x: i64) -> i32 {
+pub(crate) const fn i64_to_i32(x: i64) -> i32 {
     x as i32
 }
 
@@ -42,12 +42,12 @@ pub const fn i64_to_i32(x: i64) -> i32 {
     clippy::cast_precision_loss,
     reason = "Go rounds to the nearest number, too"
 )]
-pub const fn i64_to_f64(x: i64) -> f64 {
+pub(crate) const fn i64_to_f64(x: i64) -> f64 {
     x as f64
 }
 
 /// `int32(math.Ceil(x))`.
-pub fn ceil_to_i32(x: f64) -> i32 {
+pub(crate) fn ceil_to_i32(x: f64) -> i32 {
     f64_to_i32(x.ceil())
 }
 
@@ -72,7 +72,7 @@ pub(crate) fn ceil_to_i32_if(is_capped: bool, x: f64) -> i32 {
 
 /// `a / b` of Go integers: rounds towards zero and wraps if the result is too large; `None` where
 /// Go panics.
-pub const fn divide(a: i64, b: i64) -> Option<i64> {
+pub(crate) const fn divide(a: i64, b: i64) -> Option<i64> {
     if b == 0 {
         None
     } else {

@@ -317,7 +317,7 @@ impl Groups {
     }
 
     /// The first pod, by name, without a request. Upstream names a random one.
-    pub fn request_problem(&self) -> Option<PodRequestProblem> {
+    pub(crate) fn request_problem(&self) -> Option<PodRequestProblem> {
         let (pod, problem) = self.problems.first_key_value()?;
         Some(PodRequestProblem {
             pod: pod.clone(),

@@ -377,7 +377,7 @@ impl Policy {
 
     /// Whether there is a metric of type Object or External. Only these work while the target has
     /// zero replicas.
-    pub fn has_object_or_external(&self) -> bool {
+    pub(crate) fn has_object_or_external(&self) -> bool {
         self.metrics
             .iter()
             .any(|m| m.is_object() || m.is_external())

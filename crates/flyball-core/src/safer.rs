@@ -4,11 +4,11 @@
 pub mod container_present;
 pub mod extraneous_samples;
 pub mod granted_request;
-pub mod growth_below_target;
-pub mod inside_band;
-pub mod negative_values;
+pub(crate) mod growth_below_target;
+pub(crate) mod inside_band;
+pub(crate) mod negative_values;
 pub mod owned_pods;
-pub mod shrinking_above_target;
+pub(crate) mod shrinking_above_target;
 
 use crate::metric::per_pod::Proposal;
 

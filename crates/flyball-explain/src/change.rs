@@ -5,7 +5,7 @@
 
 mod load;
 mod next;
-pub mod safer;
+pub(crate) mod safer;
 mod setting;
 pub(crate) mod threshold;
 

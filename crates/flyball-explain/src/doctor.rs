@@ -2,8 +2,8 @@
 //! is wrong, it has the next step.
 
 pub mod apis;
-pub mod assist;
-pub mod autoscalers;
+pub(crate) mod assist;
+pub(crate) mod autoscalers;
 pub mod diagnosis;
 pub mod late;
 pub mod rights;

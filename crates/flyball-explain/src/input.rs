@@ -4,14 +4,14 @@
 
 pub mod api_service;
 pub mod bundle;
-pub mod describe;
+pub(crate) mod describe;
 pub(crate) mod edit;
 pub mod export;
 pub mod files;
 pub(crate) mod gaps;
 pub mod inputs;
 pub(crate) mod metric_error;
-pub mod paste;
+pub(crate) mod paste;
 pub mod question;
 pub(crate) mod rescales;
 pub mod served;

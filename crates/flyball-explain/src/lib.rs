@@ -20,11 +20,10 @@ pub mod print;
 pub mod replay;
 pub mod report;
 pub mod sentences;
-pub mod startup;
+mod startup;
 pub mod state;
 pub mod statement;
 mod view;
 mod words;
 
-pub use evidence::last_sync::{Cause, LastSync};
-pub use evidence::next_sync::NextSync;
+pub use evidence::last_sync::Cause;

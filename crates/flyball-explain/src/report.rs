@@ -12,7 +12,7 @@ pub(crate) mod impact;
 mod open;
 mod options;
 pub mod past;
-pub mod pods;
+pub(crate) mod pods;
 mod recorded;
 pub(crate) mod routine;
 pub mod scaled_object;

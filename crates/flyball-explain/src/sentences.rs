@@ -9,6 +9,6 @@ mod manifest;
 pub(crate) mod observed;
 mod rows;
 pub(crate) mod sources;
-pub mod steps;
+pub(crate) mod steps;
 pub mod syncs;
 pub(crate) mod window;

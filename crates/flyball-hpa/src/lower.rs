@@ -139,7 +139,7 @@ fn target(target: &MetricTarget) -> Target {
 
 /// `spec.behavior`. If a direction or field is missing, it gets its default. The API server fills
 /// in all of them, so this is rare.
-pub fn behavior(behavior: &HorizontalPodAutoscalerBehavior) -> Behavior {
+pub(crate) fn behavior(behavior: &HorizontalPodAutoscalerBehavior) -> Behavior {
     Behavior {
         up: rules(behavior.scale_up.as_ref(), Rules::default_up),
         down: rules(behavior.scale_down.as_ref(), Rules::default_down),

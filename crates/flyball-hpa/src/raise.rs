@@ -68,7 +68,7 @@ fn condition(
 
 /// The current value of one metric; the default value if it failed.
 /// Upstream: horizontal.go `computeStatusFor*Metric`, 1.37.2.
-pub fn metric(spec: &MetricSpec, slot: Slot) -> MetricStatus {
+pub(crate) fn metric(spec: &MetricSpec, slot: Slot) -> MetricStatus {
     if slot == Slot::Empty {
         return MetricStatus::default();
     }

@@ -19,7 +19,7 @@ pub use overlay::Overlay;
 /// The text with the fixes of all findings, which must be of this file. An object that gets another `apiVersion` also gets
 /// the fields that this version needs. One with misspelled fields gets no other fixes yet. Whether the result is valid is not
 /// checked; [`Plan`] does that.
-pub fn fixed(_file: &str, text: &str, findings: &[&Finding]) -> String {
+pub(crate) fn fixed(_file: &str, text: &str, findings: &[&Finding]) -> String {
     // Each step leaves the paths of the later ones as they are.
     let mut steps: [BTreeMap<usize, Vec<&[Edit]>>; 3] = Default::default();
     let [of_fields, of_elements, of_versions] = &mut steps;

@@ -48,7 +48,7 @@ impl Rule {
     }
 
     /// The id that is most like `name`.
-    pub fn like(name: &str) -> Option<&'static str> {
+    pub(crate) fn like(name: &str) -> Option<&'static str> {
         let ids = rules::ALL.iter().map(|rule| rule.id);
         let near = ids.map(|id| (strsim::jaro_winkler(id, name), id));
         let best = near.max_by(|a, b| a.0.total_cmp(&b.0))?;

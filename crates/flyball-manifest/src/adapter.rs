@@ -9,7 +9,7 @@
 
 pub mod catalog;
 mod chart_values;
-pub mod convert;
+pub(crate) mod convert;
 mod file;
 pub mod kinds;
 mod labels;

@@ -45,7 +45,7 @@ pub fn forbidden(path: impl AsRef<str>, detail: impl Into<String>) -> FieldError
 }
 
 /// The value at `path` is a duplicate.
-pub fn duplicate(path: impl AsRef<str>, value: impl Into<Value>) -> FieldError {
+pub(crate) fn duplicate(path: impl AsRef<str>, value: impl Into<Value>) -> FieldError {
     FieldError::duplicate(&FieldPath::new(path.as_ref()), shown(value.into()))
 }
 

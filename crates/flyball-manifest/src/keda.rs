@@ -22,10 +22,12 @@ use crate::objects::AUTOSCALER;
 use crate::partial::has_variable;
 use formula::FormulaError;
 
-pub use cron::{Schedule, Timetable};
+pub(crate) use cron::Schedule;
+pub use cron::Timetable;
 pub use fields::{fields, problems};
 pub use formula::Formula;
-pub use operator::{Composite, Fallback, FallbackBehavior, Operator, Pause, Trigger};
+pub(crate) use operator::Composite;
+pub use operator::{FallbackBehavior, Operator, Trigger};
 pub use trigger::is_capped_by_partitions;
 
 /// The kind that KEDA reads.

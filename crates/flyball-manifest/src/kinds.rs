@@ -3,8 +3,8 @@
 
 pub mod deployment;
 pub mod horizontal_pod_autoscaler;
-pub mod label_selector;
-pub mod pod_resource;
+pub(crate) mod label_selector;
+pub(crate) mod pod_resource;
 pub mod pod_spec;
 pub mod pod_template;
 pub mod reading;

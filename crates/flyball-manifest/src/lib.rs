@@ -47,9 +47,9 @@ use node::Unreadable;
 use stream::Document;
 
 pub use autoscaler::is_autoscaler;
-pub use convert::Converted;
 pub use first_beta::upgrade;
-pub use node::{Node, Place};
+pub use node::Node;
+use node::Place;
 pub use version::{Difference, Target};
 
 /// The largest file in bytes: five times the largest bundles of CustomResourceDefinitions that are
@@ -335,7 +335,7 @@ pub fn is_empty(text: &str) -> bool {
 }
 
 /// Whether a text that can't be read is the template of a chart.
-pub fn is_template(text: &str) -> bool {
+fn is_template(text: &str) -> bool {
     text.contains("{{") && text.contains("}}")
 }
 

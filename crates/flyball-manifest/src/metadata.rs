@@ -45,7 +45,7 @@ pub fn validate_new(kind: &Kind, object: &Value) -> Vec<FieldError> {
 }
 
 /// The problems of a new object's metadata.
-pub fn validate(kind: &Kind, object: &Value) -> Vec<FieldError> {
+pub(crate) fn validate(kind: &Kind, object: &Value) -> Vec<FieldError> {
     match typed(object) {
         Ok(meta) => {
             let mut problems = rules::check(&meta, kind.scope, kind.strategy.name_rule());
@@ -80,7 +80,7 @@ fn typed(object: &Value) -> Result<ObjectMeta, FieldError> {
 }
 
 /// The problems of a map of labels at `path`.
-pub fn labels(path: &str, labels: Option<&Value>) -> Vec<FieldError> {
+pub(crate) fn labels(path: &str, labels: Option<&Value>) -> Vec<FieldError> {
     let pairs = labels.and_then(Value::as_object).into_iter().flatten();
     let texts = pairs.map(|(key, value)| (key.as_str(), value.as_str().unwrap_or_default()));
     rules::check_labels(texts, &FieldPath::new(path))

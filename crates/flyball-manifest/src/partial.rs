@@ -32,7 +32,7 @@ const NOT_IN_CAPITALS: [&str; 3] = [
 const OF_WORKLOADS: [&str; 2] = ["/spec/replicas", "/spec/selector"];
 
 /// Whether an object is a strategic merge patch: it has a directive, or is a workload without the fields that each one needs.
-pub fn is_patch(object: &Value) -> bool {
+pub(crate) fn is_patch(object: &Value) -> bool {
     let spec = &object["spec"];
     let version = text(&object["apiVersion"]);
     let lacks_pods = || {

@@ -12,7 +12,7 @@ mod definition;
 mod go_type;
 pub mod node;
 pub mod order;
-pub mod published;
+pub(crate) mod published;
 pub mod zero;
 
 use definition::Definition;

@@ -17,10 +17,10 @@ use schema::Schema;
 /// The highest nesting level of a custom resource. A JSON body can have at most 128 levels, and
 /// patches can add some. Stored objects must stay below, so that they can be read again from the
 /// log.
-pub const DEPTH_MAX: usize = 100;
+pub(crate) const DEPTH_MAX: usize = 100;
 
 /// Whether `value` has more levels than [`DEPTH_MAX`].
-pub fn is_too_deep(value: &Value) -> bool {
+pub(crate) fn is_too_deep(value: &Value) -> bool {
     let mut todo = vec![(value, 0)];
     while let Some((value, depth)) = todo.pop() {
         if depth > DEPTH_MAX {

@@ -6,7 +6,7 @@ pub fn distance(one: &str, other: &str) -> usize {
 }
 
 /// Whether a reference to `written` probably means the workload `name`.
-pub fn is_meant(name: &str, written: &str) -> bool {
+pub(crate) fn is_meant(name: &str, written: &str) -> bool {
     // Short names such as `db` and `web` are always near each other.
     let most = (name.len().min(written.len()) / 3).min(2);
     let is_near = || {

@@ -4,7 +4,8 @@
 //! as the rest of that crate. These functions must not become generic.
 
 use serde_json::Value;
-pub use serde_saphyr::{Error, Options};
+pub(crate) use serde_saphyr::Error;
+pub use serde_saphyr::Options;
 
 /// The only document of a text.
 pub fn read(bytes: &[u8], options: Options) -> Result<Value, Error> {

@@ -32,4 +32,4 @@ mod table;
 
 pub use answer::Explained;
 pub use preset::{Preset, presets, scenario_data, scenarios};
-pub use route::{Refusal, Response, respond};
+pub use route::{Refusal, respond};

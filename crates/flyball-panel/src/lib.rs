@@ -7,5 +7,5 @@ mod live;
 mod page;
 mod router;
 
-pub use live::{Live, Manifests, ReadManifests};
+pub use live::{Live, Manifests};
 pub use router::{Options, Sights, serve};

@@ -43,7 +43,7 @@ const PATIENCE: Duration = Duration::from_secs(5);
 pub type Manifests = Result<(Value, Value), String>;
 
 /// Reads the manifests of an autoscaler (namespace, name) and of its target.
-pub type ReadManifests =
+pub(crate) type ReadManifests =
     Box<dyn Fn(String, String) -> Pin<Box<dyn Future<Output = Manifests> + Send>> + Send + Sync>;
 
 /// Receives decisions and serves them to pages. Clones share the decisions.
@@ -187,7 +187,7 @@ impl Live {
 
     /// Shows the answers of these reports in place of those for the latest decisions, until the next call. They are for trouble that
     /// a decision doesn't show, such as a quota.
-    pub fn set_troubles(&self, reports: &[Report]) {
+    pub(crate) fn set_troubles(&self, reports: &[Report]) {
         let entry =
             |report: &Report| (report.explanation.autoscaler.clone(), Diagnosis::of(report));
         let by_name = reports.iter().map(entry).collect();

@@ -34,7 +34,7 @@ use rayon::prelude::*;
 use serde_json::Value;
 
 use cluster::Cluster;
-pub use error::NotRendered;
+use error::NotRendered;
 use kustomization::Role;
 pub use options::Options;
 use survey::Survey;

@@ -4,7 +4,7 @@
 //! each second.
 
 pub(crate) mod assist;
-pub mod carry;
+pub(crate) mod carry;
 pub(crate) mod clock;
 pub(crate) mod demand;
 pub mod figures;

@@ -47,7 +47,7 @@ use self::replicas::RecordedPods;
 use crate::number::float;
 
 /// **Bound:** samples of one file: two years with a sample each minute.
-pub const SAMPLES_MAX: usize = 1_100_000;
+pub(crate) const SAMPLES_MAX: usize = 1_100_000;
 
 /// **Bound:** the lines of a file, and its cells or JSON values. They are counted before parsing, which needs many times the memory of
 /// the text. A file may have other series than the load, so both are above [`SAMPLES_MAX`].
@@ -63,7 +63,7 @@ const COARSE_MS: i64 = 60_000;
 
 /// A load over time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Measured {
+pub(crate) struct Measured {
     /// In the order of time. Times count from the first sample, or from 0 if the file has relative
     /// times.
     pub samples: Vec<Sample>,
@@ -214,7 +214,7 @@ impl Series {
 
 /// Why no load can be read from a file.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-pub enum MeasuredError {
+pub(crate) enum MeasuredError {
     /// One line can't be read.
     #[error("line {line}: {why}")]
     Line {
@@ -240,7 +240,7 @@ impl Measured {
     /// # Errors
     /// The file has no times, no numbers, or is ambiguous.
     #[cfg(test)]
-    pub fn read(text: &str, wanted: &str) -> Result<Self, MeasuredError> {
+    pub(crate) fn read(text: &str, wanted: &str) -> Result<Self, MeasuredError> {
         let reading = Reading {
             metric: wanted.to_owned(),
             ..Reading::default()
@@ -257,7 +257,7 @@ impl Measured {
     }
 
     /// The samples as the `points` of a curve in a scenario.
-    pub fn points(&self) -> Value {
+    pub(crate) fn points(&self) -> Value {
         let point = |sample: &Sample| json!([seconds(sample.at_ms), number::text(sample.value)]);
         self.samples.iter().map(point).collect()
     }

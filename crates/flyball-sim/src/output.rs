@@ -3,7 +3,7 @@
 //!
 //! It only reads what the engine has recorded.
 
-pub mod budget;
+pub(crate) mod budget;
 pub mod pod_details;
 pub mod report;
 pub mod text;

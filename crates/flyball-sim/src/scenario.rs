@@ -10,7 +10,7 @@ mod annotate;
 mod assist;
 pub mod assumptions;
 mod build;
-pub mod csv;
+pub(crate) mod csv;
 pub mod fit;
 pub mod keda;
 pub mod load_argument;

@@ -35,7 +35,5 @@ mod seeds;
 pub mod selection;
 pub mod study;
 
-pub use knob::{Knob, Setting};
-
 #[cfg(test)]
 mod tests;

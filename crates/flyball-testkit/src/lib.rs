@@ -15,4 +15,4 @@ pub use changes::{Change, Changes, Watch};
 pub use dice::Dice;
 pub use message::{Reply, Request};
 pub use server::{Cluster, Fault, Server};
-pub use traffic::Traffic;
+use traffic::Traffic;

@@ -12,7 +12,7 @@ pub fn harmless(text: &str) -> String {
 }
 
 /// The text as one word for a POSIX shell. Names come from files and clusters, so the shell must not interpret them.
-pub fn for_shell(word: &str) -> String {
+pub(crate) fn for_shell(word: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./=,:".contains(c);
     if !word.is_empty() && word.chars().all(is_plain) {
         word.to_owned()

@@ -237,7 +237,7 @@ impl Load {
     }
 
     /// When its seconds begin.
-    pub fn epoch_ms(&self) -> UnixMs {
+    pub(crate) fn epoch_ms(&self) -> UnixMs {
         self.epoch_ms
     }
 
@@ -327,12 +327,12 @@ pub fn loaded_by(view: &dyn View, pod: &Arc<Value>) -> Option<Arc<Value>> {
 }
 
 /// True if the pod gets a share of the load: it is Ready and not being deleted.
-pub fn shares_load(pod: &Value) -> bool {
+pub(crate) fn shares_load(pod: &Value) -> bool {
     is_ready(pod) && !is_being_deleted(pod) && text(pod, "/status/phase") == "Running"
 }
 
 /// The pods of a workload, including those of its ReplicaSets; for a bare pod, the pod itself.
-pub fn pods_of(view: &dyn View, workload: &Arc<Value>) -> Vec<Arc<Value>> {
+pub(crate) fn pods_of(view: &dyn View, workload: &Arc<Value>) -> Vec<Arc<Value>> {
     if ObjectKey::of(workload).kind == Kind::POD {
         return vec![workload.clone()];
     }

@@ -16,10 +16,10 @@ use super::view::{Kind, ObjectKey, Propagation, Step, View, Write};
 const KUBERNETES: &str = "kubernetes";
 
 /// The account every namespace has.
-pub const DEFAULT_ACCOUNT: &str = "default";
+pub(crate) const DEFAULT_ACCOUNT: &str = "default";
 
 /// One step of the namespace `key`.
-pub fn step(view: &dyn View, key: &ObjectKey, now_ms: UnixMs) -> Step {
+pub(crate) fn step(view: &dyn View, key: &ObjectKey, now_ms: UnixMs) -> Step {
     let Some(stored) = view.get(&Kind::NAMESPACE, "", &key.name) else {
         return Step::default();
     };

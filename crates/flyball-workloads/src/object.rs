@@ -31,17 +31,17 @@ pub fn text<'a>(object: &'a Value, pointer: &str) -> &'a str {
 }
 
 /// The integer at a JSON pointer.
-pub fn int(object: &Value, pointer: &str) -> Option<i64> {
+pub(crate) fn int(object: &Value, pointer: &str) -> Option<i64> {
     at(object, pointer).and_then(Value::as_i64)
 }
 
 /// The integer at a JSON pointer; 0 if absent, because Kubernetes omits counters of 0 in a status.
-pub fn count(object: &Value, pointer: &str) -> i64 {
+pub(crate) fn count(object: &Value, pointer: &str) -> i64 {
     int(object, pointer).unwrap_or(0)
 }
 
 /// True when the boolean at a JSON pointer is set.
-pub fn is_set(object: &Value, pointer: &str) -> bool {
+pub(crate) fn is_set(object: &Value, pointer: &str) -> bool {
     at(object, pointer)
         .and_then(Value::as_bool)
         .unwrap_or(false)
@@ -60,7 +60,7 @@ pub fn annotation<'a>(object: &'a Value, key: &str) -> Option<&'a str> {
 }
 
 /// The time at a JSON pointer (RFC 3339, any precision), in milliseconds.
-pub fn time_at(object: &Value, pointer: &str) -> Option<UnixMs> {
+pub(crate) fn time_at(object: &Value, pointer: &str) -> Option<UnixMs> {
     time::parse(text(object, pointer))
 }
 
@@ -70,7 +70,7 @@ pub fn created_ms(object: &Value) -> UnixMs {
 }
 
 /// Sets the value at `path`, and creates missing objects on the way.
-pub fn put(object: &mut Value, path: &[&str], value: Value) {
+pub(crate) fn put(object: &mut Value, path: &[&str], value: Value) {
     let Some((first, rest)) = path.split_first() else {
         *object = value;
         return;
@@ -83,7 +83,7 @@ pub fn put(object: &mut Value, path: &[&str], value: Value) {
 }
 
 /// Sets `metadata.annotations[key]`; true if the value was different.
-pub fn annotate(object: &mut Value, key: &str, value: &str) -> bool {
+pub(crate) fn annotate(object: &mut Value, key: &str, value: &str) -> bool {
     if annotation(object, key) == Some(value) {
         return false;
     }
@@ -113,17 +113,17 @@ pub fn controller_of(object: &Value) -> Option<ControllerRef> {
 }
 
 /// `metadata.ownerReferences`.
-pub fn owners(object: &Value) -> &[Value] {
+pub(crate) fn owners(object: &Value) -> &[Value] {
     items(object, "/metadata/ownerReferences")
 }
 
 /// True when `owner` is the controller of `object`.
-pub fn is_controlled_by(object: &Value, owner: &Value) -> bool {
+pub(crate) fn is_controlled_by(object: &Value, owner: &Value) -> bool {
     controller_of(object).is_some_and(|reference| reference.uid == uid(owner))
 }
 
 /// The owner reference that makes `owner` a controller (upstream metav1.NewControllerRef).
-pub fn controller_reference(owner: &Value) -> Value {
+pub(crate) fn controller_reference(owner: &Value) -> Value {
     json!({
         "apiVersion": text(owner, "/apiVersion"),
         "kind": text(owner, "/kind"),
@@ -135,14 +135,14 @@ pub fn controller_reference(owner: &Value) -> Value {
 }
 
 /// The condition of that type in `status.conditions`.
-pub fn condition<'a>(object: &'a Value, kind: &str) -> Option<&'a Value> {
+pub(crate) fn condition<'a>(object: &'a Value, kind: &str) -> Option<&'a Value> {
     items(object, "/status/conditions")
         .iter()
         .find(|entry| text(entry, "/type") == kind)
 }
 
 /// True when the pod's Ready condition is True (upstream podutil.IsPodReady).
-pub fn is_ready(pod: &Value) -> bool {
+pub(crate) fn is_ready(pod: &Value) -> bool {
     condition(pod, "Ready").is_some_and(|ready| text(ready, "/status") == "True")
 }
 
@@ -154,7 +154,7 @@ pub fn ready_since(pod: &Value) -> Option<UnixMs> {
 
 /// When a pod is or becomes available: after being ready for `min_ready_seconds` (upstream
 /// podutil.IsPodAvailable). `None` if it is not ready.
-pub fn available_at(pod: &Value, min_ready_seconds: i64) -> Option<UnixMs> {
+pub(crate) fn available_at(pod: &Value, min_ready_seconds: i64) -> Option<UnixMs> {
     if min_ready_seconds == 0 {
         return is_ready(pod).then_some(UnixMs::MIN);
     }
@@ -162,14 +162,14 @@ pub fn available_at(pod: &Value, min_ready_seconds: i64) -> Option<UnixMs> {
 }
 
 /// True unless the pod has ended or is being deleted (upstream controller.IsPodActive).
-pub fn is_active(pod: &Value) -> bool {
+pub(crate) fn is_active(pod: &Value) -> bool {
     !matches!(text(pod, "/status/phase"), "Succeeded" | "Failed") && !is_being_deleted(pod)
 }
 
 /// An `IntOrString` value as a number, percentages being of `total` (upstream
 /// intstr.GetScaledValueFromIntOrPercent). Invalid values count as 0; validation does not let them
 /// into the store.
-pub fn scaled(value: Option<&Value>, total: i64, rounding: Rounding) -> i64 {
+pub(crate) fn scaled(value: Option<&Value>, total: i64, rounding: Rounding) -> i64 {
     match value {
         Some(Value::Number(number)) => number.as_i64().unwrap_or(0),
         Some(Value::String(percent)) => {
@@ -186,7 +186,7 @@ pub fn scaled(value: Option<&Value>, total: i64, rounding: Rounding) -> i64 {
 
 /// Which way a percentage of pods is rounded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Rounding {
+pub(crate) enum Rounding {
     /// Away from zero, for surge.
     Up,
     /// Towards zero, for unavailability.
@@ -194,7 +194,7 @@ pub enum Rounding {
 }
 
 /// Order by creation, then by name (upstream ReplicaSetsByCreationTimestamp and ControllersByCreationTimestamp).
-pub fn by_creation(left: &Arc<Value>, right: &Arc<Value>) -> std::cmp::Ordering {
+pub(crate) fn by_creation(left: &Arc<Value>, right: &Arc<Value>) -> std::cmp::Ordering {
     created_ms(left)
         .cmp(&created_ms(right))
         .then_with(|| name(left).cmp(name(right)))

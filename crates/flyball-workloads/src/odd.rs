@@ -91,7 +91,7 @@ impl OddPods {
     }
 
     /// How long the pod takes to become ready, if that differs from the other pods.
-    pub fn ready_of(&self, number: u64) -> Option<&Readiness> {
+    pub(crate) fn ready_of(&self, number: u64) -> Option<&Readiness> {
         self.of(number)?.ready.as_ref()
     }
 
@@ -101,7 +101,7 @@ impl OddPods {
     }
 
     /// The times in which the pod's readiness probe fails, in order.
-    pub fn outages_of(&self, number: u64) -> &[Range<UnixMs>] {
+    pub(crate) fn outages_of(&self, number: u64) -> &[Range<UnixMs>] {
         self.of(number).map_or(&[], |odd| &odd.outages)
     }
 

@@ -31,7 +31,7 @@
 //! Seconds can have a fraction (`0.5`). An annotation of the pod takes precedence over that of its
 //! workload.
 
-pub mod number;
+pub(crate) mod number;
 pub mod pace;
 mod place;
 pub mod probes;

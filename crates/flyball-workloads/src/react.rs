@@ -80,7 +80,7 @@ pub fn refused(view: &dyn View, task: &Task, refusal: &Refusal<'_>) -> Vec<Write
 }
 
 /// The tasks that are due after a change, each once, in the order of [`Controller`].
-pub fn react(view: &dyn View, change: &Change) -> Vec<Task> {
+pub(crate) fn react(view: &dyn View, change: &Change) -> Vec<Task> {
     let mut tasks = Vec::new();
     for object in [&change.old, &change.new].into_iter().flatten() {
         tasks.extend(task_for(ObjectKey::of(object)));

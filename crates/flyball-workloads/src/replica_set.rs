@@ -25,7 +25,7 @@ use super::view::{EventRecord, Kind, ObjectKey, Propagation, Severity, Step, Vie
 const BURST: usize = 500;
 
 /// The differences between ReplicaSets and ReplicationControllers.
-pub struct Flavour {
+pub(crate) struct Flavour {
     /// The kind that is stepped.
     pub kind: Kind,
     /// Component of its events.
@@ -36,14 +36,14 @@ pub struct Flavour {
 }
 
 /// apps/ReplicaSet.
-pub const REPLICA_SET: Flavour = Flavour {
+pub(crate) const REPLICA_SET: Flavour = Flavour {
     kind: Kind::REPLICA_SET,
     component: "replicaset-controller",
     counts_terminating: true,
 };
 
 /// One step of a ReplicaSet or ReplicationController.
-pub fn step(view: &dyn View, key: &ObjectKey, now_ms: UnixMs, flavour: &Flavour) -> Step {
+pub(crate) fn step(view: &dyn View, key: &ObjectKey, now_ms: UnixMs, flavour: &Flavour) -> Step {
     let Some(set) = view.get(&flavour.kind, &key.namespace, &key.name) else {
         return Step::default();
     };
@@ -76,7 +76,7 @@ fn claimed(view: &dyn View, set: &Value, flavour: &Flavour) -> Claim {
 
 /// The writes after the store has refused a pod: an event, and the condition ReplicaFailure in the
 /// status (upstream RealPodControl, calculateStatus).
-pub fn refused(
+pub(crate) fn refused(
     view: &dyn View,
     key: &ObjectKey,
     refusal: &Refusal<'_>,
@@ -163,7 +163,7 @@ pub enum Cause {
 const FAILURE: &str = "ReplicaFailure";
 
 /// `spec.replicas`; the default of the API is 1.
-pub fn wanted(set: &Value) -> i64 {
+pub(crate) fn wanted(set: &Value) -> i64 {
     int(set, "/spec/replicas").unwrap_or(1)
 }
 
@@ -324,7 +324,7 @@ fn status(
 }
 
 /// Sets a counter unless it is 0, like omitempty in Go.
-pub fn put_count(status: &mut Map<String, Value>, field: &str, number: usize) {
+pub(crate) fn put_count(status: &mut Map<String, Value>, field: &str, number: usize) {
     if number > 0 {
         status.insert(field.to_owned(), json!(number));
     }

@@ -32,7 +32,7 @@ pub fn counted(name: &str) -> Option<&str> {
 }
 
 /// One step of the quota `key`.
-pub fn step(view: &dyn View, key: &ObjectKey, now_ms: UnixMs) -> Step {
+pub(crate) fn step(view: &dyn View, key: &ObjectKey, now_ms: UnixMs) -> Step {
     let stored = view.get(&Kind::RESOURCE_QUOTA, &key.namespace, &key.name);
     let Some(stored) = stored.filter(|stored| !is_being_deleted(stored)) else {
         return Step::default();

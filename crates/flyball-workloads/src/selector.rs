@@ -9,7 +9,7 @@ use serde_json::{Map, Value, json};
 ///
 /// An absent, empty or invalid selector matches nothing here, so that a controller does not take
 /// over all objects by mistake.
-pub fn selects(selector: &Value, object: &Value) -> bool {
+pub(crate) fn selects(selector: &Value, object: &Value) -> bool {
     let labels = object
         .pointer("/metadata/labels")
         .and_then(Value::as_object);
@@ -17,7 +17,7 @@ pub fn selects(selector: &Value, object: &Value) -> bool {
 }
 
 /// True if a LabelSelector object matches a map of labels; see [`selects`].
-pub fn matches_labels(selector: &Value, labels: Option<&Map<String, Value>>) -> bool {
+pub(crate) fn matches_labels(selector: &Value, labels: Option<&Map<String, Value>>) -> bool {
     let compiled = LabelSelector::deserialize(selector)
         .ok()
         .and_then(|object| LabelSelector::compile(Some(&object)).ok())
@@ -31,7 +31,7 @@ pub fn meets(selector: &Selector, labels: Option<&Map<String, Value>>) -> bool {
 }
 
 /// The LabelSelector for a map of labels.
-pub fn of_labels(labels: Option<&Value>) -> Value {
+pub(crate) fn of_labels(labels: Option<&Value>) -> Value {
     json!({ "matchLabels": labels.cloned().unwrap_or_else(|| json!({})) })
 }
 

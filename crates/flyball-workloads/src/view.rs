@@ -19,7 +19,7 @@ pub struct Kind {
 
 impl Kind {
     /// core/Namespace (cluster-scoped).
-    pub const NAMESPACE: Self = Self::known("", "Namespace");
+    pub(crate) const NAMESPACE: Self = Self::known("", "Namespace");
     /// core/Node (cluster-scoped). Only exists when the objects of another cluster are copied.
     pub const NODE: Self = Self::known("", "Node");
     /// core/Pod.
@@ -27,9 +27,9 @@ impl Kind {
     /// core/ReplicationController.
     pub const REPLICATION_CONTROLLER: Self = Self::known("", "ReplicationController");
     /// core/ServiceAccount.
-    pub const SERVICE_ACCOUNT: Self = Self::known("", "ServiceAccount");
+    pub(crate) const SERVICE_ACCOUNT: Self = Self::known("", "ServiceAccount");
     /// core/ResourceQuota.
-    pub const RESOURCE_QUOTA: Self = Self::known("", "ResourceQuota");
+    pub(crate) const RESOURCE_QUOTA: Self = Self::known("", "ResourceQuota");
     /// core/Event.
     pub const EVENT: Self = Self::known("", "Event");
     /// apps/Deployment.
@@ -39,7 +39,7 @@ impl Kind {
     /// apps/StatefulSet.
     pub const STATEFUL_SET: Self = Self::known("apps", "StatefulSet");
     /// apps/ControllerRevision.
-    pub const CONTROLLER_REVISION: Self = Self::known("apps", "ControllerRevision");
+    pub(crate) const CONTROLLER_REVISION: Self = Self::known("apps", "ControllerRevision");
 
     const fn known(group: &'static str, kind: &'static str) -> Self {
         Self {

@@ -12,9 +12,11 @@ use serde::{Deserialize, Serialize, Serializer};
 use serde_json::{Map, Value};
 
 pub use self::behavior::{HorizontalPodAutoscalerBehavior, HpaScalingPolicy, HpaScalingRules};
+pub(crate) use self::metric_spec::{
+    ContainerResourceMetricSource, ExternalMetricSource, ObjectMetricSource,
+};
 pub use self::metric_spec::{
-    ContainerResourceMetricSource, ExternalMetricSource, MetricIdentifier, MetricSpec,
-    MetricTarget, ObjectMetricSource, PodsMetricSource, ResourceMetricSource,
+    MetricIdentifier, MetricSpec, MetricTarget, PodsMetricSource, ResourceMetricSource,
 };
 pub use self::metric_status::{
     ContainerResourceMetricStatus, ExternalMetricStatus, MetricStatus, MetricValueStatus,
@@ -25,7 +27,7 @@ use crate::time::Time;
 use crate::wire::{is_default, nullable};
 
 /// `apiVersion` of the objects here.
-pub const API_VERSION: &str = "autoscaling/v2";
+pub(crate) const API_VERSION: &str = "autoscaling/v2";
 /// `kind` of the objects here.
 pub const KIND: &str = "HorizontalPodAutoscaler";
 

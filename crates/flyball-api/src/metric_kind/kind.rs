@@ -110,7 +110,7 @@ impl MetricKind {
     }
 
     /// Reads one entry of the annotation: the name of a metric, if it has one, the kind, and the jobs that it counts.
-    pub fn parse_entry(entry: &str) -> Option<(Option<&str>, Self, Option<CountedJobs>)> {
+    pub(crate) fn parse_entry(entry: &str) -> Option<(Option<&str>, Self, Option<CountedJobs>)> {
         let (name, word) = match entry.rsplit_once('=') {
             Some((name, word)) => (Some(name.trim()), word),
             None => (None, entry),

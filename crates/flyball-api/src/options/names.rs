@@ -17,7 +17,7 @@ pub const PAUSED: &str = "autoscaling.flyball.dev/paused";
 /// When the pause ends.
 pub const PAUSED_UNTIL: &str = "autoscaling.flyball.dev/paused-until";
 /// Which pods a scale-down removes.
-pub const SCALE_DOWN_ORDER: &str = "autoscaling.flyball.dev/scale-down-order";
+pub(crate) const SCALE_DOWN_ORDER: &str = "autoscaling.flyball.dev/scale-down-order";
 /// The metric that measures the load of a pod for that.
 pub const SCALE_DOWN_METRIC: &str = "autoscaling.flyball.dev/scale-down-metric";
 /// The load above which a scale-down waits for a pod.

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 /// The request that a container gets if it has neither a request nor a limit for this resource.
-pub fn default_request<'r>(range: &'r Value, resource: &str) -> Option<&'r Value> {
+pub(crate) fn default_request<'r>(range: &'r Value, resource: &str) -> Option<&'r Value> {
     let fields = ["defaultRequest", "default", "max", "min"];
     first(range, &fields, resource)
 }

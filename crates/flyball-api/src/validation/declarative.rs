@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 
 /// Problems of `minReplicas`, `maxReplicas` and the sync period. An update is checked only where it
 /// changes them.
-pub fn check(
+pub(crate) fn check(
     new: &HorizontalPodAutoscaler,
     old: Option<&HorizontalPodAutoscaler>,
     min_replicas_lower_bound: i32,
@@ -53,7 +53,7 @@ pub fn check(
 
 /// Problems of the replicas in a Scale that replaces `old`.
 #[cfg(test)]
-pub fn check_scale(new: &Scale, old: &Scale) -> Vec<FieldError> {
+pub(crate) fn check_scale(new: &Scale, old: &Scale) -> Vec<FieldError> {
     let path = FieldPath::new("spec").child("replicas");
     let problem = at_least(new.spec.replicas, 0, &path);
     problem
@@ -75,7 +75,7 @@ fn at_most(value: i32, bound: i32, path: &FieldPath) -> Option<FieldError> {
 /// The errors that the API server returns: first the hand-written ones, without duplicates and
 /// without those that a declarative rule reports too; then the declarative ones. Upstream:
 /// api/validate/errors.go `FilterCoveredHandwrittenErrors`.
-pub fn merge(by_hand: Vec<FieldError>, declarative: Vec<FieldError>) -> Vec<FieldError> {
+pub(crate) fn merge(by_hand: Vec<FieldError>, declarative: Vec<FieldError>) -> Vec<FieldError> {
     let mut seen = BTreeSet::new();
     let same = |a: &FieldError, b: &FieldError| (a.kind, &a.field) == (b.kind, &b.field);
     let is_replaced = |problem: &FieldError| {

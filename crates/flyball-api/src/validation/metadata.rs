@@ -80,7 +80,7 @@ pub fn check(
 }
 
 /// Problems of a changed object's metadata. Upstream: `ValidateObjectMetaAccessorUpdate`.
-pub fn check_update(new: &ObjectMeta, old: &ObjectMeta) -> Vec<FieldError> {
+pub(crate) fn check_update(new: &ObjectMeta, old: &ObjectMeta) -> Vec<FieldError> {
     let path = FieldPath::new("metadata");
     let mut problems = Vec::new();
 

@@ -8,14 +8,14 @@ use super::state::{Compacted, Entry, Revision, State};
 
 /// The objects that have changed since a revision, with their state at that time. At most as many as the history has changes.
 #[derive(Clone, Debug, Default)]
-pub struct Past(BTreeMap<Key, Option<Entry>>);
+pub(crate) struct Past(BTreeMap<Key, Option<Entry>>);
 
 impl Past {
     /// The objects of `resource` that have changed since `revision`.
     ///
     /// # Errors
     /// [`Compacted`] if the history does not go back that far.
-    pub fn of(
+    pub(crate) fn of(
         state: &State,
         resource: &ResourceName,
         revision: Revision,
@@ -32,7 +32,7 @@ impl Past {
     }
 
     /// [`State::range`] as it was then.
-    pub fn range<'a>(
+    pub(crate) fn range<'a>(
         &'a self,
         state: &'a State,
         resource: &ResourceName,

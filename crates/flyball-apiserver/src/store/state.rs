@@ -12,7 +12,7 @@ use super::CommitError;
 use super::key::{Key, ResourceName};
 
 /// The revision of the store: it grows by one with every acknowledged change and never repeats.
-pub type Revision = u64;
+pub(crate) type Revision = u64;
 
 /// An object with the revision that wrote it; `metadata.resourceVersion` is the same number.
 #[derive(Clone, Debug)]
@@ -175,7 +175,7 @@ impl State {
     }
 
     /// The objects with `uid` in an owner reference, ordered by key.
-    pub fn owned_by(&self, uid: &str) -> impl Iterator<Item = (&Key, &Entry)> {
+    pub(crate) fn owned_by(&self, uid: &str) -> impl Iterator<Item = (&Key, &Entry)> {
         let uid: Arc<str> = uid.into();
         let empty: ResourceName = "".into();
         let first = (Arc::clone(&uid), Key::new(&empty, "", ""));
@@ -186,7 +186,7 @@ impl State {
     }
 
     /// The objects of `resource` in `namespace` without a controller in their owner references, ordered by name.
-    pub fn uncontrolled<'a>(
+    pub(crate) fn uncontrolled<'a>(
         &'a self,
         resource: &ResourceName,
         namespace: &'a str,
@@ -202,7 +202,7 @@ impl State {
     ///
     /// # Errors
     /// [`Compacted`] when a change of this resource after `revision` has left the history.
-    pub fn events_after(
+    pub(crate) fn events_after(
         &self,
         resource: &ResourceName,
         revision: Revision,
@@ -235,7 +235,7 @@ impl State {
     ///
     /// # Errors
     /// [`Compacted`] when a change after `revision` has left the history.
-    pub fn all_events_after(
+    pub(crate) fn all_events_after(
         &self,
         revision: Revision,
         count_max: usize,
@@ -453,7 +453,7 @@ impl Staged {
 /// The history does not go back to the requested revision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("too old resource version: {revision} ({oldest})")]
-pub struct Compacted {
+pub(crate) struct Compacted {
     /// What was asked for.
     pub revision: Revision,
     /// The oldest available revision.

@@ -28,7 +28,7 @@ const OPTIONAL: [(&str, &str); 11] = [
 
 /// A series that Prometheus does not have.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Missing {
+pub(crate) struct Missing {
     /// Its name.
     pub series: &'static str,
     /// What follows for the backtest.

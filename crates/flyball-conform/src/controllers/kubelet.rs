@@ -9,7 +9,7 @@ use crate::plane::script::Step;
 
 /// The next pod for a kubelet that runs all pods, by its position in the state, and its new phase.
 /// Pods that are being deleted go first.
-pub fn next(state: &State) -> Option<(usize, Life)> {
+pub(crate) fn next(state: &State) -> Option<(usize, Life)> {
     let find = |test: &dyn Fn(&Pod) -> bool| state.pods.iter().position(test);
     let ends = find(&|pod| is_leaving(pod) && !is_held(pod)).map(|index| (index, Life::Gone));
     ends.or_else(|| {
@@ -19,7 +19,7 @@ pub fn next(state: &State) -> Option<(usize, Life)> {
 }
 
 /// The pods that a step is about, by their positions in the state.
-pub fn chosen(state: &State, act: &Act) -> Vec<usize> {
+pub(crate) fn chosen(state: &State, act: &Act) -> Vec<usize> {
     let fits = |pod: &Pod| {
         act.which
             .as_ref()
@@ -31,7 +31,7 @@ pub fn chosen(state: &State, act: &Act) -> Vec<usize> {
 }
 
 /// The requests that bring the pod `name` into a phase.
-pub fn live(name: &str, life: Life) -> Vec<Step> {
+pub(crate) fn live(name: &str, life: Life) -> Vec<Step> {
     let ready = |is_ready: bool| {
         let status = if is_ready { "True" } else { "False" };
         let entry =
@@ -53,7 +53,7 @@ pub fn live(name: &str, life: Life) -> Vec<Step> {
 }
 
 /// The requests of a step for the pod at this position in the state.
-pub fn requests(state: &State, index: usize, act: &Act) -> Vec<Step> {
+pub(crate) fn requests(state: &State, index: usize, act: &Act) -> Vec<Step> {
     let name = &state.pods[index].name;
     let mut requests = Vec::new();
     if act.rank {

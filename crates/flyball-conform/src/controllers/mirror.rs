@@ -45,7 +45,7 @@ struct Held {
 
 /// One namespace.
 #[derive(Clone, Debug, Default)]
-pub struct Space {
+pub(crate) struct Space {
     /// The objects by kind and name, the namespace itself among them.
     pub objects: BTreeMap<(String, String), Value>,
     /// For each uid, also of deleted objects: kind, name, and how many objects had that name
@@ -140,7 +140,7 @@ impl Mirror {
     ///
     /// # Errors
     /// A watch has ended, so the copy is out of date.
-    pub fn space(&self, namespace: &str) -> Result<Space> {
+    pub(crate) fn space(&self, namespace: &str) -> Result<Space> {
         let (space, broken) = self.held(|held| {
             let space = held.spaces.get(namespace).cloned();
             (space.unwrap_or_default(), held.broken.clone())
@@ -188,7 +188,7 @@ impl Space {
     }
 
     /// Whether every controller has processed the newest generation of its objects, and the ready pods of StatefulSets.
-    pub fn is_observed(&self) -> bool {
+    pub(crate) fn is_observed(&self) -> bool {
         self.objects.values().all(|object| {
             let number = |pointer| object.pointer(pointer).and_then(Value::as_i64);
             let is_watched = matches!(

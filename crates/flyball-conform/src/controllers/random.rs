@@ -88,7 +88,7 @@ pub fn script(seed: u64, number: u64) -> Placed {
 }
 
 /// Whether a script was made by [`script`].
-pub fn is_random(placed: &Placed) -> bool {
+pub(crate) fn is_random(placed: &Placed) -> bool {
     placed.file.to_string_lossy().starts_with(FLAG)
 }
 

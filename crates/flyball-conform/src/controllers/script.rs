@@ -15,8 +15,9 @@ use crate::scripts;
 /// One file of scripts.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct File {
+pub(crate) struct File {
     /// What the scripts are about, one sentence.
+    #[expect(dead_code, reason = "it is for people, and each file must have it")]
     pub about: String,
     /// Bodies that steps refer to as `{"use": NAME}` or with further fields, which are merged over them.
     #[serde(default)]
@@ -150,7 +151,7 @@ pub fn read_all(folder: &Path) -> Result<Vec<Placed>> {
 ///
 /// # Errors
 /// As [`read_all`].
-pub fn parse(text: &str) -> Result<File> {
+pub(crate) fn parse(text: &str) -> Result<File> {
     let mut file: File = serde_saphyr::from_str(text)?;
     for script in &mut file.scripts {
         for (index, step) in script.steps.iter_mut().enumerate() {

@@ -42,7 +42,7 @@ const COMBINED: &str = "(combined from similar events)";
 
 /// One namespace, ready to be compared.
 #[derive(Clone, Debug, PartialEq)]
-pub struct State {
+pub(crate) struct State {
     /// Every object by `Kind/name`, and the events.
     pub tree: Value,
     /// The pods, in an order that is the same for equal trees.
@@ -51,7 +51,7 @@ pub struct State {
 
 /// One pod, and its name on its server.
 #[derive(Clone, Debug)]
-pub struct Pod {
+pub(crate) struct Pod {
     /// The name.
     pub name: String,
     /// The pod as it is compared.
@@ -72,7 +72,7 @@ struct Words<'a> {
 }
 
 /// The state of `namespace` at `now_ms`.
-pub fn state(namespace: &str, space: &Space, now_ms: UnixMs) -> State {
+pub(crate) fn state(namespace: &str, space: &Space, now_ms: UnixMs) -> State {
     let words = Words {
         space,
         namespace,
@@ -130,7 +130,7 @@ pub fn state(namespace: &str, space: &Space, now_ms: UnixMs) -> State {
 }
 
 /// Whether `whole` contains `part`: each field of `part` must be there, and each element of a list.
-pub fn holds(whole: &Value, part: &Value) -> bool {
+pub(crate) fn holds(whole: &Value, part: &Value) -> bool {
     match (whole, part) {
         (Value::Object(whole), Value::Object(part)) => part.iter().all(|(name, part)| {
             whole

@@ -80,7 +80,7 @@ impl Differences {
     ///
     /// # Panics
     /// Never: nobody panics while counting.
-    pub fn take_out(&self, request: &str, expected: &mut Value, actual: &mut Value) {
+    pub(crate) fn take_out(&self, request: &str, expected: &mut Value, actual: &mut Value) {
         for entry in &self.entries {
             if expected == actual {
                 return;

@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result};
 use serde::Deserialize;
 
 /// The outcomes that are counted separately; any success is `2xx`.
-pub const OUTCOMES: [&str; 10] = [
+pub(crate) const OUTCOMES: [&str; 10] = [
     "2xx", "400", "401", "404", "405", "406", "409", "410", "415", "422",
 ];
 
@@ -42,8 +42,9 @@ pub struct Cell {
 /// A reason why some cells have no request.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Reason {
+pub(crate) struct Reason {
     /// The sentence.
+    #[expect(dead_code, reason = "it is for people, and each entry must have it")]
     pub reason: String,
     /// The outcomes it applies to.
     pub outcomes: Vec<String>,

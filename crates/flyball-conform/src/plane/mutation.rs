@@ -9,7 +9,7 @@ use serde_json::{Map, Value, json};
 const WHOLE: [&str; 1] = ["containers"];
 
 /// Changes one place of `tree`.
-pub fn mutate(tree: &mut Value, dice: &mut Dice) {
+pub(crate) fn mutate(tree: &mut Value, dice: &mut Dice) {
     let places = count(tree);
     if places > 0 {
         let mut at = dice.below(places);

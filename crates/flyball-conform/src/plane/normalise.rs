@@ -33,7 +33,7 @@ const JOB_LABEL: &str = "batch.kubernetes.io/controller-uid";
 
 /// What one server has returned so far in one script.
 #[derive(Debug)]
-pub struct Normaliser {
+pub(crate) struct Normaliser {
     namespace: String,
     now_s: i64,
     uids: Ordinals,
@@ -112,7 +112,7 @@ impl Seen {
 
 impl Normaliser {
     /// For responses about objects in `namespace`, around the instant `now_s` in seconds since 1970.
-    pub fn new(namespace: &str, now_s: i64) -> Self {
+    pub(crate) fn new(namespace: &str, now_s: i64) -> Self {
         Self {
             namespace: namespace.to_owned(),
             now_s,
@@ -126,14 +126,14 @@ impl Normaliser {
     }
 
     /// Announces that the server was asked to generate a name with this prefix.
-    pub fn expect_generated(&mut self, prefix: &str) {
+    pub(crate) fn expect_generated(&mut self, prefix: &str) {
         if !prefix.is_empty() && !self.prefixes.iter().any(|known| known == prefix) {
             self.prefixes.push(prefix.to_owned());
         }
     }
 
     /// The response in the form that is compared: `status`, `headers`, `body`.
-    pub fn answer(&mut self, answer: &Incoming) -> Value {
+    pub(crate) fn answer(&mut self, answer: &Incoming) -> Value {
         json!({
             "status": answer.status.as_u16(),
             "headers": self.headers(&answer.headers),

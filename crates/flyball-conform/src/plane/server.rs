@@ -189,7 +189,7 @@ impl Server {
 
 impl Connection {
     /// Whether another request can be sent.
-    pub async fn is_open(&mut self) -> bool {
+    pub(crate) async fn is_open(&mut self) -> bool {
         self.sender.ready().await.is_ok()
     }
 

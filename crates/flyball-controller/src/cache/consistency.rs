@@ -38,7 +38,7 @@ struct Write {
 
 impl ConsistencyStore {
     /// Records a write. An older one does not replace a newer one of the same object.
-    pub fn wrote(&mut self, key: &ObjectKey, uid: &str, version: &str) {
+    pub(crate) fn wrote(&mut self, key: &ObjectKey, uid: &str, version: &str) {
         let newer = self.writes.get(key).is_some_and(|write| {
             write.uid == uid
                 && compare_versions(&write.version, version)
@@ -61,7 +61,7 @@ impl ConsistencyStore {
     }
 
     /// Removes the record of `key`, whatever its UID.
-    pub fn clear_any(&mut self, key: &ObjectKey) {
+    pub(crate) fn clear_any(&mut self, key: &ObjectKey) {
         self.writes.remove(key);
     }
 

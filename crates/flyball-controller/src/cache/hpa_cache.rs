@@ -47,7 +47,7 @@ impl Watched for HorizontalPodAutoscaler {
 }
 
 /// The key of an HPA.
-pub fn key_of(hpa: &HorizontalPodAutoscaler) -> ObjectKey {
+pub(crate) fn key_of(hpa: &HorizontalPodAutoscaler) -> ObjectKey {
     ObjectKey {
         namespace: hpa.metadata.namespace.clone(),
         name: hpa.metadata.name.clone(),
@@ -145,7 +145,7 @@ impl HpaCache {
     }
 
     /// The resourceVersion of the cache for a kind in a namespace.
-    pub fn version_in(&self, kind: Kind, namespace: &str) -> String {
+    pub(crate) fn version_in(&self, kind: Kind, namespace: &str) -> String {
         let state = self.state();
         let of_list = |namespace: &str| state.versions.get(&(kind, namespace.to_owned()));
         let version = of_list("").or_else(|| of_list(namespace));
@@ -160,7 +160,7 @@ impl HpaCache {
     }
 
     /// All HPAs of a namespace, of both kinds; empty if only one kind is watched.
-    pub fn mixed(&self, namespace: &str) -> Vec<Arc<HorizontalPodAutoscaler>> {
+    pub(crate) fn mixed(&self, namespace: &str) -> Vec<Arc<HorizontalPodAutoscaler>> {
         let state = self.state();
         let kinds = state.versions.keys().map(|(kind, _)| kind);
         if kinds.clone().min() == kinds.max() {
@@ -197,7 +197,7 @@ impl Records {
     }
 
     /// The last status writes. Don't hold the guard across an await.
-    pub fn consistency(&self) -> MutexGuard<'_, ConsistencyStore> {
+    pub(crate) fn consistency(&self) -> MutexGuard<'_, ConsistencyStore> {
         self.consistency
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
@@ -228,7 +228,7 @@ pub struct HpaHandler {
 impl HpaHandler {
     /// Like the resync of an informer: queues every HPA for one period later. Those whose sync is in progress are left
     /// out: otherwise all that wait for a worker or a rate limit would be due at the same time, and wait again.
-    pub fn resync(&self) {
+    pub(crate) fn resync(&self) {
         for hpa in self.cache.all(self.kind) {
             let key = key_of(&hpa);
             self.refresh_interval(&key, &hpa);
@@ -311,7 +311,7 @@ impl Sink<HorizontalPodAutoscaler> for HpaHandler {
 
 impl HpaHandler {
     /// Applies a change of the list of one namespace; an empty name is the list of all.
-    pub fn take_from(
+    pub(crate) fn take_from(
         &self,
         namespace: &str,
         change: Change<HorizontalPodAutoscaler>,

@@ -59,7 +59,7 @@ impl ByLabel<Arc<Labels>> {
 /// Objects by their labels and name. Those with equal labels, such as the pods of a ReplicaSet, are
 /// one group and share the labels, so a selector is compared once for all of them.
 #[derive(Clone, Debug)]
-pub struct Labelled<T> {
+pub(crate) struct Labelled<T> {
     groups: BTreeMap<Arc<Labels>, BTreeMap<Arc<str>, T>>,
     /// `None` until there have been [`UNINDEXED_MAX`] groups.
     by_label: Option<ByLabel<Arc<Labels>>>,
@@ -76,7 +76,7 @@ impl<T> Default for Labelled<T> {
 
 impl<T> Labelled<T> {
     /// Adds or replaces an object.
-    pub fn insert(&mut self, labels: &Arc<Labels>, name: Arc<str>, object: T) {
+    pub(crate) fn insert(&mut self, labels: &Arc<Labels>, name: Arc<str>, object: T) {
         self.group_mut(labels).insert(name, object);
     }
 
@@ -143,7 +143,7 @@ impl<T> Labelled<T> {
     }
 
     /// The objects that `selector` matches, by name.
-    pub fn select<'a>(&'a self, selector: &'a Selector) -> Vec<(&'a Arc<str>, &'a T)> {
+    pub(crate) fn select<'a>(&'a self, selector: &'a Selector) -> Vec<(&'a Arc<str>, &'a T)> {
         let mut groups = 0;
         let sets = self.label_sets(selector).inspect(|_| groups += 1);
         let found = sets.filter_map(|labels| self.groups.get(labels));

@@ -242,7 +242,7 @@ impl PodIndex {
     }
 
     /// The different sets of labels among the pods that `selector` matches.
-    pub fn label_sets(&self, namespace: &str, selector: &Selector) -> Vec<Arc<Labels>> {
+    pub(crate) fn label_sets(&self, namespace: &str, selector: &Selector) -> Vec<Arc<Labels>> {
         let namespace = self.namespaces.get(namespace).into_iter();
         let sets = namespace.flat_map(|namespace| namespace.pods.label_sets(selector));
         sets.cloned().collect()
@@ -250,12 +250,12 @@ impl PodIndex {
 
     /// Records why the pods of a namespace (empty: of all) are not known. The first list removes
     /// the entry.
-    pub fn miss(&mut self, namespace: &str, why: String) {
+    pub(crate) fn miss(&mut self, namespace: &str, why: String) {
         self.unlisted.insert(namespace.to_owned(), why);
     }
 
     /// Why the pods of a namespace are not known, if they are not.
-    pub fn unlisted(&self, namespace: &str) -> Option<&str> {
+    pub(crate) fn unlisted(&self, namespace: &str) -> Option<&str> {
         let why = self.unlisted.get("");
         why.or_else(|| self.unlisted.get(namespace))
             .map(String::as_str)
@@ -309,7 +309,7 @@ impl Sink<IndexedPod> for SharedPodIndex {
 
 impl SharedPodIndex {
     /// Applies a change of the list of one namespace; an empty name is the list of all.
-    pub fn take_from(&self, namespace: &str, change: Change<IndexedPod>) {
+    pub(crate) fn take_from(&self, namespace: &str, change: Change<IndexedPod>) {
         let mut sink = self.sink(namespace);
         if matches!(change, Change::Replaced(_)) {
             sink.doubt_all();

@@ -12,7 +12,7 @@ use super::watch::{Source, Watched};
 
 /// Pods that are being watched already. Cheap to clone.
 #[derive(Clone, Debug)]
-pub struct WatchedPods {
+pub(crate) struct WatchedPods {
     pub(crate) index: SharedPodIndex,
     /// One for each list.
     pub(crate) feeds: Vec<Feed>,

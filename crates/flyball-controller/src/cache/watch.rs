@@ -23,7 +23,7 @@ use thiserror::Error;
 use tokio_util::sync::CancellationToken;
 
 use encoding::Encoded;
-pub use encoding::Unparsed;
+pub(crate) use encoding::Unparsed;
 use frames::{FRAME_MAX, Frame, Frames};
 
 pub(crate) use parts::read_in_parts;
@@ -107,7 +107,7 @@ pub struct Source {
 
 /// Why a list or a watch ended.
 #[derive(Debug, Error)]
-pub enum RoundError {
+pub(crate) enum RoundError {
     /// The request failed, or the watch reported an error.
     #[error(transparent)]
     Api(#[from] ApiError),

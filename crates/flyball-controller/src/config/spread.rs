@@ -8,7 +8,7 @@ use std::hash::Hasher as _;
 use siphasher::sip::SipHasher13;
 
 /// The whole interval, in millionths.
-pub const WHOLE_PPM: u32 = 1_000_000;
+pub(crate) const WHOLE_PPM: u32 = 1_000_000;
 
 /// The largest part of its period by which the first periodic sync of an HPA is delayed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -24,7 +24,7 @@ impl Spread {
 
     /// How much later the first periodic sync of the HPAs in `namespace` runs, in millionths of
     /// their period. It is the same for all HPAs of a namespace and after each restart.
-    pub fn lateness_ppm(self, namespace: &str) -> u32 {
+    pub(crate) fn lateness_ppm(self, namespace: &str) -> u32 {
         place_ppm(namespace) * u32::from(self.percent) / 100
     }
 }

@@ -31,7 +31,7 @@ const SPAM_PER_SECOND: f64 = 1.0 / 300.0;
 
 /// What to write for an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Correlated {
+pub(crate) enum Correlated {
     /// A new object.
     Create(StoredEvent),
     /// Another occurrence of a stored event.
@@ -70,7 +70,7 @@ struct Series {
 
 /// The state of these three rules. **Bound:** 4096 entries in each of three caches, at most ten messages a group.
 #[derive(Debug)]
-pub struct EventCorrelator {
+pub(crate) struct EventCorrelator {
     groups: LruCache<(About, String), Group>,
     series: LruCache<SeriesKey, Series>,
     buckets: LruCache<About, TokenBucket>,
@@ -91,7 +91,12 @@ impl Default for EventCorrelator {
 
 impl EventCorrelator {
     /// Decides what to write for `event` about `regarding`, and counts it.
-    pub fn correlate(&mut self, regarding: &Regarding, event: Event, now_ms: UnixMs) -> Correlated {
+    pub(crate) fn correlate(
+        &mut self,
+        regarding: &Regarding,
+        event: Event,
+        now_ms: UnixMs,
+    ) -> Correlated {
         let about = About::new(regarding, event.event_type);
 
         // These take the place of a status, so each is one object that is always current. Their sender limits their rate.

@@ -4,7 +4,7 @@ use flyball_api::time::{Time, UnixMs};
 use serde_json::{Value, json};
 
 /// The source component of every event; the same as that of the built-in controller.
-pub const COMPONENT: &str = "horizontal-pod-autoscaler";
+pub(crate) const COMPONENT: &str = "horizontal-pod-autoscaler";
 
 /// How serious an event is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -65,7 +65,7 @@ impl Event {
 
 /// An event as it is stored: one object for `count` occurrences.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StoredEvent {
+pub(crate) struct StoredEvent {
     /// Object name.
     pub name: String,
     /// The object it is about.
@@ -82,7 +82,7 @@ pub struct StoredEvent {
 
 impl StoredEvent {
     /// The core/v1 object.
-    pub fn to_object(&self) -> Value {
+    pub(crate) fn to_object(&self) -> Value {
         let Regarding {
             api_version,
             kind,
@@ -119,7 +119,7 @@ impl StoredEvent {
 
     /// The strategic merge patch that adds an occurrence to a stored event (client-go
     /// tools/record/events_cache.go eventObserve: always these three fields).
-    pub fn to_patch(&self) -> Value {
+    pub(crate) fn to_patch(&self) -> Value {
         json!({
             "count": self.count,
             "lastTimestamp": timestamp(self.last_ms),

@@ -24,7 +24,7 @@ use tower::{BoxError, service_fn};
 /// does.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 #[error("not written: this replica does not lead at present")]
-pub struct OutsideTerm;
+pub(crate) struct OutsideTerm;
 
 /// When this replica may write. Cheap to clone; clones share the term.
 #[derive(Clone)]
@@ -82,7 +82,7 @@ impl Term {
 
     /// The same transport, which allows reads at any time and writes only within the term.
     #[must_use]
-    pub fn guard(&self, transport: Transport) -> Transport {
+    pub(crate) fn guard(&self, transport: Transport) -> Transport {
         let term = self.clone();
         Transport::in_process(service_fn(move |request: Request<Full<Bytes>>| {
             let term = term.clone();

@@ -143,7 +143,12 @@ impl MetricsClient {
     /// The same client, which can share equal external queries and the lists of rounds. Lists of pod metrics have the limit
     /// `rate`, and are of all namespaces or else of each.
     #[must_use]
-    pub fn with_shared_reads(mut self, clock: &Clock, rate: Rate, is_cluster_wide: bool) -> Self {
+    pub(crate) fn with_shared_reads(
+        mut self,
+        clock: &Clock,
+        rate: Rate,
+        is_cluster_wide: bool,
+    ) -> Self {
         let client = self.client.with_rate(rate).with_protobuf();
         self.lists = Some(SharedLists::new(client, clock.clone(), is_cluster_wide));
         self.external = Some(SharedExternal::new(clock.clone()));
@@ -162,7 +167,7 @@ impl MetricsClient {
     }
 
     /// Forgets the version of the custom metrics API, so that it is determined again.
-    pub fn invalidate(&self) {
+    pub(crate) fn invalidate(&self) {
         *self
             .custom_version
             .lock()

@@ -10,7 +10,7 @@
 //! | listings | one at a time for each `seriesQuery`, of one minute | the last one stays |
 
 pub mod check;
-pub mod kinds;
+pub(crate) mod kinds;
 pub mod problems;
 mod query;
 mod rule_set;

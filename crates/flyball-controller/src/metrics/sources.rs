@@ -475,7 +475,7 @@ impl Sources {
     }
 
     /// Their pods, for a controller with the same namespaces that stops no later than they do.
-    pub fn watched_pods(&self) -> WatchedPods {
+    pub(crate) fn watched_pods(&self) -> WatchedPods {
         self.shared.pods.clone()
     }
 

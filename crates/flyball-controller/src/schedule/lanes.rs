@@ -12,7 +12,7 @@
 //! [`schedule`] has the rules.
 
 mod adapter;
-pub mod health;
+pub(crate) mod health;
 mod line;
 mod place;
 mod record;
@@ -49,7 +49,7 @@ const CAUSED_SYNCS_MAX: usize = 6;
 
 /// A server, or a part of one, that responds to requests.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Backend {
+pub(crate) enum Backend {
     /// A metrics API.
     Metrics(MetricsApi),
     /// Reads of the scale of a kind.
@@ -62,7 +62,7 @@ pub enum Backend {
 
 /// One of the three metrics APIs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum MetricsApi {
+pub(crate) enum MetricsApi {
     /// `metrics.k8s.io`
     Resource,
     /// `custom.metrics.k8s.io`
@@ -86,7 +86,7 @@ impl MetricsApi {
     pub(crate) const ADAPTERS: [Self; 2] = [Self::Custom, Self::External];
 
     /// The API that has metrics of a type (`spec.metrics[*].type`).
-    pub fn of_type(metric_type: &str) -> Self {
+    pub(crate) fn of_type(metric_type: &str) -> Self {
         match metric_type {
             "Pods" | "Object" => Self::Custom,
             "External" => Self::External,
@@ -97,7 +97,7 @@ impl MetricsApi {
 
 /// The kind of a scale target, as `spec.scaleTargetRef` has it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct TargetKind {
+pub(crate) struct TargetKind {
     /// `apiVersion`
     pub api_version: String,
     /// `kind`
@@ -123,7 +123,7 @@ impl Backend {
     }
 
     /// The lane for requests about HPAs in `namespace`.
-    pub fn lane(self, namespace: &str) -> Lane {
+    pub(crate) fn lane(self, namespace: &str) -> Lane {
         Lane {
             backend: self,
             namespace: namespace.to_owned(),
@@ -133,7 +133,7 @@ impl Backend {
 
 /// A backend and a namespace. Requests of one lane are expected to be equally fast.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Lane {
+pub(crate) struct Lane {
     /// The backend.
     pub backend: Backend,
     /// The namespace of the HPA.
@@ -142,7 +142,7 @@ pub struct Lane {
 
 /// Why a request got no response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
-pub enum Unanswered {
+pub(crate) enum Unanswered {
     /// It was sent, but there was no response in time.
     #[error("no answer within {} s", TIME_LIMIT.as_secs())]
     TooLate,
@@ -186,7 +186,7 @@ pub(crate) enum Unfinished {
 
 /// The seats, and the syncs that wait for one. Cheap to clone.
 #[derive(Clone, Debug)]
-pub struct Lanes {
+pub(crate) struct Lanes {
     shared: Arc<Shared>,
 }
 
@@ -232,7 +232,7 @@ impl Lanes {
     }
 
     /// Waits for a seat for a new sync.
-    pub async fn seat(&self) -> Seat {
+    pub(crate) async fn seat(&self) -> Seat {
         let bell = Arc::new(Notify::new());
         let id = self.schedule(|schedule, now_ms| schedule.begin(bell.clone(), now_ms));
         let seat = Seat {
@@ -254,7 +254,7 @@ impl Lanes {
     }
 
     /// Lets waiting syncs continue when their time has come. Never returns.
-    pub async fn run(&self) {
+    pub(crate) async fn run(&self) {
         loop {
             let next_ms = self.schedule(Schedule::settle);
             tokio::select! {
@@ -266,7 +266,7 @@ impl Lanes {
     }
 
     /// Called when the controller stops: syncs that wait for a slow backend, a rate limit or a pause end.
-    pub fn close(&self) {
+    pub(crate) fn close(&self) {
         self.shared.closed.cancel();
         self.schedule(Schedule::close);
     }
@@ -354,7 +354,7 @@ impl Lanes {
 }
 
 /// Allows one sync to send requests. Dropping it ends the sync.
-pub struct Seat {
+pub(crate) struct Seat {
     lanes: Lanes,
     id: SyncId,
     /// Notified when the place of the sync has changed.
@@ -371,7 +371,7 @@ pub struct Seat {
 impl Seat {
     /// Runs a sync whose requests go through [`ask`]. Returns `None` if the controller stopped
     /// while the sync was waiting.
-    pub async fn hold<T>(self, due: Due, sync: impl Future<Output = T>) -> Option<T> {
+    pub(crate) async fn hold<T>(self, due: Due, sync: impl Future<Output = T>) -> Option<T> {
         let (result, _) = self.run(due, Yielding::Never, sync).await;
         result.ok()
     }
@@ -560,7 +560,7 @@ impl fmt::Debug for Seat {
 
 /// Sends a request as soon as the sync of this task may send one, and again if it was cancelled to
 /// make room for others. Without a [`Seat`] in this task the request is sent at once.
-pub async fn ask<T, F>(lane: Lane, request: impl Fn() -> F) -> Result<T, Unanswered>
+pub(crate) async fn ask<T, F>(lane: Lane, request: impl Fn() -> F) -> Result<T, Unanswered>
 where
     F: Future<Output = T>,
 {

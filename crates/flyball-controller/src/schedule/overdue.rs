@@ -15,7 +15,7 @@ const GRACE_PERCENT: i64 = 5;
 
 /// When a sync should take place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Due {
+pub(crate) struct Due {
     /// The time, in milliseconds since the Unix epoch.
     pub at_ms: UnixMs,
     /// The sync period of its HPA.
@@ -24,7 +24,7 @@ pub struct Due {
 
 impl Due {
     /// How late the sync is, in sync periods.
-    pub fn lateness(self, now_ms: UnixMs) -> f64 {
+    pub(crate) fn lateness(self, now_ms: UnixMs) -> f64 {
         now_ms.saturating_sub(self.at_ms).max(0) as f64 / self.period_ms.max(1) as f64
     }
 

@@ -198,7 +198,7 @@ impl<K: Ord + Clone> Queue<K> {
     ///
     /// Note: all delays until then, because each status write adds a delay of its own, and the
     /// earliest counts.
-    pub fn delay_first(&mut self, key: &K, lateness_ppm: u32) {
+    pub(crate) fn delay_first(&mut self, key: &K, lateness_ppm: u32) {
         self.items.entry(key.clone()).or_default().lateness_ppm = lateness_ppm;
     }
 
@@ -252,7 +252,7 @@ impl<K: Ord + Clone> Queue<K> {
     /// Makes `key` ready after `delay`; if this is called several times, the earliest time counts.
     /// Without a delay it is [`Queue::add`].
     #[cfg(test)]
-    pub fn add_after(&mut self, key: &K, delay: Duration, now_ms: UnixMs) {
+    pub(crate) fn add_after(&mut self, key: &K, delay: Duration, now_ms: UnixMs) {
         self.wait(key, millis(delay), PeriodSource::Global, now_ms);
     }
 
@@ -321,7 +321,7 @@ impl<K: Ord + Clone> Queue<K> {
     }
 
     /// When a run should have taken place. A periodic run can start before that, because resyncs also add keys.
-    pub fn due(&self, run: &Run<K>) -> Due {
+    pub(crate) fn due(&self, run: &Run<K>) -> Due {
         let item = self.items.get(&run.key);
         let periodic = item.filter(|_| run.origin != Origin::Event);
         Due {
@@ -385,7 +385,7 @@ impl<K: Ord + Clone> Queue<K> {
     }
 
     /// When the earliest waiting entry becomes ready.
-    pub fn next_due(&self) -> Option<UnixMs> {
+    pub(crate) fn next_due(&self) -> Option<UnixMs> {
         self.waiting.keys().next().map(|(due_ms, _)| *due_ms)
     }
 

@@ -91,7 +91,7 @@ impl<K: Ord + Clone + fmt::Display> WorkQueue<K> {
 
     /// Makes the delays of `key` longer by `lateness_ppm` millionths of its interval, until its
     /// first periodic run has started.
-    pub fn delay_first(&self, key: &K, lateness_ppm: u32) {
+    pub(crate) fn delay_first(&self, key: &K, lateness_ppm: u32) {
         self.state().queue.delay_first(key, lateness_ppm);
     }
 
@@ -186,7 +186,7 @@ impl<K: Ord + Clone + fmt::Display> WorkQueue<K> {
     }
 
     /// When a run should have taken place.
-    pub fn due(&self, run: &Run<K>) -> Due {
+    pub(crate) fn due(&self, run: &Run<K>) -> Due {
         self.state().queue.due(run)
     }
 

@@ -11,7 +11,7 @@ const KEPT: Span = Span::seconds(900);
 
 /// The past of one HPA. **Bound:** one recommendation for each change of it within twice the longest window.
 #[derive(Clone, Debug, Default)]
-pub struct Past {
+pub(crate) struct Past {
     history: History,
     /// From this time on, the shadow has seen everything.
     complete_from: Option<Instant>,
@@ -20,7 +20,7 @@ pub struct Past {
 impl Past {
     /// The past of an HPA first seen at `now` with `replicas`; `is_new` if there has been no
     /// decision yet.
-    pub fn starting(policy: &Policy, replicas: i32, now: Instant, is_new: bool) -> Self {
+    pub(crate) fn starting(policy: &Policy, replicas: i32, now: Instant, is_new: bool) -> Self {
         let mut history = History::default();
         let complete_from = if is_new {
             now
@@ -35,27 +35,27 @@ impl Past {
     }
 
     /// The history in the form that decisions read.
-    pub fn history(&self) -> &History {
+    pub(crate) fn history(&self) -> &History {
         &self.history
     }
 
     /// Decisions before `now` were not seen.
-    pub fn miss(&mut self, policy: &Policy, now: Instant) {
+    pub(crate) fn miss(&mut self, policy: &Policy, now: Instant) {
         self.complete_from = Some(now.plus(longest(policy)));
     }
 
     /// Whether everything that a decision at `now` depends on has been seen.
-    pub fn is_complete(&self, now: Instant) -> bool {
+    pub(crate) fn is_complete(&self, now: Instant) -> bool {
         self.complete_from.is_none_or(|from| from <= now)
     }
 
     /// Records the replicas before the first decision about an HPA.
-    pub fn seed(&mut self, replicas: i32, at: Instant) {
+    pub(crate) fn seed(&mut self, replicas: i32, at: Instant) {
         self.history.seed(replicas, at);
     }
 
     /// The other controller made the same recommendation again at `at`; its status did not change.
-    pub fn repeat(&mut self, at: Instant) {
+    pub(crate) fn repeat(&mut self, at: Instant) {
         if let Some(last) = self.last() {
             last.at = last.at.max(at);
         }
@@ -74,7 +74,7 @@ impl Past {
     }
 
     /// Records a new recommendation, and removes those that no decision needs any more.
-    pub fn recommend(&mut self, policy: &Policy, replicas: i32, at: Instant) {
+    pub(crate) fn recommend(&mut self, policy: &Policy, replicas: i32, at: Instant) {
         let oldest = at.minus(KEPT.max(Span(longest(policy).0.saturating_mul(2))));
         let known = self.history.recommendations.get_or_insert_default();
         known.retain(|one| one.at >= oldest);
@@ -88,7 +88,7 @@ impl Past {
     }
 
     /// Replaces the recommendation made at `at` by a more exact one.
-    pub fn correct(&mut self, replicas: i32, at: Instant) {
+    pub(crate) fn correct(&mut self, replicas: i32, at: Instant) {
         let list = self.history.recommendations.iter_mut().flatten();
         if let Some(one) = list.filter(|one| one.at == at).last() {
             one.replicas = replicas;
@@ -96,7 +96,7 @@ impl Past {
     }
 
     /// Records that the target was scaled.
-    pub fn scale(&mut self, policy: &Policy, (from, to): (i32, i32), at: Instant) {
+    pub(crate) fn scale(&mut self, policy: &Policy, (from, to): (i32, i32), at: Instant) {
         let Some(behavior) = &policy.behavior else {
             return;
         };

@@ -13,7 +13,7 @@ use flyball_core::time::Instant;
 
 /// How earlier decisions influenced this one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Influence {
+pub(crate) enum Influence {
     /// Not at all.
     None,
     /// A stabilization window replaced the recommendation.
@@ -25,7 +25,7 @@ pub enum Influence {
 
 /// A decision that became visible in a status.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Published {
+pub(crate) struct Published {
     /// The replicas before the decision.
     pub from: i32,
     /// The replicas after the decision.
@@ -45,7 +45,7 @@ pub struct Published {
 impl Published {
     /// Reads the status. `None` if it shows no decision about replicas: the HPA is new, the scale
     /// could not be read or written, or no metric worked.
-    pub fn read(hpa: &HorizontalPodAutoscaler) -> Option<Self> {
+    pub(crate) fn read(hpa: &HorizontalPodAutoscaler) -> Option<Self> {
         let status = &hpa.status;
         let condition = |name: &str| status.conditions.iter().find(|c| c.r#type == name);
         let able = condition("AbleToScale").filter(|able| able.status == "True")?;
@@ -86,7 +86,7 @@ impl Published {
 
     /// Whether the status lacks a value that the decision was made with. It does for the average of
     /// a total while the target's status has zero replicas.
-    pub fn hides_value(&self) -> bool {
+    pub(crate) fn hides_value(&self) -> bool {
         self.values.contains(&Slot::Average(i64::MIN))
     }
 

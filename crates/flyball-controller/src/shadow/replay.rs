@@ -27,7 +27,7 @@ const STRAYS_MAX: i64 = 100;
 
 /// What one sync of the shadow saw.
 #[derive(Clone, Debug)]
-pub struct Sight {
+pub(crate) struct Sight {
     /// The target's replicas.
     pub scale: ScaleView,
     /// One reading for each metric; empty if no metric was needed.
@@ -38,7 +38,7 @@ pub struct Sight {
 
 /// A decision of the other controller, with everything that it depends on.
 #[derive(Clone, Copy, Debug)]
-pub struct Question<'a> {
+pub(crate) struct Question<'a> {
     /// The HPA with the settings to try.
     pub policy: &'a Policy,
     /// The decision.
@@ -55,7 +55,7 @@ pub struct Question<'a> {
 
 /// The shadow's decision with the same values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Answer {
+pub(crate) struct Answer {
     /// Replicas.
     pub desired: i32,
     /// The recommendation before windows, policies and bounds; `None` if no metric was read or none worked.
@@ -66,7 +66,7 @@ pub struct Answer {
 
 /// How many pods count, instead of those that the shadow saw.
 #[derive(Clone, Copy, Debug)]
-pub struct PodsBetween {
+pub(crate) struct PodsBetween {
     /// Pods whose sample is part of the average.
     pub counted: i64,
     /// Pods that are not ready yet.
@@ -76,7 +76,7 @@ pub struct PodsBetween {
 impl Question<'_> {
     /// Decides with one sight after the other until replicas and reason are the published ones. If
     /// none fits, returns the first answer with the published replicas, or else the first answer.
-    pub fn answer(&self, sights: &[&Sight]) -> Option<Answer> {
+    pub(crate) fn answer(&self, sights: &[&Sight]) -> Option<Answer> {
         let mut best: Option<Answer> = None;
         for answer in self.answers(sights) {
             if self.is_published(answer) {
@@ -91,7 +91,7 @@ impl Question<'_> {
     }
 
     /// Whether one of the sights leads to the published replicas for the published reason.
-    pub fn explains(&self, sights: &[&Sight]) -> bool {
+    pub(crate) fn explains(&self, sights: &[&Sight]) -> bool {
         self.answers(sights).any(|answer| self.is_published(answer))
     }
 
@@ -144,7 +144,7 @@ impl Question<'_> {
     }
 
     /// Whether the shadow would decide the same with these pods.
-    pub fn fits_with(&self, sight: &Sight, pods: PodsBetween) -> bool {
+    pub(crate) fn fits_with(&self, sight: &Sight, pods: PodsBetween) -> bool {
         let scale = ScaleView {
             spec: self.published.from,
             status: i32::try_from(pods.counted + pods.unready).unwrap_or(i32::MAX),

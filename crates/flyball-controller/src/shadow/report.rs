@@ -97,7 +97,7 @@ pub struct Example {
 
 impl ShadowReport {
     /// HPAs with differences.
-    pub fn differing(&self) -> usize {
+    pub(crate) fn differing(&self) -> usize {
         let differ = |one: &&Autoscaler| one.agreed < one.decisions;
         self.autoscalers.iter().filter(differ).count()
     }

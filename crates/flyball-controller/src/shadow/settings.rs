@@ -14,7 +14,7 @@ const WINDOWS: [u16; 16] = [
 
 /// A setting for which several values are tried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Setting {
+pub(crate) enum Setting {
     /// `--horizontal-pod-autoscaler-tolerance`
     Tolerance,
     /// `--horizontal-pod-autoscaler-downscale-stabilization`
@@ -23,14 +23,14 @@ pub enum Setting {
 
 /// How many decisions each value of one setting explains. **Bound:** sixteen values.
 #[derive(Clone, Debug)]
-pub struct Evidence {
+pub(crate) struct Evidence {
     setting: Setting,
     explained: [u64; 16],
 }
 
 impl Evidence {
     /// No decisions yet.
-    pub const fn new(setting: Setting) -> Self {
+    pub(crate) const fn new(setting: Setting) -> Self {
         Self {
             setting,
             explained: [0; 16],
@@ -38,7 +38,7 @@ impl Evidence {
     }
 
     /// The cause that a difference in this setting is reported as.
-    pub const fn cause(&self) -> Cause {
+    pub(crate) const fn cause(&self) -> Cause {
         match self.setting {
             Setting::Tolerance => Cause::Tolerance,
             Setting::DownscaleStabilization => Cause::DownscaleStabilization,
@@ -46,12 +46,12 @@ impl Evidence {
     }
 
     /// Whether this setting has explained a difference.
-    pub fn is_suspected(&self) -> bool {
+    pub(crate) fn is_suspected(&self) -> bool {
         self.explained.iter().any(|count| *count > 0)
     }
 
     /// Tries every value for one decision. Returns whether at least one explains it.
-    pub fn weigh(&mut self, policy: &Policy, explains: impl Fn(&Policy) -> bool) -> bool {
+    pub(crate) fn weigh(&mut self, policy: &Policy, explains: impl Fn(&Policy) -> bool) -> bool {
         let mut found = false;
         for (index, count) in self.explained.iter_mut().enumerate() {
             if explains(&with(policy, self.setting, index)) {
@@ -64,7 +64,7 @@ impl Evidence {
 
     /// The policy with the value that explains the most decisions; if several do, the default one
     /// is preferred.
-    pub fn believed(&self, policy: &Policy) -> Option<Policy> {
+    pub(crate) fn believed(&self, policy: &Policy) -> Option<Policy> {
         let best = self.best();
         let usual = match self.setting {
             Setting::Tolerance => TOLERANCES.iter().position(|value| *value == 10),
@@ -84,7 +84,7 @@ impl Evidence {
 
     /// The lowest and the highest of the values that explain the most decisions, in the notation of
     /// the flag.
-    pub fn range(&self) -> Option<(String, String)> {
+    pub(crate) fn range(&self) -> Option<(String, String)> {
         let best = self.best();
         Some((self.print(*best.first()?), self.print(*best.last()?)))
     }

@@ -8,7 +8,7 @@ use crate::cache::watch::{Change, Sink};
 use crate::sync::report::Observer;
 
 /// A sink that calls an observer first.
-pub struct Watching<S> {
+pub(crate) struct Watching<S> {
     /// Receives the changes after the observer.
     pub sink: S,
     /// Receives the changes first.

@@ -34,7 +34,7 @@ const CONFLICT_WAIT: Duration = Duration::from_millis(10);
 /// A status could not be written. The text is upstream's.
 #[derive(Debug, thiserror::Error)]
 #[error("failed to update status for {name}: {why}")]
-pub struct StatusError {
+pub(crate) struct StatusError {
     name: String,
     why: String,
 }
@@ -149,7 +149,7 @@ impl Actor {
 
     /// Carries out the effects of an outcome, in order. Returns the error of a status write if it
     /// must be the error of the sync.
-    pub async fn try_perform(
+    pub(crate) async fn try_perform(
         &self,
         hpa: &Arc<HorizontalPodAutoscaler>,
         outcome: &Outcome,

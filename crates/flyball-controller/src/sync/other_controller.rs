@@ -19,7 +19,7 @@ const REASON: &str = "OtherControllerActive";
 /// Another controller owns the status.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("status of {namespace}/{name} belongs to {manager}, so it is left alone; {}", self.advice())]
-pub struct ForeignStatus {
+pub(crate) struct ForeignStatus {
     namespace: String,
     name: String,
     manager: String,
@@ -61,7 +61,7 @@ impl ForeignStatus {
 ///
 /// Note: `managedFields` still names a controller that was turned off. That is why the operator has
 /// to allow taking over.
-pub fn foreign_status(metadata: &ObjectMeta) -> Option<ForeignStatus> {
+pub(crate) fn foreign_status(metadata: &ObjectMeta) -> Option<ForeignStatus> {
     let owner = other_owners(metadata).next()?;
     Some(ForeignStatus::new(metadata, owner, false))
 }

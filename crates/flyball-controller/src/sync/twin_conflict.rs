@@ -18,7 +18,7 @@ use crate::sync::gather::group_of;
 /// An HPA that another controller acts on comes first, because nothing here can stop that
 /// controller; then the oldest; then a native one. One that `flyball adopt` has made does not come
 /// first before it works, because there may be no other controller.
-pub fn first_of_other_kind<'a>(
+pub(crate) fn first_of_other_kind<'a>(
     hpa: &HorizontalPodAutoscaler,
     others: &'a [Arc<HorizontalPodAutoscaler>],
     is_ours: impl Fn(&HorizontalPodAutoscaler) -> bool,

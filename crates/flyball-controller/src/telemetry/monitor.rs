@@ -20,7 +20,7 @@ use crate::key::ObjectKey;
 
 /// A problem of a backend.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Trouble {
+pub(crate) enum Trouble {
     /// Responses take longer than a second, or there are none.
     Slow,
     /// It cannot be reached, or responds with 429 or 5xx.
@@ -234,7 +234,7 @@ impl Monitor {
     }
 
     /// Adds a backend, at first without a problem.
-    pub fn show_backend(&self, backend: &str) {
+    pub(crate) fn show_backend(&self, backend: &str) {
         for trouble in [Trouble::Slow, Trouble::Failing] {
             let labels = [backend, "", &trouble.to_string()];
             self.troubles.with_label_values(&labels);
@@ -242,7 +242,7 @@ impl Monitor {
     }
 
     /// Reports whether a backend, or one namespace of it, has a problem.
-    pub fn observe_trouble(&self, place: (&str, &str), trouble: Trouble, exists: bool) {
+    pub(crate) fn observe_trouble(&self, place: (&str, &str), trouble: Trouble, exists: bool) {
         let trouble = trouble.to_string();
         let labels = [place.0, place.1, &trouble];
         if exists || place.1.is_empty() {

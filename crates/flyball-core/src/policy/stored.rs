@@ -8,7 +8,7 @@ use crate::release::Release;
 
 #[derive(Serialize, Deserialize)]
 #[serde(untagged)]
-pub enum Entry {
+pub(crate) enum Entry {
     Gate(Gate),
     Release { release: String },
 }

@@ -3,7 +3,7 @@
 //! overloaded.
 
 /// The corrected proposal of a metric with this ratio; `None` if it needs no correction.
-pub fn replicas(ratio: f64, wanted: i32, current: i32) -> Option<i32> {
+pub(crate) fn replicas(ratio: f64, wanted: i32, current: i32) -> Option<i32> {
     (ratio < 1.0 && wanted > current).then_some(current)
 }
 

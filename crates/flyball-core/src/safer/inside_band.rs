@@ -5,7 +5,7 @@
 use crate::step::Hold;
 
 /// The wanted number, if the ratio was inside the tolerance.
-pub fn replicas(hold: Option<Hold>, current: i32) -> Option<i32> {
+pub(crate) fn replicas(hold: Option<Hold>, current: i32) -> Option<i32> {
     (hold == Some(Hold::InsideTolerance)).then_some(current)
 }
 

@@ -4,7 +4,7 @@
 use crate::snapshot::Reading;
 
 /// Whether the value of a metric is negative.
-pub fn is_in(reading: &Reading<'_>) -> bool {
+pub(crate) fn is_in(reading: &Reading<'_>) -> bool {
     match reading {
         Reading::Object { value, .. } => *value < 0,
         Reading::External { values, .. } => {

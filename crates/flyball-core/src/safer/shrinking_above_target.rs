@@ -2,7 +2,7 @@
 //! the ready pods, so Kubernetes scales down an overloaded workload whose pods aren't ready.
 
 /// The corrected proposal of a metric with this ratio; `None` if it needs no correction.
-pub fn replicas(ratio: f64, wanted: i32, current: i32) -> Option<i32> {
+pub(crate) fn replicas(ratio: f64, wanted: i32, current: i32) -> Option<i32> {
     (ratio > 1.0 && wanted < current).then_some(current)
 }
 

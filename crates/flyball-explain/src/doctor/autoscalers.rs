@@ -9,7 +9,7 @@ use crate::statement::Id;
 const ID: &str = "autoscalers";
 
 /// One finding for each harm and risk in the order of `flyball explain`, and then the counts. An autoscaler is at most one problem.
-pub fn findings(mut rows: Vec<Row>) -> Vec<Finding> {
+pub(crate) fn findings(mut rows: Vec<Row>) -> Vec<Finding> {
     rows.sort();
 
     let mut findings: Vec<_> = rows.iter().flat_map(of_row).collect();

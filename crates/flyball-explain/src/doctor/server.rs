@@ -42,7 +42,7 @@ pub fn reached(reply: &Result<(), Trouble>) -> Finding {
 }
 
 /// What is special about Kubernetes `1.minor`; `None` for the release that Flyball follows by default.
-pub fn release(minor: u8) -> Option<Finding> {
+pub(crate) fn release(minor: u8) -> Option<Finding> {
     let release = Release::nearest(minor);
     let mut text = format!(
         "The cluster has Kubernetes 1.{minor}. Flyball's controller decides as {} unless it has `--profile cluster` or manages scale-down.",

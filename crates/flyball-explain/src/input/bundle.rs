@@ -197,7 +197,7 @@ impl Bundle {
     }
 
     /// The newest time that the objects speak of, which is close to when they were read.
-    pub fn newest_time(&self) -> Option<Instant> {
+    pub(crate) fn newest_time(&self) -> Option<Instant> {
         let find = || self.objects().filter_map(newest).max();
         *self.newest.get_or_init(find)
     }

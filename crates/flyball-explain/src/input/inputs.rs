@@ -141,7 +141,7 @@ impl Inputs {
     }
 
     /// The decision with its steps. `written` is what became of the write, and `at` when that was known.
-    pub fn decide_and_write(&self, written: &WriteResult, at: Instant) -> Verdict {
+    pub(crate) fn decide_and_write(&self, written: &WriteResult, at: Instant) -> Verdict {
         self.verdict(None, written, at)
     }
 

@@ -38,7 +38,7 @@ use crate::input::gaps::{self, Gap};
 use crate::input::unread::SCALED_JOB;
 
 /// Reads YAML or JSON, and unpacks lists; `None` if the syntax is wrong.
-pub type Documents<'a> = &'a dyn Fn(&str) -> Option<Vec<Value>>;
+pub(crate) type Documents<'a> = &'a dyn Fn(&str) -> Option<Vec<Value>>;
 
 /// A longer text of JSON is a dump.
 const JSON_BYTES_MAX: usize = 1 << 20;
@@ -46,7 +46,7 @@ const JSON_BYTES_MAX: usize = 1 << 20;
 const RELATED_MAX: usize = 20;
 
 /// The objects that a pasted text shows. `None` if it is an ordinary file of YAML or JSON, or shows nothing.
-pub fn objects(text: &str, documents: Documents<'_>) -> Option<Vec<Value>> {
+pub(crate) fn objects(text: &str, documents: Documents<'_>) -> Option<Vec<Value>> {
     if text.len() > JSON_BYTES_MAX && serde_json::from_str::<IgnoredAny>(text).is_ok() {
         return None;
     }

@@ -124,7 +124,7 @@ impl Served {
     }
 
     /// Whether the custom metrics API answers at all.
-    pub fn has_custom(&self) -> bool {
+    pub(crate) fn has_custom(&self) -> bool {
         !self.custom.is_empty()
     }
 

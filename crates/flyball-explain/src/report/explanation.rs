@@ -71,7 +71,7 @@ impl Explanation {
 
     /// The same, with a row for each pod.
     #[cfg(test)]
-    pub fn with_pods(situation: &Situation) -> Self {
+    pub(crate) fn with_pods(situation: &Situation) -> Self {
         Self {
             pods: super::pods::rows(situation),
             ..Self::new(situation)

@@ -10,7 +10,7 @@ use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, MetricSpec};
 use flyball_api::quantity::Quantity;
 
 /// The number. People do set these fields by mistake, so it is one that nobody would write.
-pub const NUMBER: i32 = 6003;
+pub(crate) const NUMBER: i32 = 6003;
 
 /// The field manager of the metrics while a wake is in progress.
 pub const MANAGER: &str = "flyball-assist";

@@ -60,7 +60,7 @@ pub fn has_private_list(merge: &Value) -> bool {
 }
 
 /// The patch that makes `new` of `old` with `kubectl patch --type merge`. Null removes a field.
-pub fn merge_patch(old: &Value, new: &Value) -> Value {
+pub(crate) fn merge_patch(old: &Value, new: &Value) -> Value {
     let (Value::Object(before), Value::Object(after)) = (old, new) else {
         return new.clone();
     };

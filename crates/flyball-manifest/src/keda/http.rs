@@ -84,7 +84,7 @@ impl Reference {
 }
 
 /// Whether a trigger of a ScaledObject is one of the add-on.
-pub fn is_trigger(trigger: &Value) -> bool {
+pub(crate) fn is_trigger(trigger: &Value) -> bool {
     Reference::of(trigger).is_some()
 }
 

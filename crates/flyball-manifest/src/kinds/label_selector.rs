@@ -9,7 +9,7 @@ use crate::schema::{Gvk, Schema, order, zero};
 use crate::{field, metadata};
 
 /// An error for the whole selector at `path`, with its value as Go prints it.
-pub fn invalid(path: &str, selector: &Value, detail: &str) -> FieldError {
+pub(crate) fn invalid(path: &str, selector: &Value, detail: &str) -> FieldError {
     const HOLDER: Gvk<'static> = Gvk::new("apps", "v1", "Deployment");
     let holder = Schema::builtin().kind(HOLDER);
     let node = holder.and_then(|node| node.field("spec")?.field("selector"));
@@ -23,7 +23,7 @@ pub fn invalid(path: &str, selector: &Value, detail: &str) -> FieldError {
 }
 
 /// The problems of the selector at `path`.
-pub fn validate(path: &str, selector: &Value) -> Vec<FieldError> {
+pub(crate) fn validate(path: &str, selector: &Value) -> Vec<FieldError> {
     let labels = format!("{path}.matchLabels");
     let mut errors = metadata::labels(&labels, selector.get("matchLabels"));
     let list = selector.get("matchExpressions").and_then(Value::as_array);

@@ -118,7 +118,7 @@ fn is_multiple(resource: &str, amount: &Quantity) -> bool {
 }
 
 /// The problems of the resources of a container at `path`.
-pub fn of_container(path: &str, container: &Value) -> Vec<FieldError> {
+pub(crate) fn of_container(path: &str, container: &Value) -> Vec<FieldError> {
     let named = |path: &str, resource: &str| {
         let problems = resource_name::of_container(resource).into_iter();
         problems
@@ -146,7 +146,7 @@ fn pod_name(path: &str, resource: &str) -> Vec<FieldError> {
 }
 
 /// The problems of the resources of a pod whose spec is at `path`.
-pub fn of_pod(path: &str, spec: &Value) -> Vec<FieldError> {
+pub(crate) fn of_pod(path: &str, spec: &Value) -> Vec<FieldError> {
     let Some(resources) = given(spec, "resources") else {
         return Vec::new();
     };

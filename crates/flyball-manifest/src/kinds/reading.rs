@@ -31,7 +31,7 @@ pub fn given<'a>(object: &'a Value, field: &str) -> Option<&'a Value> {
 }
 
 /// The problems of the text in a field according to a rule for names. An empty text has none.
-pub fn named(
+pub(crate) fn named(
     path: &str,
     object: &Value,
     field: &str,
@@ -45,7 +45,7 @@ pub fn named(
 }
 
 /// The problems of the text at `path` according to a rule.
-pub fn ruled(path: &str, text: &str, rule: fn(&str) -> Vec<String>) -> Vec<FieldError> {
+pub(crate) fn ruled(path: &str, text: &str, rule: fn(&str) -> Vec<String>) -> Vec<FieldError> {
     let problems = rule(text).into_iter();
     problems
         .map(|why| field::invalid(path, text, why))

@@ -97,7 +97,7 @@ const LABELS: &str = "spec.template.metadata.labels";
 const NO_MATCH: &str = "`selector` does not match template `labels`";
 
 /// The problems of `spec.template`. Its labels must match the selector.
-pub fn template(object: &Value) -> Vec<FieldError> {
+pub(crate) fn template(object: &Value) -> Vec<FieldError> {
     let selector = given_selector(object);
     let Some(template) = nested(object, "/spec/template") else {
         // Upstream's type then has an empty template.

@@ -118,7 +118,7 @@ pub fn values(
 }
 
 /// The documents of a file as they are, and its problems.
-pub fn documents(file: &str, bytes: &[u8]) -> (Vec<Value>, Contents) {
+pub(crate) fn documents(file: &str, bytes: &[u8]) -> (Vec<Value>, Contents) {
     // A dump of thousands of pods is JSON, which needs no limits against aliases.
     match serde_json::from_slice(bytes) {
         Ok(dump) => (vec![dump], Contents::default()),

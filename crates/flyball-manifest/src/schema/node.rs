@@ -141,12 +141,12 @@ impl<'a> Node<'a> {
     }
 
     /// The names of the fields that a struct must have.
-    pub fn required_fields(self) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn required_fields(self) -> impl Iterator<Item = &'a str> {
         texts(&self.target["required"])
     }
 
     /// The allowed texts; empty if any text is allowed.
-    pub fn allowed_values(self) -> Vec<&'a str> {
+    pub(crate) fn allowed_values(self) -> Vec<&'a str> {
         texts(&self.declared["enum"]).collect()
     }
 
@@ -200,7 +200,7 @@ impl<'a> Node<'a> {
     }
 
     /// The underlying Go type: `string` for `v1.PodPhase`.
-    pub fn go_kind(self) -> String {
+    pub(crate) fn go_kind(self) -> String {
         match self.shape() {
             Shape::List => format!("[]{}", self.element().map_or_else(any, Self::go_type)),
             Shape::Map => format!(

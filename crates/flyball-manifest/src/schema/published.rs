@@ -8,7 +8,7 @@ use crate::field;
 use crate::schema::node::{Node, Shape};
 
 /// The problems of `value`, which is at `path` and has the type of `node`.
-pub fn problems(node: Node<'_>, path: &str, value: &Value) -> Vec<FieldError> {
+pub(crate) fn problems(node: Node<'_>, path: &str, value: &Value) -> Vec<FieldError> {
     let mut errors = Vec::new();
     let mut inside = |node: Option<Node<'_>>, path: String, value: &Value| {
         errors.extend(node.map_or_else(Vec::new, |node| problems(node, &path, value)));

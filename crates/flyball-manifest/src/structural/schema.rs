@@ -177,6 +177,6 @@ fn texts(value: &Value) -> Vec<String> {
 }
 
 /// The fields of an object; empty for any other value.
-pub fn fields(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
+pub(crate) fn fields(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
     value.as_object().into_iter().flat_map(Map::iter)
 }

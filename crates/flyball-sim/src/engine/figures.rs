@@ -4,7 +4,7 @@
 pub mod capacity;
 pub mod cost;
 mod empty_queue;
-pub mod mean;
+pub(crate) mod mean;
 pub mod measured_cpu;
 pub mod old_targets;
 pub mod overload;
@@ -30,7 +30,7 @@ pub(crate) use empty_queue::EmptyQueue;
 pub(crate) use words::name;
 
 /// Longest time in seconds between two opposite changes of the replica count that count as a flap.
-pub const FLAP_SECONDS: Second = 600;
+pub(crate) const FLAP_SECONDS: Second = 600;
 
 /// The results for one autoscaler and its target.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -86,7 +86,7 @@ impl Figures {
 
     /// The metric that was above its target for the longest time. Between equal ones, the metric
     /// with the highest peak relative to its target.
-    pub fn worst(&self) -> Option<MetricFigures> {
+    pub(crate) fn worst(&self) -> Option<MetricFigures> {
         let rank = |metric: &MetricFigures| {
             let nearness = metric.peak_percent / metric.target_percent;
             (metric.seconds_above_target, integer(nearness * 1e6))

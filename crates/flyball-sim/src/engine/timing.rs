@@ -118,6 +118,6 @@ pub fn have_different_periods(one: &Autoscaler, other: &Autoscaler) -> bool {
 }
 
 /// What an output with such means says about them, without a capital letter or a full stop.
-pub fn timings_note() -> String {
+pub(crate) fn timings_note() -> String {
     format!("each result is the mean of {TIMINGS} runs whose syncs fall at different times")
 }

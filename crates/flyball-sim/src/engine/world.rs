@@ -211,7 +211,7 @@ impl World {
     /// A copy that shares no reference counts with the original, so that two threads don't slow
     /// each other down.
     #[must_use]
-    pub fn unshared(&self) -> Self {
+    pub(crate) fn unshared(&self) -> Self {
         let mut copy = self.clone();
         for autoscaler in &mut copy.autoscalers {
             for metric in &mut autoscaler.policy.metrics {
@@ -228,7 +228,7 @@ impl World {
 impl World {
     /// A copy with loads that differ by up to 5% of their largest value in each minute.
     #[must_use]
-    pub fn varied(&self, seed: u64) -> Self {
+    pub(crate) fn varied(&self, seed: u64) -> Self {
         let mut copy = self.clone();
         for (index, workload) in copy.workloads.iter_mut().enumerate() {
             // Queues and retries are computed from the original load, so these workloads stay the

@@ -35,7 +35,7 @@ use sync::Syncs;
 
 /// The version of this format. Later releases may add fields to a version, but don't change or
 /// remove any.
-pub const SCHEMA: u32 = 1;
+pub(crate) const SCHEMA: u32 = 1;
 
 /// The highest number of values in one series: more than a screen has columns.
 const SERIES_MAX: Second = 2000;

@@ -155,7 +155,7 @@ fn write_part(
 }
 
 /// The results of two runs next to each other, for the first autoscaler of each.
-pub fn compared(one: &Report, other: &Report) -> String {
+pub(crate) fn compared(one: &Report, other: &Report) -> String {
     let results = |report: &Report| {
         report
             .autoscalers
@@ -403,7 +403,7 @@ fn results(results: &Results) -> Vec<(String, &'static str, String)> {
 }
 
 /// The results, one line each: value, name, explanation.
-pub fn figures(figures: &FiguresReport) -> Vec<(String, &'static str, &'static str)> {
+pub(crate) fn figures(figures: &FiguresReport) -> Vec<(String, &'static str, &'static str)> {
     let percent =
         |value: Option<f64>| value.map_or_else(|| "-".to_owned(), |value| format!("{value}%"));
     vec![

@@ -6,7 +6,7 @@ use super::recorded::pod_amounts;
 use crate::loads::Reading;
 
 /// Returns the text of a file that is named in a scenario.
-pub type Open<'a> = dyn Fn(&str) -> Result<String, String> + 'a;
+pub(crate) type Open<'a> = dyn Fn(&str) -> Result<String, String> + 'a;
 
 /// Replaces every curve that names a file, and adds a note on how each file was read. The error has
 /// the path of the field.

@@ -147,7 +147,7 @@ fn needs_cache(manifest: &Value) -> bool {
 }
 
 /// Whether Flyball must not read the triggers of this ScaledObject alongside the built-in controller.
-pub fn has_one_reader(manifest: &Value) -> bool {
+pub(crate) fn has_one_reader(manifest: &Value) -> bool {
     serde_json::from_value(manifest.clone()).is_ok_and(|owner| limit_of_reads(&owner).is_some())
 }
 

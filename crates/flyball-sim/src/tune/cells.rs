@@ -5,7 +5,7 @@ pub(super) use flyball_text::words::grouped;
 use serde_json::{Value, json};
 
 /// The value of a field, in short form.
-pub fn brief(value: &Value) -> String {
+pub(crate) fn brief(value: &Value) -> String {
     let Value::Array(policies) = value else {
         return value
             .as_str()

@@ -7,6 +7,6 @@ pub mod problem;
 pub(super) mod score;
 mod search;
 
-pub use found::{Found, Header, Point};
-pub use score::{Pain, Score};
+pub use found::Found;
+pub use score::Pain;
 pub use search::search;

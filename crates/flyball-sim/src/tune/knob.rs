@@ -22,7 +22,7 @@ pub(super) const KNOBS: usize = 10 + MORE_TARGETS;
 const MORE_TARGETS: usize = 3;
 
 /// A choice for each knob: 0 leaves the field as it is, `n` sets the `n`-th value.
-pub type Setting = [u8; KNOBS];
+pub(crate) type Setting = [u8; KNOBS];
 
 /// A field that may be changed.
 #[derive(Clone, Debug)]

@@ -10,7 +10,7 @@ use crate::tune::error::TuneError;
 
 /// Whether `wanted` means the autoscaler or ScaledObject `name`. KEDA puts a prefix before the name
 /// of a ScaledObject.
-pub fn is_named(name: &str, wanted: &str) -> bool {
+pub(crate) fn is_named(name: &str, wanted: &str) -> bool {
     name.trim_start_matches(HPA_PREFIX) == wanted.trim_start_matches(HPA_PREFIX)
 }
 

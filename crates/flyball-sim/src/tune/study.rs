@@ -66,10 +66,10 @@ use crate::tune::error::TuneError;
 use crate::tune::seeds::{depends_on_seed, seeded};
 use crate::tune::selection::check_alike;
 
-pub use alternative::Alternative;
+pub(crate) use alternative::Alternative;
 pub use limits::Rule;
-pub use surge::{Reaction, Surge};
-pub use tradeoffs::Tradeoff;
+pub use surge::Surge;
+pub(crate) use tradeoffs::Tradeoff;
 
 const MINIMUM: &str = "spec.minReplicas";
 const MAXIMUM: &str = "spec.maxReplicas";
@@ -224,7 +224,7 @@ impl Study {
     ///
     /// # Errors
     /// As for [`Self::new`], or there is no world.
-    pub fn of_worlds(worlds: Vec<World>, goal: &Goal) -> Result<Self, StudyError> {
+    pub(crate) fn of_worlds(worlds: Vec<World>, goal: &Goal) -> Result<Self, StudyError> {
         Self::of_loads(vec![located(worlds, goal)?], Vec::new(), goal)
     }
 

@@ -38,7 +38,7 @@ impl Rollout {
 
     /// The next size of the new ReplicaSet: immediately down to `spec.replicas`, or up as far as
     /// maxSurge allows (upstream NewRSNewReplicas).
-    pub fn new_size(&self, now: i64) -> i64 {
+    pub(crate) fn new_size(&self, now: i64) -> i64 {
         let bounds = self.bounds;
         if now >= bounds.replicas {
             return bounds.replicas;

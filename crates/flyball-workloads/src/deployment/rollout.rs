@@ -87,12 +87,12 @@ impl Bounds {
     }
 
     /// Most pods at any time.
-    pub fn max_total(self) -> i64 {
+    pub(crate) fn max_total(self) -> i64 {
         self.replicas.saturating_add(self.max_surge)
     }
 
     /// The minimum number of available pods during a rollout.
-    pub fn min_available(self) -> i64 {
+    pub(crate) fn min_available(self) -> i64 {
         self.replicas - self.max_unavailable
     }
 }
@@ -134,7 +134,7 @@ impl Rollout {
 
     /// True if an active ReplicaSet was scaled for another `spec.replicas` (upstream
     /// isScalingEvent).
-    pub fn is_resized(&self) -> bool {
+    pub(crate) fn is_resized(&self) -> bool {
         let mut active = self.sets.iter().filter(|set| set.replicas > 0);
         active.any(|set| {
             set.desired

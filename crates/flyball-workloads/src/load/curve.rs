@@ -25,7 +25,8 @@ use serde_json::Value;
 
 use self::line::Line;
 use self::noise::Noise;
-pub use self::reading::{amount, read_amount};
+pub use self::reading::amount;
+pub(crate) use self::reading::read_amount;
 pub(super) use self::reading::{read_exact_amount, time as read_millis};
 use self::sine::Sine;
 

@@ -47,7 +47,7 @@ pub struct Period {
 
 impl Period {
     /// The number of shares that the pod gets if it is ready.
-    pub fn parts_of(&self, pod: &Value) -> u32 {
+    pub(crate) fn parts_of(&self, pod: &Value) -> u32 {
         number_of(pod).map_or(1, |number| self.odd.load_of(number))
     }
 
@@ -168,7 +168,7 @@ impl Ledger {
 
     /// Since when a pod that does not share the load any more did so at `at_ms`; `None` if it did
     /// not.
-    pub fn shared_since(&self, pod: &Value, at_ms: UnixMs) -> Option<UnixMs> {
+    pub(crate) fn shared_since(&self, pod: &Value, at_ms: UnixMs) -> Option<UnixMs> {
         let mut earlier = self.earlier.get(uid(pod))?.iter();
         let time = earlier.find(|time| time.contains(&at_ms))?;
         Some(time.start)

@@ -316,7 +316,7 @@ fn loaded_since(pod: &Value) -> Option<UnixMs> {
 }
 
 /// The share of a pod with `own` of the `parts` into which the load is divided.
-pub fn share(total: Nano, own: u32, parts: u64) -> Nano {
+pub(crate) fn share(total: Nano, own: u32, parts: u64) -> Nano {
     total * Nano::from(own) / Nano::from(parts.max(1))
 }
 

@@ -20,7 +20,7 @@ pub(crate) fn number_of(pod: &Value) -> Option<u64> {
 
 /// The number for a new pod, given those of all existing pods of its workload, including
 /// terminating ones.
-pub fn next_number(existing: impl IntoIterator<Item = u64>) -> u64 {
+pub(crate) fn next_number(existing: impl IntoIterator<Item = u64>) -> u64 {
     existing.into_iter().max().map_or(0, |highest| highest + 1)
 }
 

@@ -75,7 +75,7 @@ impl Pace {
     }
 
     /// True if the pod's number has an effect on its life.
-    pub fn needs_numbers(&self) -> bool {
+    pub(crate) fn needs_numbers(&self) -> bool {
         let varies = matches!(&self.ready, Readiness::After(ready) if ready.varies());
         varies
             || self.pending.varies()

@@ -32,7 +32,7 @@ impl Spread {
     }
 
     /// True when pods differ.
-    pub fn varies(&self) -> bool {
+    pub(crate) fn varies(&self) -> bool {
         self.quantiles_ms.len() > 1
     }
 

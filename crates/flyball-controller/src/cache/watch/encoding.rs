@@ -11,7 +11,7 @@ use super::frames::Frame;
 
 /// Why a response or an object cannot be parsed.
 #[derive(Debug, Error)]
-pub enum Unparsed {
+pub(crate) enum Unparsed {
     /// It is JSON.
     #[error(transparent)]
     Json(#[from] serde_json::Error),

@@ -79,7 +79,7 @@ impl Source {
     }
 
     /// Lists the collection once, page by page. Returns its resourceVersion, or `None` if `each` has ended the list early.
-    pub async fn list_each<T: Watched>(
+    pub(crate) async fn list_each<T: Watched>(
         &self,
         mut each: impl FnMut(T) -> ControlFlow<()>,
     ) -> Result<Option<String>, RoundError> {

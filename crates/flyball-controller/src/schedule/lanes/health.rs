@@ -27,7 +27,7 @@ pub(super) type Place = (String, String);
 
 /// Observes the responses to requests. Cheap to clone.
 #[derive(Clone, Debug)]
-pub struct Health {
+pub(crate) struct Health {
     tally: Arc<Mutex<Tally>>,
     clock: Clock,
     monitor: Arc<Monitor>,
@@ -80,7 +80,7 @@ impl Counts {
 
 impl Health {
     /// Reports problems in `monitor`.
-    pub fn new(clock: Clock, monitor: Monitor) -> Self {
+    pub(crate) fn new(clock: Clock, monitor: Monitor) -> Self {
         Self {
             tally: Arc::default(),
             clock,
@@ -114,7 +114,7 @@ impl Health {
 
     /// The same transport, with its responses observed.
     #[must_use]
-    pub fn watch(&self, transport: Transport) -> Transport {
+    pub(crate) fn watch(&self, transport: Transport) -> Transport {
         let health = self.clone();
         Transport::in_process(service_fn(move |request: Request<_>| {
             let health = health.clone();
@@ -132,7 +132,7 @@ impl Health {
     }
 
     /// Logs and reports what has changed since the last report.
-    pub fn report(&self) {
+    pub(crate) fn report(&self) {
         let now_ms = self.clock.now_ms();
         let mut tally = self.lock();
         for (backend, _) in tally.counts.keys() {

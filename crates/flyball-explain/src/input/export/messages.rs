@@ -198,7 +198,7 @@ fn is_host(before: &str, word: &str, after: &str) -> bool {
 }
 
 /// Applies [`without_secrets`] to the messages of an object: that of an event or a failed request, and those in its status.
-pub fn clean_object(object: &mut Value) {
+pub(crate) fn clean_object(object: &mut Value) {
     for field in ["message", "note", "status"] {
         if let Some(value) = object.get_mut(field) {
             clean(value, field, &|name| ["message", "note"].contains(&name));

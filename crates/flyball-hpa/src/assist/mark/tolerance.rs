@@ -22,7 +22,7 @@ pub fn is_needed(hpa: &HorizontalPodAutoscaler) -> bool {
 }
 
 /// Whether the mark is set, or can be.
-pub fn has_room(spec: &HorizontalPodAutoscalerSpec) -> bool {
+pub(crate) fn has_room(spec: &HorizontalPodAutoscalerSpec) -> bool {
     fields(&mut spec.clone()).any(|field| field.as_ref().is_none_or(is_mark))
 }
 

@@ -22,7 +22,7 @@ pub(crate) fn mean_size<T>(all: &[T], value: impl Fn(&T) -> i32) -> i32 {
 }
 
 /// The mean results of each autoscaler over all timings.
-pub fn mean_figures(world: &World) -> Vec<Figures> {
+pub(crate) fn mean_figures(world: &World) -> Vec<Figures> {
     let runs: Vec<_> = timings(world)
         .iter()
         .map(|timed| run(timed, &mut Nobody))

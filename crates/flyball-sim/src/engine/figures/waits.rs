@@ -199,7 +199,7 @@ impl Waits {
     }
 
     /// The late jobs as a clause, such as `41% of the jobs wait longer than 1 min`.
-    pub fn late_in_words(&self) -> String {
+    pub(crate) fn late_in_words(&self) -> String {
         let time = duration_in_words(self.acceptable_seconds);
         format!("{} of the jobs wait longer than {time}", self.late())
     }

@@ -60,7 +60,7 @@ impl FixedBacklog {
     }
 
     /// What the user can do instead, in whole sentences.
-    pub fn remedies(&self) -> [String; 2] {
+    pub(crate) fn remedies(&self) -> [String; 2] {
         [
             self.override_remedy(),
             "For advice, simulate its queue. In place of --load, give the jobs that arrive each second and the time of a job, as in \

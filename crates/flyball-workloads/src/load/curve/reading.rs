@@ -265,7 +265,7 @@ pub(crate) fn time(value: &Value) -> Result<i64, InputError> {
 }
 
 /// A quantity from a string or number, in steps of 10^-3 units.
-pub fn read_amount(value: &Value) -> Result<Nano, InputError> {
+pub(crate) fn read_amount(value: &Value) -> Result<Nano, InputError> {
     Ok(Nano::from(quantity(value)?.milli_value()) * MILLI)
 }
 
