@@ -2,6 +2,12 @@
 //!
 //! Everything here is a pure function of its input: no client, no cache, no clock.
 //!
+//! Where to change what. Paths of other crates begin with their name, and commands follow `cargo xtask`.
+//!
+//! - How many pods a ResourceQuota allows: `pod/quota.rs`; `pod/quota/gather.rs` collects its inputs. Then run `suite diagnosis/quotas`.
+//! - A pod's requests and limits: `pod/admitted.rs` adds them up, and `pod/running.rs` chooses the pod. Then add a form to `flyball-e2e`'s
+//!   `pod_forms.rs`.
+//!
 //! # Example
 //!
 //! Read an autoscaler, give it the API server's defaults, and validate it:

@@ -10,6 +10,13 @@
 //! `read/scrapes.rs` reads the same Prometheus for `flyball timeline`.
 //!
 //! **Invariant:** a gain is the difference between two simulations, never between a simulation and the record.
+//!
+//! Where to change what. Paths of other crates begin with their name, and commands follow `cargo xtask`.
+//!
+//! - Which series and clusters a store has: `read/inventory.rs`, `read/clusters.rs`. Then add a row to `conformance/backtest/stacks.py`.
+//! - Whether a store has the right cluster: `read/same_cluster/verdict.rs`. Then run `test backtest`.
+//! - A fact about the pods in a timeline: its query in `read/topics/table.rs`, its words in `explain/report/past/observation.rs`; a symptom
+//!   in `explain/report/past/concern.rs`. Then run `test backtest`.
 
 mod cause;
 mod chart;

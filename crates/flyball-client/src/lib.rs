@@ -6,6 +6,10 @@
 //!
 //! In [`transport`], `kubeconfig.rs` reads the file, `credentials.rs` logs in, and `failure.rs` words the errors. [`prometheus`] sends queries
 //! through the same connections.
+//!
+//! Where to change what. Paths of other crates begin with their name, and commands follow `cargo xtask`.
+//!
+//! - Signatures for Amazon: `transport/amazon/`; `flyball/src/flags/prometheus.rs` decides when to sign. Then run `test backtest`.
 
 pub mod api_client;
 pub mod api_error;

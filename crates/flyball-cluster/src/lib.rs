@@ -1,5 +1,14 @@
 //! What the commands of `flyball` read from a cluster and do to it. Each module is the work of
 //! one command. Nothing here parses flags, prints, or reads the environment.
+//!
+//! Where to change what. Paths of other crates begin with their name, and commands follow `cargo xtask`.
+//!
+//! - The move from prometheus-adapter: `adapter/` compares, switches, and warns before the removal. Then run `suite adapter`.
+//! - What `explain`, `doctor`, `bundle` and Live read: `collect/collected.rs`; a field of a pod in `explain/input/export/fields.rs`. Then
+//!   run `test -p flyball-cluster`.
+//! - What stops a Helm command: for an upgrade `deploy/chart/templates/*-check.yaml`; for an uninstall or a rollback `dependents.rs`. Then
+//!   run `suite chart`.
+//! - The steps of `adopt`: `handover.rs`, `handover/held.rs`, `controller/sync/reconcile/trial.rs`.
 
 pub mod adapter;
 pub mod capacity;

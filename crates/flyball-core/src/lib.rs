@@ -15,6 +15,10 @@
 //! 1.37.2 on amd64.
 //! **Invariant:** the sums in [`groups::Groups`] equal the sums over its pods.
 //!
+//! Where to change what. Paths of other crates begin with their name, and commands follow `cargo xtask`.
+//!
+//! - A condition's or event's message: `message.rs`, `failure.rs`.
+//!
 //! # Example
 //!
 //! A Deployment has 12 replicas, and `maxReplicas` is 10. This decision needs no metrics.

@@ -3,6 +3,12 @@
 //!
 //! **Invariant:** the core sees no Kubernetes type, and no number is computed here that a decision
 //! depends on.
+//!
+//! Where to change what. Paths of other crates begin with their name, and commands follow `cargo xtask`.
+//!
+//! - Who is another writer, and what follows a reset: `writer.rs`, `write_record.rs`. Then run `conform outcomes`.
+//! - Which sync period is in force: `keda/period.rs` chooses it for a KEDA HPA, `controller/sync/period_events.rs` reports it, and
+//!   `explain/evidence/period.rs` concludes it for all commands. Then run `suite chart/periods`.
 
 pub mod assist;
 pub mod idle;

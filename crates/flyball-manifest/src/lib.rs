@@ -4,6 +4,12 @@
 //!
 //! `stream` splits a file into documents, `node` parses one, and `objects` lists what they contain. No other crate may
 //! split or parse manifests itself. The caller reads the files.
+//!
+//! Where to change what. Paths of other crates begin with their name, and commands follow `cargo xtask`.
+//!
+//! - Who controls an object: `change/owner.rs`.
+//! - The object and the field that advice changes: `change.rs`; commands only print or write its result. Then run `test backtest`.
+//! - The twin's CRD: `schema/twin.yaml`. Then run `gen`.
 
 pub mod adapter;
 pub mod advice;

@@ -14,6 +14,12 @@
 //! **Invariant:** the same scenario gives the same output, byte for byte, on any machine and with
 //! any number of threads.
 //!
+//! Where to change what. Paths of other crates begin with their name, and commands follow `cargo xtask`.
+//!
+//! - A lower minimum: `tune/study/minimum.rs` searches it, and `api/pod/availability.rs` has the rules on budgets, rollouts and zones. Then
+//!   run `suite past/savings`.
+//! - Where simulated syncs fall, and the means over their timings: `engine/timing.rs`, `engine/figures/mean.rs`.
+//!
 //! # Example
 //!
 //! The pods use three cores together. Each requests one core, and the target is 50%.

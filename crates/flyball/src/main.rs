@@ -4,6 +4,14 @@
 //! All commands share `connection.rs` (`--kubeconfig`, `--context`, `--namespace`) and `flags` (`-f`, `-o`, names of objects).
 //! `output/filter.rs` decides what may reach a terminal or a log. An error gets its exit code next to its type, or in
 //! `exit/libraries.rs`.
+//!
+//! Where to change what. Paths of other crates begin with their name, and commands follow `cargo xtask`.
+//!
+//! - How an autoscaler is named: `flags/`: `arguments.rs`, `names.rs` and `lookup.rs`. Then add a row to `flyball-e2e`'s `every_name.rs`.
+//! - What differs on Windows: `text/command_line/windows.rs` quotes; in `flyball/src`, `environment.rs`, `signal/windows.rs` and
+//!   `text_file/write.rs`; a search for `cfg` finds the smaller differences. Then run `platforms`, `dist run`.
+//! - Wrapping, colours, bars or durations: `text/screen.rs` and `text/screen/`; `output/terminal.rs` asks the terminal. Then run `conform
+//!   manual`.
 
 mod adapter_files;
 mod cmd;
