@@ -1,5 +1,6 @@
 //! Today's program reads the files that earlier releases have written.
 
+mod annotations;
 mod replay;
 
 use std::fs;
