@@ -328,6 +328,20 @@ impl FailedReads {
             .fold(own_ms, UnixMs::max)
     }
 
+    /// When Kubernetes would read its failed metrics again, if that is within `soon_ms`.
+    pub(crate) fn retry_within_ms(
+        &self,
+        hpa: &HorizontalPodAutoscaler,
+        soon_ms: i64,
+        now_ms: UnixMs,
+    ) -> Option<UnixMs> {
+        let state = self.state();
+        let errors = state.autoscalers.get(&hpa.metadata.uid)?.errors.values();
+
+        let retries = errors.map(|(_, at_ms)| at_ms + self.global_period_ms);
+        retries.filter(|at_ms| at_ms - now_ms < soon_ms).max()
+    }
+
     /// Whether the last read of any of its metrics has failed.
     pub(crate) fn is_failing(&self, hpa: &HorizontalPodAutoscaler) -> bool {
         let state = self.state();

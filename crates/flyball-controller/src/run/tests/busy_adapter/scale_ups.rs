@@ -67,40 +67,40 @@ impl Case {
 
 /// The two days sync at different moments. So the period is the longest that Kubernetes alone has had, with the time of its reads. And
 /// it counts from the end of an outage, because it is luck whether a sync comes just before one.
-///
-/// Twins and `replace` can exceed this by a few percent, which is not fixed yet.
 #[test]
-fn no_assisted_scale_up_is_more_than_one_global_period_later_than_without_flyball() {
+fn no_scale_up_is_more_than_one_global_period_later_than_without_flyball() {
     for seed in seeds() {
         let (case, end) = Case::random_day(seed);
         let alone = case.run(None, end);
 
-        let with = case.run(Some(Role::Assist), end);
+        for role in [Role::Assist, Role::Twin, Role::Replace] {
+            let with = case.run(Some(role), end);
 
-        let mut latest = f64::MIN;
-        for (hpa, _) in case.numbered() {
-            let syncs = alone.built_in.reads.within(hpa, 0..end);
-            let gaps = syncs.windows(2).map(|pair| pair[1].sent - pair[0].sent);
-            let period = gaps.fold(0.0, f64::max);
+            let mut latest = f64::MIN;
+            for (hpa, _) in case.numbered() {
+                let syncs = alone.built_in.reads.within(hpa, 0..end);
+                let gaps = syncs.windows(2).map(|pair| pair[1].sent - pair[0].sent);
+                let period = gaps.fold(0.0, f64::max);
 
-            let scale_ups = with.objects.scale_ups(hpa);
-            assert_eq!(scale_ups.len() as u64, JUMPS);
-            for (scaled, without) in scale_ups.into_iter().zip(alone.objects.scale_ups(hpa)) {
-                let seconds = without as u64..=(without + period) as u64;
-                let outage = seconds
-                    .rev()
-                    .find(|second| case.refusals.is_outage(*second));
-                let from = outage.map_or(without, |last| (last + 1) as f64);
-                latest = latest.max((scaled - from) / period);
+                let scale_ups = with.objects.scale_ups(hpa);
+                assert_eq!(scale_ups.len() as u64, JUMPS);
+                for (scaled, without) in scale_ups.into_iter().zip(alone.objects.scale_ups(hpa)) {
+                    let seconds = without as u64..=(without + period) as u64;
+                    let outage = seconds
+                        .rev()
+                        .find(|second| case.refusals.is_outage(*second));
+                    let from = outage.map_or(without, |last| (last + 1) as f64);
+                    latest = latest.max((scaled - from) / period);
+                }
             }
-        }
 
-        let gain = mean(case.reactions(&alone)) - mean(case.reactions(&with));
-        println!(
-            "seed {seed}, day, Assist: at most {latest:.3} periods later; {gain:.1} s sooner on average"
-        );
-        assert!(latest <= 1.0);
-        assert!(gain > 0.0);
+            let gain = mean(case.reactions(&alone)) - mean(case.reactions(&with));
+            println!(
+                "seed {seed}, day, {role:?}: at most {latest:.3} periods later; {gain:.1} s sooner on average"
+            );
+            assert!(latest <= 1.0);
+            assert!(gain > 0.0);
+        }
     }
 }
 
