@@ -3,6 +3,7 @@
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
+use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::time::UnixMs;
 use flyball_core::time::{Instant, Span};
 use futures::FutureExt as _;
@@ -68,6 +69,7 @@ impl Syncs {
             gatherer,
             ..
         } = &*self.reconciler;
+        let began_ms = clock.now_ms();
         self.handler.begin(&run.key);
         let due = self.handler.queue.due(&run);
         let place_in_line = self.handler.queue.place_in_line(&run);
@@ -78,7 +80,7 @@ impl Syncs {
             let next = AssertUnwindSafe(self.reconciler.sync(&run.key)).catch_unwind();
             next.await.unwrap_or(Next::AfterInterval)
         });
-        let seat = seat.paused_until(self.paused_until_ms(&run.key, due));
+        let seat = seat.paused_until(self.paused_until_ms(&run.key));
         let (ended, waits) = seat.run(place_in_line, yielding, sync).await;
 
         // A skipped sync has waited for a whole period, so the next one is due.
@@ -114,7 +116,20 @@ impl Syncs {
             actor.recorder.record(&regarding(&hpa), event);
         }
 
+        if let Some(retry_ms) = self.next_retry_ms(&run.key, due, began_ms) {
+            self.handler.queue.add_at(&run.key, retry_ms);
+        }
         self.handler.queue.done(&run.key, next);
+    }
+
+    /// Syncs with a short period repeat the error of a failed metric. Its next read must not come later than that of Kubernetes.
+    fn next_retry_ms(&self, key: &ObjectKey, due: Due, began_ms: UnixMs) -> Option<UnixMs> {
+        if due.period_ms >= self.global_period.0 {
+            return None;
+        }
+
+        let hpa = self.reconciler.cache.get(key)?;
+        self.reconciler.failed_reads.next_retry_ms(&hpa, began_ms)
     }
 
     /// A sync yields as long as Kubernetes alone would not read its metrics.
@@ -132,30 +147,25 @@ impl Syncs {
         }
     }
 
-    /// When a sync may begin after failed reads.
-    fn paused_until_ms(&self, key: &ObjectKey, due: Due) -> UnixMs {
+    /// The end of the pause after failed reads, if this sync has to wait for it.
+    fn paused_until_ms(&self, key: &ObjectKey) -> UnixMs {
         let Reconciler {
             actor,
             cache,
-            clock,
             failed_reads,
             observer,
             ..
         } = &*self.reconciler;
-        let Some(hpa) = cache.get(key) else {
-            return 0;
-        };
 
-        let is_known = |(index, _)| observer.known_total(&hpa, index).is_some();
-        match actor.mode {
-            Mode::Shadow if adapters(&hpa).all(is_known) => 0,
-            // While a metric fails, syncs repeat its error, so that the other metrics keep their period. The last of them waits for the
-            // next read, which would otherwise come up to a period later than that of Kubernetes.
-            Mode::Act | Mode::Assist { .. } if failed_reads.is_failing(&hpa) => failed_reads
-                .retry_within_ms(&hpa, 2 * due.period_ms, clock.now_ms())
-                .unwrap_or(0),
-            _ => failed_reads.paused_until_ms(&hpa),
-        }
+        let waits = |hpa: &Arc<HorizontalPodAutoscaler>| match actor.mode {
+            Mode::Shadow => {
+                adapters(hpa).any(|(index, _)| observer.known_total(hpa, index).is_none())
+            }
+            // While a metric fails, syncs repeat its error, so that the other metrics keep their period. A shadow would differ with that.
+            Mode::Act | Mode::Assist { .. } => !failed_reads.is_failing(hpa),
+        };
+        let waiting = cache.get(key).filter(waits);
+        waiting.map_or(0, |hpa| failed_reads.paused_until_ms(&hpa))
     }
 
     fn has_urgent_schedule(&self, key: &ObjectKey) -> bool {

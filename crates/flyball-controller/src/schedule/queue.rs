@@ -251,7 +251,6 @@ impl<K: Ord + Clone> Queue<K> {
 
     /// Makes `key` ready after `delay`; if this is called several times, the earliest time counts.
     /// Without a delay it is [`Queue::add`].
-    #[cfg(test)]
     pub(crate) fn add_after(&mut self, key: &K, delay: Duration, now_ms: UnixMs) {
         self.wait(key, millis(delay), PeriodSource::Global, now_ms);
     }

@@ -62,6 +62,15 @@ impl<K: Ord + Clone + fmt::Display> WorkQueue<K> {
         self.change(|queue, now_ms| usize::from(queue.add(key, now_ms)));
     }
 
+    /// Makes `key` ready at this time, unless it is due earlier.
+    pub(crate) fn add_at(&self, key: &K, at_ms: UnixMs) {
+        self.change(|queue, now_ms| {
+            let delay_ms = u64::try_from(at_ms - now_ms).unwrap_or(0);
+            queue.add_after(key, Duration::from_millis(delay_ms), now_ms);
+            0
+        });
+    }
+
     /// Changes the queue, and wakes a worker. `change` gets the time, and returns how many keys have become ready.
     pub(crate) fn change(&self, change: impl FnOnce(&mut Queue<K>, UnixMs) -> usize) {
         let now_ms = self.shared.clock.now_ms();

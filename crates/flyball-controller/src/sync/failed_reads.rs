@@ -328,18 +328,17 @@ impl FailedReads {
             .fold(own_ms, UnixMs::max)
     }
 
-    /// When Kubernetes would read its failed metrics again, if that is within `soon_ms`.
-    pub(crate) fn retry_within_ms(
+    /// The first time after `after_ms` at which Kubernetes would read one of its failed metrics again.
+    pub(crate) fn next_retry_ms(
         &self,
         hpa: &HorizontalPodAutoscaler,
-        soon_ms: i64,
-        now_ms: UnixMs,
+        after_ms: UnixMs,
     ) -> Option<UnixMs> {
         let state = self.state();
         let errors = state.autoscalers.get(&hpa.metadata.uid)?.errors.values();
 
         let retries = errors.map(|(_, at_ms)| at_ms + self.global_period_ms);
-        retries.filter(|at_ms| at_ms - now_ms < soon_ms).max()
+        retries.filter(|at_ms| *at_ms > after_ms).min()
     }
 
     /// Whether the last read of any of its metrics has failed.
