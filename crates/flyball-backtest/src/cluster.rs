@@ -1,4 +1,4 @@
-//! What a backtest reads from the API server: autoscalers and workloads, the way to Prometheus, and the start-up times of live pods.
+//! What a backtest reads from the API server: autoscalers and workloads, the way to Prometheus, live pods, and the room on the nodes.
 //! It writes nothing.
 
 use std::time::Duration;
@@ -13,12 +13,14 @@ use flyball_cluster::client::{Cluster, ClusterError};
 use flyball_cluster::list;
 use flyball_cluster::quota_pods::QuotaPods;
 use flyball_cluster::zones::note_zones;
+use flyball_workloads::load::curve::{UNIT, amount};
 use flyball_workloads::object::{created_ms, items, ready_since, text};
 use futures::{StreamExt as _, stream};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use crate::BacktestError;
+use crate::more_load::Allocatable;
 use crate::read::query::DESIRED;
 use crate::subject::Subject;
 
@@ -87,15 +89,27 @@ fn slim(item: &Value) -> Value {
     };
     let mut metadata = only(
         &item["metadata"],
-        &["name", "namespace", "annotations", "ownerReferences"],
+        &[
+            "name",
+            "namespace",
+            "labels",
+            "annotations",
+            "ownerReferences",
+        ],
     );
     if let Some(Value::Object(annotations)) = metadata.get_mut("annotations") {
         annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
     }
     let mut spec = item["spec"].clone();
     if let Some(pod) = spec.pointer_mut("/template/spec") {
-        let probes = ["readinessProbe", "startupProbe"];
-        let fields = [&["name", "resources", "restartPolicy"][..], &probes].concat();
+        let probes = ["readinessProbe", "startupProbe", "livenessProbe"];
+        let of_sizes = ["image", "command", "args", "env"];
+        let fields = [
+            &["name", "resources", "restartPolicy"][..],
+            &probes,
+            &of_sizes,
+        ]
+        .concat();
         let list = |name| -> Value {
             let all = items(pod, name).iter();
             all.map(|container| only(container, &fields)).collect()
@@ -104,7 +118,7 @@ fn slim(item: &Value) -> Value {
         let first = list("/initContainers");
         let of_quotas = ["priorityClassName", "activeDeadlineSeconds", "overhead"];
         let of_zones = ["topologySpreadConstraints", "affinity"];
-        let mut kept = only(pod, &[&of_quotas[..], &of_zones].concat());
+        let mut kept = only(pod, &[&of_quotas[..], &of_zones, &["volumes"]].concat());
         kept["containers"] = containers;
         kept["initContainers"] = first;
         kept["resources"] = pod["resources"].take();
@@ -181,19 +195,46 @@ fn place(service: &Value) -> Option<(usize, String)> {
     })
 }
 
-/// The seconds that some present pods of a workload took to become ready. Empty if they can't be read.
-pub(crate) async fn startups(cluster: &Cluster, subject: &Subject) -> Vec<f64> {
+/// Some present pods of a workload.
+pub(crate) async fn pods(cluster: &Cluster, subject: &Subject) -> Result<Vec<Value>, ClusterError> {
     let selector = LabelSelector::deserialize(&subject.workload["selector"]).ok();
     let selector = selector.and_then(|selector| LabelSelector::compile(Some(&selector)).ok());
     let Some(selector) = selector.filter(|selector| !selector.is_everything()) else {
-        return Vec::new();
+        return Ok(Vec::new());
     };
+
     let pods = collection("", "v1", subject.namespace(), "pods");
     let selector = selector.to_string();
     let path = with_query(pods, &[("labelSelector", &selector), ("limit", "20")]);
-    let list = cluster.read(&path).await.unwrap_or_default();
+    let mut pods = items(&cluster.read(&path).await?, "/items").to_vec();
+
+    for pod in pods.iter_mut().filter(|it| it.is_object()) {
+        pod["kind"] = "Pod".into();
+    }
+    Ok(pods)
+}
+
+/// The seconds that these pods took to become ready.
+pub(crate) fn startups(pods: &[Value]) -> Vec<f64> {
     let took = |pod| Some((ready_since(pod)? - created_ms(pod)) as f64 / 1000.0);
-    items(&list, "/items").iter().filter_map(took).collect()
+    pods.iter().filter_map(took).collect()
+}
+
+/// What the schedulable nodes have for pods; `None` if they can't be read.
+pub(crate) async fn allocatable(cluster: &Cluster) -> Option<Allocatable> {
+    let mut sum = Allocatable::default();
+    let add = |node: &Value| {
+        let of = |resource: &str| {
+            amount(&node["status"]["allocatable"][resource]).unwrap_or(0) as f64 / UNIT as f64
+        };
+        if node["spec"]["unschedulable"] != true {
+            sum.cores += of("cpu");
+            sum.gib += of("memory") / f64::from(1 << 30);
+        }
+    };
+
+    each(cluster, "/api/v1/nodes", add).await.ok()?;
+    (sum.cores > 0.0).then_some(sum)
 }
 
 #[cfg(test)]

@@ -14,6 +14,8 @@ use flyball_sim::engine::world::World;
 use flyball_sim::tune::study::backlog::assumed_kind;
 use flyball_sim::tune::study::minimum::warning_on_minimum;
 use flyball_sim::tune::study::queue::QueueSummary;
+use flyball_sim::tune::study::sizes::review::{Review, Side};
+use flyball_sim::tune::study::sizes::service::Service;
 use flyball_sim::tune::study::verdict::Verdict;
 use flyball_sim::tune::study::{Goal, Rule, Study};
 use flyball_text::screen::duration::duration_in_words;
@@ -48,6 +50,8 @@ const FAR_ABOVE_TARGET: f64 = 5.0;
 pub(crate) struct Judge<'j> {
     pub subject: &'j Subject,
     pub past: &'j Past,
+    /// What the rules for sizes read; `None` if its workload is not known.
+    pub service: Option<&'j Service>,
     /// The jobs of its queue, if that has a counter. The error says why they can't be simulated.
     pub jobs: Result<Option<&'j Jobs>, &'j str>,
     pub options: &'j Options,
@@ -122,6 +126,9 @@ impl Judge<'_> {
         };
 
         row.fit = Some(fit);
+        row.cost = Some(
+            self.unchanged_cost(past.desired.iter().sum::<f64>() * past.grid.step as f64 / 3600.0),
+        );
         row.queue = jobs.map(|jobs| jobs.summary.clone());
         row.smoothed = self.cpu_rate == CpuRate::Smoothed;
         row.startup_seconds = Some(today.startup());
@@ -145,9 +152,10 @@ impl Judge<'_> {
 
         row.notes.extend(self.doubts(&today));
         row.outcome = Outcome::NoAdvice;
-        match &self.subject.proposal {
-            Some(proposal) => self.compare(row, &today, proposal),
-            None => self.advise(row, &today, effort),
+        match (&self.subject.proposal, self.options.load_factor) {
+            (Some(proposal), _) => self.compare(row, &today, proposal),
+            (None, Some(factor)) => self.with_more_load(row, &today, factor),
+            (None, None) => self.advise(row, &today, effort),
         }
     }
 
@@ -156,8 +164,20 @@ impl Judge<'_> {
         let study = Study::new(world.clone(), &self.goal(&today.metrics));
         let study = study.map_err(|why| why.to_string())?;
         self.set_today(row, study.today());
-        refuse_backlog(row, self.subject, &world)?;
-        self.check_advisable(&today.metrics)?;
+
+        // The memory request needs no replay of other settings.
+        let advisable = refuse_backlog(row, self.subject, &world);
+        if let Err(why) = advisable.and_then(|()| self.check_advisable(&today.metrics)) {
+            let mut verdict = study.verdict_of_today();
+            self.size(row, &study, &mut verdict)?;
+            if row.new_sizes().is_none() {
+                return Err(why);
+            }
+            row.searched = true;
+            row.notes
+                .insert(0, sentence(&format!("its settings get no advice: {why}")));
+            return Ok(());
+        }
 
         // Ten candidates find nothing for a queue, whose fields only work together.
         let effort = if today.queue.is_some() {
@@ -175,40 +195,81 @@ impl Judge<'_> {
                 })
             }
         };
-        self.suggest(row, &study, &mut verdict)?;
+        self.size(row, &study, &mut verdict)?;
         explain(row, &verdict);
 
-        if verdict.set.is_empty() {
+        if let Some(chart) = row
+            .chart
+            .as_mut()
+            .filter(|_| row.outcome == Outcome::Change)
+        {
+            world.autoscalers[0] = world.autoscalers[0].with(study.with(&row.fields));
+            if let Some((sizes, service)) = verdict.new_sizes().zip(self.service) {
+                service.resize(&mut world, sizes);
+            }
+            chart.add_changed(today, &Replay::of(&world, 0, &[]));
+        }
+
+        if row.outcome != Outcome::Change {
             row.outcome = Outcome::Keep;
             let kills = QueueSummary::of_verdict(&verdict).and_then(QueueSummary::kills);
-            row.summary = kills.unwrap_or_else(|| "keep the settings".to_owned());
+            let by_hand = row.sizes().and_then(|it| it.by_hand.clone());
+            row.summary = kills
+                .or(by_hand)
+                .unwrap_or_else(|| "keep the settings".to_owned());
+        }
+        if verdict.set.is_empty() {
             return Ok(());
         }
 
         let change = Change::in_cluster(&self.subject.manifest, &verdict.set)?;
         match change.obstacle() {
+            Some(obstacle) if row.notes.contains(&obstacle) => {}
             Some(obstacle) => row.notes.push(obstacle),
             None => row.patch = Some(change.named_patch(&row.namespace)),
         }
 
-        row.outcome = Outcome::Change;
-        row.summary = verdict.brief();
-        row.gain = tenths(verdict.gain * verdict.today.pod_hours());
-        row.changed = Some(self.figures(&verdict.advised));
         row.judged = today.queue.is_none().then(|| Judged {
             today: self.figures(&verdict.judged.today),
             changed: self.figures(&verdict.judged.advised),
             on: verdict.judged.on.clone(),
         });
+        Ok(())
+    }
 
-        if let Some(chart) = &mut row.chart {
-            world.autoscalers[0] = world.autoscalers[0].with(study.with(&verdict.set));
-            chart.add_changed(today, &Replay::of(&world, 0, &[]));
+    /// Adds the sizes to the verdict. If anything changes, the row gets the whole result.
+    fn size(&self, row: &mut Row, study: &Study, verdict: &mut Verdict) -> Result<(), String> {
+        if let Some(service) = self.service {
+            study.size(verdict, service);
+        }
+        row.sizes.clone_from(&verdict.sizes);
+        row.fields.clone_from(&verdict.set);
+
+        let mut parts = Vec::new();
+        if !verdict.set.is_empty() {
+            parts.push(verdict.brief());
+            row.gain = tenths(verdict.gain * verdict.today.pod_hours());
+            self.set_changed(row, &verdict.advised, PodSize::of(&self.past.pod));
+        }
+
+        if let Some(sizes) = verdict.new_sizes() {
+            parts.push(sizes.brief());
+            row.fields.extend(sizes.fields());
+            self.set_changed(row, &sizes.usage, sizes.pod);
+            self.add_patches(row, sizes)?;
+
+            let of_sizes = verdict.advised.pod_hours() - sizes.after.weighted_pod_hours;
+            row.gain = tenths(row.gain + of_sizes.max(0.0));
+        }
+
+        if !parts.is_empty() {
+            row.outcome = Outcome::Change;
+            row.summary = parts.join(", ");
         }
         Ok(())
     }
 
-    fn goal(&self, metrics: &[Metric]) -> Goal {
+    pub(crate) fn goal(&self, metrics: &[Metric]) -> Goal {
         let mut goal = Goal::default();
         goal.yardstick = self.options.yardstick.clone();
         goal.may_save = self.past.throttling == Throttling::Rare;
@@ -226,7 +287,7 @@ impl Judge<'_> {
     }
 
     /// Fails if a replay can't show what other settings would do.
-    fn check_advisable(&self, metrics: &[Metric]) -> Result<(), String> {
+    pub(crate) fn check_advisable(&self, metrics: &[Metric]) -> Result<(), String> {
         let total = metrics.iter().find(|metric| metric.aim == Aim::Value);
         let are_all_fixed = metrics.iter().all(|metric| metric.why_fixed().is_some());
         let unfit = total.or_else(|| metrics.first().filter(|_| are_all_fixed));
@@ -316,14 +377,11 @@ impl Judge<'_> {
         }
         row.notes.extend(assumed_kind(&changed, 0));
         row.notes.extend(assumed_count(&changed, 0));
-        row.changed = Some(self.figures(&after));
+        self.set_changed(row, &after, new_size);
 
         let old_cost = old_size.requested(before.pod_hours(), old_size);
         let new_cost = new_size.requested(after.pod_hours(), old_size);
         if new_size != old_size {
-            let price = self.options.yardstick.price;
-            row.today = Some(Figures::of(&before, Some(old_cost), price));
-            row.changed = Some(Figures::of(&after, Some(new_cost), price));
             row.notes.insert(0, new_cost.compared_with(old_cost));
         }
 
@@ -336,6 +394,10 @@ impl Judge<'_> {
             row.notes
                 .splice(..0, warning_on_minimum(&changed, 0, minimum));
         }
+
+        let review = self.review(&proposed, &world, &changed);
+        let sentences = review.failures.iter().map(|(_, it)| it.clone());
+        row.notes.splice(..0, sentences.chain(review.warnings));
 
         let reasons = proposed.metrics.iter().filter_map(Metric::why_fixed);
         row.notes.extend(reasons.map(sentence));
@@ -355,7 +417,9 @@ impl Judge<'_> {
         let [old_limit, new_limit] =
             [today, &proposed].map(|it| it.pod.total(ResourceBound::Limit, "cpu"));
         let has_same_cpu = new_size == old_size && new_limit == old_limit;
-        (row.outcome, row.summary) = if misses_wait(&after) {
+        (row.outcome, row.summary) = if let Some((brief, _)) = review.failures.first() {
+            (Outcome::Worse, format!("worse: {brief}"))
+        } else if misses_wait(&after) {
             (Outcome::Worse, "misses the wait".to_owned())
         } else if extra_overload_seconds > options.more_overload.as_secs() as i64 {
             (Outcome::Worse, "worse: more overload".to_owned())
@@ -375,6 +439,23 @@ impl Judge<'_> {
             (Outcome::Acceptable, "acceptable".to_owned())
         };
         Ok(())
+    }
+
+    /// What the rules for sizes have against a proposal. `world` and `changed` are today's and its own.
+    fn review(&self, proposed: &Model<'_>, world: &World, changed: &World) -> Review {
+        let Some((service, mut new)) = self.service.zip(self.subject.proposed_service()) else {
+            return Review::default();
+        };
+        new.set_recorded_pod(&proposed.pod);
+        new.record = service.record.clone();
+
+        Review::of(
+            Side { service, world },
+            Side {
+                service: &new,
+                world: changed,
+            },
+        )
     }
 
     /// What is assumed or left out.
@@ -496,7 +577,7 @@ impl Judge<'_> {
         notes.into_iter().flatten().collect()
     }
 
-    fn set_today(&self, row: &mut Row, usage: &Usage) {
+    pub(crate) fn set_today(&self, row: &mut Row, usage: &Usage) {
         let time = 100.0 * usage.overload_seconds as f64 / usage.seconds.max(1) as f64;
         row.overloaded = match usage.line.as_ref().map(|line| line.basis) {
             _ if waits(usage).is_some() => misses_wait(usage),
@@ -504,10 +585,27 @@ impl Judge<'_> {
             _ => time >= OVERLOADED.0 || usage.overload_percent >= OVERLOADED.1,
         };
         row.today = Some(self.figures(usage));
+        row.cost = Some(self.unchanged_cost(usage.pod_hours()));
+    }
+
+    /// Sets the results with the change, whose pods have this `size`.
+    pub(crate) fn set_changed(&self, row: &mut Row, usage: &Usage, size: PodSize) {
+        let old = PodSize::of(&self.past.pod);
+        let requested = (size != old).then(|| size.requested(usage.pod_hours(), old));
+
+        let price = self.options.yardstick.price_after(old, size);
+        row.changed = Some(Figures::of(usage, requested, price));
+        if let Some(today) = &mut row.today {
+            today.requested = requested.map(|_| old.requested(today.pod_hours, old));
+        }
+        if let Some(cost) = &mut row.cost {
+            cost.after = self.reserved(usage.pod_hours(), size);
+        }
     }
 
     fn figures(&self, usage: &Usage) -> Figures {
-        Figures::of(usage, None, self.options.yardstick.price)
+        let price = self.options.yardstick.price_of(PodSize::of(&self.past.pod));
+        Figures::of(usage, None, price)
     }
 }
 

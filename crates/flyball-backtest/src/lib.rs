@@ -21,11 +21,13 @@
 mod cause;
 mod chart;
 pub mod cluster;
+pub mod cost;
 mod error;
 mod fit;
 mod judge;
 mod metric;
 mod model;
+mod more_load;
 pub mod output;
 mod past;
 mod pod;
@@ -34,8 +36,8 @@ pub mod read;
 mod resume;
 mod row;
 mod run;
+pub mod sizes;
 pub mod subject;
-pub mod suggestion;
 mod total;
 
 pub use error::BacktestError;

@@ -1,19 +1,21 @@
 //! A report as text, CSV and HTML. The three share the cells of the table, and compute no figure of their own.
 
 mod html;
+mod summary;
 mod svg;
 pub mod terminal;
 
 use flyball_sim::tune::study::Surge;
+use flyball_sim::tune::study::sizes::Sizes;
 use flyball_text::screen::duration::duration_in_words;
 use flyball_text::words::{grouped, harmless};
 
 pub use html::html;
 
+use self::summary::{monthly_costs, totals, unseen};
 use crate::judge::sentence;
 use crate::queue::judge as queue;
 use crate::row::Figures;
-use crate::total::{Sum, Total};
 use crate::{Outcome, Report, Row};
 
 const HEADS: [&str; 6] = [
@@ -37,7 +39,8 @@ const UNSEARCHED: &str = "* Not searched: only about ten settings were tried. --
 pub fn csv(report: &Report) -> String {
     const COLUMNS: &str = "namespace,kind,name,outcome,summary,searched,fit/agreeing_percent,fit/pod_hours_percent,\
         today/overload,today/pod_hours,today/cost,today/overload_seconds,today/changes,today/flaps,\
-        changed/pod_hours,changed/cost,changed/overload_seconds,changed/changes,changed/flaps,gain,overloaded";
+        changed/pod_hours,changed/cost,changed/overload_seconds,changed/changes,changed/flaps,gain,overloaded,\
+        cost/before/cores,cost/after/cores,cost/before/gib,cost/after/gib,cost/before/monthly,cost/after/monthly";
     let mut writer = csv::Writer::from_writer(Vec::new());
     // Writing to memory can't fail.
     let _ = writer.write_record(COLUMNS.replace('/', "_").split(','));
@@ -57,131 +60,6 @@ pub fn csv(report: &Report) -> String {
     String::from_utf8_lossy(&writer.into_inner().unwrap_or_default()).into_owned()
 }
 
-/// What can be saved, and who is overloaded; a few sentences each.
-fn totals(report: &Report) -> Vec<String> {
-    let total = &report.total;
-    let rows = report.rows();
-
-    let mut changed = rows.iter().flat_map(|row| &row.changed);
-    let changes_requests =
-        total.requests.autoscalers > 0 || changed.any(|it| it.requested.is_some());
-    let (unit, needed) = if changes_requests {
-        ("hours of today's pods", "resources")
-    } else {
-        ("pod-hours", "pods")
-    };
-
-    let describe = |sum: &Sum| {
-        let percent = 100.0 * sum.weighted_pod_hours / total.pod_hours.max(0.1);
-        let cost = sum
-            .cost
-            .map(|cost| format!(", worth {cost:.2}"))
-            .unwrap_or_default();
-        let hours = grouped(sum.weighted_pod_hours.round());
-        let changed = sum.autoscalers;
-        let all = rows.len();
-        format!(
-            "{hours} {unit} ({percent:.0}% of the total{cost}) for {changed} of {all} autoscalers"
-        )
-    };
-
-    let mut cost = match saving_with_suggestions(report, unit) {
-        Some(sentence) => sentence,
-        None if total.saved.autoscalers == 0 => "No saving was found.".to_owned(),
-        None => format!("The changes save {}.", describe(&total.saved)),
-    };
-    if total.added.autoscalers > 0 {
-        cost = format!(
-            "{cost} Changes that need more {needed} add {}.",
-            describe(&total.added)
-        );
-    }
-
-    let overloaded = rows.iter().filter(|row| row.overloaded).take(NAMED_MAX);
-    let named = overloaded.filter_map(|row| {
-        Some(format!(
-            "{} ({})",
-            row.title(),
-            overload(row.today.as_ref()?)
-        ))
-    });
-    let mut named: Vec<_> = named.collect();
-    if total.overloaded > NAMED_MAX {
-        named.push(format!("and {} more", total.overloaded - NAMED_MAX));
-    }
-    let overloaded = if named.is_empty() {
-        "No simulated workload is overloaded.".to_owned()
-    } else {
-        format!("Overloaded: {}.", harmless(&named.join(", ")))
-    };
-
-    let is_simulated = rows.iter().any(|row| row.today.is_some());
-    let unknown = total.unknown;
-    let all = rows.len();
-    let unknown =
-        (unknown > 0).then(|| format!("{unknown} of {all} autoscalers could not be judged."));
-    let known = [cost, overloaded].into_iter().filter(|_| is_simulated);
-    known.chain(unknown).collect()
-}
-
-/// All savings together; `None` if no suggestion saves. Each builds on the change of its autoscaler, so none is counted twice.
-fn saving_with_suggestions(report: &Report, unit: &str) -> Option<String> {
-    let Total {
-        saved,
-        minimums,
-        requests,
-        ..
-    } = &report.total;
-    if minimums.autoscalers + requests.autoscalers == 0 {
-        return None;
-    }
-
-    let mut ways = vec![
-        (
-            minimums.weighted_pod_hours,
-            minimums.autoscalers,
-            "lower minimums",
-        ),
-        (
-            requests.weighted_pod_hours,
-            requests.autoscalers,
-            "other CPU requests",
-        ),
-        (
-            saved.weighted_pod_hours,
-            saved.autoscalers,
-            "other settings",
-        ),
-    ];
-    ways.retain(|(_, autoscalers, _)| *autoscalers > 0);
-
-    let hours: f64 = ways.iter().map(|(hours, ..)| hours.round()).sum();
-    let percent = 100.0 * hours / report.total.pod_hours.max(0.1);
-    let costs = [minimums.cost, requests.cost, saved.cost]
-        .into_iter()
-        .flatten();
-    let worth = costs
-        .reduce(|one, other| one + other)
-        .map(|it| format!(", worth {it:.2}"));
-
-    let all = report.rows().len();
-    let how = |autoscalers, way| format!("with {way} for {autoscalers} of {all} autoscalers");
-    let how = if let [(_, autoscalers, way)] = ways[..] {
-        format!(" {}", how(autoscalers, way))
-    } else {
-        let parts = ways.iter().map(|&(hours, autoscalers, way)| {
-            format!("{} {}", grouped(hours.round()), how(autoscalers, way))
-        });
-        format!(": {}", parts.collect::<Vec<_>>().join(", "))
-    };
-
-    Some(format!(
-        "You could save {} {unit} ({percent:.0}% of the total{}){how}.",
-        grouped(hours),
-        worth.unwrap_or_default()
-    ))
-}
-
 fn heading(report: &Report) -> String {
     let since = &report.since;
     let until = &report.until;
@@ -197,7 +75,8 @@ fn legend(report: &Report, has_details: bool) -> Vec<String> {
         (has_queue && has_details).then_some(queue::FIT),
         is_partly.then_some(UNSEARCHED),
     ];
-    lines.into_iter().flatten().map(str::to_owned).collect()
+    let lines = lines.into_iter().flatten().map(str::to_owned);
+    unseen(report).into_iter().chain(lines).collect()
 }
 
 fn missing(report: &Report) -> impl Iterator<Item = String> {
@@ -213,8 +92,9 @@ fn is_unsearched(row: &Row) -> bool {
     !row.searched && matches!(row.outcome, Outcome::Change | Outcome::Keep)
 }
 
-/// The notes of a row, after the reasons for its verdict. The gain of each field and the surge are details.
-fn notes_of(row: &Row, has_details: bool) -> Vec<String> {
+/// The notes of a row, after the reasons for its verdict. The gain of each field and the surge are details. Unless the row `is_alone`,
+/// so is what the table says about its sizes.
+fn notes_of(row: &Row, has_details: bool, is_alone: bool) -> Vec<String> {
     let reason = match (row.outcome, row.fit) {
         (Outcome::NoFit, Some(fit)) => Some(format!(
             "The replica counts agree in {:.0}% of the time, and pod-hours differ by {:+.1}%. {}",
@@ -244,10 +124,17 @@ fn notes_of(row: &Row, has_details: bool) -> Vec<String> {
         .iter()
         .filter(|_| has_details)
         .map(|gain| sentence(gain));
+    let sizes = row.sizes().filter(|_| has_details || is_alone);
+    let result = sizes
+        .map(|it| it.notes.join(" "))
+        .filter(|it| !it.is_empty());
+
     let all = reason
         .into_iter()
         .chain(gains)
-        .chain(row.suggestion().map(|it| it.notes.join(" ")))
+        .chain(result)
+        .chain(row.sizes().into_iter().flat_map(|it| it.checks.clone()))
+        .chain(sizes.into_iter().flat_map(Sizes::reasons))
         .chain(row.held_back.clone())
         .chain(surge);
     all.chain(row.notes.clone()).collect()
@@ -263,12 +150,6 @@ fn cells(row: &Row) -> [String; 6] {
         Outcome::NoAdvice | Outcome::Unknown => "unknown",
         _ => &row.summary,
     };
-    let suggestion = row.suggestion();
-    let (change, of_suggestion) = match suggestion {
-        None => (change.to_owned(), None),
-        Some(it) if row.outcome == Outcome::Keep => (it.brief(), Some(it.gain.clone())),
-        Some(it) => (format!("{change}; then {}", it.brief()), None),
-    };
     let gain = both.map(|(today, changed)| gain(today, changed));
     let star = if is_unsearched(row) { " *" } else { "" };
     [
@@ -276,7 +157,7 @@ fn cells(row: &Row) -> [String; 6] {
         fit.map_or_else(none, |fit| format!("{fit}%")),
         row.today.as_ref().map_or_else(none, cost),
         row.today.as_ref().map_or_else(none, overload),
-        gain.or(of_suggestion).unwrap_or_else(none),
+        gain.unwrap_or_else(none),
         format!("{change}{star}"),
     ]
     .map(|cell| harmless(&cell))

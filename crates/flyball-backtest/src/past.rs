@@ -45,8 +45,6 @@ pub(crate) struct Past {
     pub throttling: Throttling,
     /// The seconds that pods took to become ready.
     pub startups: Vec<f64>,
-    /// As in [`Record`].
-    pub startup_cores: Option<f64>,
 }
 
 /// Whether limits have cut off the load.
@@ -156,7 +154,6 @@ impl Past {
                 .as_ref()
                 .map_or(Throttling::Rare, throttling),
             startups: record.startups,
-            startup_cores: record.startup_cores,
             places,
         }
     }
@@ -295,7 +292,6 @@ mod tests {
                 amounts: Vec::new(),
                 throttled: None,
                 startups: Vec::new(),
-                startup_cores: None,
             };
             Self::of(record, &AdmittedPod::default())
         }

@@ -15,13 +15,13 @@ mod replicas;
 pub mod same_cluster;
 mod samples;
 pub mod scrapes;
+mod sizing;
 mod topics;
 
 use std::collections::BTreeMap;
 
 use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
 use flyball_client::prometheus::QueryError;
-use flyball_sim::tune::study::trials::ALMOST_A_DAY;
 
 use crate::metric::{Aim, Metric, MetricType};
 use crate::pod::Amount;
@@ -58,8 +58,6 @@ pub(crate) struct Record {
     pub throttled: Option<Column>,
     /// The seconds that pods took to become ready.
     pub startups: Vec<f64>,
-    /// The most CPU that a pod has used while it started, if that is recorded.
-    pub startup_cores: Option<f64>,
 }
 
 /// The recorded load of a metric.
@@ -94,7 +92,7 @@ pub(crate) struct Reader<'r> {
 impl Reader<'_> {
     /// `present` are the metrics of the autoscaler, and `more` those of a proposal.
     pub(crate) async fn read(
-        mut self,
+        &mut self,
         present: &[Metric],
         more: &[Metric],
         template: &AdmittedPod,
@@ -123,11 +121,7 @@ impl Reader<'_> {
             record.settings.push(column);
         }
 
-        let has_proposal = !more.is_empty();
-        self.add_pods(&mut record, template, has_proposal).await?;
-        if !has_proposal {
-            record.startup_cores = self.startup_cores(present).await?;
-        }
+        self.add_pods(&mut record, template).await?;
         Ok(record)
     }
 
@@ -156,32 +150,14 @@ impl Reader<'_> {
             amounts: Vec::new(),
             throttled: None,
             startups: Vec::new(),
-            startup_cores: None,
         };
         Ok((record, columns))
-    }
-
-    /// It is only read if the CPU request may be sized.
-    async fn startup_cores(&mut self, metrics: &[Metric]) -> Result<Option<f64>, QueryError> {
-        let grid = self.ranges.grid;
-        let has_a_day = grid.count >= grid.steps(ALMOST_A_DAY);
-        let cpu = metrics
-            .iter()
-            .find(|it| it.source == MetricType::Cpu && it.aim == Aim::Utilization);
-        let Some(cpu) = cpu.filter(|_| has_a_day) else {
-            return Ok(None);
-        };
-
-        let query = self.queries.startup_cpu(&cpu.container, grid.step);
-        let cores = self.fine(&query).await?.into_iter();
-        Ok(cores.filter(|it| it.is_finite()).reduce(f64::max))
     }
 
     async fn add_pods(
         &mut self,
         record: &mut Record,
         template: &AdmittedPod,
-        has_proposal: bool,
     ) -> Result<(), QueryError> {
         let mut has_limit = template.total(ResourceBound::Limit, "cpu").is_some();
         let uses =
@@ -196,9 +172,8 @@ impl Reader<'_> {
                 "memory",
             ),
         ] {
-            // If the pods may get another size, their cost depends on all requests.
-            let may_resize = has_proposal || uses(&MetricType::Cpu);
-            if uses(&source) || may_resize && part == "requests" {
+            // The cost of the pods depends on all requests.
+            if uses(&source) || part == "requests" {
                 let query = self.queries.amounts(part, resource);
                 let columns = self.ranges.columns(&query, PODS_EVERY).await?;
                 has_limit |= which == Amount::CpuLimit && !columns.is_empty();
@@ -336,7 +311,6 @@ mod tests {
             amounts: Vec::new(),
             throttled: None,
             startups: Vec::new(),
-            startup_cores: None,
         }
     }
 

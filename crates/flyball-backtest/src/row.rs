@@ -7,18 +7,21 @@ use flyball_sim::engine::figures::capacity::Line;
 use flyball_sim::engine::figures::cost::Requested;
 use flyball_sim::engine::figures::usage::{Usage, waits};
 use flyball_sim::engine::figures::waits::Waits;
-use flyball_sim::tune::study::suggestion::Suggestion;
+use flyball_sim::tune::study::Fields;
+use flyball_sim::tune::study::sizes::Sizes;
 use flyball_workloads::object::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::Missing;
 use crate::chart::Chart;
+use crate::cost::Cost;
 use crate::fit::{Fit, tenths};
+use crate::more_load::Need;
 use crate::queue::jobs::JobsSummary;
 use crate::read::range::Grid;
+use crate::sizes::Patches;
 use crate::subject::Subject;
-use crate::suggestion::Suggested;
 use crate::total::Total;
 
 /// The results for all autoscalers.
@@ -36,6 +39,8 @@ pub struct Report {
     pub(crate) autoscalers: Vec<Row>,
     #[serde(skip)]
     pub(crate) grid: Grid,
+    #[serde(skip)]
+    pub(crate) has_unit_prices: bool,
 }
 
 /// What a backtest says about an autoscaler.
@@ -75,7 +80,7 @@ pub struct Row {
     pub(crate) startup_seconds: Option<i64>,
     /// The simulation of today's settings.
     pub(crate) today: Option<Figures>,
-    /// The simulation of the advice or the proposal.
+    /// The simulation of the whole result, or of the proposal.
     pub(crate) changed: Option<Figures>,
     /// Both for load that the search has not seen.
     pub(crate) judged: Option<Judged>,
@@ -86,7 +91,7 @@ pub struct Row {
     /// Whether today's settings have more than a little overload.
     #[serde(default)]
     pub(crate) overloaded: bool,
-    /// A merge patch; in a report, a JSON patch if a trigger changes.
+    /// A merge patch with the advice for the autoscaler alone, which is safe without the sizes; in a report, a JSON patch if a trigger changes.
     pub(crate) patch: Option<Value>,
     /// In that case the merge patch, which has all triggers with their credentials.
     #[serde(skip)]
@@ -99,12 +104,26 @@ pub struct Row {
     pub(crate) held_back: Option<String>,
     #[serde(default)]
     pub(crate) surge: Option<Surge>,
-    /// A separate suggestion for the CPU request. No other field includes it.
+    /// All fields of the autoscaler that the result changes, by their paths in an HPA.
+    #[serde(default, skip_serializing_if = "Fields::is_empty")]
+    pub(crate) fields: Fields,
+    /// The requests and bounds of the result.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) request: Option<Suggested>,
-    /// The same for a lower minimum. A row never has both.
+    pub(crate) sizes: Option<Sizes>,
+    /// See [`Sizes::parts`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) minimum: Option<Suggested>,
+    request: Option<Value>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    minimum: Option<Value>,
+    /// If any size changes, the patches for the whole result.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) patches: Option<Patches>,
+    /// Without a replay that fits, it is that of the recorded pods.
+    #[serde(default)]
+    pub cost: Option<Cost>,
+    /// Only for a multiple of the load.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) need: Option<Need>,
     pub(crate) notes: Vec<String>,
     /// If a backlog prevents advice, the outline of a scenario with its queue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -123,7 +142,7 @@ pub struct Row {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Figures {
     pub pod_hours: f64,
-    /// Only if a proposal changes the requests.
+    /// Only if the requests change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub requested: Option<Requested>,
     /// With a price.
@@ -191,6 +210,11 @@ impl Row {
             queue_command: None,
             queue: None,
             surge: None,
+            fields: Fields::new(),
+            sizes: None,
+            patches: None,
+            cost: None,
+            need: None,
             request: None,
             minimum: None,
             notes: Vec::new(),
@@ -213,15 +237,46 @@ impl Row {
         self.private_patch.as_ref()
     }
 
+    /// All fields of the autoscaler that the result changes, by their paths in an HPA.
+    pub const fn fields(&self) -> &Fields {
+        &self.fields
+    }
+
+    /// The requests and bounds of the result, with the rules that hold the others.
+    pub const fn sizes(&self) -> Option<&Sizes> {
+        self.sizes.as_ref()
+    }
+
+    /// The same if any of them changes.
+    pub(crate) fn new_sizes(&self) -> Option<&Sizes> {
+        self.sizes().filter(|it| it.is_change())
+    }
+
+    /// The patches for a result with new sizes.
+    pub const fn patches(&self) -> Option<&Patches> {
+        self.patches.as_ref()
+    }
+
     /// The row as a report has it.
     pub(crate) fn published(mut self, subject: &Subject) -> Self {
-        if let Some(whole) = self.patch.take_if(|patch| has_private_list(patch)) {
-            self.patch = Some(
+        let take_private = |patch: &mut Option<Value>| {
+            let whole = patch.take_if(|it| has_private_list(it))?;
+            *patch = Some(
                 Patch::in_place_of(&whole, &subject.manifest)
                     .value()
                     .clone(),
             );
-            self.private_patch = Some(whole);
+            Some(whole)
+        };
+
+        self.private_patch = take_private(&mut self.patch);
+        if let Some(patches) = &mut self.patches {
+            patches.private_autoscaler = take_private(&mut patches.autoscaler);
+        }
+
+        [self.request, self.minimum] = self.sizes().map(Sizes::parts).unwrap_or_default();
+        if let Some(need) = &mut self.need {
+            need.requests.clear();
         }
         self
     }
@@ -243,27 +298,24 @@ impl Row {
             let today = row.today.as_ref().filter(|_| row.overloaded);
             today.map_or(0, |today| today.overload_seconds)
         };
-        let outcome = |row: &Self| match row.outcome {
-            Outcome::Keep if row.suggestion().is_some() => Outcome::Change,
-            other => other,
-        };
-        let key = |row: &Self| (row.outcome != Outcome::Worse, -overload(row), outcome(row));
-        let by_saving = other.saved_hours().total_cmp(&self.saved_hours());
-        key(self).cmp(&key(other)).then(by_saving)
+        let key = |row: &Self| (row.outcome != Outcome::Worse, -overload(row), row.outcome);
+
+        let by_saving = other.saving().total_cmp(&self.saving());
+        let by_hours = other.saved_hours().total_cmp(&self.saved_hours());
+        key(self).cmp(&key(other)).then(by_saving).then(by_hours)
     }
 
-    pub(crate) fn suggestion(&self) -> Option<&Suggestion> {
-        let suggested = self.minimum.as_ref().or(self.request.as_ref())?;
-        Some(&suggested.suggestion)
+    /// Comparable between rows; negative if the change costs more.
+    pub(crate) fn saving(&self) -> f64 {
+        self.cost.map_or(0.0, Cost::saving)
     }
 
-    /// The hours of today's pods that the change and the suggestion save together; negative if they cost more.
+    /// The same in hours of its own pods of today.
     pub(crate) fn saved_hours(&self) -> f64 {
         let both = self.today.as_ref().zip(self.changed.as_ref());
-        let by_change =
-            both.map(|(today, changed)| today.weighted_hours() - changed.weighted_hours());
-
-        by_change.unwrap_or_default() + self.suggestion().map_or(0.0, Suggestion::saved_hours)
+        both.map_or(0.0, |(today, changed)| {
+            today.weighted_hours() - changed.weighted_hours()
+        })
     }
 
     /// `NAMESPACE/NAME`.
@@ -279,8 +331,9 @@ impl Figures {
             .map_or(self.pod_hours, |it| tenths(it.weighted_pod_hours))
     }
 
+    /// The `price` is that of one of these pods for an hour.
     pub(crate) fn of(usage: &Usage, requested: Option<Requested>, price: Option<f64>) -> Self {
-        let hours = requested.map_or_else(|| usage.pod_hours(), |it| it.weighted_pod_hours);
+        let hours = usage.pod_hours();
         let line = usage.line.as_ref();
         Self {
             // The record of a queue can be as short as ten minutes.

@@ -12,14 +12,17 @@ use flyball_client::prometheus::{Prometheus, QueryError};
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
 use flyball_explain::input::export::messages::without_secrets;
+use flyball_explain::input::unread::unread_resource;
 use flyball_sim::engine::figures::yardstick::Yardstick;
 use flyball_sim::scenario::Controller;
 use flyball_sim::scenario::unit::Seconds;
+use flyball_sim::tune::study::sizes::service::Service;
 use futures::{StreamExt as _, stream};
 use serde_json::Value;
 
 use crate::judge::{Effort, Judge};
 use crate::metric::{Metric, MetricType};
+use crate::more_load::{Allocatable, Peak};
 use crate::past::Past;
 use crate::queue::jobs::Jobs;
 use crate::queue::{GivenJobs, Queue, QueueMetrics, may_have_queue};
@@ -29,6 +32,7 @@ use crate::read::query::{CPU, CpuRate, Queries};
 use crate::read::range::{Grid, Ranges};
 use crate::read::{Reader, Unread};
 use crate::resume::Finished;
+use crate::sizes::with_record;
 use crate::subject::Subject;
 use crate::total::Total;
 use crate::{BacktestError, Outcome, Report, Row, cluster};
@@ -58,6 +62,10 @@ pub struct Options {
     pub more_overload: Duration,
     /// How many more pod-hours it may have, in percent.
     pub more_cost_percent: f64,
+    /// Replay so many times the recorded load, and only advise the maximum for it.
+    pub load_factor: Option<f64>,
+    /// The flags with which kubectl reaches the same cluster.
+    pub kubectl_flags: Vec<String>,
     /// The number of autoscalers in progress, each with one query.
     pub parallel: usize,
     /// Whether rows have the lines of a chart.
@@ -77,6 +85,8 @@ pub struct Backtest {
     source: HistoryReader,
     finished: Finished,
     missing: Vec<Missing>,
+    /// Only read for another load.
+    nodes: Option<Allocatable>,
     /// Each subject, with its row once that is made.
     subjects: Vec<(Arc<Subject>, Option<Row>)>,
 }
@@ -126,12 +136,18 @@ impl Backtest {
             count: count as usize,
         };
 
+        let mut nodes = None;
+        if let Some(live) = cluster.as_ref().filter(|_| options.load_factor.is_some()) {
+            nodes = cluster::allocatable(live).await;
+        }
+
         let with_row = |subject| {
             let row = finished.take(&subject);
             (Arc::new(subject), row)
         };
         Ok(Self {
             missing: missing(&inventory, &subjects),
+            nodes,
             subjects: subjects.into_iter().map(with_row).collect(),
             source: HistoryReader {
                 client,
@@ -234,6 +250,13 @@ impl Backtest {
     /// Ends the run.
     pub fn report(self) -> Report {
         self.finished.close();
+        let options = &self.source.options;
+        let peak = options.load_factor.map(|factor| {
+            let rows = self.subjects.iter();
+            let rows = rows.filter_map(|(subject, row)| Some((&**subject, row.as_ref()?)));
+            Peak::of(factor, rows, self.nodes)
+        });
+
         let published =
             |(subject, row): (Arc<Subject>, Option<Row>)| Some(row?.published(&subject));
         let mut rows: Vec<Row> = self.subjects.into_iter().filter_map(published).collect();
@@ -245,7 +268,8 @@ impl Backtest {
             until: time::print(grid.time(grid.count) * 1000),
             step_seconds: grid.step,
             missing: self.missing,
-            total: Total::of(&rows, self.source.options.yardstick.price),
+            total: Total::of(&rows, peak),
+            has_unit_prices: options.yardstick.unit_prices.is_some(),
             autoscalers: rows,
             grid,
         }
@@ -300,8 +324,8 @@ impl HistoryReader {
         cpu_rate: CpuRate,
         work: impl FnOnce(&Judge<'_>) -> T + Send + 'static,
     ) -> Result<Result<T, String>, BacktestError> {
-        let (past, jobs) = match self.past(subject, cpu_rate).await {
-            Ok(both) => both,
+        let (past, jobs, service) = match self.past(subject, cpu_rate).await {
+            Ok(all) => all,
             Err(Unread::Missing(why)) => return Ok(Err(why)),
             Err(Unread::Query(
                 error @ (QueryError::Unreachable(_) | QueryError::Denied(_) | QueryError::Busy(_)),
@@ -315,6 +339,7 @@ impl HistoryReader {
             work(&Judge {
                 subject: &subject,
                 past: &past,
+                service: service.as_ref(),
                 jobs: jobs.as_ref().map(Option::as_ref).map_err(String::as_str),
                 options: &options,
                 cpu_rate,
@@ -325,12 +350,13 @@ impl HistoryReader {
             .map_err(|why| format!("its simulation has failed: {why}")))
     }
 
-    /// The past, and the jobs of its queue if that has a counter. Their error says why there can be no advice.
+    /// The past, the jobs of its queue if that has a counter, and what the rules for sizes read. The error of the jobs says why there
+    /// can be no advice.
     async fn past(
         &self,
         subject: &Subject,
         cpu_rate: CpuRate,
-    ) -> Result<(Past, Result<Option<Jobs>, String>), Unread> {
+    ) -> Result<(Past, Result<Option<Jobs>, String>, Option<Service>), Unread> {
         if let Some(why) = &subject.obstacle {
             return Err(Unread::Missing(why.clone()));
         }
@@ -362,17 +388,42 @@ impl HistoryReader {
         }
 
         let mut record = reader.read(&present, &more, &template).await?;
-        if let Some(live) = self.cluster.as_ref().filter(|_| record.startups.is_empty()) {
-            record.startups = cluster::startups(live, subject).await;
+        let mut pods = Vec::new();
+        if let Some(live) = &self.cluster {
+            let read = cluster::pods(live, subject).await;
+            pods = read.unwrap_or_else(|_| vec![unread_resource("pods")]);
+        }
+        if record.startups.is_empty() {
+            record.startups = cluster::startups(&pods);
         }
 
-        let (Ok(Some(queue)), Some((finished, scope))) = (&queue, finished) else {
-            return Ok((Past::of(record, &template), queue.map(|_| None)));
+        let (past, jobs) = if let (Ok(Some(queue)), Some((finished, scope))) = (&queue, finished) {
+            let wakes = subject.waking_operator().is_some();
+            let (past, finished) = Past::of_queue(record, &template, finished, wakes);
+            let jobs = Jobs::of(queue, &past, &finished, scope);
+            (past, jobs.map(Some))
+        } else {
+            (Past::of(record, &template), queue.map(|_| None))
         };
-        let wakes = subject.waking_operator().is_some();
-        let (past, finished) = Past::of_queue(record, &template, finished, wakes);
 
-        let jobs = Jobs::of(queue, &past, &finished, scope);
-        Ok((past, jobs.map(Some)))
+        let Some(service) = subject
+            .service(&pods)
+            .filter(|_| self.options.load_factor.is_none())
+        else {
+            return Ok((past, jobs, None));
+        };
+        let mut record = reader
+            .sizing(service.container(), past.pod.containers().count() > 1)
+            .await?;
+
+        // The load of a container's metric is only that of this container.
+        if present
+            .iter()
+            .any(|it| it.source == MetricType::Cpu && !it.container.is_empty())
+        {
+            record.main_share = Some(1.0);
+        }
+        let service = with_record(service, record, &subject.hpa, &past, cpu_rate);
+        Ok((past, jobs, Some(service)))
     }
 }

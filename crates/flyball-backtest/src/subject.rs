@@ -1,6 +1,7 @@
 //! An autoscaler with its workload, as they are today, and with a proposed change of them. It reads nothing itself.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use flyball_api::autoscaling::{self, TWIN};
 use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
@@ -13,7 +14,7 @@ use flyball_manifest::change::owner::ControllingOwner;
 use flyball_manifest::keda::{Operator, SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::AUTOSCALER;
 use flyball_manifest::resolve::{Entry, Resolved};
-use flyball_sim::tune::request::REQUEST_POLICIES;
+use flyball_sim::tune::study::sizes::service::{REQUEST_POLICIES, Service};
 use flyball_workloads::object::text;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -27,6 +28,13 @@ pub struct Subject {
     pub(crate) manifest: Value,
     /// The `spec` of its target; null if that is not known.
     pub(crate) workload: Value,
+    /// The API version, the kind and the name of the object that has that `spec`.
+    pub(crate) template: Value,
+    /// The pods of its namespace that were read. If that has a quota, also the quotas, the workloads and their autoscalers.
+    #[serde(skip)]
+    neighbours: Arc<Vec<Value>>,
+    #[serde(skip)]
+    pub(crate) quota_room: QuotaRoom,
     /// The LimitRanges of its namespace, and the VPAs of its target.
     pub(crate) request_policies: Vec<Value>,
     /// The pods that the ResourceQuotas of its namespace allow today.
@@ -54,21 +62,59 @@ impl Subject {
     /// `default`, an autoscaler is in the namespace of its target.
     pub fn all(objects: &[Value], namespace: &str) -> Vec<Self> {
         let mut subjects = Self::of_index(&index(objects, namespace), namespace);
+        Self::add_surroundings(&mut subjects, objects);
+        subjects
+    }
 
+    fn add_surroundings(subjects: &mut [Self], objects: &[Value]) {
         let is_policy = |it: &&Value| REQUEST_POLICIES.contains(&text(it, "/kind"));
-        for policy in objects.iter().filter(is_policy) {
-            let target = policy["spec"]["targetRef"]["name"].as_str();
+        let policies: Vec<_> = objects.iter().filter(is_policy).collect();
 
-            for subject in &mut subjects {
-                let own = subject.namespace();
-                if namespace_of(policy, own) == own
-                    && target.is_none_or(|name| name == subject.target().1)
-                {
-                    subject.request_policies.push(policy.clone());
-                }
+        for group in subjects.chunk_by_mut(|one, next| one.namespace() == next.namespace()) {
+            let namespace = group[0].namespace().to_owned();
+            let is_there = |it: &&Value| namespace_of(it, &namespace) == namespace;
+
+            let all = objects.iter().filter(is_there);
+            let has_quota = all.clone().any(|it| it["kind"] == "ResourceQuota");
+            let neighbours = all.filter(|it| {
+                it["kind"] == "Pod"
+                    || has_quota && !is_policy(it) && QuotaRoom::KINDS.contains(&text(it, "/kind"))
+            });
+            let neighbours = Arc::new(Vec::from_iter(neighbours.cloned()));
+
+            for subject in group {
+                let own = policies.iter().copied().filter(is_there).filter(|policy| {
+                    let target = policy["spec"]["targetRef"]["name"].as_str();
+                    target.is_none_or(|name| name == subject.target().1)
+                });
+                subject.request_policies = own.cloned().collect();
+                subject.neighbours = neighbours.clone();
             }
         }
-        subjects
+    }
+
+    /// What the rules for sizes read; `None` if its pods have no container. `more` are further objects, such as its pods.
+    pub(crate) fn service(&self, more: &[Value]) -> Option<Service> {
+        self.service_with(self, self.neighbours.iter().chain(more))
+    }
+
+    /// The same for its proposal, which has no pods yet.
+    pub(crate) fn proposed_service(&self) -> Option<Service> {
+        let others = self.neighbours.iter().filter(|it| it["kind"] != "Pod");
+        self.service_with(self.proposal.as_deref()?, others)
+    }
+
+    fn service_with<'o>(
+        &'o self,
+        form: &Self,
+        others: impl Iterator<Item = &'o Value>,
+    ) -> Option<Service> {
+        let target = &form.hpa["spec"]["scaleTargetRef"];
+        let metadata = json!({"name": target["name"], "namespace": self.namespace()});
+        let workload = json!({"kind": target["kind"], "metadata": metadata, "spec": form.workload});
+
+        let others: Vec<_> = others.chain(&self.request_policies).cloned().collect();
+        Service::of(&form.hpa, &workload, &others)
     }
 
     /// The autoscalers that `proposal` changes or names, each with its proposed form. An autoscaler that exists only there has an obstacle.
@@ -99,7 +145,9 @@ impl Subject {
         };
 
         let proposed = Self::of_index(&all, namespace).into_iter();
-        proposed.filter_map(pair).collect()
+        let mut subjects: Vec<_> = proposed.filter_map(pair).collect();
+        Self::add_surroundings(&mut subjects, objects);
+        subjects
     }
 
     fn of_index(index: &Index<'_>, default: &str) -> Vec<Self> {
@@ -170,6 +218,12 @@ impl Subject {
 
         self.workload = template["spec"].clone();
         self.quota = room.allowed().map(|allowed| allowed.pods);
+        self.quota_room = room;
+        self.template = json!({
+            "apiVersion": template["apiVersion"],
+            "kind": template["kind"],
+            "metadata": {"name": template["metadata"]["name"]},
+        });
         self.availability = Availability::of(template, policies.iter().copied());
         self.owner_of_workload = ControllingOwner::of(template).map(|it| it.advice(&name));
     }
@@ -192,6 +246,9 @@ impl Subject {
             workload: Value::Null,
             obstacle: stored.err().map(|why| format!("it can't be read: {why}")),
             proposal: None,
+            template: Value::Null,
+            neighbours: Arc::default(),
+            quota_room: QuotaRoom::default(),
             request_policies: Vec::new(),
             quota: None,
             availability: Availability::default(),

@@ -1,9 +1,13 @@
 //! The totals with which a report begins: what the changes save, and which workloads are overloaded.
 
+use std::collections::BTreeMap;
+
+use flyball_sim::tune::study::sizes::Hold;
 use serde::Serialize;
 
+use crate::cost::Cost;
 use crate::fit::tenths;
-use crate::suggestion::Suggested;
+use crate::more_load::Peak;
 use crate::{Outcome, Row};
 
 /// The sums over all autoscalers.
@@ -14,9 +18,16 @@ pub(crate) struct Total {
     /// The changes that cost less, and those that cost more.
     pub saved: Sum,
     pub added: Sum,
-    /// What the suggestions save after those changes.
-    pub minimums: Saving,
-    pub requests: Saving,
+    /// What all recorded pods reserve, and those of each namespace.
+    pub cost: Cost,
+    pub namespaces: BTreeMap<String, Cost>,
+    /// The part of that cost which all changes together save; negative if they add to it.
+    pub saved_percent: f64,
+    /// The rules that keep sizes as they are, those that hold back most first.
+    pub held_back: Vec<HeldBack>,
+    /// Only for a multiple of the load.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub peak: Option<Peak>,
     /// The number of overloaded workloads.
     pub overloaded: usize,
     /// The number of autoscalers that could not be judged.
@@ -35,33 +46,53 @@ pub(crate) struct Sum {
     pub cost: Option<f64>,
 }
 
-/// What some suggestions save.
+/// What one rule keeps from being saved.
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct Saving {
+pub(crate) struct HeldBack {
+    pub rule: Hold,
     pub autoscalers: usize,
-    /// In hours of today's pods.
-    pub weighted_pod_hours: f64,
-    /// With a price.
-    pub cost: Option<f64>,
+    /// An upper limit, in the unit by which costs are compared.
+    #[serde(skip)]
+    weight: f64,
 }
 
-impl Saving {
-    /// That of the suggestions that save. `price` is that of one of today's pods for an hour.
-    fn of<'s>(all: impl Iterator<Item = &'s Suggested>, price: Option<f64>) -> Self {
-        let savings = all.map(|it| it.suggestion.saved_hours());
-        let savings: Vec<_> = savings.filter(|hours| *hours > 0.0).collect();
-        let hours = tenths(savings.iter().sum::<f64>() + 0.0);
+fn held_back(rows: &[Row]) -> Vec<HeldBack> {
+    let mut all = BTreeMap::<Hold, HeldBack>::new();
 
-        Self {
-            autoscalers: savings.len(),
-            weighted_pod_hours: hours,
-            cost: price.map(|price| (price * hours * 100.0).round() / 100.0),
+    for (sizes, cost) in rows.iter().filter_map(|row| row.sizes().zip(row.cost)) {
+        let per_hour = cost.before.weight / sizes.before.weighted_pod_hours.max(0.1);
+        let mut counted = Vec::new();
+
+        for held in sizes.held.iter().filter(|it| it.withheld_hours > 0.0) {
+            let rule = held.rule;
+            let sum = all.entry(rule).or_insert(HeldBack {
+                rule,
+                autoscalers: 0,
+                weight: 0.0,
+            });
+            sum.autoscalers += usize::from(!counted.contains(&rule));
+            sum.weight += held.withheld_hours * per_hour;
+            counted.push(rule);
         }
     }
+
+    let mut all: Vec<_> = all.into_values().collect();
+    all.sort_by(|one, other| other.weight.total_cmp(&one.weight));
+    all
+}
+
+/// If no pod has requests, only their number counts.
+fn saved_percent(Cost { before, after }: Cost) -> f64 {
+    let part = match (before.weight, before.pods) {
+        (0.0, 0.0) => 1.0,
+        (0.0, pods) => after.pods / pods,
+        (weight, _) => after.weight / weight,
+    };
+    tenths(100.0 * (1.0 - part))
 }
 
 impl Total {
-    pub(crate) fn of(rows: &[Row], price: Option<f64>) -> Self {
+    pub(crate) fn of(rows: &[Row], peak: Option<Peak>) -> Self {
         let mut saved = Sum::default();
         let mut added = Sum::default();
         let changes = rows
@@ -89,12 +120,23 @@ impl Total {
             .iter()
             .filter_map(|row| Some(row.today.as_ref()?.pod_hours));
         let is_unknown = |row: &&Row| row.outcome >= Outcome::NoAdvice;
+
+        let cost = rows.iter().filter_map(|row| row.cost).sum();
+        let mut namespaces = BTreeMap::<String, Cost>::new();
+        for (row, cost) in rows.iter().filter_map(|row| Some((row, row.cost?))) {
+            let sum = namespaces.entry(row.namespace.clone()).or_default();
+            *sum = [*sum, cost].into_iter().sum();
+        }
+
         Self {
             pod_hours: tenths(hours.sum()),
             saved,
             added,
-            minimums: Saving::of(rows.iter().flat_map(|row| &row.minimum), price),
-            requests: Saving::of(rows.iter().flat_map(|row| &row.request), price),
+            cost,
+            namespaces,
+            saved_percent: saved_percent(cost),
+            held_back: held_back(rows),
+            peak,
             overloaded: rows.iter().filter(|row| row.overloaded).count(),
             unknown: rows.iter().filter(is_unknown).count(),
         }

@@ -8,8 +8,8 @@ use flyball_manifest::change::Change;
 use flyball_sim::engine::figures::usage::Usage;
 use flyball_sim::tune::selection::full_name;
 use flyball_sim::tune::study::backlog::FixedBacklog;
-use flyball_sim::tune::study::minimum::record::CpuRecord;
-use flyball_sim::tune::study::suggestion::suggest;
+use flyball_sim::tune::study::sizes::ALL_RESOURCES;
+use flyball_sim::tune::study::sizes::service::Service;
 use flyball_sim::tune::study::{Goal, Rule, Study, Surge};
 use serde::Serialize;
 use serde_json::Value;
@@ -102,10 +102,13 @@ fn found(question: &Question) -> Result<Found, InputError> {
     goal.autoscaler = Some(full_name(&world.autoscalers[0]));
     goal.yardstick = yardstick;
     goal.set_manifest(today);
+    goal.fixed.push(ALL_RESOURCES.to_owned());
     let study = Study::new(world, &goal).map_err(InputError::new)?;
     let mut verdict = study.search(study.usual_candidates(), &mut |_| true);
-    let record = CpuRecord::of_workload(&document.value()["workloads"][0], None);
-    let suggestion = suggest(&study, &mut verdict, None, Some(record));
+    if let Some(service) = Service::of_scenario(&document.value()["workloads"][0], &[], None) {
+        study.size(&mut verdict, &service);
+    }
+    let suggestion = verdict.new_sizes().cloned();
 
     let setting = |fields: &BTreeMap<String, Value>, usage: &Usage| {
         let change = Change {

@@ -30,7 +30,6 @@ pub mod cells;
 pub mod error;
 pub mod full_search;
 mod knob;
-pub mod request;
 mod seeds;
 pub mod selection;
 pub mod study;

@@ -97,7 +97,7 @@ SERVICES = [
     Service("three", 3, None),
     Service("store", 6, None, kind="StatefulSet"),
     Service("shards", 4, None, kind="StatefulSet"),
-    Service("cache", 6, None, metrics=[CPU, MEMORY]),
+    Service("cache", 6, 3, metrics=[CPU, MEMORY]),
     Service("worker", 4, None, metrics=[QUEUE]),
     Service("busy-worker", 4, None, metrics=[CPU, QUEUE]),
     Service("ledger", 6, None, namespace="bank", budget={"minAvailable": 5}),
@@ -160,7 +160,7 @@ def the_right_ones_get_a_minimum_that_blocks_no_drain(cluster: Cluster, step: in
     cluster.tool("kubectl", "create", "-f-", text=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
     cluster.start_built_in("15s", "--controllers=disruption-controller")
 
-    command = ["flyball", "backtest", "-A", f"--prometheus={PROMETHEUS_URL}"]
+    command = ["flyball", "backtest", "-A", "--lower-minimum", f"--prometheus={PROMETHEUS_URL}"]
     rows = json.loads(cluster.tool(*command, "-ojson"))["autoscalers"]
     suggested = {row["name"]: (row.get("minimum") or {}).get("to") for row in rows}
     assert suggested == {service.name: service.expected for service in SERVICES}, json.dumps(rows)
@@ -172,7 +172,7 @@ def the_right_ones_get_a_minimum_that_blocks_no_drain(cluster: Cluster, step: in
     patches = cluster.folder / "patches"
     text = cluster.tool(*command, f"--patches={patches}")
     print(text)
-    assert text.startswith("You could save"), text
+    assert text.startswith("The changes for"), text
 
     typed = f"stty cols 80 rows 24; TERM=xterm NO_COLOR=1 {' '.join(command)} eight 2>/dev/null"
     one = cluster.tool("script", "-qc", typed, "/dev/null")
@@ -180,9 +180,9 @@ def the_right_ones_get_a_minimum_that_blocks_no_drain(cluster: Cluster, step: in
     assert len(one.splitlines()) <= 24, one
 
     lowered = [service for service in SERVICES if service.expected]
-    assert len(list(patches.glob("minimums/*"))) == len(lowered)
+    assert len(list(patches.glob("sizes/*"))) == len(lowered)
     for service in lowered:
-        file = patches / f"minimums/{service.namespace}_hpa_{service.name}.yaml"
+        file = patches / f"sizes/{service.namespace}_hpa_{service.name}.1-autoscaler.yaml"
         flags = [f"-n{service.namespace}", "--type=merge", f"--patch-file={file}", "-ojson"]
         minimum = json.loads(cluster.tool("kubectl", "patch", "hpa", service.name, *flags))["spec"]["minReplicas"]
         assert minimum == service.expected and can_evict_at(cluster, kubelet, service, minimum), service

@@ -3,12 +3,15 @@
 use std::fmt::Write as _;
 
 use flyball_manifest::yaml;
-use flyball_text::words::{grouped, harmless};
+use flyball_sim::output::text::amount;
+use flyball_text::words::harmless;
 use serde_json::Value;
 
-use super::{HEADS, cells, cost, heading, legend, missing, notes_of, overload, svg, totals};
+use super::{
+    HEADS, cells, cost, heading, legend, missing, monthly_costs, notes_of, overload, svg, totals,
+};
+use crate::cost::Cost;
 use crate::row::Figures;
-use crate::suggestion::Suggested;
 use crate::{Report, Row};
 
 /// The page. Writing to a string can't fail, so those results are ignored.
@@ -43,6 +46,19 @@ pub fn html(report: &Report) -> String {
     }
     page += "\n</table></div>\n";
 
+    if let Some(rows) = monthly_costs(report) {
+        page += "<table>\n";
+        for (index, row) in rows.iter().enumerate() {
+            let tag = if index == 0 { "<th>" } else { "<td>" };
+            let cells: Vec<_> = row
+                .iter()
+                .map(|it| escaped(it).replace("  ", "&emsp;"))
+                .collect();
+            let _ = writeln!(page, "<tr>{tag}{}", cells.join(tag));
+        }
+        page += "</table>\n";
+    }
+
     for note in legend(report, true).into_iter().chain(missing(report)) {
         let _ = writeln!(page, "<p class=note>{}", escaped(&note));
     }
@@ -58,24 +74,25 @@ pub fn html(report: &Report) -> String {
     page
 }
 
-/// A table of the autoscalers that can save, the largest saving first; nothing if none has a suggestion.
+/// A table of the autoscalers that can save, the largest saving first; nothing if none gets new sizes.
 fn savings(report: &Report) -> String {
     let rows = report.rows().iter().enumerate();
-    let mut rows: Vec<_> = rows.filter(|(_, row)| row.saved_hours() > 0.0).collect();
-    if rows.iter().all(|(_, row)| row.suggestion().is_none()) {
+    let mut rows: Vec<_> = rows.filter(|(_, row)| row.saving() > 0.0).collect();
+    if rows.iter().all(|(_, row)| row.new_sizes().is_none()) {
         return String::new();
     }
-    rows.sort_by(|(_, one), (_, other)| other.saved_hours().total_cmp(&one.saved_hours()));
+    rows.sort_by(|(_, one), (_, other)| other.saving().total_cmp(&one.saving()));
 
     let mut text =
-        "<h2>Savings</h2>\n<table>\n<tr><th>AUTOSCALER<th>SAVED HOURS OF TODAY'S PODS<th>CHANGE"
+        "<h2>Savings</h2>\n<table>\n<tr><th>AUTOSCALER<th>SAVED CORES<th>SAVED GIB<th>CHANGE"
             .to_owned();
     for (index, row) in rows {
         let [title, .., change] = cells(row).map(|cell| prose(&cell));
-        let hours = grouped(row.saved_hours().round());
+        let Cost { before, after } = row.cost.unwrap_or_default();
+        let [cores, gib] = [before.cores - after.cores, before.gib - after.gib].map(amount);
         let _ = write!(
             text,
-            "\n<tr><td><a href=#a{index}>{title}</a><td>{hours}<td>{change}"
+            "\n<tr><td><a href=#a{index}>{title}</a><td>{cores}<td>{gib}<td>{change}"
         );
     }
     text + "\n</table>\n<h2>All autoscalers</h2>\n"
@@ -117,19 +134,34 @@ fn section(report: &Report, row: &Row) -> String {
         );
     }
 
-    for note in notes_of(row, true) {
+    for note in notes_of(row, true, true) {
         let _ = writeln!(text, "<p>{}", prose(&note));
     }
 
-    let patch = |it: &Option<Suggested>| it.as_ref()?.patch.as_ref().map(yaml::write);
+    let patches = row.patches();
     let title = match row.patch() {
         Some(Value::Array(_)) => "Patch, for kubectl patch --type json",
         _ => "Patch",
     };
     for (title, yaml) in [
-        (title, row.patch().map(yaml::write)),
-        ("Patch for the minimum", patch(&row.minimum)),
-        ("Patch for the CPU request", patch(&row.request)),
+        (
+            title,
+            row.patch().filter(|_| patches.is_none()).map(yaml::write),
+        ),
+        (
+            "Command that applies the whole result",
+            patches.map(|it| it.command.clone()),
+        ),
+        (
+            "First patch, for the autoscaler",
+            patches
+                .and_then(|it| it.autoscaler.as_ref())
+                .map(yaml::write),
+        ),
+        (
+            "Then the patch for the workload",
+            patches.and_then(|it| it.workload()).map(yaml::write),
+        ),
         ("Command for advice on the queue", row.queue_command.clone()),
     ] {
         let Some(yaml) = yaml else {

@@ -6,7 +6,7 @@ use flyball_manifest::yaml;
 use flyball_text::screen::Screen;
 use flyball_text::words::harmless;
 
-use super::{HEADS, NAMED_MAX, cells, heading, legend, missing, notes_of, totals};
+use super::{HEADS, NAMED_MAX, cells, heading, legend, missing, monthly_costs, notes_of, totals};
 use crate::Report;
 
 /// Even a low terminal gets the notes that explain the verdict.
@@ -22,12 +22,12 @@ pub fn report_on_screen(
 ) -> String {
     let is_short = !is_wide && height.is_some();
     let top = totals_and_table(report, screen);
-    let end = ending(report, is_wide, is_short, screen);
+    let end = ending(report, is_wide, is_short, screen) + &commands(report, screen);
 
     let notes = match (report.rows(), height.filter(|_| is_short)) {
         ([row], Some(height)) => {
             let room = height.saturating_sub(screen.height(&top) + screen.height(&end));
-            first_notes(&notes_of(row, false), room, screen)
+            first_notes(&notes_of(row, false, true), room, screen)
         }
         _ => all_notes(report, is_wide, screen),
     };
@@ -49,7 +49,12 @@ fn totals_and_table(report: &Report, screen: Screen) -> String {
     lines.push(heading(report));
 
     let text: String = lines.iter().map(|it| screen.paragraph("", it)).collect();
-    format!("{text}\n{}", table(&rows, screen))
+    let monthly = monthly_costs(report).map(|rows| format!("\n{}", screen.table(&rows)));
+    format!(
+        "{text}\n{}{}",
+        table(&rows, screen),
+        monthly.unwrap_or_default()
+    )
 }
 
 /// The missing series and the legend.
@@ -94,7 +99,7 @@ fn all_notes(report: &Report, is_wide: bool, screen: Screen) -> String {
     let mut notes: Vec<(String, Vec<String>)> = Vec::new();
     let mut places = BTreeMap::new();
     for row in report.rows() {
-        for note in notes_of(row, is_wide) {
+        for note in notes_of(row, is_wide, report.rows().len() == 1) {
             let place = *places.entry(note.clone()).or_insert(notes.len());
             if place == notes.len() {
                 notes.push((note, Vec::new()));
@@ -122,6 +127,23 @@ fn all_notes(report: &Report, is_wide: bool, screen: Screen) -> String {
         text += &screen.paragraph("  ", &note);
     }
     text
+}
+
+/// For each autoscaler with new sizes, the line that applies its whole result.
+fn commands(report: &Report, screen: Screen) -> String {
+    let patches = report.rows().iter().filter_map(|row| row.patches());
+    let lines: String = patches
+        .map(|it| format!("  {}\n", harmless(&it.command)))
+        .collect();
+
+    let title = match report.rows() {
+        _ if lines.is_empty() => return lines,
+        [_] => "To apply the whole result, run:",
+        _ => {
+            "Each line applies the whole result for one autoscaler. --details says why its other values stay."
+        }
+    };
+    format!("\n{}{lines}", screen.paragraph("", title))
 }
 
 /// The patch of a queue, if the report is about only that. `--patches` writes those of several.

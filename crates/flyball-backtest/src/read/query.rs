@@ -37,13 +37,12 @@ pub(crate) const CPU: &str = "container_cpu_usage_seconds_total";
 pub(crate) const MEMORY: &str = "container_memory_working_set_bytes";
 pub(crate) const PERIODS: &str = "container_cpu_cfs_periods_total";
 pub(crate) const THROTTLED: &str = "container_cpu_cfs_throttled_periods_total";
+const LAST_TERMINATED: &str = "kube_pod_container_status_last_terminated_reason";
 
 /// How much older than its scrape a sample of cAdvisor can be, in seconds.
 const HOUSEKEEPING: i64 = 15;
 /// How far back, and how closely, it is checked whether an unready pod has ever been ready.
 const WAS_READY: &str = "[3h:5m]";
-/// For how long a pod that has become ready still counts as starting.
-const WARM_UP: &str = "3m";
 
 /// How cAdvisor's counter of CPU time becomes cores.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -148,15 +147,15 @@ impl<'s> Queries<'s> {
         format!("{rates} unless on (pod) ({starting})")
     }
 
-    /// The most cores that a pod uses before it is ready, or in its first minutes after that. After a gap in the record, it is
-    /// unknown which pods are new.
-    pub(crate) fn startup_cpu(&self, container: &str, step: i64) -> String {
-        let rates = self.cpu_rates(container, step, CpuRate::Latest);
-        let pods = self.with_own_labels(self.unready());
-        let earlier = self.with_own_labels(format!("{} offset {WARM_UP}", self.unready()));
-        let starting = format!("{pods} unless on (pod, uid) {earlier} == 0");
-
-        format!("max(sum by (pod) ({rates}) and on (pod) ({starting})) and on () count({earlier})")
+    /// The part of the pods' CPU usage that is this container's.
+    pub(crate) fn cpu_share(&self, container: &str) -> String {
+        let [own, all] = [container, ""].map(|it| {
+            format!(
+                "sum(max by (pod, container) (rate({}[10m])))",
+                self.of_containers(CPU, it)
+            )
+        });
+        format!("{own} / {all}")
     }
 
     fn cpu_rates(&self, container: &str, step: i64, rate: CpuRate) -> String {
@@ -176,6 +175,45 @@ impl<'s> Queries<'s> {
     /// The bytes that an average pod uses.
     pub(crate) fn memory(&self, container: &str) -> String {
         format!("avg(sum by (pod) ({}))", self.working_sets(container))
+    }
+
+    /// The highest working set of each container in the last hour.
+    pub(crate) fn hourly_memory_peaks(&self) -> String {
+        let series = self.of_containers(MEMORY, "");
+        format!("max by (pod, container, id) (max_over_time({series}[1h]))")
+    }
+
+    /// The lowest one of a single container.
+    pub(crate) fn hourly_memory_lows(&self, container: &str, pod: &str, id: &str) -> String {
+        let namespace = self.subject.namespace();
+        let labels = [
+            ("namespace", namespace),
+            ("pod", pod),
+            ("container", container),
+            ("id", id),
+        ];
+        format!(
+            "min(min_over_time({MEMORY}{{{}}}[1h]))",
+            self.place.with(&labels)
+        )
+    }
+
+    /// 1 if this container's last end, in any pod, was an OOM kill.
+    pub(crate) fn hourly_oom_kills(&self, container: &str) -> String {
+        let more = format!(
+            ",reason=\"OOMKilled\",{}={}",
+            self.place.label("container"),
+            quoted(container)
+        );
+        format!(
+            "max(max_over_time({}[1h]))",
+            self.of_pods(LAST_TERMINATED, &more)
+        )
+    }
+
+    /// A series of kube-state-metrics, once for each pod.
+    pub(crate) fn of_each_pod(&self, series: &str) -> String {
+        format!("max by (pod) ({})", self.by_pod(series, ""))
     }
 
     fn working_sets(&self, container: &str) -> String {

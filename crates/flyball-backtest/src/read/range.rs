@@ -7,7 +7,7 @@ use std::ops::Range;
 use flyball_client::prometheus::{Prometheus, QueryError, Series};
 
 use super::replicas::Replicas;
-use super::samples::Labels;
+use super::samples::{Labels, SampleReader};
 use crate::BacktestError;
 
 /// **Bound:** the steps of one request. Servers refuse more than 11,000.
@@ -82,6 +82,16 @@ impl<'c> Ranges<'c> {
             grid,
             span,
         }
+    }
+
+    /// A reader of the same server for other times.
+    pub(super) const fn over(&self, grid: Grid) -> Self {
+        Self::new(self.client, self.replicas, grid)
+    }
+
+    /// A reader of the raw samples in this time, which is in Unix seconds.
+    pub(super) fn samples(&self, time: Range<i64>) -> SampleReader<'c> {
+        SampleReader::new(self.client, self.replicas, time)
     }
 
     /// The only series of a query, evaluated about every `seconds`. A value holds until the next evaluation.

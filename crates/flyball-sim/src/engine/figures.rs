@@ -282,6 +282,6 @@ impl<'w> Meter<'w> {
 
 /// The larger of two numbers. It compiles to one instruction; `f64::max` needs six, because it also
 /// handles NaN.
-const fn larger(one: f64, other: f64) -> f64 {
+pub(crate) const fn larger(one: f64, other: f64) -> f64 {
     if one > other { one } else { other }
 }

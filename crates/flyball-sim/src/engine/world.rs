@@ -208,6 +208,17 @@ impl Autoscaler {
 }
 
 impl World {
+    /// A copy in which each load that pods share is so many times as high.
+    #[must_use]
+    pub fn with_load_times(&self, factor: f64) -> Self {
+        let mut copy = self.clone();
+        for workload in &mut copy.workloads {
+            let loads = &mut Arc::make_mut(workload).loads;
+            loads.change(|table| table.map(|load| factor * load));
+        }
+        copy
+    }
+
     /// A copy that shares no reference counts with the original, so that two threads don't slow
     /// each other down.
     #[must_use]

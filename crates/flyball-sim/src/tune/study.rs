@@ -8,7 +8,7 @@
 //! It reads no clock, and gives the same result with any number of threads.
 //!
 //! `maximum` comes first. `choices` has the settings to try, `score` ranks them, and `limits` says which must not be advised. `engine/figures/usage.rs`
-//! has the results by which they are compared. `suggestion` adds a lower minimum or another request. A simulated queue has its own search and words, in `queue`. After a change here, run `tools/measure-advice.py`.
+//! has the results by which they are compared. `sizes` adds the requests and a lower minimum. A simulated queue has its own search and words, in `queue`. After a change here, run `tools/measure-advice.py`.
 
 mod alternative;
 pub mod backlog;
@@ -25,10 +25,9 @@ mod notes;
 mod pause;
 pub mod queue;
 pub mod score;
-mod sizing;
+pub mod sizes;
 mod speed;
 pub mod start;
-pub mod suggestion;
 mod surge;
 pub mod text;
 mod tradeoffs;

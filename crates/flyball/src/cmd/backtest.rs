@@ -122,7 +122,7 @@ fn verdict(report: &Report) -> crate::Result<()> {
     let worse = count(Outcome::Worse);
     if worse > 0 {
         return Err(crate::exit::Unexpected(format!(
-            "the proposal is worse for {worse} of {all} autoscalers; --allow-overload, \
+            "the proposal is worse for {worse} of {all} autoscalers; for overload and cost, --allow-overload, \
              --allow-cost and --wait set the limits"
         ))
         .into());

@@ -3,7 +3,7 @@
 
 mod comments;
 mod delivery;
-mod suggestion;
+mod sizes;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -22,14 +22,14 @@ use flyball_sim::tune::full_search::{Found, Pain, search};
 use flyball_sim::tune::study::backlog::FixedBacklog;
 use flyball_sim::tune::study::kept::keeps_a_field;
 use flyball_sim::tune::study::queue::QueueSummary;
-use flyball_sim::tune::study::suggestion::SuggestedChange;
+use flyball_sim::tune::study::sizes::{ALL_RESOURCES, Sizes, UNSEEN, keeps_a_resource};
 use flyball_sim::tune::study::text::{DetailedVerdict, FirstScreen, use_names_of};
 use flyball_sim::tune::study::verdict::Verdict;
 use flyball_sim::tune::study::{Fields, Goal, Study};
 use serde_json::Value;
 
 use self::delivery::Delivery;
-use self::suggestion::Suggested;
+use self::sizes::SizedWorkload;
 use crate::exit::{Context as _, FileError, Unexpected, UsageError};
 use crate::flags::OutputArgs;
 use crate::scenario_file::{self, Origin, ScenarioArgs, Source, WeightArgs};
@@ -90,7 +90,8 @@ pub(crate) struct Args {
     )]
     feature_gates: Gates,
 
-    /// Leave a field as it is, with all below it, such as spec.minReplicas, spec.behavior.scaleUp or spec.triggers[0]
+    /// Leave a field as it is, with all below it, such as spec.minReplicas, spec.behavior.scaleUp, spec.triggers[0], requests.cpu or
+    /// requests.memory. Keeping spec.maxReplicas also rules out a smaller CPU request
     #[arg(long, value_name = "PATH", value_parser = field, conflicts_with_all = ["part", "runs", "found"])]
     keep: Vec<String>,
 
@@ -106,12 +107,12 @@ pub(crate) struct Args {
     #[arg(long, conflicts_with_all = ["part", "output"])]
     write: bool,
 
-    /// With --write, suggest a CPU request and no minimum, and also write that, which replaces the pods
+    /// With --write, also write the new sizes: the requests, which replaces the pods, the minimum and the maximum
     #[arg(long, requires = "write")]
     resize: bool,
 
-    /// With --write, also write the suggested minimum
-    #[arg(long, requires = "write", conflicts_with = "resize")]
+    /// Keep the requests and limits, so that only the minimum is sized; with --write, also write that
+    #[arg(long, conflicts_with = "resize")]
     lower_minimum: bool,
 
     /// Run only part I of N of a full search, from 0, and print lines of JSON for `flyball merge`
@@ -131,9 +132,9 @@ pub(super) fn field(text: &str) -> Result<String, &'static str> {
     let is_field = ["spec.", "metadata.annotations"]
         .iter()
         .any(|it| text.starts_with(it));
-    is_field
+    (is_field || keeps_a_resource(text))
         .then(|| text.to_owned())
-        .ok_or("write the path in the autoscaler, such as spec.minReplicas")
+        .ok_or("write the path in the autoscaler, such as spec.minReplicas, or requests.cpu or requests.memory")
 }
 
 /// Refuses a path of `--keep` that protects nothing in these HPAs and ScaledObjects. The field that was meant would be changed.
@@ -213,7 +214,7 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
 
     let study = study?;
     let mut verdict = verdict(args, &study, found.as_ref())?;
-    let suggested = Suggested::find(sources, &study, &mut verdict, args.resize);
+    let sized = SizedWorkload::find(sources, &study, &mut verdict);
     let contradiction = sources
         .iter()
         .find_map(|it| it.export.contradiction.clone());
@@ -225,10 +226,10 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
     }
 
     let mut changes = changes(args, sources, &study, &verdict.set)?;
-    if let Some(suggested) = &suggested {
-        changes.add_suggestion(args, &study, suggested)?;
+    if let Some((workload, sizes)) = sized.as_ref().zip(verdict.sizes.as_ref()) {
+        changes.add_sizes(args, &study, workload, sizes)?;
     }
-    if args.lower_minimum && suggested.is_none_or(|it| it.suggestion.fields().is_empty()) {
+    if args.lower_minimum && verdict.new_sizes().is_none() {
         let note = "--lower-minimum changes nothing, because no lower minimum is suggested";
         changes.notes.push(note.to_owned());
     }
@@ -331,51 +332,82 @@ impl Changes {
         }
     }
 
-    /// A suggestion is always printed, but only written with its flag.
-    fn add_suggestion(
+    /// New sizes are always printed, but only written with their flag, and then all or none.
+    fn add_sizes(
         &mut self,
         args: &Args,
         study: &Study,
-        suggested: &Suggested<'_>,
+        workload: &SizedWorkload<'_>,
+        sizes: &Sizes,
     ) -> crate::Result<()> {
-        let Suggested {
-            source, suggestion, ..
-        } = suggested;
-        let scenario = &args.scenario;
-        let is_wanted = args.resize || args.lower_minimum && !suggestion.fields().is_empty();
-
-        let (change, flag, effect) = match &suggestion.change {
-            SuggestedChange::Request { container, to, .. } => (
-                suggested.change_of_request(scenario, [container, to], self, is_wanted)?,
-                "--resize",
-                "This replaces the pods",
-            ),
-            SuggestedChange::Minimum { .. } => {
-                let hpa = study.with(&Fields::new());
-                let fields = suggestion.fields();
-                let change = delivery::of(scenario, source, &hpa, &fields, self, is_wanted)?;
-                (change, "--lower-minimum", "This replaces no pod")
-            }
-        };
-        let condition = match change {
-            Delivery::File(..) if !is_wanted => {
-                format!(", and --write only applies it with {flag}")
-            }
-            _ => String::new(),
+        let source = workload.source;
+        let is_wanted = args.write && (args.resize || args.lower_minimum);
+        let flag = if args.lower_minimum {
+            "--lower-minimum"
+        } else {
+            "--resize"
         };
 
-        let sentences = format!("{} {effect}{condition}.", suggestion.notes.join(" "));
-        self.text
-            .extend(["\n", &output::screen().paragraph("", &sentences)]);
+        let saves = sizes.is_change() && sizes.cpu_limit.is_none();
+        let sentences = [
+            sizes.notes.clone(),
+            sizes.checks.clone(),
+            sizes.reasons(),
+            Vec::from_iter(saves.then(|| UNSEEN.to_owned())),
+        ];
+        self.text.push('\n');
+        for paragraph in sentences.iter().filter(|it| !it.is_empty()) {
+            self.text += &output::screen().paragraph("", &paragraph.join(" "));
+        }
 
-        let without_suggestion = self.files.clone();
-        let refusal = self.add(change, source, is_wanted);
+        let without_sizes = self.files.clone();
+        let mut commands = Vec::new();
+        let mut refusal = None;
+        let mut add = |changes: &mut Self, change| match change {
+            Delivery::Command(command) => commands.push(command),
+            change => {
+                let why = changes.add(change, source, is_wanted);
+                refusal = refusal.take().or(why);
+            }
+        };
+
+        // Smaller pods need the higher maximum, so the autoscaler comes first.
+        let mut fields = self.set.clone();
+        fields.extend(sizes.fields());
+        if !sizes.fields().is_empty() {
+            let hpa = study.with(&Fields::new());
+            let is_live = args.scenario.reads_cluster();
+            let set = if is_live { fields } else { sizes.fields() };
+            let change = delivery::of(&args.scenario, source, &hpa, &set, self, is_wanted)?;
+            add(self, change);
+        }
+        if !sizes.resources().is_empty() {
+            let change = workload.change_of_resources(&args.scenario, sizes, self, is_wanted)?;
+            add(self, change);
+        }
+        if !commands.is_empty() {
+            let why = self.add(Delivery::Command(commands.join(" && ")), source, is_wanted);
+            refusal = refusal.or(why);
+        }
+
         if is_wanted {
             self.refusal = self.refusal.take().or(refusal);
-        } else {
-            self.files = without_suggestion;
+        } else if let Some(why) = refusal {
+            self.files = without_sizes;
             self.notes
-                .extend(refusal.map(|why| format!("{flag} would write nothing: {why}")));
+                .push(format!("{flag} would write nothing: {why}"));
+        } else if self.files != without_sizes {
+            self.files = without_sizes;
+            let effect = if sizes.resources().is_empty() {
+                "no pod"
+            } else {
+                "the pods"
+            };
+            self.text += "\n";
+            self.text += &output::screen().paragraph(
+                "",
+                &format!("This replaces {effect}, and --write only applies it with {flag}."),
+            );
         }
         Ok(())
     }
@@ -452,6 +484,8 @@ fn goal(args: &Args, source: Option<&Source>) -> Goal {
         goal.set_manifest(source.manifest().unwrap_or(&Value::Null));
     }
     goal.fixed.clone_from(&args.keep);
+    goal.fixed
+        .extend(args.lower_minimum.then(|| ALL_RESOURCES.to_owned()));
     goal
 }
 

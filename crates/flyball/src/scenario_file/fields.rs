@@ -14,7 +14,7 @@ use flyball_manifest::keda::SCALED_OBJECT;
 use flyball_sim::scenario::read::{Document, FIELDS as SCENARIO_FIELDS};
 use flyball_sim::sweep::Axis;
 use flyball_sim::tune::cells::policies_of_brief;
-use flyball_sim::tune::request::main_container;
+use flyball_sim::tune::study::sizes::service::main_container;
 use serde_json::{Value, json};
 
 use super::annotations::AnnotationPath;

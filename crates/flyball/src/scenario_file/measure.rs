@@ -2,6 +2,7 @@
 
 use flyball_api::simulation::values::parse_wait;
 use flyball_sim::engine::figures::capacity::Given;
+use flyball_sim::engine::figures::cost::UnitPrices;
 use flyball_sim::engine::figures::yardstick::Yardstick;
 use flyball_sim::scenario::measured_cpu::MeasuredCpu;
 use flyball_sim::tune::study::score::OVERLOAD_WEIGHT;
@@ -18,9 +19,23 @@ pub(crate) struct MeasureArgs {
     #[arg(long, value_name = "DURATION", value_parser = |text: &str| parse_wait(text).map_err(String::from))]
     wait: Option<flyball_sim::Second>,
 
-    /// The price of one of today's pods for one hour, in any currency
-    #[arg(long, value_name = "NUMBER", value_parser = super::load::factor)]
-    price: Option<f64>,
+    /// The price of one hour, in any currency: core=0.032,gib=0.004 for a requested core and GiB, or one number for one of today's pods
+    #[arg(long, value_name = "PRICE", value_parser = price)]
+    price: Option<Price>,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Price {
+    OfPod(f64),
+    OfUnits(UnitPrices),
+}
+
+fn price(text: &str) -> Result<Price, String> {
+    if text.contains('=') {
+        Ok(Price::OfUnits(text.parse()?))
+    } else {
+        Ok(Price::OfPod(super::load::factor(text)?))
+    }
 }
 
 impl MeasureArgs {
@@ -30,7 +45,11 @@ impl MeasureArgs {
         if let Some(measured) = measured {
             measured.apply_to(&mut yardstick);
         }
-        yardstick.price = self.price;
+        match self.price {
+            Some(Price::OfPod(price)) => yardstick.price = Some(price),
+            Some(Price::OfUnits(prices)) => yardstick.unit_prices = Some(prices),
+            None => {}
+        }
         yardstick.wait = self.wait;
         yardstick
     }

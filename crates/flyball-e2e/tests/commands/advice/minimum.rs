@@ -6,9 +6,10 @@ use serde_json::{Value, json};
 use super::{advice, export, manifests, printed, simulated, wave};
 
 const WEEK: u32 = 7 * 86_400;
-const LOAD: &str = "web.yaml --load cpu.csv";
+const FILES: &str = "web.yaml --load cpu.csv";
+const LOAD: &str = "web.yaml --load cpu.csv --lower-minimum";
 
-/// Twelve pods of 500m. Their memory costs more than a smaller CPU request could save.
+/// Twelve pods of 500m.
 fn idle_service() -> String {
     let resources = json!({"requests": {"cpu": "500m", "memory": "8Gi"}});
     manifests(&resources, 30, &json!({"minReplicas": 12}))
@@ -41,18 +42,18 @@ fn only_its_own_flag_writes_the_minimum_and_simulate_confirms_the_saving() {
     assert_eq!(suggested["request"], Value::Null);
 
     let pod_seconds = || {
-        simulated(&repository, LOAD)["pod_seconds"]
+        simulated(&repository, FILES)["pod_seconds"]
             .as_i64()
             .unwrap()
     };
     let before = pod_seconds();
-    repository.flyball(&format!("tune {LOAD} --write"));
+    repository.flyball(&format!("tune {FILES} --write"));
     assert_eq!(pod_seconds(), before);
 
-    printed(&repository, &format!("tune {LOAD} --write --lower-minimum"));
+    printed(&repository, &format!("tune {LOAD} --write"));
     assert!((2 * pod_seconds() - before).abs() < before / 100);
 
-    let both = repository.flyball(&format!("tune {LOAD} --write --lower-minimum --resize"));
+    let both = repository.flyball(&format!("tune {LOAD} --write --resize"));
     assert_eq!(both.code, 2, "{both:?}");
 }
 
@@ -117,12 +118,7 @@ fn a_line_names_the_rule_that_prevents_a_saving() {
         (&idle, WEEK, 300, "at least every minute"),
         (&idle, WEEK / 7, 60, "a week of CPU usage"),
         (&stateful, WEEK, 60, "StatefulSet"),
-        (
-            &with_budget(11),
-            WEEK,
-            60,
-            "at most 9 pods, and then the PodDisruptionBudget",
-        ),
+        (&with_budget(11), WEEK, 60, "pods, the PodDisruptionBudget"),
         (
             &two_budgets,
             WEEK,
@@ -134,9 +130,7 @@ fn a_line_names_the_rule_that_prevents_a_saving() {
         let repository = Repository::new(&[("web.yaml", web), ("cpu.csv", &load)]);
 
         let text = in_one_line(&printed(&repository, &format!("tune {LOAD}")));
-        let (_, why) = text
-            .split_once("No lower minimum is suggested")
-            .expect(&text);
+        let (_, why) = text.split_once("The minimum stays, because").expect(&text);
         assert!(why.contains(expected), "{text}");
     }
 }
@@ -148,10 +142,32 @@ fn a_kept_minimum_gives_the_request_instead() {
 
     let kept = advice(
         &with_week(&web, daily_wave),
-        &format!("{LOAD} --keep spec.minReplicas"),
+        &format!("{FILES} --keep spec.minReplicas"),
     );
     assert!(
         kept["minimum"].is_null() && kept["request"].is_object(),
         "{kept:#}"
     );
+}
+
+#[test]
+fn resize_writes_all_values_of_the_one_result() {
+    let repository = with_week(&idle_service(), daily_wave);
+    let sizes = advice(&repository, FILES)["sizes"].take();
+    assert!(
+        sizes["checks"]
+            .to_string()
+            .contains("the input has no memory usage"),
+        "{sizes:#}"
+    );
+
+    printed(&repository, &format!("tune {FILES} --write --resize"));
+    let written = repository.read("web.yaml");
+    for part in [
+        r#""minReplicas": 6"#,
+        r#""maxReplicas": 60"#,
+        r#""cpu": "250m""#,
+    ] {
+        assert!(written.contains(part), "{part}\n{written}");
+    }
 }

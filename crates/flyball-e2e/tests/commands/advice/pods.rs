@@ -207,9 +207,9 @@ fn no_request_is_suggested_that_admission_would_overwrite() {
         let advice = advice(&repository, "web.json --load cpu.csv");
         if form.name == "resized" {
             assert!(
-                advice["notes"]
+                advice["sizes"]["held"]
                     .to_string()
-                    .contains("another one than the manifest"),
+                    .contains("other requests than the manifest"),
                 "{advice}"
             );
         } else {

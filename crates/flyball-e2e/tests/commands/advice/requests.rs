@@ -94,21 +94,20 @@ fn set_and_sweep_take_the_request_and_print_what_the_pods_reserve() {
 #[test]
 fn a_request_is_only_suggested_within_what_the_load_and_the_manifests_allow() {
     let vertical = "{apiVersion: autoscaling.k8s.io/v1, kind: VerticalPodAutoscaler, metadata: {name: v}, spec: {targetRef: {kind: Deployment, name: web}}}";
-    let range = "{apiVersion: v1, kind: LimitRange, metadata: {name: r}, spec: {limits: [{type: Container, min: {cpu: 1}}]}}";
+    let range = "{apiVersion: v1, kind: LimitRange, metadata: {name: r}, spec: {limits: [{type: Container, min: {cpu: 1200m}}]}}";
     let guaranteed = json!({"limits": {"cpu": "2", "memory": "1Gi"}});
     let limited = json!({"requests": {"cpu": "100m", "memory": "4Gi"}, "limits": {"cpu": "200m", "memory": "4Gi"}});
 
     for (why, resources, target, other, [low, high], expected) in [
+        ("half", requests("2"), 70, "", [0.05, 0.1], Some("1")),
         (
-            "a factor of four",
+            "idle usage",
             requests("2"),
-            70,
+            20,
             "",
-            [0.05, 0.1],
-            Some("500m"),
+            [0.48, 0.49],
+            Some("1300m"),
         ),
-        ("a doubled peak", requests("2"), 70, "", [0.1, 2.0], None),
-        ("idle usage", requests("2"), 20, "", [0.38, 0.39], Some("1")),
         ("a VPA", requests("2"), 70, vertical, [0.05, 0.1], None),
         (
             "a LimitRange",
@@ -116,11 +115,11 @@ fn a_request_is_only_suggested_within_what_the_load_and_the_manifests_allow() {
             70,
             range,
             [0.05, 0.1],
-            Some("1"),
+            Some("1300m"),
         ),
         (
             "an unknown start",
-            requests("200m"),
+            json!({"requests": {"cpu": "150m"}}),
             70,
             "",
             [0.01, 0.02],
@@ -146,17 +145,14 @@ fn a_smaller_request_needs_a_day_of_measured_cpu_and_says_what_that_does_not_sho
 
     let notes = advice(&repository, DAY)["request"]["notes"].to_string();
     assert!(
-        notes.contains("while it starts: check that it is below 350m"),
+        notes.contains("Not checked, because no start of a pod is recorded"),
         "{notes}"
     );
 
     // This is what a cluster gives a user who may not list VPAs.
     repository.write("unread.yaml", "{apiVersion: flyball.dev/v1, kind: UnreadResource, metadata: {name: verticalpodautoscalers}}");
-    let notes = advice(&repository, &format!("unread.yaml {DAY}"))["request"]["notes"].to_string();
-    assert!(
-        notes.contains("verticalpodautoscalers can't be read"),
-        "{notes}"
-    );
+    let blind = advice(&repository, &format!("unread.yaml {DAY}"));
+    assert_eq!(blind["sizes"]["held"][0]["rule"], "unread", "{blind}");
 
     for flags in ["--set duration=6h", "--load-factor 0.5"] {
         assert_eq!(

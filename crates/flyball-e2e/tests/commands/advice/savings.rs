@@ -32,7 +32,7 @@ fn a_larger_request_leaves_several_pods_and_says_how_many() {
 
     let notes = advice(&with_day(&web, 0.2, 0.28), DAY)["request"]["notes"].to_string();
     assert!(
-        notes.contains("The replica count is then 2 (without it, 3 to 4)."),
+        notes.contains("The replica count is then 2 (today 3 to 4)."),
         "{notes}"
     );
 }

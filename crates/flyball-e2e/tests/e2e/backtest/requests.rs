@@ -1,4 +1,4 @@
-//! The cost of other requests, the suggested request, and the clock of a replay, for a day of two oversized pods.
+//! The cost of other requests, and the clock of a replay, for a day of two oversized pods.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -14,8 +14,8 @@ use crate::tools::monitoring::tool;
 const START: i32 = 1_772_323_200;
 const NOON: i32 = 43_200;
 
-/// Each pod uses about 100m. At noon one is replaced, and the new one uses `startup_cores` until it is ready.
-fn record(startup_cores: f64) -> Prometheus {
+/// Each pod uses about 100m. At noon one is replaced.
+fn record() -> Prometheus {
     let mut samples = String::new();
     let mut add = |series: &str, labels: &str, value: f64, second: i32| {
         let at = START + second;
@@ -44,7 +44,7 @@ fn record(startup_cores: f64) -> Prometheus {
         for second in (from..=to).step_by(60) {
             let is_starting = second < ready;
             let cores = if is_starting {
-                startup_cores
+                0.1
             } else {
                 0.1 + f64::from(second) / 1e7
             };
@@ -93,24 +93,8 @@ fn manifests(cpu: &str, memory: &str, minimum: i32) -> Value {
 }
 
 #[test]
-fn a_smaller_request_leaves_room_for_what_pods_used_while_they_started() {
-    for (startup_cores, expected) in [(0.2, Some("500m")), (0.55, Some("750m")), (1.8, None)] {
-        let prometheus = record(startup_cores);
-        let report = prometheus.report("-f today.json --since 24h --patches patches");
-        let web = row(&report, "web");
-        assert_eq!(web["request"]["to"].as_str(), expected, "{web:#}");
-
-        let patch = fs::read_to_string(prometheus.path("patches/requests/shop_hpa_web.yaml"));
-        match expected {
-            Some(cpu) => assert!(patch.unwrap().contains(cpu)),
-            None => assert!(patch.is_err() && web["notes"].to_string().contains("1800m")),
-        }
-    }
-}
-
-#[test]
 fn the_cost_of_a_proposal_follows_its_requests() {
-    let prometheus = record(0.1);
+    let prometheus = record();
 
     for (cpu, memory, minimum, expected) in
         [("8", "16Gi", 1, 1), ("2", "32Gi", 2, 1), ("1", "2Gi", 4, 0)]
@@ -131,7 +115,7 @@ fn the_cost_of_a_proposal_follows_its_requests() {
 
 #[test]
 fn a_schedule_goes_by_the_time_of_the_record() {
-    let prometheus = record(0.1);
+    let prometheus = record();
 
     // The replay has the second half of a Sunday in UTC.
     for (zone, extra_hours) in [("Asia/Tokyo", 0.0), ("America/New_York", 4.0)] {

@@ -17,7 +17,8 @@ fn a_report_begins_with_the_total_and_the_overloaded_workloads() {
     assert_eq!(report["autoscalers"][0]["name"], "throttled");
     let page = fs::read_to_string(prometheus.path("report.html")).unwrap();
     let (top, _) = page.split_once("<table>").unwrap();
-    let saving = format!("The changes save {saved:.0} pod-hours");
+    let share = number(&report, "/total/saved_percent").abs();
+    let saving = format!("{share:.0}% of the cost");
     for words in [
         &saving,
         "Overloaded: shop/throttled (",

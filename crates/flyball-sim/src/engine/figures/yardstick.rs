@@ -5,6 +5,7 @@ use flyball_api::simulation::annotations::ACCEPTABLE_WAIT;
 use flyball_api::simulation::values::parse_wait;
 
 use super::capacity::{Burst, Given};
+use super::cost::{PodSize, UnitPrices};
 use super::old_targets::OldTargets;
 use crate::Second;
 use crate::engine::world::Autoscaler;
@@ -20,6 +21,8 @@ pub struct Yardstick {
     pub is_target: bool,
     /// The price of one pod for one hour, in any currency.
     pub price: Option<f64>,
+    /// The prices of its requests, instead.
+    pub unit_prices: Option<UnitPrices>,
     /// How many running pods a missing one counts as, when settings are compared.
     pub overload_weight: Option<f64>,
     /// How much CPU a pod can count on.
@@ -35,6 +38,19 @@ pub struct Yardstick {
 }
 
 impl Yardstick {
+    /// The price of one of today's pods for one hour.
+    pub fn price_of(&self, today: PodSize) -> Option<f64> {
+        self.price_after(today, today)
+    }
+
+    /// The same for a pod of a `new` size.
+    pub fn price_after(&self, today: PodSize, new: PodSize) -> Option<f64> {
+        let of_units = self
+            .unit_prices
+            .map(|it| it.core * new.cores + it.gib * new.gib());
+        of_units.or_else(|| Some(self.price? * new.requested(1.0, today).weighted_pod_hours))
+    }
+
     /// The seconds that a job may wait, if the user has said that with a flag or in this annotation.
     pub fn given_wait(&self, annotation: Option<&str>) -> Result<Option<Second>, InputError> {
         let annotated = annotation.filter(|_| self.wait.is_none());

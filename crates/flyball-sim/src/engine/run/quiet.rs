@@ -11,7 +11,9 @@
 
 use std::collections::BTreeMap;
 
+use flyball_api::metric_kind::kind::METRIC_KIND;
 use flyball_api::options::SYNC_PERIOD;
+use flyball_api::simulation::annotations::START_TIME;
 use flyball_core::outcome::{Action, Outcome};
 use flyball_core::policy::Options;
 
@@ -40,7 +42,8 @@ impl<'w> Quiet<'w> {
         };
         // Options of an autoscaler and KEDA's operator are annotations.
         let mut annotations = autoscaler.hpa.metadata.annotations.keys();
-        let has_options = annotations.any(|it| it.contains("flyball.dev/") && it != SYNC_PERIOD)
+        let is_plain = |name: &str| [SYNC_PERIOD, START_TIME, METRIC_KIND].contains(&name);
+        let has_options = annotations.any(|it| it.contains("flyball.dev/") && !is_plain(it))
             || autoscaler.policy.settings.options != Options::default();
         if has_options || workload.carries.is_some() || !workload.scrape.gaps_ms.is_empty() {
             return None;

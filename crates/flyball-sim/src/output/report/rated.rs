@@ -75,7 +75,9 @@ pub const fn pod_size(results: &Results) -> PodSize {
 pub fn weigh(results: &mut Results, today: PodSize, price: Option<f64>) {
     let requested = results.size.requested(results.pod_hours, today);
 
-    results.cost = price.map(|price| price * requested.weighted_pod_hours);
+    // The prices of a core and of a GiB are in the cost already.
+    let cost = price.map(|price| price * requested.weighted_pod_hours);
+    results.cost = cost.or(results.cost);
     results.requested = Some(requested);
 }
 
@@ -95,7 +97,9 @@ impl Rated {
             assumed_count: assumed_count(world, at),
             autoscaler: report.autoscalers[at].name.clone(),
             pod_hours: usage.pod_hours(),
-            cost: yardstick.price.map(|price| price * usage.pod_hours()),
+            cost: yardstick
+                .price_of(PodSize::of_target(world, at))
+                .map(|price| price * usage.pod_hours()),
             usage,
             measured_at_limit: is_at_limit(world, at, yardstick),
             requested: None,

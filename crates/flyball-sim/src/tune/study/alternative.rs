@@ -75,6 +75,7 @@ impl Rule {
             Self::OneCore => "needs more than one core",
             Self::OnePod => "leaves one pod",
             Self::AtMaximum => "stays at its maximum",
+            Self::Reserve => "too little reserve",
         }
     }
 }
@@ -205,7 +206,7 @@ impl Study {
             Rule::Saving => "the real load may be higher than the recorded one",
             Rule::OtherLoad => "it is worse on some days, or if the load is a little different",
             Rule::Fields => "advice changes at most three fields",
-            Rule::Overload | Rule::Changes => &format!("it has {}", rule.words()),
+            Rule::Overload | Rule::Changes | Rule::Reserve => &format!("it has {}", rule.words()),
         };
         (reason.to_owned(), String::new())
     }

@@ -9,6 +9,7 @@ use flyball_manifest::change::target_paths;
 use flyball_manifest::keda::field_of_scaled_object;
 use serde_json::Value;
 
+use super::sizes::keeps_a_resource;
 use super::{MAXIMUM, MINIMUM};
 
 const PERIOD: &str = "spec.syncPeriodSeconds";
@@ -17,7 +18,7 @@ const PERIOD: &str = "spec.syncPeriodSeconds";
 #[derive(Clone, Debug, Default)]
 pub(super) struct FieldNames(BTreeMap<String, String>);
 
-/// Whether a path of `--keep` protects a field of this HPA or ScaledObject that advice can change.
+/// Whether a path of `--keep` protects a field of this HPA or ScaledObject, or a resource of its pods, that advice can change.
 pub fn keeps_a_field(path: &str, manifest: &Value) -> bool {
     let rules = ["scaleUp", "scaleDown"].into_iter().flat_map(|direction| {
         ["tolerance", "stabilizationWindowSeconds", "policies"]
@@ -27,7 +28,7 @@ pub fn keeps_a_field(path: &str, manifest: &Value) -> bool {
 
     let fields = [MINIMUM, MAXIMUM, PERIOD].map(str::to_owned).into_iter();
     let mut fields = fields.chain(rules).chain(names.0.keys().cloned());
-    fields.any(|field| names.covers(path, &field))
+    keeps_a_resource(path) || fields.any(|field| names.covers(path, &field))
 }
 
 impl FieldNames {

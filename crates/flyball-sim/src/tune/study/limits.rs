@@ -63,6 +63,8 @@ pub enum Rule {
     OnePod,
     /// Their maximum often limits the autoscaler.
     AtMaximum,
+    /// They save, but break a rule for sizes, or need the reserve with which other sizes save more.
+    Reserve,
 }
 
 impl Study {

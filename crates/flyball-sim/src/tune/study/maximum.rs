@@ -16,6 +16,7 @@ use super::trials::Trials;
 use super::{Fields, MAXIMUM, Study, Tested};
 use crate::engine::demand::Demand;
 use crate::engine::figures;
+use crate::engine::figures::usage::Usage;
 use crate::tune::ceiling::{Ceiling, recommendation};
 
 pub(super) use outcome::MaximumOutcome;
@@ -64,6 +65,20 @@ impl Study {
             set.insert(MAXIMUM.to_owned(), needed.replicas.into());
         }
         set
+    }
+
+    /// The maximum that the given load needs, if today's is too low for it, with the results.
+    pub fn maximum_for_load(&self) -> Option<(Fields, Usage)> {
+        if !self.baseline.set.is_empty() {
+            return Some((
+                self.baseline.set.clone(),
+                self.baseline.results.given.clone(),
+            ));
+        }
+
+        let maximum = self.lowest_sufficient_maximum(&self.today)?;
+        let raised = self.test([(MAXIMUM.to_owned(), maximum.into())].into());
+        Some((raised.set, raised.results.given))
     }
 
     /// A maximum of 1 usually has a reason that no load shows.

@@ -9,11 +9,9 @@ use flyball_workloads::load::curve::{MILLI, Nano};
 use serde::Serialize;
 
 use super::difference::overloaded;
-use super::trials::Trials;
 use super::{Fields, Study, speed};
 use crate::Second;
 use crate::engine::demand::Demand;
-use crate::engine::figures::usage::Usage;
 use crate::engine::run::Replay;
 use crate::engine::table::Table;
 use crate::engine::world::World;
@@ -118,14 +116,6 @@ impl Study {
             summary: format!("{scaling}, and is {overload}, with a peak of {peak:.0}%"),
         })
     }
-}
-
-/// The results of an autoscaler if the highest load of the trials doubles.
-pub(super) fn usage_in_surge(trials: &Trials, hpa: &HorizontalPodAutoscaler) -> Option<Usage> {
-    let (world, at, capacity) = trials.busiest();
-    let world = doubling(world, at, hpa.clone())?;
-
-    Some(Replay::of(&world, at, &[]).usage(&world, capacity, START..world.end + 1))
 }
 
 /// The world with this autoscaler, in which each load begins at its highest value and doubles. The

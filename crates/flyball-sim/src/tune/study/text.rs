@@ -14,7 +14,7 @@ use super::levers::note_on_levers;
 use super::notes::Place;
 use super::queue::text as queue;
 use super::score::is_slight;
-use super::suggestion::{SuggestedChange, Suggestion};
+use super::sizes::Sizes;
 use super::{Alternative, Fields, MAXIMUM, MINIMUM, Surge, Tradeoff};
 use crate::engine::figures::capacity::Basis;
 use crate::engine::figures::usage::Usage;
@@ -81,15 +81,10 @@ impl Verdict {
             format!("no advice, because {}", backlog.reason())
         } else if self.is_paused {
             "no advice while scaling is paused".to_owned()
-        } else if let Some(Suggestion { change, gain, .. }) = self.suggestion() {
-            match change {
-                SuggestedChange::Request { to, .. } => {
-                    format!("keep the autoscaler's settings, but request {to} CPU: {gain}")
-                }
-                SuggestedChange::Minimum { from, to } => {
-                    format!("lower the minimum from {from} to {to}, for {gain}")
-                }
-            }
+        } else if let Some(sizes) = self.new_sizes() {
+            format!("{}, with {}", sizes.gain, sizes.brief())
+        } else if let Some(by_hand) = self.sizes.as_ref().and_then(|it| it.by_hand.clone()) {
+            by_hand
         } else if today.overload_seconds == 0 {
             "keep your settings".to_owned()
         } else if is_slight(today) || today.settled_seconds > today.seconds_before_settling() {
@@ -109,16 +104,18 @@ impl Verdict {
 
         let is_kept = self.set.is_empty()
             && self.selected.is_none()
-            && self.suggestion().is_none()
-            && !self.has_note_on_minimum
+            && self.new_sizes().is_none()
+            && self.sizes.as_ref().is_none_or(|it| it.by_hand.is_none())
+            && !self.has_withdrawn
             && self.backlog.is_none()
             && self.queue.as_ref().is_none_or(|it| it.obstacle.is_none());
         let summary = self.alternative.as_ref().map(|it| harmless(&it.summary));
         summary.or_else(|| is_kept.then(nothing))
     }
 
-    fn suggestion(&self) -> Option<&Suggestion> {
-        self.minimum.as_ref().or(self.request.as_ref())
+    /// The sizes, if any of them changes.
+    pub fn new_sizes(&self) -> Option<&Sizes> {
+        self.sizes.as_ref().filter(|it| it.is_change())
     }
 
     /// The changes in one line, such as `target 70 -> 76, down window 300 -> 900`.

@@ -90,14 +90,10 @@ pub(super) struct Results {
     pub judged: Usage,
     /// The highest replica count with the given load.
     pub replicas_max: i32,
-    /// The lowest one.
-    pub replicas_min: i32,
     /// The most pods that were ready at one time.
     pub ready_max: i32,
     /// The time with at most one replica.
     pub single_pod_seconds: i64,
-    /// The time with no more replicas than the minimum.
-    pub minimum_seconds: i64,
     /// The CPU usage at which the autoscaler scales up, in thousandths of a core: that of a pod, and then that of each container.
     /// Empty without a CPU metric.
     pub scale_up_milli: Vec<f64>,
@@ -107,20 +103,16 @@ pub(super) struct Results {
 
 impl Results {
     /// Adds one of so many runs of the same load.
-    fn add_replicas(&mut self, replay: &Replay, minimum: i32, end: Second, runs: usize) {
+    fn add_replicas(&mut self, replay: &Replay, end: Second, runs: usize) {
         let sizes = replay.sizes();
         let ends = sizes.iter().skip(1).map(|(at, _)| *at).chain([end + 1]);
 
         for (&(from, size), until) in sizes.iter().zip(ends) {
-            self.replicas_min = self.replicas_min.min(size);
             self.replicas_max = self.replicas_max.max(size);
 
             let seconds = i64::from(until - from) / signed(runs);
             if size <= 1 {
                 self.single_pod_seconds += seconds;
-            }
-            if size <= minimum {
-                self.minimum_seconds += seconds;
             }
         }
 
@@ -327,10 +319,7 @@ impl Trials {
 
     /// Runs an autoscaler on all parts.
     pub(super) fn all(&self, hpa: &HorizontalPodAutoscaler) -> Results {
-        let mut results = Results {
-            replicas_min: i32::MAX,
-            ..Results::default()
-        };
+        let mut results = Results::default();
         for trial in &self.all {
             let world = trial.with(hpa);
             let replays = self.replays(trial, &world);
@@ -348,9 +337,8 @@ impl Trials {
                 }
             }
             if trial.is_given {
-                let minimum = world.autoscalers[trial.at].policy.min();
                 for replay in &replays {
-                    results.add_replicas(replay, minimum, world.end, replays.len());
+                    results.add_replicas(replay, world.end, replays.len());
                 }
                 results.scale_up_milli = scale_up_milli(&world, trial.at);
             }

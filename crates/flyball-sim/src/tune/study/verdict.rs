@@ -7,14 +7,16 @@ use serde_json::Value;
 use super::backlog::FixedBacklog;
 use super::descent::Descent;
 use super::difference::Difference;
-use super::limits::has_many_flaps;
+use super::limits::{Rule, has_many_flaps};
 use super::lowest_load::PodsAtLowestLoad;
 use super::maximum::MaximumOutcome;
-use super::notes::Note;
+use super::notes::{Note, Place};
 use super::queue::QueueSummary;
-use super::suggestion::Suggestion;
+use super::sizes::Sizes;
+use super::text::settings;
 use super::tradeoffs::add;
 use super::{Alternative, Fields, Study, Surge, Tested, Tradeoff};
+use crate::engine::figures::cost::PodSize;
 use crate::engine::figures::usage::Usage;
 use crate::tune::error::TuneError;
 use crate::tune::full_search::Found;
@@ -61,15 +63,17 @@ pub struct Verdict {
     /// The cost at the lowest load. The key is that of earlier releases.
     #[serde(rename = "pods_before_rise")]
     pub(super) pods_at_lowest_load: PodsAtLowestLoad,
-    /// The separate suggestion for the CPU request.
+    /// The requests and bounds, once the caller has run [`Study::size`]. No other field includes their effect.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) request: Option<Suggestion>,
-    /// The same for a lower minimum.
+    pub sizes: Option<Sizes>,
+    /// See [`Sizes::parts`].
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) minimum: Option<Suggestion>,
-    /// Whether a note says what prevents a lower minimum.
+    pub(super) request: Option<Value>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) minimum: Option<Value>,
+    /// Whether a note says why cheaper settings have left the advice.
     #[serde(skip)]
-    pub(super) has_note_on_minimum: bool,
+    pub(super) has_withdrawn: bool,
     /// The backlog because of which there is no advice.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) backlog: Option<FixedBacklog>,
@@ -243,6 +247,35 @@ impl Study {
         })
     }
 
+    /// Makes the verdict that of `set`, which has some of its fields. `why` is the reason against the others, as a clause.
+    pub(super) fn withdraw(&self, verdict: &mut Verdict, set: Fields, why: &str) {
+        let mut dropped = verdict.set.clone();
+        dropped.retain(|field, _| !set.contains_key(field));
+
+        let mut points = std::mem::take(&mut verdict.points);
+        for point in points.iter_mut().filter(|it| it.set == verdict.set) {
+            point.rule = Some(Rule::Reserve);
+        }
+
+        *verdict = Verdict {
+            points,
+            tried: verdict.tried,
+            levers: std::mem::take(&mut verdict.levers),
+            has_withdrawn: true,
+            ..self.verdict(&self.test(set), None, |set| self.test(set.clone()))
+        };
+
+        let text = format!(
+            "A cheaper setting, {}, is not advised, because {why}.",
+            settings(&dropped)
+        );
+        verdict.notes.push(text.clone());
+        verdict.placed_notes.push(Note {
+            place: Place::AfterResults,
+            text,
+        });
+    }
+
     /// `test` returns the results of some of the fields of `new`.
     fn verdict(
         &self,
@@ -296,8 +329,9 @@ impl Study {
     }
 
     /// A verdict that has only today's results.
-    pub(super) fn verdict_of_today(&self) -> Verdict {
+    pub fn verdict_of_today(&self) -> Verdict {
         let today = self.today();
+        let (world, at) = self.trials.first();
 
         Verdict {
             autoscaler: self.name().to_owned(),
@@ -316,13 +350,14 @@ impl Study {
             points: Vec::new(),
             notes: Vec::new(),
             tried: 0,
-            price: self.goal.yardstick.price,
+            price: self.goal.yardstick.price_of(PodSize::of_target(world, at)),
             levers: Vec::new(),
             pods_at_lowest_load: PodsAtLowestLoad::default(),
             placed_notes: Vec::new(),
             request: None,
             minimum: None,
-            has_note_on_minimum: false,
+            sizes: None,
+            has_withdrawn: false,
             contradiction: None,
             maximum_outcome: None,
             backlog: self.backlog.clone(),

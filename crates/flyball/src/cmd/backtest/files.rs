@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use flyball_backtest::suggestion::suggested_patches;
+use flyball_backtest::sizes::Patches;
 use flyball_backtest::{Backtest, Outcome, Report, output as render};
 use flyball_manifest::yaml;
 use serde_json::Value;
@@ -65,8 +65,22 @@ pub(super) fn of_report(args: &Args, report: &Report) -> crate::Result<()> {
         }
 
         // These need a decision of their own, so a loop over the others must not find them.
-        for (subfolder, patch) in suggested_patches(row) {
-            replace_patch(&folder.join(subfolder), &name, patch)?;
+        let sizes = folder.join("sizes");
+        let patches = row.patches();
+        let [first, second] =
+            ["1-autoscaler", "2-workload"].map(|it| format!("{}.{it}.yaml", row.file_name()));
+        match patches.and_then(Patches::autoscaler) {
+            Some((patch, true)) => {
+                fs::create_dir_all(&sizes).with_context(|| unwritable(&sizes))?;
+                write_private_patch(&sizes.join(first), patch)?;
+            }
+            public => replace_patch(&sizes, &first, public.map(|(patch, _)| patch))?,
+        }
+        replace_patch(&sizes, &second, patches.and_then(Patches::workload))?;
+
+        // Earlier releases wrote one part into each of these, which can do harm together with this result.
+        for outdated in ["minimums", "requests"] {
+            replace_patch(&folder.join(outdated), &name, None)?;
         }
     }
     Ok(())

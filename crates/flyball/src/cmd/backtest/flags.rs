@@ -12,6 +12,7 @@ use flyball_clock::Clock;
 use flyball_core::time::Instant;
 use flyball_sim::scenario::measured_cpu::MeasuredCpu;
 use flyball_sim::scenario::unit::{SECONDS_MAX, Seconds};
+use flyball_sim::tune::study::sizes::ALL_RESOURCES;
 
 use crate::connection::ClusterArgs;
 use crate::exit::UsageError;
@@ -69,9 +70,18 @@ pub(crate) struct Args {
     #[command(flatten)]
     jobs: JobArgs,
 
-    /// Leave a field as it is, such as spec.behavior; can be repeated. With spec.minReplicas, only CPU requests are suggested
+    /// Leave a field as it is, such as spec.behavior, spec.minReplicas, requests.cpu or requests.memory; can be repeated. Keeping
+    /// spec.maxReplicas also rules out a smaller CPU request
     #[arg(long, value_name = "PATH", value_parser = crate::cmd::tune::field, conflicts_with = "with")]
     pub(super) keep: Vec<String>,
+
+    /// Keep the requests and limits, so that only the minimum is sized
+    #[arg(long, conflicts_with = "with")]
+    lower_minimum: bool,
+
+    /// Replay a multiple of the recorded load, such as x3, and advise the maximum that each autoscaler needs for it
+    #[arg(long, value_name = "FACTOR", value_parser = load_factor, conflicts_with_all = ["with", "keep", "lower_minimum", "scenarios"])]
+    load: Option<f64>,
 
     /// The highest load per pod that cheaper settings may cause, in percent of the request. A value above 100 also raises the
     /// pod's capacity, up to its limit. This flag allows targets above 75%, and advice on the target from less than a day of load
@@ -110,7 +120,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "FILE|-")]
     pub(super) csv: Option<PathBuf>,
 
-    /// Also write a patch for each advised change, and remove those that this run withdraws; suggestions go into DIR/minimums and DIR/requests
+    /// Also write a patch for each advised change, and remove those that this run withdraws; a result with new sizes goes into DIR/sizes
     #[arg(long, value_name = "DIR")]
     pub(super) patches: Option<PathBuf>,
 
@@ -191,6 +201,11 @@ impl Args {
         options.metric_resolution = self.resolution.metric_resolution;
 
         options.keep.clone_from(&self.keep);
+        options
+            .keep
+            .extend(self.lower_minimum.then(|| ALL_RESOURCES.to_owned()));
+        options.load_factor = self.load;
+        options.kubectl_flags = self.cluster.config.kubectl_flags();
         options.peak_percent = self.peak;
         options.yardstick = self.measure.yardstick(Some(MeasuredCpu::Recording));
         self.weight.apply_to(&mut options.yardstick);
@@ -222,6 +237,16 @@ fn since(text: &str) -> Result<Since, String> {
         .map(Since::Before)
         .or_else(time)
         .ok_or_else(|| advice.to_owned())
+}
+
+fn load_factor(text: &str) -> Result<f64, &'static str> {
+    let number = text
+        .strip_prefix(['x', 'X'])
+        .or_else(|| text.strip_suffix(['x', 'X']));
+    let number = number.and_then(|it| it.parse().ok());
+    number
+        .filter(|it| (1.0..=100.0).contains(it))
+        .ok_or("write a multiple of the recorded load from x1 to x100, such as x3")
 }
 
 fn percent(text: &str) -> Result<f64, String> {

@@ -31,7 +31,9 @@ pub fn rate_all_timings(world: &World, yardstick: &Yardstick) -> Result<Rated, I
         let usages = runs.iter().map(|run| run.results[at].usage.clone());
         results.usage = Usage::mean(&usages.collect::<Vec<_>>());
         results.pod_hours = results.usage.pod_hours();
-        results.cost = yardstick.price.map(|price| price * results.pod_hours);
+        results.cost = yardstick
+            .price_of(results.size)
+            .map(|price| price * results.pod_hours);
         results.timings = Some(TIMINGS);
 
         let reports = runs.iter().map(|run| &run.report.autoscalers[at]);

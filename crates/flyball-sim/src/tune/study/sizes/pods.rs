@@ -1,9 +1,11 @@
-//! Changes the pods of a world: their CPU request, and how much of their usage is idle.
+//! Changes the pods of a world: their requests, their start, and how much of their usage is idle.
 
 use std::sync::Arc;
 
 use flyball_workloads::load::curve::{MILLI, Nano};
+use flyball_workloads::pod_life::spread::{Readiness, Spread};
 
+use super::Values;
 use crate::Second;
 use crate::engine::demand::Demand;
 use crate::engine::run::Replay;
@@ -16,18 +18,33 @@ use crate::tune::study::surge::BEFORE;
 /// The lowest usage leaves out this percentage of the time. A record has dips, such as when pods are replaced.
 const DIPS_PERCENT: usize = 2;
 
-/// Adds thousandths of a core to the request of a container. The pods of a backtest have one container, which stands for all.
-pub(super) fn resize(world: &mut World, at: usize, container: &str, added: i64) {
+/// Gives a container the `new` requests. The pods of a backtest have one container, which stands for all, so it adds the difference.
+pub(super) fn resize(world: &mut World, at: usize, container: &str, today: Values, new: Values) {
     let workload = Arc::make_mut(&mut world.workloads[world.autoscalers[at].target]);
     let containers = &mut Arc::make_mut(&mut workload.requests).containers;
     let index = containers.iter().position(|it| *it.name == *container);
 
     for (resource, request) in &mut containers[index.unwrap_or(0)].requests {
-        if &**resource == "cpu" {
-            *request += added;
+        match &**resource {
+            "cpu" => *request += new.cpu - today.cpu,
+            "memory" => *request += (new.memory - today.memory) * 1000,
+            _ => {}
         }
     }
     start_at_target(world, at);
+}
+
+/// Lets new pods become ready so many seconds later.
+pub(super) fn delay_start(world: &mut World, at: usize, seconds: f64) {
+    let pace = &mut Arc::make_mut(&mut world.workloads[world.autoscalers[at].target]).pace;
+    let later = pace
+        .waits(0)
+        .ready_ms
+        .map(|it| it + 1000 * integer(seconds));
+
+    if let Some(spread) = later.and_then(|it| Spread::new(vec![it])) {
+        pace.ready = Readiness::After(spread);
+    }
 }
 
 /// Lets each pod use by itself what today's pods use at their lowest. Only the rest of the load is shared.

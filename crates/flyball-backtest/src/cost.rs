@@ -1,0 +1,98 @@
+//! What the pods of a row reserve on average, and what a month of that costs.
+
+use std::iter::Sum;
+
+use flyball_sim::engine::figures::cost::{MONTH_HOURS, PodSize};
+use serde::{Deserialize, Serialize};
+
+use crate::judge::Judge;
+
+/// With today's settings, and with the whole result or the proposal.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[expect(missing_docs, reason = "the names of the fields say all")]
+pub struct Cost {
+    pub before: Reserved,
+    pub after: Reserved,
+}
+
+/// Means over the recorded time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Reserved {
+    /// The number of pods.
+    pub pods: f64,
+    /// Their requests of CPU.
+    pub cores: f64,
+    /// Their requests of memory.
+    pub gib: f64,
+    /// What costs are compared by: the requests as cores, or their price if the user has given that of a core and of a GiB.
+    pub weight: f64,
+    /// With a price.
+    pub monthly: Option<f64>,
+}
+
+impl Cost {
+    /// Negative if the change costs more.
+    pub(crate) fn saving(self) -> f64 {
+        self.before.weight - self.after.weight
+    }
+}
+
+impl Sum for Cost {
+    fn sum<I: Iterator<Item = Self>>(all: I) -> Self {
+        all.fold(Self::default(), |sum, one| Self {
+            before: sum.before.plus(one.before),
+            after: sum.after.plus(one.after),
+        })
+    }
+}
+
+impl Reserved {
+    fn plus(self, other: Self) -> Self {
+        Self {
+            pods: rounded(self.pods + other.pods),
+            cores: rounded(self.cores + other.cores),
+            gib: rounded(self.gib + other.gib),
+            weight: rounded(self.weight + other.weight),
+            monthly: other
+                .monthly
+                .map(|it| rounded(it + self.monthly.unwrap_or(0.0))),
+        }
+    }
+}
+
+fn rounded(amount: f64) -> f64 {
+    (amount * 1e4).round() / 1e4
+}
+
+impl Judge<'_> {
+    /// That of so many hours of pods with this size.
+    pub(crate) fn reserved(&self, pod_hours: f64, size: PodSize) -> Reserved {
+        let past = self.past;
+        let yardstick = &self.options.yardstick;
+
+        let hours = f64::from(past.second(past.places.len() + past.asleep)) / 3600.0;
+        let pods = pod_hours / hours;
+        let price = yardstick.price_after(PodSize::of(&past.pod), size);
+        let monthly = price.map(|it| rounded(it * pods * MONTH_HOURS));
+
+        Reserved {
+            pods: rounded(pods),
+            cores: rounded(pods * size.cores),
+            gib: rounded(pods * size.gib()),
+            weight: yardstick
+                .unit_prices
+                .and(monthly)
+                .unwrap_or_else(|| rounded(pods * size.weight())),
+            monthly,
+        }
+    }
+
+    /// That of so many hours of today's pods, without a change.
+    pub(crate) fn unchanged_cost(&self, pod_hours: f64) -> Cost {
+        let today = self.reserved(pod_hours, PodSize::of(&self.past.pod));
+        Cost {
+            before: today,
+            after: today,
+        }
+    }
+}

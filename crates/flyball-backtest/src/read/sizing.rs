@@ -1,0 +1,278 @@
+//! Reads what the rules for sizes need besides the load: two weeks of memory, a few starts, and the main container's part of the CPU.
+
+use std::collections::BTreeMap;
+
+use flyball_client::prometheus::QueryError;
+use flyball_sim::tune::study::sizes::memory::{MemoryRecord, RECORD_HOURS};
+use flyball_sim::tune::study::sizes::record::{Reading, Record};
+use flyball_sim::tune::study::sizes::start::StartRecord;
+
+use super::Reader;
+use super::query::{CPU, CREATED, MEMORY, READY_TIME};
+use super::range::{Grid, Ranges};
+use super::samples::{Labels, label};
+use crate::BacktestError;
+
+const HOUR: i64 = 3600;
+
+/// **Bound:** the latest starts whose samples are read.
+const STARTS_MAX: usize = 5;
+/// The seconds after a pod has become ready in which it may still warm up.
+const WARM_UP: f64 = 120.0;
+/// The seconds after that which show its usual usage.
+const SETTLED: f64 = 180.0;
+
+/// A counter of CPU time: Unix seconds and values.
+type Counter = Vec<(f64, f64)>;
+
+impl Reader<'_> {
+    /// `is_shared` says whether other containers are known to add to the recorded CPU load.
+    pub(crate) async fn sizing(
+        &self,
+        container: &str,
+        is_shared: bool,
+    ) -> Result<Record, QueryError> {
+        let memory = reading(self.memory(container).await)?;
+        let start = reading(self.start(container).await)?;
+
+        let has_others = is_shared || matches!(&memory, Reading::Read(it) if it.peaks.len() > 1);
+        let main_share = if !has_others {
+            Some(1.0)
+        } else if let Reading::Read(share) = reading(self.main_share(container).await)? {
+            Some(share)
+        } else {
+            None
+        };
+
+        Ok(Record {
+            memory,
+            start,
+            main_share,
+            ..Record::default()
+        })
+    }
+
+    /// The hours of the two weeks that end with the replay.
+    fn hours(&self) -> Ranges<'_> {
+        let grid = self.ranges.grid;
+
+        self.ranges.over(Grid {
+            start: grid.time(grid.count) - (RECORD_HOURS as i64 - 1) * HOUR,
+            step: HOUR,
+            count: RECORD_HOURS,
+        })
+    }
+
+    async fn memory(&self, container: &str) -> Result<Option<MemoryRecord>, QueryError> {
+        if !self.inventory.has(MEMORY) {
+            return Ok(None);
+        }
+
+        let mut record = MemoryRecord::default();
+        let mut hourly = BTreeMap::<usize, f64>::new();
+        // A container that is started again has the same pod, but another id.
+        let mut lives = BTreeMap::<[String; 2], usize>::new();
+        let take = |labels: &Labels, hour: usize, bytes: f64| {
+            let name = label(labels, "container");
+            raise(record.peaks.entry(name.to_owned()).or_default(), bytes);
+
+            if name == container {
+                raise(hourly.entry(hour).or_default(), bytes);
+                *lives
+                    .entry(["pod", "id"].map(|it| label(labels, it).to_owned()))
+                    .or_default() += 1;
+            }
+        };
+        let mut hours = self.hours();
+        hours
+            .each(&self.queries.hourly_memory_peaks(), 1, take)
+            .await?;
+
+        let Some(([pod, id], _)) = lives.into_iter().max_by_key(|(_, hours)| *hours) else {
+            return Ok(None);
+        };
+        record.hourly_peaks = hourly.into_values().collect();
+
+        let lowest = self.queries.hourly_memory_lows(container, &pod, &id);
+        record.oldest = hours.column(&lowest, HOUR).await?;
+        record.oldest.retain(|it| !it.is_nan());
+
+        let kills = hours
+            .column(&self.queries.hourly_oom_kills(container), HOUR)
+            .await?;
+        record.was_killed = kills.iter().any(|it| *it > 0.0);
+        Ok(Some(record))
+    }
+
+    async fn main_share(&self, container: &str) -> Result<Option<f64>, QueryError> {
+        let query = self.queries.cpu_share(container);
+        let shares = self
+            .ranges
+            .over(self.ranges.grid)
+            .column(&query, HOUR)
+            .await?;
+
+        Ok(shares.into_iter().filter(|it| *it > 0.0).reduce(f64::max))
+    }
+
+    async fn start(&self, container: &str) -> Result<Option<StartRecord>, QueryError> {
+        if ![CPU, CREATED, READY_TIME]
+            .iter()
+            .all(|it| self.inventory.has(it))
+        {
+            return Ok(None);
+        }
+
+        let created = self.first_of_pods(CREATED).await?;
+        let ready = self.first_of_pods(READY_TIME).await?;
+
+        // A pod that was unready later has the time of that change.
+        let pods = ready
+            .iter()
+            .filter_map(|(pod, ready)| Some((pod, *created.get(pod)?, *ready)));
+        let mut pods: Vec<_> = pods
+            .filter(|(_, created, ready)| (0.0..3600.0).contains(&(ready - created)))
+            .collect();
+        pods.sort_by(|one, other| other.2.total_cmp(&one.2));
+
+        let mut starts = Vec::new();
+        for (pod, created, ready) in pods.into_iter().take(STARTS_MAX) {
+            let time = created as i64 - 60..(ready + WARM_UP + SETTLED) as i64;
+            let selector = self.queries.of_containers(CPU, container);
+            let samples = match self.ranges.samples(time).read(&selector).await {
+                Ok(samples) => samples,
+                Err(BacktestError::Query(error)) => return Err(error),
+                Err(_) => continue,
+            };
+
+            // Of several series of a pod, the longest is the container that stayed.
+            let mut counters = BTreeMap::<&str, Counter>::new();
+            for (labels, points) in &samples {
+                let known = counters.entry(label(labels, "pod")).or_default();
+                if points.len() > known.len() {
+                    *known = points
+                        .iter()
+                        .map(|(ms, it)| (*ms as f64 / 1000.0, *it))
+                        .collect();
+                }
+            }
+
+            let own = counters.remove(pod.as_str()).unwrap_or_default();
+            starts.extend(start_of(created, ready, &own, counters.values()));
+        }
+        Ok(usual(starts))
+    }
+
+    /// The first value of this series for each pod that ran at a full hour.
+    async fn first_of_pods(&self, series: &str) -> Result<BTreeMap<String, f64>, QueryError> {
+        let mut firsts = BTreeMap::new();
+        let take = |labels: &Labels, _, value| {
+            firsts
+                .entry(label(labels, "pod").to_owned())
+                .or_insert(value);
+        };
+
+        self.hours()
+            .each(&self.queries.of_each_pod(series), 1, take)
+            .await?;
+        Ok(firsts)
+    }
+}
+
+/// Only an error that would also hit all other queries ends the run.
+fn reading<T>(result: Result<Option<T>, QueryError>) -> Result<Reading<T>, QueryError> {
+    match result {
+        Ok(found) => Ok(found.map_or(Reading::Absent, Reading::Read)),
+        Err(error @ (QueryError::Unreachable(_) | QueryError::Busy(_))) => Err(error),
+        Err(_) => Ok(Reading::Failed),
+    }
+}
+
+fn raise(highest: &mut f64, value: f64) {
+    *highest = highest.max(value);
+}
+
+/// The mean cores between the first and the last sample in this time.
+fn rate(counter: &[(f64, f64)], from: f64, to: f64) -> Option<f64> {
+    let mut within = counter.iter().filter(|(at, _)| (from..=to).contains(at));
+    let (first, last) = within.next().zip(within.next_back())?;
+
+    Some((last.1 - first.1) / (last.0 - first.0)).filter(|it| *it >= 0.0)
+}
+
+/// `None` if the `own` counter has too few samples.
+fn start_of<'c>(
+    created: f64,
+    ready: f64,
+    own: &[(f64, f64)],
+    others: impl Iterator<Item = &'c Counter>,
+) -> Option<StartRecord> {
+    let warm = ready + WARM_UP;
+    let warming = rate(own, ready, warm)?;
+
+    // No sample falls on the second at which it became ready.
+    let after = own.iter().find(|(at, _)| *at >= ready)?;
+    let before = own
+        .iter()
+        .rfind(|(at, _)| *at < ready)
+        .map_or(0.0, |(_, it)| *it);
+    let cpu_seconds = (after.1 - warming * (after.0 - ready)).max(before);
+
+    // Older pods show what the load takes at that time. A pod that starts with this one would warm up, too.
+    let older = others.filter(|it| it.first().is_some_and(|(at, _)| *at < created));
+    let of_load = older
+        .filter_map(|it| rate(it, ready, warm))
+        .reduce(f64::min);
+    let of_load = of_load.or_else(|| rate(own, warm, warm + SETTLED))?;
+
+    Some(StartRecord {
+        seconds: ready - created,
+        cpu_seconds,
+        warm_up_cores: (warming - of_load).max(0.0),
+    })
+}
+
+/// The median start, with the most CPU time of any that took at most twice as long.
+fn usual(starts: Vec<StartRecord>) -> Option<StartRecord> {
+    let median = |field: fn(&StartRecord) -> f64| {
+        let mut values: Vec<_> = starts.iter().map(field).collect();
+        values.sort_by(f64::total_cmp);
+        values.get(values.len() / 2).copied()
+    };
+    let seconds = median(|it| it.seconds)?;
+    let warm_up_cores = median(|it| it.warm_up_cores)?;
+
+    let similar = starts.into_iter().filter(|it| it.seconds <= 2.0 * seconds);
+    Some(StartRecord {
+        seconds,
+        cpu_seconds: similar.map(|it| it.cpu_seconds).fold(0.0, f64::max),
+        warm_up_cores,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_start_has_the_cpu_until_the_pod_is_ready_and_what_it_then_uses_beyond_older_pods() {
+        let counter = |from: i32, used: fn(f64) -> f64| -> Counter {
+            let times = (from..400).step_by(30).map(f64::from);
+            times.map(|at| (at, used(at))).collect()
+        };
+        // It uses 0.75 cores until it is ready at second 50, and then 0.5.
+        let own = counter(10, |at| 0.75 * at.min(50.0) + 0.5 * (at - 50.0).max(0.0));
+        let older = counter(-50, |at| 1000.0 + 0.125 * at);
+        let as_new = counter(10, |_| 0.0);
+
+        let expected = StartRecord {
+            seconds: 50.0,
+            cpu_seconds: 37.5,
+            warm_up_cores: 0.375,
+        };
+        assert_eq!(
+            start_of(0.0, 50.0, &own, [&older, &as_new].into_iter()),
+            Some(expected)
+        );
+    }
+}
