@@ -1,8 +1,9 @@
 //! What a metric measures, as far as its name or its query says. `explain`, `lint` and the simulator all ask here.
 
+pub mod age;
 pub mod jobs;
 pub mod kind;
-pub mod queue_scalers;
+mod queue_scalers;
 
 use serde_json::Value;
 
@@ -77,7 +78,7 @@ fn trigger_divides_time(trigger: &Value) -> bool {
 
 /// Whether a PromQL query returns a time. One that also compares, counts or reads a total may return anything.
 fn queries_time(query: &str) -> bool {
-    let without_labels: String = query.split(['{', '}']).step_by(2).collect();
+    let without_labels = without_selectors(query);
     let names: Vec<_> = without_labels
         .split(|letter: char| !letter.is_alphanumeric() && !"_:".contains(letter))
         .collect();
@@ -93,6 +94,33 @@ fn queries_time(query: &str) -> bool {
     names.iter().any(is_time)
         && !names.iter().any(is_amount)
         && !without_labels.contains(['<', '>'])
+}
+
+/// A query without what is between braces. A name there stays, with underscores in place of the signs that it had to be quoted for.
+fn without_selectors(query: &str) -> String {
+    let plain = |name: &str| name.replace(|letter: char| !letter.is_alphanumeric(), "_");
+    let parts = query.split(['{', '}']).enumerate();
+
+    parts
+        .map(|(at, part)| match at % 2 {
+            0 => part.to_owned(),
+            _ => name_among(part).map(plain).unwrap_or_default(),
+        })
+        .collect()
+}
+
+/// The name of the series among the matchers of a selector: `"a.b"`, `__name__="a.b"` or `"__name__"="a.b"`.
+pub(crate) fn name_among(matchers: &str) -> Option<&str> {
+    const QUOTES: [char; 2] = ['"', '\''];
+
+    matchers.split(',').find_map(|matcher| {
+        let name = match matcher.split_once('=') {
+            Some((label, name)) if label.trim().trim_matches(QUOTES) == "__name__" => name,
+            Some(_) => return None,
+            None => matcher,
+        };
+        name.trim().strip_prefix(QUOTES)?.strip_suffix(QUOTES)
+    })
 }
 
 fn has_any(words: &[String], list: &str) -> bool {

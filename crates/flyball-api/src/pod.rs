@@ -6,7 +6,9 @@ pub mod availability;
 pub mod limit_range;
 mod protobuf;
 pub mod quota;
+pub mod rollout;
 pub mod running;
+pub mod start;
 
 use std::collections::BTreeMap;
 

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use flyball_api::autoscaling;
 use flyball_api::kinds::{self, Resource};
 use flyball_api::selector::LabelSelector;
 use flyball_api::simulation::kinds::{RECORDED_KINDS, SIMULATED_KINDS};
@@ -10,11 +11,13 @@ use flyball_client::path::{collection, segment, with_query};
 use flyball_client::prometheus::{Prometheus, QueryError};
 use flyball_clock::Clock;
 use flyball_cluster::client::{Cluster, ClusterError};
+use flyball_cluster::controller_flags::controller_flags;
 use flyball_cluster::list;
 use flyball_cluster::quota_pods::QuotaPods;
 use flyball_cluster::zones::note_zones;
+use flyball_hpa::shown::status_manager;
 use flyball_workloads::load::curve::{UNIT, amount};
-use flyball_workloads::object::{created_ms, items, ready_since, text};
+use flyball_workloads::object::{items, text};
 use futures::{StreamExt as _, stream};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
@@ -63,12 +66,25 @@ pub async fn objects(
     list::autoscalers(cluster, namespace, &resources, keep, skip).await?;
 
     note_zones(cluster, &mut objects).await;
+    let (flags, samples) = futures::join!(controller_flags(cluster), samples(cluster, &objects));
+    objects.extend(flags.into_iter().chain(samples));
 
     match pods.read(cluster).await {
         Ok(pods) => objects.extend(pods),
         Err(error) => skipped("pods", error),
     }
     Ok(objects)
+}
+
+/// The samples of one namespace with an autoscaler, which show the window of all. Without them, the default applies.
+async fn samples(cluster: &Cluster, objects: &[Value]) -> Option<Value> {
+    let hpa = objects.iter().find(|it| it["kind"] == kinds::HPAS.kind)?;
+    let namespace = text(hpa, "/metadata/namespace");
+    let pods = collection("metrics.k8s.io", "v1beta1", namespace, "pods");
+    cluster
+        .read(&with_query(pods, &[("limit", "20")]))
+        .await
+        .ok()
 }
 
 /// Gives each object of a collection to `take`.
@@ -100,6 +116,12 @@ fn slim(item: &Value) -> Value {
     if let Some(Value::Object(annotations)) = metadata.get_mut("annotations") {
         annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
     }
+    // It shows which controller scales an autoscaler.
+    let hpa = (item["kind"] == kinds::HPAS.kind).then(|| autoscaling::stored(item).ok());
+    if let Some(manager) = hpa.flatten().as_ref().and_then(status_manager) {
+        metadata["managedFields"] = json!([{"manager": manager, "subresource": "status"}]);
+    }
+
     let mut spec = item["spec"].clone();
     if let Some(pod) = spec.pointer_mut("/template/spec") {
         let probes = ["readinessProbe", "startupProbe", "livenessProbe"];
@@ -212,12 +234,6 @@ pub(crate) async fn pods(cluster: &Cluster, subject: &Subject) -> Result<Vec<Val
         pod["kind"] = "Pod".into();
     }
     Ok(pods)
-}
-
-/// The seconds that these pods took to become ready.
-pub(crate) fn startups(pods: &[Value]) -> Vec<f64> {
-    let took = |pod| Some((ready_since(pod)? - created_ms(pod)) as f64 / 1000.0);
-    pods.iter().filter_map(took).collect()
 }
 
 /// What the schedulable nodes have for pods; `None` if they can't be read.

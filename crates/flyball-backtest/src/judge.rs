@@ -528,6 +528,10 @@ impl Judge<'_> {
             ));
         }
 
+        let proposed = self.subject.proposal.as_deref().unwrap_or(self.subject);
+        let ignored = proposed.ignored_options.as_deref();
+        notes.extend(ignored.map(|why| format!("Options are left out, because {why}.")));
+
         if past.startups.is_empty() {
             notes.push("Start-up times are unknown, so they follow from the probes.".to_owned());
         }
@@ -539,6 +543,7 @@ impl Judge<'_> {
     fn doubts(&self, today: &Model<'_>) -> Vec<String> {
         let cpu = today.metrics.iter().find(|it| it.source == MetricType::Cpu);
         let is_assumed = self.options.metric_resolution.is_none()
+            && self.subject.shown.window.is_none()
             && today.metrics.iter().any(Metric::is_resource);
         let reasons = [
             cpu.map(|_| "new pods need extra CPU to warm up"),

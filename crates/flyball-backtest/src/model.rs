@@ -11,7 +11,6 @@ use flyball_sim::engine::run::Edit;
 use flyball_sim::engine::table::Table;
 use flyball_sim::engine::world::World;
 use flyball_sim::scenario::keda::add_operator;
-use flyball_sim::scenario::of_manifests;
 use flyball_sim::scenario::of_manifests::age::apply_metric_age;
 use flyball_sim::scenario::read::Document;
 use flyball_sim::scenario::resolution::RESOLUTION_FIELDS;
@@ -202,7 +201,7 @@ impl Model<'_> {
             }
         }
 
-        let mut scrape = of_manifests::metrics_server();
+        let mut scrape = self.subject.shown.scrape();
         let has_resource = self.metrics.iter().any(Metric::is_resource);
         if let Some(every) = self.options.metric_resolution.filter(|_| has_resource) {
             for field in RESOLUTION_FIELDS {
@@ -245,7 +244,9 @@ impl Model<'_> {
             }
         }
 
-        let mut controller = json!(self.options.controller);
+        let mut controller = json!(
+            (self.subject.shown).controller(&self.options.controller, self.subject.scaled_by)
+        );
         if let Some(profile) = &self.options.profile {
             controller["profile"] = profile.as_str().into();
         }

@@ -33,7 +33,7 @@ use crate::read::range::{Grid, Ranges};
 use crate::read::{Reader, Unread};
 use crate::resume::Finished;
 use crate::sizes::with_record;
-use crate::subject::Subject;
+use crate::subject::{self, Subject};
 use crate::total::Total;
 use crate::{BacktestError, Outcome, Report, Row, cluster};
 
@@ -394,7 +394,10 @@ impl HistoryReader {
             pods = read.unwrap_or_else(|_| vec![unread_resource("pods")]);
         }
         if record.startups.is_empty() {
-            record.startups = cluster::startups(&pods);
+            record.startups = subject::startups(&pods);
+        }
+        if record.startups.is_empty() {
+            record.startups.clone_from(&subject.startups);
         }
 
         let (past, jobs) = if let (Ok(Some(queue)), Some((finished, scope))) = (&queue, finished) {

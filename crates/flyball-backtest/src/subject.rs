@@ -9,11 +9,15 @@ use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
 use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::pod::availability::Availability;
 use flyball_api::pod::quota::QuotaRoom;
+use flyball_api::pod::running::RunningPods;
+use flyball_api::pod::start::Start;
 use flyball_api::simulation::annotations::{Purpose, annotations_for};
+use flyball_hpa::shown::ScaledBy;
 use flyball_manifest::change::owner::ControllingOwner;
 use flyball_manifest::keda::{Operator, SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::AUTOSCALER;
 use flyball_manifest::resolve::{Entry, Resolved};
+use flyball_sim::scenario::of_manifests::shown::{Shown, drop_ignored_options};
 use flyball_sim::tune::study::sizes::service::{REQUEST_POLICIES, Service};
 use flyball_workloads::object::text;
 use serde::Serialize;
@@ -41,6 +45,13 @@ pub struct Subject {
     pub(crate) quota: Option<i32>,
     /// The disruption budgets and the zones of its target.
     pub(crate) availability: Availability,
+    /// What the objects show about its cluster.
+    pub(crate) shown: Shown,
+    pub(crate) scaled_by: ScaledBy,
+    /// The note on the options that its controller ignores.
+    pub(crate) ignored_options: Option<String>,
+    /// The seconds that its pods among the objects took to start.
+    pub(crate) startups: Vec<f64>,
     /// If an operator controls its target, the sentence that takes the place of a patch.
     pub(crate) owner_of_workload: Option<String>,
     /// Why it can't be tested.
@@ -51,6 +62,12 @@ pub struct Subject {
 
 /// Objects by kind in lower case, namespace and name, so that a proposal can be laid over the present.
 type Index<'o> = BTreeMap<[String; 3], &'o Value>;
+
+/// The seconds that these pods took to start.
+pub(crate) fn startups<'p>(pods: impl IntoIterator<Item = &'p Value>) -> Vec<f64> {
+    let starts = Start::of_pods(pods);
+    starts.iter().map(|it| it.seconds() as f64).collect()
+}
 
 /// What the user edits: the HPA or the ScaledObject.
 pub const fn manifest_of(subject: &Subject) -> &Value {
@@ -130,7 +147,7 @@ impl Subject {
         }
         all.extend(changes);
 
-        let pair = |new: Self| {
+        let pair = |mut new: Self| {
             let old = present.iter().find(|old| old.key() == new.key());
             let is_named = named.iter().any(|one| one.key() == new.key());
             let Some(mut old) = old.cloned() else {
@@ -138,6 +155,7 @@ impl Subject {
                 return Some(Self { obstacle, ..new });
             };
 
+            new.set_controller(old.scaled_by);
             let is_meant = is_named || old != new;
             old.obstacle = old.obstacle.or_else(|| new.obstacle.clone());
             old.proposal = Some(Box::new(new));
@@ -164,6 +182,9 @@ impl Subject {
                 || ["Pod", "Node", "PodDisruptionBudget", "UnreadResource"].contains(&kind)
         });
 
+        let shown = Shown::of(objects.iter().copied());
+        let running = RunningPods::new(objects.iter().copied().filter(|it| it["kind"] == "Pod"));
+
         let scalers = Resolved::new(entries)
             .scalers
             .into_iter()
@@ -176,7 +197,9 @@ impl Subject {
                         let [scaled, template] =
                             [target.object, target.template].map(|it| objects[it]);
                         subject.set_target(scaled, template, &policies);
+                        subject.startups = startups(running.of(template));
                     }
+                    subject.shown = shown;
                     subject
                 };
                 if manifest["kind"] != SCALED_OBJECT {
@@ -201,8 +224,18 @@ impl Subject {
             });
 
         let mut subjects: Vec<_> = scalers.collect();
+        for subject in &mut subjects {
+            subject.set_controller(subject.scaled_by);
+        }
         subjects.sort_by_cached_key(Self::key);
         subjects
+    }
+
+    /// Leaves out the options that this controller ignores.
+    fn set_controller(&mut self, scaled_by: ScaledBy) {
+        let note = drop_ignored_options(&mut self.hpa, scaled_by);
+        self.ignored_options = note.or_else(|| self.ignored_options.take());
+        self.scaled_by = scaled_by;
     }
 
     /// `template` is the object that has the pod template of the `scaled` one.
@@ -224,7 +257,14 @@ impl Subject {
             "kind": template["kind"],
             "metadata": {"name": template["metadata"]["name"]},
         });
-        self.availability = Availability::of(template, policies.iter().copied());
+
+        // A Rollout has its own strategy, also if its template is that of a Deployment.
+        let mut whole = template.clone();
+        if scaled["kind"] != template["kind"] {
+            whole["kind"] = scaled["kind"].clone();
+            whole["spec"]["strategy"] = scaled["spec"]["strategy"].clone();
+        }
+        self.availability = Availability::of(&whole, policies.iter().copied());
         self.owner_of_workload = ControllingOwner::of(template).map(|it| it.advice(&name));
     }
 
@@ -244,6 +284,10 @@ impl Subject {
         Self {
             manifest: manifest.clone(),
             workload: Value::Null,
+            shown: Shown::default(),
+            scaled_by: stored.as_ref().map_or(ScaledBy::Unknown, ScaledBy::of),
+            ignored_options: None,
+            startups: Vec::new(),
             obstacle: stored.err().map(|why| format!("it can't be read: {why}")),
             proposal: None,
             template: Value::Null,

@@ -14,6 +14,7 @@ pub mod adapter;
 pub mod capacity;
 pub mod client;
 pub mod collect;
+pub mod controller_flags;
 pub mod dependents;
 pub mod diagnosis;
 pub mod doctor;

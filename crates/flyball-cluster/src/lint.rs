@@ -10,6 +10,7 @@ use flyball_explain::input::unread::unread_resource;
 use serde_json::Value;
 
 use crate::client::{Cluster, ClusterError};
+use crate::controller_flags::controller_flags;
 use crate::list;
 use crate::quota_pods::QuotaPods;
 
@@ -62,6 +63,11 @@ pub async fn objects(
         Ok(pods) => items.extend(pods.iter().map(|pod| pod.to_string() + "\n")),
         Err(error) => skipped("pods", error),
     }
+    items.extend(
+        controller_flags(cluster)
+            .await
+            .map(|it| it.to_string() + "\n"),
+    );
     if has_periods && let Err(error) = add_events(cluster, namespace, &mut items).await {
         skipped("events", error);
     }

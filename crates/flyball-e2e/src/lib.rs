@@ -16,4 +16,5 @@ pub mod pod_forms;
 pub mod process;
 pub mod project;
 pub mod repository;
+pub mod static_cluster;
 pub mod words;

@@ -27,6 +27,7 @@ use flyball_core::release::Release;
 use flyball_core::step::Hold;
 use flyball_core::time::Instant;
 use flyball_hpa::settings::Controller;
+use flyball_hpa::shown::{ControllerFlags, ScaledBy};
 use flyball_trace::record::DecisionRecord;
 use serde::Serialize;
 
@@ -59,6 +60,8 @@ pub use trouble::lint::LintFinding;
 pub struct Options {
     /// The flags of the controller. Those that have their default value count as assumed.
     pub controller: Controller,
+    /// Those of them that the user has given. They win over those that the objects show.
+    pub given: ControllerFlags,
     /// When the objects were read, if that is known.
     pub at: Option<Instant>,
     /// Whether to list the pods, and how long a new one takes.
@@ -85,6 +88,7 @@ impl Options {
     pub const fn new(controller: Controller) -> Self {
         Self {
             controller,
+            given: ControllerFlags::UNKNOWN,
             at: None,
             pods: false,
             record: None,
@@ -101,6 +105,12 @@ impl Options {
         self.release.or_else(stored).filter(|_| !self.has_profile)
     }
 
+    /// The flags of an autoscaler's controller that need not be assumed.
+    fn known_flags(&self, bundle: &Bundle, situation: &Situation) -> ControllerFlags {
+        let scaled_by = ScaledBy::of(&situation.hpa);
+        ControllerFlags::in_force(self.given, bundle.controller_flags(), scaled_by)
+    }
+
     /// What a sync of the autoscaler `name` sees, its period, and what a record has added to that.
     fn situation(
         &self,
@@ -112,6 +122,9 @@ impl Options {
         let memory = self.memory.clone();
         let mut situation =
             bundle.situation(Some(name), now.unwrap_or_default(), controller, memory)?;
+
+        self.known_flags(bundle, &situation)
+            .apply_to(&mut situation.controller);
 
         let cluster = self.cluster(bundle);
         if let Some(release) = cluster.filter(|_| !is_of_flyball(&situation.hpa)) {
@@ -250,6 +263,9 @@ impl Report {
     pub fn new(bundle: &Bundle, name: &str, options: &Options) -> Result<Self, BundleError> {
         let (situation, period, known) = options.situation(bundle, name)?;
         let (mut report, shown) = Self::with_decision(&situation, options.is_only_row);
+
+        let flags = options.known_flags(bundle, &situation);
+        report.assumed.retain(|flag| !flags.has(flag));
 
         let own = situation.controller.settings.gates.named_release();
         report.release = own.map(Release::name);

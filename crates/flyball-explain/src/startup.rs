@@ -4,7 +4,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use flyball_api::duration::{format_millis, parse_millis};
+use flyball_api::duration::parse_millis;
+use flyball_api::pod::start::Start;
 use flyball_api::time;
 use flyball_core::time::{Instant, Span};
 use flyball_text::screen::Screen;
@@ -13,13 +14,8 @@ use serde_json::Value;
 
 use crate::words::span;
 
-/// Starts that are measured, the newest ones.
-const STARTS_MAX: usize = 20;
 /// Fewer starts say little about the next one.
 const STARTS_MIN: usize = 3;
-/// `Ready` also changes when a probe fails later. A pod whose probes seem to have taken more than this many times the median
-/// was therefore ready before, and is left out.
-const LATER_READY: i64 = 10;
 
 /// How long a new pod takes until it helps.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -63,15 +59,6 @@ pub struct Took {
     pub slowest_seconds: i64,
 }
 
-/// When a pod got how far, in milliseconds since 1970.
-#[derive(Clone, Copy, Debug)]
-struct Start {
-    created: i64,
-    scheduled: i64,
-    running: i64,
-    ready: i64,
-}
-
 /// What the metrics API says of a pod: the end of the measured time, and its length.
 type Figure = (i64, i64);
 
@@ -83,14 +70,7 @@ impl DeadTime {
         now: Instant,
         sync_period: Span,
     ) -> Option<Self> {
-        let mut starts: Vec<_> = each(objects.clone(), "Pod")
-            .filter_map(|pod| Some((Start::new(pod)?, name(pod))))
-            .collect();
-        starts.sort_by_key(|(start, name)| (-start.created, *name));
-        let median = Took::new(starts.iter().map(|(start, _)| start.ready - start.running))?;
-        let usual = (median.median_seconds.max(1) * 1000).saturating_mul(LATER_READY);
-        starts.retain(|(start, _)| start.ready - start.running <= usual);
-        starts.truncate(STARTS_MAX);
+        let starts = Start::of_pods(each(objects.clone(), "Pod"));
         if starts.len() < STARTS_MIN {
             return None;
         }
@@ -100,7 +80,7 @@ impl DeadTime {
             .collect();
         let ages = figures.values().map(|(end, _)| now.0 - end);
 
-        let of = |time: fn(&Start) -> i64| Took::new(starts.iter().map(|(start, _)| time(start)));
+        let of = |time: fn(&Start<'_>) -> i64| Took::new(starts.iter().map(time));
         let parts = [
             ("metrics", "age of the values", Took::new(ages)),
             (
@@ -141,8 +121,8 @@ impl DeadTime {
             .filter(|part| matches!(part.part, "metrics" | "sync"));
         let total = before.fold(whole, |sum, part| sum.plus(part.took));
 
-        let first = starts.iter().filter_map(|(start, name)| {
-            let (end, window) = figures.get(name)?;
+        let first = starts.iter().filter_map(|start| {
+            let (end, window) = figures.get(start.name)?;
             let begin = end - window;
             // Otherwise there was an earlier figure.
             (begin < start.running + window).then_some(begin - start.created)
@@ -153,39 +133,8 @@ impl DeadTime {
             total,
             longest: longest.part,
             first_metric: Took::new(first),
-            startup: quantiles(starts.iter().map(|(start, _)| start.ready - start.created)),
+            startup: Start::quantiles(&starts)?,
             parts,
-        })
-    }
-}
-
-impl Start {
-    /// `None` if the pod isn't ready, or if its times say nothing about a start because a container has failed in between.
-    fn new(pod: &Value) -> Option<Self> {
-        let status = &pod["status"];
-        let list = |name: &str| status[name].as_array().into_iter().flatten();
-        let mut all = list("containerStatuses").chain(list("initContainerStatuses"));
-        if all.any(|one| one["restartCount"].as_i64().unwrap_or_default() > 0) {
-            return None;
-        }
-
-        let since = |kind: &str| {
-            let condition = list("conditions").find(|one| one["type"] == kind)?;
-            moment(&condition["lastTransitionTime"]).filter(|_| condition["status"] == "True")
-        };
-        let running = list("containerStatuses")
-            .map(|one| moment(&one["state"]["running"]["startedAt"]))
-            .collect::<Option<Vec<_>>>()?;
-
-        let created = moment(&pod["metadata"]["creationTimestamp"])?;
-        // Nodes have clocks of their own.
-        let scheduled = since("PodScheduled")?.max(created);
-        let running = running.into_iter().max()?.max(scheduled);
-        Some(Self {
-            created,
-            scheduled,
-            running,
-            ready: since("Ready")?.max(running),
         })
     }
 }
@@ -207,20 +156,6 @@ impl Took {
             slowest_seconds: self.slowest_seconds + other.slowest_seconds,
         }
     }
-}
-
-/// The fastest, the median and the slowest, such as `20s..40s..2m0s`; one time if all are equal.
-fn quantiles(times: impl Iterator<Item = i64> + Clone) -> String {
-    let fastest = times.clone().min().unwrap_or_default() / 1000;
-    let Some(took) = Took::new(times) else {
-        return String::new();
-    };
-    let mut seconds = vec![fastest, took.median_seconds, took.slowest_seconds];
-    if fastest == took.slowest_seconds {
-        seconds.truncate(1);
-    }
-    let texts = seconds.iter().map(|seconds| format_millis(seconds * 1000));
-    texts.collect::<Vec<_>>().join("..")
 }
 
 /// The objects of a kind, also those in lists.
@@ -402,6 +337,12 @@ mod tests {
             objects.push(odd);
             assert_eq!(measured(&objects), measured(&three()), "{why}");
         }
+    }
+
+    #[test]
+    fn pods_that_all_became_ready_hours_after_their_start_have_failed_together() {
+        let pods = ["a", "b", "c"].map(|name| pod(name, [0, 0, 1, 7200]));
+        assert_eq!(measured(&pods), None);
     }
 
     #[test]

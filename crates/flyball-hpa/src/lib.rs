@@ -28,6 +28,7 @@ pub mod reading;
 pub mod release;
 pub mod rescale;
 pub mod settings;
+pub mod shown;
 pub mod trial;
 pub mod write_record;
 pub mod writer;

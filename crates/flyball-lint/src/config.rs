@@ -11,6 +11,7 @@ use flyball_core::time::Span;
 use flyball_hpa::assist::Way;
 use flyball_hpa::release::server_gates;
 use flyball_hpa::settings;
+use flyball_hpa::shown::ControllerFlags;
 use flyball_manifest::Checker;
 use serde::Deserialize;
 use thiserror::Error;
@@ -32,7 +33,7 @@ pub struct Config {
     /// The mode in which Flyball runs in the cluster, if that is known.
     mode: Option<Mode>,
     /// Settings of kube-controller-manager.
-    pub(crate) controller: Controller,
+    controller: GivenFlags,
     /// The value of `flyball controller --assist`, if that runs in the cluster.
     assist: Option<Way>,
     /// The present time in Unix milliseconds, if the caller has given it.
@@ -63,9 +64,16 @@ enum Level {
     Error,
 }
 
-/// Settings of kube-controller-manager that rules depend on.
-#[derive(Clone, Copy, Debug, Deserialize)]
+/// The fields of a [`Controller`] that the configuration file has.
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+struct GivenFlags {
+    sync_period_seconds: Option<f64>,
+    tolerance: Option<f64>,
+}
+
+/// Settings of kube-controller-manager that rules depend on.
+#[derive(Clone, Copy, Debug)]
 pub struct Controller {
     /// `--horizontal-pod-autoscaler-sync-period`.
     pub sync_period_seconds: f64,
@@ -140,8 +148,24 @@ impl Config {
     /// The default configuration for a controller with these settings.
     pub fn of_controller(controller: Controller) -> Self {
         Self {
-            controller,
+            controller: GivenFlags {
+                sync_period_seconds: Some(controller.sync_period_seconds),
+                tolerance: Some(controller.tolerance),
+            },
             ..Self::default()
+        }
+    }
+
+    /// The settings of the file, else those that a cluster has `shown`, else the defaults.
+    pub(crate) fn controller(&self, shown: ControllerFlags) -> Controller {
+        let usual = Controller::default();
+        let shown_period = shown.sync_period_ms.map(|millis| millis as f64 / 1000.0);
+        let period = self.controller.sync_period_seconds.or(shown_period);
+        let tolerance = self.controller.tolerance.or(shown.tolerance);
+
+        Controller {
+            sync_period_seconds: period.unwrap_or(usual.sync_period_seconds),
+            tolerance: tolerance.unwrap_or(usual.tolerance),
         }
     }
 

@@ -345,8 +345,9 @@ impl Report {
     ) -> Vec<Placed<'r>> {
         let checked = repositories.par_iter().map(|(name, repository)| {
             let items = repository.items.par_iter();
-            let subjects =
-                items.filter_map(|item| Subject::new(repository, config.controller, item));
+            let subjects = items.filter_map(|item| {
+                Subject::new(repository, config.controller(item.controller_flags), item)
+            });
             let checked = subjects.map(|mut subject| {
                 subject.assist = config.assist();
                 subject.has_other_mode = config.has_other_mode();

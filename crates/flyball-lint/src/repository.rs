@@ -11,13 +11,15 @@ use std::sync::{Arc, OnceLock};
 
 use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::pod::running::RunningPods;
+use flyball_api::simulation::kinds::CONTROLLER_FLAGS;
 use flyball_explain::evidence::period::unused::{UnusedPeriod, UnusedPeriods};
 use flyball_explain::input::export::COLLECTED;
 use flyball_explain::input::unread;
+use flyball_hpa::shown::{ControllerFlags, ScaledBy};
 use flyball_manifest::change::owner::ControllingOwner;
 use flyball_manifest::keda::{self, Concern, Remark, SCALED_OBJECT, ScaledObject};
 use flyball_manifest::nested::nested;
-use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::objects::{AUTOSCALER, Contents, Object};
 use flyball_manifest::target::SimilarNames;
 use flyball_manifest::{Checker, Problem, Target, partial, source, yaml};
 use serde_json::{Value, json};
@@ -28,7 +30,14 @@ use index::{Index, Location, folder, folders};
 use prune::pruned;
 
 /// Kinds of which there can be thousands, and which no rule reads.
-const IGNORED: [&str; 5] = ["Pod", "PodMetrics", "ConfigMap", "Secret", "Event"];
+const IGNORED: [&str; 6] = [
+    "Pod",
+    "PodMetrics",
+    "ConfigMap",
+    "Secret",
+    "Event",
+    CONTROLLER_FLAGS,
+];
 
 /// An object of a file.
 #[derive(Debug, Default)]
@@ -59,6 +68,8 @@ pub(crate) struct Item {
     pub unused_period: Option<UnusedPeriod>,
     /// Whether the status of a ScaledObject names its HPA. `value` has no status.
     pub has_keda_hpa: bool,
+    /// The flags of an autoscaler's controller, as far as its file shows them.
+    pub controller_flags: ControllerFlags,
 }
 
 /// What is read of one file.
@@ -187,6 +198,17 @@ impl Item {
         let pods = objects.iter().filter(|object| object.kind == "Pod");
         let running = RunningPods::new(pods.map(|pod| &pod.value));
 
+        let shown = ControllerFlags::of(objects.iter().map(|object| &object.value)).unusual();
+        let flags_of = |object: &Object| {
+            let is_open = object.kind == AUTOSCALER && shown != ControllerFlags::UNKNOWN;
+            let hpa = is_open.then(|| flyball_api::autoscaling::stored(&object.whole()).ok());
+            let scaled_by = hpa
+                .flatten()
+                .as_ref()
+                .map_or(ScaledBy::Unknown, ScaledBy::of);
+            ControllerFlags::in_force(ControllerFlags::UNKNOWN, shown, scaled_by)
+        };
+
         let kept = objects
             .iter()
             .filter(|object| !IGNORED.contains(&object.kind.as_str()));
@@ -198,6 +220,7 @@ impl Item {
                 running_pod: spec.map(|spec| AdmittedPod::of_spec(spec).into()),
                 running_priority_class: class.map(str::to_owned),
                 terminating_pods: terminating.into_iter().cloned().collect(),
+                controller_flags: flags_of(object),
                 ..item(object)
             }
         });
@@ -224,6 +247,7 @@ impl Item {
             stands_for: None,
             running_pod: None,
             running_priority_class: None,
+            controller_flags: ControllerFlags::UNKNOWN,
             terminating_pods: Vec::new(),
             existing_pods: object.value["status"]["replicas"]
                 .as_i64()

@@ -168,6 +168,8 @@ impl ScaledObject {
             ineffective::check(spec, &operator, max, &mut remarks);
         }
 
+        check_names(object, &mut remarks);
+
         if is_of_keda_1(object) {
             remarks.0.clear();
             let message = "this is a KEDA 1 ScaledObject, which KEDA 2 does not read";
@@ -320,6 +322,30 @@ fn has_formula(spec: &Value) -> bool {
 /// Whether the manifest has a target. Otherwise it may be a patch.
 fn is_whole(object: &Value) -> bool {
     !object["spec"]["scaleTargetRef"].is_null()
+}
+
+/// Upstream: `verifyName` in `apis/keda/v1alpha1/scaledobject_webhook.go`. The name becomes the value of a label.
+fn check_names(object: &Value, remarks: &mut Remarks) {
+    const LENGTH_MAX: usize = 63;
+
+    let is_too_long = |name: &str| name.len() > LENGTH_MAX && !has_variable(name);
+    let name = object::name(object);
+    let hpa = flyball_api::keda::hpa_name(object);
+
+    if is_too_long(name) {
+        let message = format!(
+            "its name has {} characters, and KEDA allows {LENGTH_MAX}",
+            name.len()
+        );
+        remarks.add(Concern::Refused, "metadata.name", message, "shorten it");
+    } else if is_too_long(&hpa) {
+        let message = format!(
+            "the name of its HPA has {} characters, and KEDA 2.21 allows {LENGTH_MAX}",
+            hpa.len()
+        );
+        let advice = "set a shorter spec.advanced.horizontalPodAutoscalerConfig.name";
+        remarks.add(Concern::Removed, "metadata.name", message, advice);
+    }
 }
 
 /// Its fields have other names and meanings, so nothing is said about them.

@@ -7,6 +7,7 @@ use flyball_api::InputError;
 use flyball_api::metric_kind::kind::MetricKind;
 use flyball_api::simulation::annotations::ACCEPTABLE_WAIT;
 use flyball_api::simulation::values::{parse_job_time, parse_jobs_per_pod, parse_wait};
+use flyball_explain::evidence::period::unused::UnusedPeriods;
 use flyball_explain::input::export::manifests::manifests_of_bundle;
 use flyball_manifest::change::owner::copy_owner;
 use flyball_manifest::objects::Object;
@@ -176,7 +177,7 @@ impl ServiceResponse {
             return self.finish(&file.name, document);
         }
 
-        let objects = self.objects(question)?;
+        let (objects, periods) = self.objects(question)?;
         let wishes = self.wishes(question, &objects)?;
         let mut made =
             of_manifests::scenario(&objects, &wishes).map_err(|missing| match missing {
@@ -201,6 +202,10 @@ impl ServiceResponse {
         let document = made.document(&wishes);
         let mut document = document.map_err(|refused| sentences("the scenario", &refused))?;
 
+        for (path, value) in periods.changes(document.value(), &mut self.assumed) {
+            document.set(&path, value).map_err(|why| vec![why])?;
+        }
+
         if let Some(wait) = parsed("the acceptable wait", question.wait.as_deref(), parse_wait)? {
             let path = format!("workloads[0].hpa.metadata.annotations.{ACCEPTABLE_WAIT}");
             document
@@ -218,16 +223,18 @@ impl ServiceResponse {
         Ok(document)
     }
 
-    fn objects(&mut self, question: &Question) -> Result<Vec<Object>, Problems> {
+    fn objects(&mut self, question: &Question) -> Result<(Vec<Object>, UnusedPeriods), Problems> {
         let mut objects = Vec::new();
+        let mut periods = UnusedPeriods::default();
         for File { name, bytes } in question.with(Role::Manifests) {
             // People drop whole folders, too.
             let read = reader::objects(name, bytes, FileOrigin::Found);
             let read = read.map_err(|problems| sentences(name, &Refused(problems)))?;
             self.assumed.extend([read.templates, read.notes].concat());
+            periods.extend(UnusedPeriods::of_objects(&read.objects));
             objects.extend(manifests_of_bundle(read.objects, &mut self.assumed));
         }
-        Ok(objects)
+        Ok((objects, periods))
     }
 
     fn wishes(&mut self, question: &Question, objects: &[Object]) -> Result<Vec<Wish>, Problems> {

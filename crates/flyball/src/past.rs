@@ -12,10 +12,12 @@ use flyball_backtest::subject::Subject;
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
 use flyball_cluster::client::connect::server_time;
+use flyball_cluster::controller_flags::controller_flags;
 use flyball_explain::input::export::messages::without_secrets;
 use flyball_explain::report::past::PastQuestion;
 use flyball_explain::report::past::timeline::Timeline;
 use flyball_hpa::settings::Controller;
+use flyball_hpa::shown::{ControllerFlags, ScaledBy};
 use serde_json::Value;
 use tokio::runtime::Handle;
 
@@ -91,7 +93,11 @@ impl PastRequest<'_> {
 
     pub(crate) async fn timeline(&self, found: &FoundAutoscaler) -> crate::Result<Timeline> {
         let cluster = &found.cluster;
-        let question = self.question(found, self.controller_of(cluster)?)?;
+        let question = self.question(
+            found,
+            self.controller_of(cluster)?,
+            shown_flags(cluster).await,
+        )?;
         let events = || read_events(cluster, &found.subject, &found.hpa);
         let of_events = async |lack: &str| -> crate::Result<Timeline> {
             let events = events()
@@ -155,7 +161,8 @@ impl PastRequest<'_> {
     fn question(
         &self,
         found: &FoundAutoscaler,
-        controller: Controller,
+        mut controller: Controller,
+        shown: ControllerFlags,
     ) -> crate::Result<PastQuestion> {
         let since_ms = self.time.start;
         let until_ms = self.time.end.min(server_time(&found.cluster).0);
@@ -165,8 +172,12 @@ impl PastRequest<'_> {
         }
 
         let unreadable = |why| Unexpected(format!("the autoscaler can't be read: {why}"));
+        let hpa = autoscaling::stored(&found.hpa).map_err(unreadable)?;
+        ControllerFlags::in_force(self.controller.given(), shown, ScaledBy::of(&hpa))
+            .apply_to(&mut controller);
+
         Ok(PastQuestion {
-            hpa: autoscaling::stored(&found.hpa).map_err(unreadable)?,
+            hpa,
             controller,
             since_ms,
             until_ms,
@@ -183,4 +194,9 @@ impl PastRequest<'_> {
         }
         Ok(controller)
     }
+}
+
+/// The flags that the built-in controller has today.
+async fn shown_flags(cluster: &Cluster) -> ControllerFlags {
+    ControllerFlags::of(&controller_flags(cluster).await)
 }

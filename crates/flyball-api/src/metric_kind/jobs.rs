@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::kind::METRIC_KIND;
 use super::queue_scalers;
-use super::{has_any, names_time, words};
+use super::{has_any, names_time, without_selectors, words};
 
 /// Words for jobs that a pod has taken.
 const RUNNING: &str = "busy executing processing reserved running unacked unacknowledged";
@@ -74,7 +74,7 @@ impl CountedJobs {
     }
 
     fn of_query(query: &str) -> Option<Self> {
-        let text: String = query.split(['{', '}']).step_by(2).collect();
+        let text = without_selectors(query);
         let names = text.split(|letter: char| !letter.is_alphanumeric() && !"_:.".contains(letter));
         let counted = names.filter_map(Self::of_name).reduce(Self::plus)?;
 
@@ -130,7 +130,7 @@ impl QueueObstacle {
         let scaler = trigger["type"].as_str().unwrap_or_default();
 
         // Labels and the strings of SQL can have any words and signs.
-        let query: String = text("query").split(['{', '}']).step_by(2).collect();
+        let query = without_selectors(text("query"));
         let query: String = query.split('\'').step_by(2).collect();
         let signs = query.replace(char::is_whitespace, "").replace("(*)", "");
 
@@ -146,9 +146,12 @@ impl QueueObstacle {
         // RabbitMQ's scaler can combine several queues.
         let is_no_sum = has("avg") || matches!(text("operation"), "avg" | "max");
 
+        // CloudWatch adds up the samples of a period, of which it gets one each minute.
+        let is_multiple = text("metricStat") == "Sum" && text("metricStatPeriod") != "60";
+
         if has(PARTITIONED) {
             Some(Self::Partitions)
-        } else if signs.contains(['/', '*']) {
+        } else if signs.contains(['/', '*']) || is_multiple {
             Some(Self::Arithmetic)
         } else if is_time {
             Some(Self::Time)
@@ -209,7 +212,15 @@ mod tests {
             ("aws-sqs-queue", "queueLength", "5", Some(All)),
             ("azure-queue", "queueName", "mail", Some(All)),
             ("gcp-pubsub", "subscriptionName", "mail", Some(All)),
+            ("azure-pipelines", "poolID", "1", Some(All)),
+            ("azure-pipelines", "scaleOnInFlight", "false", Some(Waiting)),
             ("azure-servicebus", "queueName", "mail", None),
+            (
+                "prometheus",
+                "query",
+                r#"{"__name__"="pubsub.googleapis.com/subscription/num_undelivered_messages"}"#,
+                Some(All),
+            ),
             ("redis", "listName", "mail", Some(Waiting)),
             ("redis", "listName", "mail-running", Some(Running)),
             ("redis", "listName", "bull:mail:active", Some(Running)),
@@ -241,6 +252,22 @@ mod tests {
     }
 
     #[test]
+    fn a_sum_over_several_minutes_is_a_multiple_of_the_jobs() {
+        for (metadata, is_multiple) in [
+            (json!({"metricStat": "Sum"}), true),
+            (
+                json!({"metricStat": "Sum", "metricStatPeriod": "60"}),
+                false,
+            ),
+            (json!({"metricStat": "Average"}), false),
+        ] {
+            let trigger = json!({"type": "aws-cloudwatch", "metadata": metadata});
+            let why = QueueObstacle::of("aws-cloudwatch", &trigger);
+            assert_eq!(why.is_some(), is_multiple, "{trigger}");
+        }
+    }
+
+    #[test]
     fn partitions_times_and_quotients_are_no_queue() {
         for (kind, query, expected) in [
             ("kafka", "", "partitions"),
@@ -248,6 +275,7 @@ mod tests {
             ("prometheus", "max(oldest_job_age_seconds)", "a time"),
             ("prometheus", "sum(waiting) / count(up)", "not simply"),
             ("prometheus", "sum(waiting{path='/kafka'})", "a queue"),
+            ("prometheus", r#"sum({"jobs.example/waiting"})"#, "a queue"),
             ("redis", "", "a queue"),
             (
                 "mysql",

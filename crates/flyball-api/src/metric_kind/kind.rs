@@ -2,10 +2,10 @@
 
 use serde_json::Value;
 
+use super::age::MetricAge;
 use super::jobs::{CountedJobs, QueueObstacle, names_unfinished_work};
 use super::queue_scalers;
-use super::queue_scalers::MetricAge;
-use super::{LEVELS, has_any, names_time, queries_time, words};
+use super::{LEVELS, has_any, names_time, queries_time, without_selectors, words};
 
 /// The annotation with `load`, `backlog`, or a list such as `rps=load,jobs=backlog`. The first entry that fits a metric applies.
 /// The words of [`CountedJobs`] stand for a backlog, too.
@@ -82,8 +82,29 @@ impl MetricKind {
 
     /// How old the value of a metric is; `None` if no delay is known.
     pub fn age(metric: &Value, manifest: &Value) -> Option<MetricAge> {
-        let reading = Reading::of_metric(custom_name(metric)?, manifest);
-        queue_scalers::age(reading.own_name(), reading.trigger)
+        let sources = Reading::of_metric(custom_name(metric)?, manifest).sources();
+        let known = sources
+            .iter()
+            .filter_map(|it| MetricAge::of(it.own_name(), it.trigger));
+
+        MetricAge::annotated(manifest).or_else(|| known.max_by_key(|it| it.seconds()))
+    }
+
+    /// A plausible age for a metric without an [`Self::age`]; `None` if it is read from its source.
+    pub fn guessed_age(metric: &Value, manifest: &Value) -> Option<MetricAge> {
+        let sources = Reading::of_metric(custom_name(metric)?, manifest).sources();
+        let guesses = sources
+            .iter()
+            .filter_map(|it| MetricAge::guess(it.own_name(), it.index.is_some()));
+
+        let oldest = guesses.max_by_key(|it| it.seconds());
+        oldest.filter(|_| Self::age(metric, manifest).is_none())
+    }
+
+    /// Whether a metric of the waiting jobs also counts the running ones once the queue is long.
+    pub fn counts_all_when_long(metric: &Value, manifest: &Value) -> bool {
+        let reading = custom_name(metric).map(|name| Reading::of_metric(name, manifest));
+        reading.is_some_and(|it| queue_scalers::counts_all_when_long(it.trigger))
     }
 
     /// Whether the workers behind a metric usually take jobs before they have room for them.
@@ -253,6 +274,12 @@ impl<'m> Reading<'m> {
             .collect()
     }
 
+    /// The triggers of its formula, or else itself.
+    fn sources(self) -> Vec<Self> {
+        let parts = self.parts();
+        if parts.is_empty() { vec![self] } else { parts }
+    }
+
     fn annotated(&self) -> Option<(MetricKind, Option<CountedJobs>)> {
         let is_meant = |name: &str| {
             let index = split_keda_name(name).map(|(index, _)| index);
@@ -335,7 +362,7 @@ fn split_keda_name(name: &str) -> Option<(usize, &str)> {
 
 /// The query without its selectors, without lists such as `by (queue)`, and without spaces around an opening parenthesis.
 fn without_labels(query: &str) -> String {
-    let text: String = query.split(['{', '}']).step_by(2).collect();
+    let text = without_selectors(query);
     let mut parts = Vec::new();
     let mut is_list = false;
 

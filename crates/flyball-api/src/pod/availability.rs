@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::admitted::may_share_namespace;
+use super::rollout::Strategy;
 use crate::json::{annotate, items, text};
 use crate::object;
 use crate::selector::LabelSelector;
@@ -38,13 +39,17 @@ pub struct Availability {
     pub is_spread_by_zone: bool,
     /// The share of its pods in the largest zone, as a numerator and a denominator.
     largest_zone: Option<(i32, i32)>,
-    /// The pods that a rollout may stop at once, if that is a fixed number above 1.
+    /// The `maxUnavailable` of a rolling update, if it is unusually high. Other strategies stop few pods, or all whatever the minimum is.
     #[serde(skip_serializing_if = "Option::is_none")]
-    stopped_by_rollout: Option<i32>,
+    stopped_by_rollout: Option<Value>,
 }
 
 /// The field of a budget's `spec` that is in force, and how many of these `pods` it keeps. Upstream: the disruption controller.
 pub fn kept_by_budget(spec: &Value, pods: i32) -> Option<(&'static str, i32)> {
+    // The controller then expects no pods, and allows no disruption.
+    if spec["minAvailable"].is_null() && spec["maxUnavailable"].is_null() {
+        return Some(("spec", pods));
+    }
     let kept = count(&spec["minAvailable"], pods).map(|kept| ("spec.minAvailable", kept));
 
     kept.or_else(|| {
@@ -93,7 +98,7 @@ impl Availability {
                 .any(|it| object::name(it) == DISRUPTION_BUDGETS),
             is_spread_by_zone: is_spread_by_zone || given.is_ok(),
             largest_zone: given.ok().or_else(seen),
-            stopped_by_rollout: stopped_by_rollout(workload),
+            stopped_by_rollout: Strategy::of(workload).unusual_unavailable(),
         }
     }
 
@@ -139,7 +144,8 @@ impl Availability {
             .or_else(|| self.too_few_in_rollout(pods, needed_pods))
     }
 
-    fn blocked_drain(&self, pods: i32) -> Option<String> {
+    /// Why no node could be drained with so many `pods`, as a clause.
+    pub fn blocked_drain(&self, pods: i32) -> Option<String> {
         let budgets = self.budgets.len();
         if budgets > 1 {
             return Some(format!(
@@ -168,7 +174,8 @@ impl Availability {
     }
 
     fn too_few_in_rollout(&self, pods: i32, needed_pods: f64) -> Option<String> {
-        let stopped = self.stopped_by_rollout?;
+        let strategy = Strategy::stopping(self.stopped_by_rollout.as_ref()?);
+        let stopped = strategy.rollout(pods).stopped;
 
         (f64::from(pods.saturating_sub(stopped)) < needed_pods.max(1.0)).then(|| {
             format!("a rollout may stop {stopped} pods at once (maxUnavailable), which leaves too few for the load")
@@ -180,11 +187,6 @@ impl Availability {
         range.end = range.end.min(range.start.saturating_add(PODS_MAX));
         range.find(|pods| self.objection(*pods, needed_pods).is_none())
     }
-}
-
-fn stopped_by_rollout(workload: &Value) -> Option<i32> {
-    let pods = workload["spec"]["strategy"]["rollingUpdate"]["maxUnavailable"].as_i64()?;
-    i32::try_from(pods).ok().filter(|pods| *pods > 1)
 }
 
 /// An empty selector has all pods, and a missing one has none.
@@ -282,6 +284,7 @@ mod tests {
                 Some(3),
             ),
             ("shop", json!({"selector": own, "maxUnavailable": 0}), None),
+            ("shop", json!({"selector": own}), None),
             ("shop", json!({"minAvailable": 9}), Some(3)),
             (
                 "shop",
@@ -294,6 +297,24 @@ mod tests {
             let availability = Availability::of(&workload(&json!({})), [&budget]);
 
             assert_eq!(availability.lowest(3..16, 0.0), lowest, "{budget}");
+        }
+    }
+
+    #[test]
+    fn a_rolling_update_must_leave_the_pods_for_the_load() {
+        for (unavailable, lowest) in [
+            (json!("75%"), Some(13)),
+            (json!(5), Some(9)),
+            (json!("100%"), None),
+            (json!("25%"), Some(3)),
+        ] {
+            let strategy = json!({"rollingUpdate": {"maxUnavailable": unavailable}});
+            let mut web =
+                json!({"kind": "Deployment", "metadata": {}, "spec": {"strategy": strategy}});
+            Availability::of(&web, []).write_to(&mut web);
+
+            let found = Availability::in_scenario(&web).lowest(3..30, 4.0);
+            assert_eq!(found, lowest, "{unavailable}");
         }
     }
 

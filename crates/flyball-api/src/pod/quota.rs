@@ -9,16 +9,15 @@ mod new_pod;
 mod planned;
 mod refusal;
 mod scope;
-mod surge;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
+use super::rollout::{RolloutPods, Strategy};
 use crate::quantity::{Format, Quantity};
 use new_pod::NewPod;
 use refusal::Refusal;
-use surge::Strategy;
 
 /// What the quotas of a namespace leave for the pods of one workload.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -28,7 +27,7 @@ pub struct QuotaRoom {
     existing: i32,
     strategy: Strategy,
     limits: Vec<HardLimit>,
-    /// The quotas with a scope that may or may not include the pods.
+    /// The quotas with a scope that may or may not include the pods, or with an amount that can't be read.
     unjudged: Vec<String>,
     is_upper_bound: bool,
     /// Whether a quota doesn't show what other workloads use.
@@ -62,6 +61,8 @@ struct HardLimit {
     reusable: i64,
     /// What the limits of other workloads count for this one, beyond its part of `used`.
     planned: i64,
+    /// The existing pods that still wait for their part of `used`: a pod is created before its ephemeral volumes.
+    waiting: i64,
 }
 
 impl QuotaRoom {
@@ -113,14 +114,14 @@ impl QuotaRoom {
         })
     }
 
-    /// The most pods that a rollout adds to so many.
-    pub fn surge(&self, pods: i32) -> i32 {
-        self.strategy.surge(pods)
+    /// What a rollout does to so many pods.
+    pub fn rollout(&self, pods: i32) -> RolloutPods {
+        self.strategy.rollout(pods)
     }
 
     /// Whether no quota is known to refuse so many pods, or to stop their rollout.
     pub fn is_enough_for(&self, pods: i32) -> bool {
-        let needed = pods.saturating_add(self.strategy.needs_surge(pods).into());
+        let needed = pods.saturating_add(self.rollout(pods).needed);
         self.allowed().is_none_or(|allowed| allowed.pods >= needed)
     }
 
@@ -132,7 +133,7 @@ impl QuotaRoom {
         Some(&lacking.quota)
     }
 
-    /// The names of the quotas that may limit the pods, but whose scope can't be judged.
+    /// The names of the quotas that may limit the pods, but whose scope or amount can't be judged.
     pub fn unjudged(&self) -> &[String] {
         &self.unjudged
     }
@@ -140,12 +141,12 @@ impl QuotaRoom {
     /// For each quota that is too small for so many pods and their rollout, by its name: the entries of `spec.hard` that would be
     /// enough. It is empty if the usage of other workloads is not known.
     pub fn raised_for(&self, pods: i32) -> BTreeMap<&str, BTreeMap<&str, String>> {
-        let pods = pods.saturating_add(self.surge(pods));
+        let pods = pods.saturating_add(self.rollout(pods).added);
         let mut raised = BTreeMap::<_, BTreeMap<_, _>>::new();
 
         for limit in self
             .charged()
-            .filter(|_| !self.lacks_usage && pods > self.existing)
+            .filter(|it| !self.lacks_usage && (pods > self.existing || it.waiting > 0))
         {
             let needed = self.needed(limit, pods);
             if needed > limit.hard {
@@ -190,7 +191,7 @@ impl QuotaRoom {
 
     /// The usage with so many pods, if none finds an earlier claim.
     fn needed(&self, limit: &HardLimit, pods: i32) -> i64 {
-        let missing = i64::from(pods) - i64::from(self.existing);
+        let missing = i64::from(pods) - i64::from(self.existing) + limit.waiting;
         limit
             .used
             .saturating_add(limit.per_pod.saturating_mul(missing))
@@ -207,12 +208,13 @@ impl HardLimit {
             per_pod,
             reusable: 0,
             planned: 0,
+            waiting: 0,
         }
     }
 
     fn further_pods(&self) -> i32 {
         let free = self.hard.saturating_sub(self.used).max(0);
-        let pods = free.saturating_add(self.reusable) / self.per_pod;
+        let pods = free.saturating_add(self.reusable) / self.per_pod - self.waiting;
         pods.try_into().unwrap_or(i32::MAX)
     }
 }
@@ -363,6 +365,22 @@ mod tests {
     }
 
     #[test]
+    fn an_ephemeral_volume_is_a_claim_that_goes_with_its_pod() {
+        let mut render = workload("Deployment", "render", 2);
+        let claim = json!({"spec": {"resources": {"requests": {"storage": "50Gi"}}}});
+        render["spec"]["template"]["spec"]["volumes"] =
+            json!([{"emptyDir": {}}, {"ephemeral": {"volumeClaimTemplate": claim}}]);
+
+        for (existing, used, allowed) in [(2, "100Gi", 6), (2, "200Gi", 4), (8, "300Gi", 6)] {
+            let entry = "requests.storage";
+            let quota = quota(&json!({entry: "300Gi"}), &json!({entry: used}));
+            let room = room_among(&render, Some(existing), &[&quota]);
+
+            assert_eq!(pods(&room), allowed, "{existing} pods, {used}");
+        }
+    }
+
+    #[test]
     fn a_rollout_needs_room_beyond_the_replicas() {
         let quota = quota(&json!({"pods": 8}), &json!({"pods": 4}));
         let mut web = workload("Deployment", "web", 4);
@@ -481,6 +499,19 @@ mod tests {
             let room = room(&spec, &quota);
             assert_eq!(room.allowed().is_some(), applies == Some(true), "{quota}");
             assert_eq!(room.unjudged().is_empty(), applies.is_some(), "{quota}");
+        }
+    }
+
+    #[test]
+    fn a_quota_whose_amount_is_no_quantity_is_not_judged() {
+        let spec = json!({"containers": [container("app", "1")]});
+
+        for (amount, is_judged) in [("3GB", false), ("3G", true), ("1Ei", true)] {
+            let room = room(
+                &spec,
+                &quota(&json!({"limits.memory": amount}), &Value::Null),
+            );
+            assert_eq!(room.unjudged().is_empty(), is_judged, "{amount}");
         }
     }
 

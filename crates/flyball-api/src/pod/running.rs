@@ -45,20 +45,25 @@ impl<'p> RunningPods<'p> {
         own.copied().collect()
     }
 
-    /// A pod with the resources that most pods of this workload's newest revision have. In a tie, the newest pod decides.
-    pub fn usual(&self, workload: &Value) -> Option<&'p Value> {
+    /// The pods of this workload, without the terminating ones.
+    pub fn of(&self, workload: &Value) -> Vec<&'p Value> {
         let template = &workload["spec"]["template"];
         let lists = labels(template).map(|label| self.with_label(label));
-        let candidates = lists.min_by_key(|pods| pods.len())?;
+        let candidates = lists.min_by_key(|pods| pods.len());
 
-        let mut pods = candidates.to_vec();
+        let mut pods = candidates.unwrap_or_default().to_vec();
         pods.retain(|pod| matches_template(workload, pod));
 
         // Another workload's pods can have all these labels, too.
         if pods.iter().any(|pod| is_named_owner(workload, pod)) {
             pods.retain(|pod| is_named_owner(workload, pod));
         }
+        pods
+    }
 
+    /// A pod with the resources that most pods of this workload's newest revision have. In a tie, the newest pod decides.
+    pub fn usual(&self, workload: &Value) -> Option<&'p Value> {
+        let mut pods = self.of(workload);
         pods.sort_by_key(|pod| object::meta(pod, "creationTimestamp"));
         let newest = revision(pods.last()?);
         pods.retain(|pod| revision(pod) == newest);

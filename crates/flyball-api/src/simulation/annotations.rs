@@ -10,6 +10,7 @@ use super::values::{
 };
 use crate::InputError;
 use crate::autoscaling::annotations::decides;
+use crate::metric_kind::age::{METRIC_DELAY, MetricAge};
 use crate::metric_kind::kind::{METRIC_KIND, MetricKind};
 use crate::options::names::{nearest, short};
 
@@ -94,6 +95,8 @@ pub const SIMULATION_ANNOTATIONS: &[SimulationAnnotation] = &[
         .documented("../options.md#schedule", "the date and time at which the simulation starts"),
     entry(METRIC_KIND, Fact, check_metric_kinds)
         .documented("advice.md#loads-and-backlogs", "whether its metrics are loads or backlogs, and which jobs a backlog counts"),
+    entry(METRIC_DELAY, Fact, |text| MetricAge::parse(text).map(drop))
+        .documented("simulation-inputs.md#what-is-assumed", "how old the values of its custom and external metrics are, such as interval=1m,lag=2m"),
     entry(FINISHED_JOBS, Query, |text| parse_counter(text).map(drop))
         .documented(QUEUES, "a Prometheus counter of its queue's finished jobs"),
     entry(JOBS_PER_POD, Fact, |text| parse_jobs_per_pod(text).map(drop))

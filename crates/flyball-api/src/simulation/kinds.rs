@@ -5,6 +5,9 @@ use serde_json::Value;
 use crate::kinds::{self, Resource};
 use crate::target::Reference;
 
+/// The kind of the object that has the flags of the built-in controller, in place of its pods.
+pub const CONTROLLER_FLAGS: &str = "ControllerFlags";
+
 /// The kinds that change a simulation. A bundle keeps the fields that `flyball-explain` lists for each.
 pub const SIMULATED_KINDS: [Resource; 8] = [
     kinds::SCALED_OBJECTS,
@@ -32,5 +35,5 @@ pub fn is_simulated_with(autoscaler: &Value, kind: &str, object: &Value) -> bool
     // The last marks a resource that the cluster did not return.
     is_workload
         || SIMULATED_KINDS.iter().any(|listed| listed.kind == kind)
-        || kind == "UnreadResource"
+        || [CONTROLLER_FLAGS, "UnreadResource"].contains(&kind)
 }

@@ -6,6 +6,7 @@ use jiff::{Timestamp, Zoned};
 
 use crate::InputError;
 use crate::duration::written::parse_duration;
+use crate::metric_kind::name_among;
 use crate::quantity::Quantity;
 
 /// **Bound:** a time of a job or a wait, in milliseconds.
@@ -34,7 +35,8 @@ pub fn parse_jobs_per_pod(text: &str) -> Result<i64, InputError> {
     number.ok_or_else(|| "write a whole number from 1 to 1000000".into())
 }
 
-/// Reads a counter such as `jobs_total{queue="mail"}`, and returns its name and what is between its braces.
+/// Reads a counter such as `jobs_total{queue="mail"}`, and returns its name and what is between its braces. A name with dots is
+/// among those, as in `{"jobs.total"}`.
 pub fn parse_counter(text: &str) -> Result<(&str, &str), InputError> {
     let text = text.trim();
     let parts = match text.split_once('{') {
@@ -48,7 +50,10 @@ pub fn parse_counter(text: &str) -> Result<(&str, &str), InputError> {
                 .chars()
                 .all(|it| it.is_ascii_alphanumeric() || "_:".contains(it))
     };
-    parts.filter(|(name, _)| is_name(name)).ok_or_else(|| {
+    let has_name = |(name, labels): &(&str, &str)| {
+        is_name(name) || name.is_empty() && name_among(labels).is_some()
+    };
+    parts.filter(has_name).ok_or_else(|| {
         "write only the name of a counter and its labels, such as jobs_total{queue=\"mail\"}, without rate or sum".into()
     })
 }

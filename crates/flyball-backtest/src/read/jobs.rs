@@ -40,7 +40,9 @@ impl FromStr for Counter {
 
     fn from_str(text: &str) -> Result<Self, InputError> {
         let string = r#""(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'"#;
-        let matcher = format!(r"\s*[a-zA-Z_][a-zA-Z0-9_]*\s*(?:=|!=|=~|!~)\s*(?:{string})\s*");
+        let matcher = format!(
+            r"\s*(?:(?:[a-zA-Z_][a-zA-Z0-9_]*|{string})\s*(?:=|!=|=~|!~)\s*)?(?:{string})\s*"
+        );
         let list = Regex::new(&format!(r"^(?:({matcher}(?:,{matcher})*),?)?\s*$"));
 
         let (name, labels) = parse_counter(text)?;
@@ -147,6 +149,12 @@ mod tests {
                 "jobs{q=~'x|}', s != \"\\\"\",}",
                 Some("jobs{q=~'x|}', s != \"\\\"\",a=\"b\"}"),
             ),
+            (r#"{"jobs.total"}"#, Some(r#"{"jobs.total",a="b"}"#)),
+            (
+                r#"{"jobs.total", "q.n"="x"}"#,
+                Some(r#"{"jobs.total", "q.n"="x",a="b"}"#),
+            ),
+            (r#"{q="x"}"#, None),
             ("sum(rate(jobs[5m]))", None),
             ("jobs{q=\"x\"} or up{q=\"y\"}", None),
             ("jobs{q=x}", None),

@@ -140,9 +140,14 @@ impl<'s> Queries<'s> {
     fn cpu_of_started(&self, container: &str, step: i64, rate: CpuRate) -> String {
         let rates = self.cpu_rates(container, step, rate);
         let unready = self.unready();
-        let both = 2 * step;
-        let was_ready = self.with_own_labels(format!("min_over_time({unready}{WAS_READY}) == 0"));
-        let is_unready = self.with_own_labels(format!("max_over_time({unready}[{both}s]) == 1"));
+        // The rate has the start in it for so long. A pod that became ready within this time was not ready before it.
+        let recent = match rate {
+            CpuRate::Latest => 2 * step,
+            CpuRate::Smoothed => rate.window(step),
+        };
+        let was_ready = format!("min_over_time({unready}{WAS_READY} offset {recent}s) == 0");
+        let was_ready = self.with_own_labels(was_ready);
+        let is_unready = self.with_own_labels(format!("max_over_time({unready}[{recent}s]) == 1"));
         let starting = format!("{is_unready} unless on (pod, uid) {was_ready}");
         format!("{rates} unless on (pod) ({starting})")
     }

@@ -20,6 +20,7 @@ use super::requests::Requests;
 use super::scaled_objects::{Owner, ScaledObjects};
 use super::targets::{self, Reference, Targets};
 use super::{revisions, sources};
+use crate::controller_flags::controller_flags;
 
 /// **Bound:** the scales of custom resources that are only read to see whether they select the same pods.
 const OTHER_SCALES_MAX: usize = 50;
@@ -38,6 +39,7 @@ pub struct Collected {
     /// MetricSources by namespace.
     sources: BTreeMap<String, Vec<Value>>,
     workloads: Workloads,
+    controller_flags: Option<Value>,
 }
 
 /// The targets, and what can only be read after them.
@@ -66,7 +68,7 @@ impl Collected {
             .filter(|one| sources::may_use(one))
             .collect();
 
-        let (workloads, events, verticals, sources, owners) = futures::join!(
+        let (workloads, events, verticals, sources, owners, controller_flags) = futures::join!(
             Box::pin(Workloads::read(requests, &wanted, &others)),
             join_all(
                 EVENTS
@@ -76,6 +78,7 @@ impl Collected {
             Related::read(requests, &VERTICALS, &wanted),
             Related::read(requests, &SOURCES, &with_sources),
             join_all(wanted.iter().map(|one| Owner::read(requests, one))),
+            Box::pin(controller_flags(requests.cluster())),
         );
 
         let namespaces: BTreeSet<_> = with_sources.into_iter().map(object::namespace).collect();
@@ -105,6 +108,7 @@ impl Collected {
             verticals,
             sources,
             workloads,
+            controller_flags,
         }
     }
 
@@ -175,6 +179,7 @@ impl Collected {
         let pods = pods.by_target.get(&reference);
 
         let mut objects = vec![autoscaler.clone()];
+        objects.extend(self.controller_flags.clone());
         objects.extend(self.verticals.mark(namespace));
         objects.extend(self.verticals.about(namespace, &reference.name));
         objects.extend(self.events(autoscaler, &reference, pods));

@@ -24,3 +24,15 @@ fn up_says_what_to_try_and_prints_the_scale_up_of_the_sample() {
     up.signal("INT");
     assert_eq!(up.wait().code(), Some(0));
 }
+
+#[test]
+fn a_headline_names_the_tolerance_only_if_no_sync_was_above_it() {
+    let folder = flyball_e2e::repository::Repository::new(&[]);
+    let out = folder.flyball("simulate memory-never-shrinks").out;
+
+    let words = out.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(
+        words.contains("its maximum; never above the request, but above target for"),
+        "{out}"
+    );
+}

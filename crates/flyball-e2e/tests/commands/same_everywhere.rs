@@ -1,6 +1,7 @@
 //! What one command understands, every command understands in the same way: the options of an autoscaler, and the ways in
 //! which people save a file.
 
+mod assumptions;
 mod references;
 
 use std::fs;

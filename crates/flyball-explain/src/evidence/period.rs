@@ -18,6 +18,7 @@ use flyball_hpa::keda::period::{
 use flyball_hpa::keda::{self, Owner};
 use flyball_hpa::messages::period_events::{PERIOD_APPLIED, PERIOD_GATE_IS_OFF, PERIOD_IGNORED};
 use flyball_hpa::settings::Controller;
+use flyball_hpa::shown::status_manager;
 use flyball_hpa::writer::Writer;
 use serde::Deserialize as _;
 use serde_json::Value;
@@ -26,7 +27,7 @@ use crate::evidence::assist::{Assisted, is_about_assist, reports_no_wake};
 use crate::input::bundle::Bundle;
 use crate::input::edit::last_status_write;
 use crate::input::rescales::last_seen;
-use crate::input::situation::{Situation, own_period, status_manager};
+use crate::input::situation::{Situation, own_period};
 use crate::words::span;
 
 /// The periods of one autoscaler. It prints as a fact.

@@ -13,6 +13,7 @@ use flyball_core::failure::ScaleProblem;
 use flyball_core::history::History;
 use flyball_core::time::{Instant, Span};
 use flyball_hpa::settings::Controller;
+use flyball_hpa::shown::status_manager;
 use flyball_hpa::writer::Writer;
 
 use crate::input::rescales::Rescales;
@@ -66,13 +67,6 @@ pub(crate) fn is_of_flyball(hpa: &HorizontalPodAutoscaler) -> bool {
 /// Whether the autoscaler has the annotation and the policy that leave scale-down to assist mode.
 pub(crate) fn leaves_scale_down(hpa: &HorizontalPodAutoscaler) -> bool {
     !is_of_flyball(hpa) && ManagedScaleDown::of(&Annotated::of(hpa)).is_some()
-}
-
-/// The program that has written the status last, if `managedFields` were read.
-pub(crate) fn status_manager(hpa: &HorizontalPodAutoscaler) -> Option<&str> {
-    let managers = hpa.metadata.managed_fields.iter();
-    let of_status = managers.filter(|entry| entry.subresource == "status");
-    Some(&of_status.max_by_key(|entry| entry.time)?.manager)
 }
 
 /// What the controller remembers of earlier syncs.

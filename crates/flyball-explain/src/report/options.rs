@@ -5,14 +5,15 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
+use flyball_api::autoscaling::is_scaling_disabled;
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition};
-use flyball_api::autoscaling::{TWIN, is_scaling_disabled};
 use flyball_api::options::Annotated;
 use flyball_api::options::names::RULES;
 use flyball_core::behavior::bounds::Limit;
 use flyball_core::options::messages::{replicas_without_options, what_options_require};
-use flyball_core::options::{METRICS_FAILING, OVERRIDDEN, Override, SAFER_RULES};
+use flyball_core::options::{OVERRIDDEN, Override, SAFER_RULES};
 use flyball_hpa::options::{add_rules, in_force};
+use flyball_hpa::shown::ScaledBy;
 
 use super::explanation::Explanation;
 use super::{Report, Shown, has_values};
@@ -22,19 +23,11 @@ use crate::evidence::last_sync::{Cause, LastSync};
 use crate::evidence::next_sync::{NextSync, predict};
 use crate::evidence::status::{End, Status};
 use crate::input::bundle::Bundle;
-use crate::input::situation::{Situation, status_manager};
+use crate::input::situation::Situation;
 use crate::sentences::steps::{Step, steps};
 use crate::sentences::{failure, observed};
 use crate::state::State;
 use crate::statement::{Id, Statement};
-
-/// Which controller scales an autoscaler.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum ScaledBy {
-    Flyball,
-    BuiltIn,
-    Unknown,
-}
 
 /// The options of an autoscaler, and whether they count.
 pub(super) struct Chosen {
@@ -106,15 +99,7 @@ fn condition<'h>(
 
 impl Chosen {
     pub(super) fn of(hpa: &HorizontalPodAutoscaler) -> Self {
-        let ours = [OVERRIDDEN, SAFER_RULES, METRICS_FAILING];
-        let scaled_by = match status_manager(hpa) {
-            _ if hpa.api_version == TWIN => ScaledBy::Flyball,
-            Some("flyball") => ScaledBy::Flyball,
-            // It keeps conditions that it doesn't know, so those of options may be left over.
-            Some(_) => ScaledBy::BuiltIn,
-            None if ours.iter().any(|kind| condition(hpa, kind).is_some()) => ScaledBy::Flyball,
-            None => ScaledBy::Unknown,
-        };
+        let scaled_by = ScaledBy::of(hpa);
         let mut options = Annotated::of(hpa);
         // A pasted text may lack the annotation.
         if let Some(listed) = condition(hpa, SAFER_RULES)

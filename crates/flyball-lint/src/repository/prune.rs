@@ -20,9 +20,10 @@ const WHOLE: [&str; 10] = [
     "Canary",
 ];
 /// What is kept of the specification of other kinds.
-const OF_WORKLOADS: [&str; 8] = [
+const OF_WORKLOADS: [&str; 9] = [
     "replicas",
     "strategy",
+    "updateStrategy",
     "volumeClaimTemplates",
     "persistentVolumeClaimRetentionPolicy",
     "selector",
@@ -69,7 +70,9 @@ pub(super) fn pruned(object: &Object) -> Value {
             if let Some(Value::Object(pod)) = value.pointer_mut(pointer) {
                 pod.retain(|name, _| OF_PODS.contains(&name.as_str()));
                 if let Some(Value::Array(volumes)) = pod.get_mut("volumes") {
-                    volumes.retain(|it| it["persistentVolumeClaim"].is_object());
+                    volumes.retain(|it| {
+                        it["persistentVolumeClaim"].is_object() || it["ephemeral"].is_object()
+                    });
                 }
                 for list in ["containers", "initContainers"] {
                     let containers = pod.get_mut(list).and_then(Value::as_array_mut);

@@ -38,13 +38,17 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
     let found = budgets(subject).into_iter().filter_map(|budget| {
         let (field, kept) = kept_by_budget(&budget.value["spec"], min)?;
         let [min_name, _] = subject.bound_names();
-        let text = format!(
-            "{} keeps {kept} pods, and at {min_name} there are only {min}, so none can be evicted",
-            budget.title()
-        );
-        let found = Violation::new(field, text)
-            .help(format!("write maxUnavailable: 1, or raise {min_name}"))
-            .of(budget);
+        let title = budget.title();
+        let found = if field == "spec" {
+            let text = format!("{title} has neither minAvailable nor maxUnavailable, so no pod can be evicted");
+            Violation::new(field, text).help("write maxUnavailable: 1")
+        } else {
+            let text = format!(
+                "{title} keeps {kept} pods, and at {min_name} there are only {min}, so none can be evicted"
+            );
+            Violation::new(field, text).help(format!("write maxUnavailable: 1, or raise {min_name}"))
+        };
+        let found = found.of(budget);
         (min > 0 && kept >= min && !may_count_other_pods(subject, budget)).then_some(found)
     });
     found.collect()
@@ -52,7 +56,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
 
 /// Whether the pods of another workload can leave room for an eviction. A budget counts all pods that it selects.
 fn may_count_other_pods<'r>(subject: &Subject<'r>, budget: &'r Item) -> bool {
-    // Of so many pods, only 100% or a maxUnavailable of 0 keep all.
+    // Of so many pods, only 100%, a maxUnavailable of 0, or no number keep all.
     const MANY: i32 = 1_000_000;
 
     let kept = kept_by_budget(&budget.value["spec"], MANY);
@@ -78,4 +82,20 @@ pub(super) fn budgets<'r>(subject: &Subject<'r>) -> Vec<&'r Item> {
         selector(item).is_some_and(|selector| selector.matches_with(|label| labels[label].as_str()))
     };
     budgets.filter(selects).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::example;
+    use crate::rules::tests::findings;
+
+    #[test]
+    fn a_budget_without_a_number_allows_no_eviction() {
+        let found = findings(&example::complete("kind: PodDisruptionBudget"));
+
+        assert!(
+            found.iter().any(|one| one.message.contains("has neither")),
+            "{found:#?}"
+        );
+    }
 }

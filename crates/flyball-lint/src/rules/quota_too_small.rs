@@ -13,7 +13,7 @@ pub(super) const RULE: Rule = Rule {
     id: "quota-too-small",
     severity: Severity::Warning,
     summary: "A ResourceQuota allows fewer pods than the minimum or the maximum",
-    reason: "The autoscaler raises the replica count, but the API server refuses the new pods. A rollout can need a further pod, \
+    reason: "The autoscaler raises the replica count, but the API server refuses the new pods. A rollout can need further pods, \
         and a quota for CPU or memory refuses all pods that lack that value. In manifests, other workloads count with their \
         replicas or their minimum, so the quota can allow even fewer.",
     also: &[],
@@ -64,13 +64,13 @@ fn too_few_pods(subject: &Subject<'_>, room: &QuotaRoom) -> Option<Violation<'st
         return None;
     };
 
+    let rollout = match room.rollout(bound).needed {
+        1 if bound == pods => ", and a rollout needs one more".to_owned(),
+        0 | 1 => String::new(),
+        needed => format!(", and a rollout needs {needed} more"),
+    };
     let text = format!(
-        "{name} is {bound}{}, but the ResourceQuota {quota} allows {} {pods} of these pods",
-        if bound == pods {
-            ", and a rollout needs one more"
-        } else {
-            ""
-        },
+        "{name} is {bound}{rollout}, but the ResourceQuota {quota} allows {} {pods} of these pods",
         if is_upper_bound { "at most" } else { "only" }
     );
     let help = format!("raise {resource} in the quota, or lower {name}");
@@ -138,7 +138,13 @@ mod tests {
         let neighbour = "kind: Deployment\n---\nkind: ReplicaSet\nmetadata: {name: search}\nspec: {replicas: 7}";
         let careful = "kind: Deployment\nspec: {strategy: {rollingUpdate: {maxUnavailable: 0}}}";
 
+        let with_volume = "kind: Deployment\nspec: {template: {spec: {volumes: [{name: a, ephemeral: {volumeClaimTemplate: {spec: {}}}}]}}}";
+        let blue_green = "spec: {scaleTargetRef: {apiVersion: argoproj.io/v1alpha1, kind: Rollout}}\n---\nkind: Rollout\n\
+            apiVersion: argoproj.io/v1alpha1\nspec: {workloadRef: {apiVersion: apps/v1, kind: Deployment, name: web}, strategy: {blueGreen: {}}}";
+
         for (hard, other, phrase) in [
+            ("persistentvolumeclaims: 6", with_volume, "at most 6 of"),
+            ("pods: 19", blue_green, "a rollout needs 10 more"),
             ("pods: 10", neighbour, "allows at most 3 of"),
             ("pods: 10", careful, "a rollout needs one more"),
             (

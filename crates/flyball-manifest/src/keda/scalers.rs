@@ -1,5 +1,5 @@
 //! The table of KEDA's scalers, `scalers.txt`, and the names that they give their metrics. What the metric of a queue
-//! counts is in `flyball_api::metric_kind::queue_scalers`.
+//! counts is in `api/metric_kind/queue_scalers.rs`.
 
 use std::fmt::Write as _;
 use std::sync::LazyLock;

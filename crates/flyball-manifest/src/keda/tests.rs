@@ -133,3 +133,20 @@ proptest::proptest! {
         let _ = Schedule::try_from(text);
     }
 }
+
+#[test]
+fn its_name_and_that_of_its_hpa_have_at_most_63_characters() {
+    for (length, expected) in [
+        (54, None),
+        (55, Some(Concern::Removed)),
+        (64, Some(Concern::Refused)),
+    ] {
+        let trigger = json!({"type": "redis", "metadata": {"listName": "a", "listLength": "5"}});
+        let spec = json!({"scaleTargetRef": {"name": "web"}, "triggers": [trigger]});
+        let object = json!({"metadata": {"name": "a".repeat(length)}, "spec": spec});
+
+        let remarks = ScaledObject::read(&object).remarks;
+        let found = remarks.iter().find(|it| it.field == "metadata.name");
+        assert_eq!(found.map(|it| it.concern), expected, "{length}");
+    }
+}

@@ -7,6 +7,7 @@ mod load;
 mod queue;
 mod quota;
 mod shares;
+pub mod shown;
 mod sources;
 mod target;
 
@@ -19,6 +20,7 @@ use flyball_api::options::names::{PAUSED_UNTIL, SCHEDULE};
 use flyball_api::pod::running::RunningPods;
 use flyball_api::simulation::annotations::{LARGEST_ZONE, Purpose, START_TIME, annotations_for};
 use flyball_api::target::Reference;
+use flyball_hpa::shown::ScaledBy;
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::{Resolved, Scaler};
 use flyball_manifest::{Problem, Target, keda};
@@ -34,6 +36,7 @@ use super::unit::Seconds;
 use crate::Second;
 use load::Today;
 use queue::Queue;
+use shown::Shown;
 
 pub use document::today;
 
@@ -73,6 +76,7 @@ struct Autoscaler<'o> {
     hpa: Value,
     /// The ScaledObject, if the autoscaler is that of one.
     managed: Option<Managed>,
+    scaled_by: ScaledBy,
 }
 
 impl Autoscaler<'_> {
@@ -92,20 +96,14 @@ impl Autoscaler<'_> {
     }
 }
 
-/// The `scrape` of a scenario with the delays that were measured with a real metrics-server and its
-/// default resolution.
-pub fn metrics_server() -> Value {
-    json!({"interval": "15s", "window": "15s", "lag": "5s"})
-}
-
-/// The note of a scenario in which a workload has these delays.
+/// The note of a scenario in which a workload has the default delays of metrics-server.
 pub const DELAYS: &str = "assuming the delays of metrics-server; --no-delays leaves them out";
 
 /// The note of a scenario whose CPU is multiplied by a factor for the traffic.
 const PROPORTIONAL: &str = "assuming that CPU grows in proportion to the traffic";
 
-/// Makes a workload of each autoscaler, with the given loads. One that scales on cpu or memory gets
-/// the delays of [`metrics_server`].
+/// Makes a workload of each autoscaler, with the given loads. It has what the objects show of their cluster, such as the
+/// start of pods and the flags of the controller; `shown.rs` adds that.
 ///
 /// # Errors
 /// There is no autoscaler or no load, an autoscaler is invalid, or its workload is missing.
@@ -114,7 +112,7 @@ pub fn scenario(objects: &[Object], wishes: &[Wish]) -> Result<Made, Missing> {
         scalers, mut notes, ..
     } = Resolved::of_objects(objects);
     let start = wishes.iter().find_map(Wish::start_time);
-    let autoscalers = autoscalers(objects, scalers, start.as_deref())?;
+    let mut autoscalers = autoscalers(objects, scalers, start.as_deref())?;
 
     if wishes.is_empty() && autoscalers.iter().any(|one| !metrics(&one.hpa).is_empty()) {
         return Err(Missing::Load);
@@ -136,6 +134,12 @@ pub fn scenario(objects: &[Object], wishes: &[Wish]) -> Result<Made, Missing> {
     let pods = objects.iter().filter(|one| one.kind == "Pod");
     let running = RunningPods::new(pods.map(|pod| &pod.value));
 
+    let shown = Shown::of(objects.iter().map(|one| &one.value));
+    for found in &mut autoscalers {
+        let ignored = shown::drop_ignored_options(&mut found.hpa, found.scaled_by);
+        notes.extend(ignored.map(|why| format!("warning: {why}; so does this simulation")));
+    }
+
     notes.extend(shared_targets(&autoscalers));
     let mut workloads = Vec::new();
     let is_used = |wish| autoscalers.iter().any(|found| found.takes(wish));
@@ -150,14 +154,14 @@ pub fn scenario(objects: &[Object], wishes: &[Wish]) -> Result<Made, Missing> {
         let own = wishes.iter().zip(&is_used);
         let own = own.filter(|(wish, is_used)| !**is_used || found.takes(wish));
         let wishes: Vec<_> = own.map(|(wish, _)| found.wish(wish)).collect();
-        workloads.push(workload(objects, &running, found, &wishes, &mut notes)?);
+        workloads.push(workload(
+            objects, &running, shown, found, &wishes, &mut notes,
+        )?);
     }
 
-    if workloads
-        .iter()
-        .any(|one| one["scrape"] == metrics_server())
-    {
-        notes.push(DELAYS.to_owned());
+    if workloads.iter().any(|one| one["scrape"] == shown.scrape()) {
+        notes.extend(shown.window.is_none().then(|| DELAYS.to_owned()));
+        notes.extend(shown.note_on_window());
     }
 
     let changes_traffic =
@@ -178,10 +182,10 @@ pub fn scenario(objects: &[Object], wishes: &[Wish]) -> Result<Made, Missing> {
         watched = DAY;
     }
 
-    Ok(Made {
-        scenario: json!({"duration": Seconds(watched).to_string(), "workloads": workloads}),
-        notes,
-    })
+    let mut scenario = json!({"duration": Seconds(watched).to_string(), "workloads": workloads});
+    let scaled_by = autoscalers.iter().map(|one| one.scaled_by);
+    notes.extend(shown.add_controller(&mut scenario, scaled_by));
+    Ok(Made { scenario, notes })
 }
 
 /// A warning for each autoscaler whose target has another one. Each gets a workload of its own.
@@ -254,6 +258,7 @@ fn autoscalers<'o>(
             (dated(second_version(object).map_err(refused)?, start), None)
         };
         found.push(Autoscaler {
+            scaled_by: shown::scaled_by(scaler.hpa.map(|hpa| &objects[hpa])),
             object,
             scaler,
             hpa,
@@ -398,6 +403,7 @@ fn assumed_target(
 fn workload(
     objects: &[Object],
     running: &RunningPods<'_>,
+    shown: Shown,
     found: &Autoscaler<'_>,
     wishes: &[Wish],
     notes: &mut Vec<String>,
@@ -494,8 +500,9 @@ fn workload(
         queue.add_to(&mut workload);
     }
     if metrics.iter().any(|one| Metric::of(one).is_of_resource()) {
-        workload["scrape"] = metrics_server();
+        workload["scrape"] = shown.scrape();
     }
+    notes.extend(shown::add_startup(running, &mut workload));
     notes.extend(age::apply_metric_age(&found.object.value, &mut workload));
     notes.extend(sources::apply(objects, &mut workload));
     notes.extend(quota::apply(objects, running, status, &mut workload));

@@ -16,7 +16,7 @@ use crate::{output, progress};
 /// Print an autoscaler with its workload, pods and metrics, as input for `flyball explain -f FILE` and `flyball simulate FILE`.
 ///
 /// The output has the autoscaler, its target, its pods and their metrics, with only the fields that explanations and
-/// simulations read: no environment variables, arguments, images or volumes. Messages have no credentials or addresses.
+/// simulations read: no environment variables, arguments, images or names of volumes. Messages have no credentials or addresses.
 /// Secrets are never read.
 #[derive(Debug, clap::Args)]
 #[command(mut_arg("autoscaler", |name| name.required(true)))]

@@ -177,6 +177,7 @@ impl Args {
         let has_profile = self.controller.profile.is_some();
         let own = release.filter(|_| has_profile);
         let mut options = Options::new(self.controller.controller(own));
+        options.given = self.controller.given();
         options.release = release;
         options.has_profile = has_profile;
         options.at = at;

@@ -59,13 +59,14 @@ impl PastRequest<'_> {
         let mut objects = collect::all_autoscalers::autoscalers(cluster, namespace).await?;
         objects.extend(collect::scaled_objects::without_autoscaler(cluster, namespace).await);
         let controller = self.controller_of(cluster)?;
+        let shown = super::shown_flags(cluster).await;
 
         let mut questions = Vec::new();
         for found in objects
             .chunks(1)
             .filter_map(|one| FoundAutoscaler::new(cluster, one))
         {
-            let question = self.question(&found, controller.clone())?;
+            let question = self.question(&found, controller.clone(), shown)?;
             questions.push((found, question));
         }
         Ok(questions)

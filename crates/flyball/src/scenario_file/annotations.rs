@@ -3,8 +3,9 @@
 
 use flyball_api::json::annotate;
 use flyball_api::metric_kind::kind::METRIC_KIND;
+use flyball_api::object::remove_meta;
 use flyball_api::options::SYNC_PERIOD;
-use flyball_api::options::names::short;
+use flyball_api::options::names::{is_option, short};
 use flyball_api::simulation::annotations::{Purpose, SimulationAnnotation};
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::Resolved;
@@ -86,6 +87,11 @@ pub(super) fn added(
         let manifest = &mut objects[scaler.manifest].value;
         let text = path.text(manifest, value)?;
         annotate(manifest, &path.name, text);
+
+        // Whoever tries an option asks what Flyball would do with it, whichever controller scales now.
+        if let Some(hpa) = scaler.hpa.filter(|_| is_option(&path.name)) {
+            remove_meta(&mut objects[hpa].value, "managedFields");
+        }
     }
     Ok(Some(objects))
 }

@@ -4,7 +4,6 @@ use flyball_api::json::text;
 use flyball_api::keda::owner_of_object;
 use flyball_api::list;
 use flyball_api::pod::availability::DISRUPTION_BUDGETS;
-use flyball_api::pod::running::RunningPods;
 use flyball_api::simulation::kinds::is_simulated_with;
 use flyball_api::target::Reference;
 use flyball_client::path::segment;
@@ -80,7 +79,8 @@ async fn live_objects(arguments: &Arguments, args: &ClusterArgs) -> crate::Resul
     let unused_periods = UnusedPeriods::of_bundle(&Bundle::new(values.clone()));
     read_for_simulation(&cluster, &found, &mut values).await;
 
-    let pods = usual_pods(&values);
+    let lists = values.iter().filter(|object| object["kind"] == "PodList");
+    let pods: Vec<_> = lists.cloned().flat_map(list::objects).collect();
     values.retain(|object| {
         let kind = text(&object["kind"]);
         [target.kind, "PodMetricsList"].contains(&kind)
@@ -111,23 +111,6 @@ async fn live_objects(arguments: &Arguments, args: &ClusterArgs) -> crate::Resul
         minor_version: server_info(&cluster).minor_version,
         unused_periods,
     })
-}
-
-/// One pod for each workload, which shows what admission makes of its template, and the terminating ones, which a quota still counts.
-fn usual_pods(objects: &[Value]) -> Vec<Value> {
-    let lists = objects.iter().filter(|object| object["kind"] == "PodList");
-    let pods: Vec<_> = lists.cloned().flat_map(list::objects).collect();
-    let running = RunningPods::new(&pods);
-
-    objects
-        .iter()
-        .filter_map(|object| running.usual(object))
-        .chain(
-            pods.iter()
-                .filter(|pod| flyball_api::object::is_being_deleted(pod)),
-        )
-        .cloned()
-        .collect()
 }
 
 /// Adds to the `objects` of a diagnosis what only a simulation reads.

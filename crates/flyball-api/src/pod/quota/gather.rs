@@ -6,11 +6,12 @@ use serde_json::Value;
 
 use super::new_pod::NewPod;
 use super::planned::PlannedUsage;
-use super::surge::Strategy;
 use super::{HardLimit, QuotaRoom, claims, milli, scope};
 use crate::object;
 use crate::pod::admitted::may_share_namespace;
+use crate::pod::rollout::Strategy;
 use crate::pod::running::RunningPods;
+use crate::quantity::Quantity;
 
 impl QuotaRoom {
     /// The kinds that [`Self::new`] reads, besides pods. The first two are enough for a quota from a cluster.
@@ -110,6 +111,11 @@ impl QuotaRoom {
                 // Older bundles lack the templates of claims, and the default storage class is not known.
                 room.is_upper_bound |= is_lacking || is_stateful && is_of_claims && per_pod == 0;
                 let Some(hard) = milli(hard) else {
+                    let is_invalid = |text: &str| Quantity::parse(text.trim()).is_err();
+                    if per_pod > 0 && hard.as_str().is_some_and(is_invalid) {
+                        room.unjudged.push(name.to_owned());
+                        room.unjudged.dedup();
+                    }
                     continue;
                 };
 
@@ -124,6 +130,8 @@ impl QuotaRoom {
                     limit.used = lasting.max(own.min(reported));
                     if is_of_claims && claims::are_retained(workload) {
                         limit.reusable = reported.saturating_sub(own).max(0);
+                    } else if is_of_claims && per_pod > 0 {
+                        limit.waiting = own.saturating_sub(reported).max(0) / per_pod;
                     }
                 } else {
                     limit.used = own.saturating_add(planned.of_others(position, entry));

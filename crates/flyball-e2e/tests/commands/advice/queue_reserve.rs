@@ -249,3 +249,22 @@ fn a_count_in_sql_gets_advice_but_a_divided_one_gets_none_even_with_the_annotati
         }
     }
 }
+
+#[test]
+fn a_saving_survives_the_unknown_delay_of_a_query_and_stating_it_allows_more() {
+    let queue = "--arrivals 4..12 --job-time 10s --jobs-per-pod 10 --wait 60s \
+        --job-variation none --set startup=2s";
+    let metadata = json!({"query": "sum:jobs.in_flight{*}", "queryValue": "7"});
+    let trigger = json!({"type": "datadog", "name": "jobs_in_flight", "metadata": metadata});
+    let repository = workers(&trigger, &json!({}));
+
+    let cost = |flags: &str| {
+        let advice = advice(&repository, &format!("web.yaml {queue} {flags}"));
+        number(&advice["advised"]["pod_seconds"])
+    };
+    assert!(cost("--set metric-delay=lag=0s") < cost(""));
+
+    let out = tuned(&repository, &format!("{queue} --write"));
+    let delayed = format!("{queue} --set metric-delay=interval=1m,lag=1m");
+    assert!(late_percent(&repository, &delayed) <= 5.0, "{out}");
+}

@@ -184,3 +184,22 @@ fn a_refused_rollout_gets_room_for_its_surge() {
     assert_leads(&text, r#"{"pods":"15"}"#);
     assert_eq!(ids(&text), json!(["quota"]));
 }
+
+#[test]
+fn a_pod_whose_ephemeral_volume_a_quota_refuses_is_blamed_on_that_quota() {
+    let text = deployed(|all| {
+        let seen = ago(all, 10);
+        let metadata = add_pod(all, 1, 600, json!({"phase": "Pending"}))["metadata"].clone();
+        let message = "ephemeral volume scratch: create PVC a: persistentvolumeclaims \"a\" is forbidden: exceeded quota: team, \
+            requested: requests.storage=50Gi, used: requests.storage=200Gi, limited: requests.storage=200Gi";
+
+        all.push(json!({
+            "kind": "Event", "metadata": {"name": "refused", "namespace": metadata["namespace"]},
+            "involvedObject": {"kind": "Pod", "name": metadata["name"], "namespace": metadata["namespace"]},
+            "type": "Warning", "reason": "FailedBinding", "message": message, "lastTimestamp": seen,
+        }));
+    });
+
+    assert_leads(&text, "the quota team allows no more volume claims");
+    assert_leads(&text, "Raise requests.storage");
+}

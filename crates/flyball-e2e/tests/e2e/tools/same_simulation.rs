@@ -131,7 +131,7 @@ fn rows() -> Vec<Row> {
         .iter()
         .filter(|it| it.purpose.is_simulated())
     {
-        let mut values = ["8", "5m", "waiting+running", "2026-03-02T06:30"].into_iter();
+        let mut values = ["8", "5m", "waiting+running", "2026-03-02T06:30", "lag=1m"].into_iter();
         let mut annotated = hpa(&external("things"));
         annotated["metadata"]["annotations"] =
             json!({annotation.name: values.find(|it| (annotation.check)(it).is_ok())});

@@ -4,10 +4,15 @@ use std::collections::BTreeMap;
 
 use flyball_api::autoscaling::v2::KIND;
 use flyball_api::autoscaling::{self, TWIN};
+use flyball_api::duration::written::parse_duration;
+use flyball_api::json::{items, text};
 use flyball_api::keda::{self, SCALED_OBJECT};
 use flyball_api::object;
 use flyball_api::options::SYNC_PERIOD;
+use flyball_api::simulation::kinds::CONTROLLER_FLAGS;
+use flyball_core::time::Span;
 use flyball_hpa::settings::Controller;
+use flyball_hpa::shown::{CONTROLLER_NAMESPACE, ControllerFlags, ScaledBy};
 use flyball_manifest::objects::Object;
 use serde_json::Value;
 
@@ -50,11 +55,16 @@ impl UnusedPeriods {
             return all;
         }
 
+        let flags = bundle.controller_flags();
         for hpa in bundle.of(KIND).iter().flat_map(autoscaling::stored) {
             let metadata = &hpa.metadata;
             let own = key(KIND, &metadata.namespace, &metadata.name);
 
-            let period = SyncPeriod::of(bundle, &hpa, &Controller::default());
+            let mut controller = Controller::default();
+            ControllerFlags::in_force(ControllerFlags::UNKNOWN, flags, ScaledBy::of(&hpa))
+                .apply_to(&mut controller);
+
+            let period = SyncPeriod::of(bundle, &hpa, &controller);
             if period.is_from_keda_hpa() {
                 all.of_keda_hpas
                     .insert(own.clone(), period.in_force().whole_seconds());
@@ -81,7 +91,10 @@ impl UnusedPeriods {
             return Self::default();
         }
 
-        let is_evidence = |one: &&Object| [KIND, SCALED_OBJECT, "Event"].contains(&&*one.kind);
+        let is_evidence = |one: &&Object| {
+            [KIND, SCALED_OBJECT, "Event", CONTROLLER_FLAGS].contains(&&*one.kind)
+                || one.kind == "Pod" && object::namespace(&one.value) == CONTROLLER_NAMESPACE
+        };
         Self::of_bundle(&Bundle::new(
             objects.iter().filter(is_evidence).map(Object::whole),
         ))
@@ -103,10 +116,47 @@ impl UnusedPeriods {
         self.unused.get(&key).copied()
     }
 
-    /// The seconds of the period in force, if this is the HPA of a ScaledObject that doesn't show it.
-    pub fn only_on_keda_hpa(&self, hpa: &Value) -> Option<i64> {
-        let key = key(KIND, object::namespace(hpa), object::name(hpa));
-        self.of_keda_hpas.get(&key).copied()
+    /// The paths and values with which the autoscalers of a scenario get the periods that they really have. Each has a note in `notes`.
+    pub fn changes(&self, scenario: &Value, notes: &mut Vec<String>) -> Vec<(String, Value)> {
+        let mut changes = Vec::new();
+
+        for (index, workload) in items(&scenario["workloads"]).enumerate() {
+            let hpa = &workload["hpa"];
+            let name = object::name(hpa);
+            let annotation = format!("workloads[{index}].hpa.metadata.annotations.{SYNC_PERIOD}");
+            let of_keda_hpa = (self.of_keda_hpas).get(&key(KIND, object::namespace(hpa), name));
+
+            if let Some(unused) = self.get(text(&hpa["apiVersion"]), text(&hpa["kind"]), hpa) {
+                notes.push(unused.note(name, scenario));
+                changes.push((annotation, Value::Null));
+                let field = format!("workloads[{index}].hpa.spec.syncPeriodSeconds");
+                changes.push((field, Value::Null));
+            } else if let Some(seconds) = of_keda_hpa {
+                notes.push(format!(
+                    "{name} syncs every {seconds} s, because that is set on KEDA's HPA"
+                ));
+                changes.push((annotation, (*seconds).into()));
+            }
+        }
+        changes
+    }
+}
+
+impl UnusedPeriod {
+    fn note(self, name: &str, scenario: &Value) -> String {
+        let why = match self {
+            Self::Ignored => "it has no effect in the cluster; `flyball explain` says why",
+            Self::NeedsAssist => {
+                "no event shows that Flyball assists; `flyball simulate --assist` uses it"
+            }
+        };
+
+        let global = parse_duration(text(&scenario["controller"]["syncPeriod"]));
+        let global = global.map_or(Controller::default().sync_period, Span);
+        format!(
+            "the sync period of {name} is left out, and it syncs every {} s, because {why}",
+            global.whole_seconds()
+        )
     }
 }
 

@@ -3,6 +3,8 @@
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::object;
 use flyball_api::pod::running::RunningPods;
+use flyball_api::simulation::kinds::CONTROLLER_FLAGS;
+use flyball_hpa::shown::{CONTROLLER_NAMESPACE, ControllerFlags};
 use serde_json::{Value, json};
 
 use super::{Bundle, KIND};
@@ -17,6 +19,12 @@ const KINDS: [&str; 4] = [
 ];
 
 impl Bundle {
+    /// The flags of the built-in controller, as far as the objects show them.
+    pub fn controller_flags(&self) -> ControllerFlags {
+        let pods = self.in_namespace("Pod", CONTROLLER_NAMESPACE, None);
+        ControllerFlags::of(self.of(CONTROLLER_FLAGS).iter().chain(pods))
+    }
+
     /// The objects with settings, and one pod of each workload, once or twice. If a text did not show some fields, the second list has other placeholders there,
     /// so only what is true of both lists is known. An object that a server has accepted has a `uid`.
     pub fn settings(&self) -> Vec<Vec<Value>> {
@@ -46,6 +54,7 @@ impl Bundle {
             .cloned()
             .collect();
         objects.extend(pods);
+        objects.extend(self.controller_flags().unusual().object());
 
         let others: Vec<_> = objects
             .iter()

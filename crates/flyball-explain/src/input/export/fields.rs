@@ -5,9 +5,11 @@
 use flyball_api::autoscaling::annotations::decides;
 use flyball_api::json::annotate;
 use flyball_api::list;
+use flyball_api::metric_kind::age::METRIC_DELAY;
 use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
 use flyball_api::options::names;
 use flyball_api::simulation::annotations::{LARGEST_ZONE, Purpose, SimulationAnnotation};
+use flyball_api::simulation::kinds::CONTROLLER_FLAGS;
 use flyball_hpa::keda::period::fields_of_period;
 use flyball_manifest::keda::{ANNOTATION_PREFIX, ScaledObject};
 use serde_json::{Map, Value};
@@ -38,6 +40,8 @@ pub(super) enum Keep {
     Whole,
     /// Of a manager's fields, those that show who has set a sync period.
     PeriodWriter,
+    /// Of a list of volumes, the claims of the ephemeral ones.
+    EphemeralVolumes,
     /// A KEDA trigger.
     Trigger,
     /// Any field, with this rule.
@@ -251,6 +255,7 @@ const TEMPLATE_SPEC: Keep = Fields(&[
     ("activeDeadlineSeconds priorityClassName", Plain),
     ("containers initContainers", CONTAINER),
     ("topologySpreadConstraints", SPREAD),
+    ("volumes", Keep::EphemeralVolumes),
     ("affinity", Fields(&[("podAntiAffinity", ANTI_AFFINITY)])),
 ]);
 const SPREAD: Keep = Fields(&[("topologyKey maxSkew whenUnsatisfiable", Plain)]);
@@ -315,14 +320,25 @@ const STRATEGY: Keep = Fields(&[
     ("type", Plain),
     (
         "rollingUpdate canary blueGreen",
-        Fields(&[("maxSurge maxUnavailable", Plain)]),
+        Fields(&[
+            ("maxSurge maxUnavailable dynamicStableScale", Plain),
+            ("trafficRouting", Fields(&[("maxTrafficWeight", Plain)])),
+            (
+                "steps",
+                Fields(&[("setWeight", Plain), ("setCanaryScale", Fields(&[]))]),
+            ),
+        ]),
     ),
 ]);
 const CLAIM: Keep = Fields(&[("storageClassName", Plain), ("resources", RESOURCES)]);
+const EPHEMERAL: Keep = Fields(&[(
+    "ephemeral",
+    Fields(&[("volumeClaimTemplate", Fields(&[("spec", CLAIM)]))]),
+)]);
 const WORKLOAD_SPEC: Keep = Fields(&[
     ("replicas minReadySeconds podManagementPolicy", Plain),
     ("progressDeadlineSeconds", Plain),
-    ("strategy", STRATEGY),
+    ("strategy updateStrategy", STRATEGY),
     ("volumeClaimTemplates", Fields(&[("spec", CLAIM)])),
     (
         "persistentVolumeClaimRetentionPolicy",
@@ -403,6 +419,7 @@ const LIMIT: Keep = Fields(&[
     ("type", Plain),
     ("default defaultRequest min max maxLimitRequestRatio", Pairs),
 ]);
+const FLAGS: Keep = Fields(&[("metadata", METADATA), ("spec", Pairs)]);
 /// A request that has failed.
 const STATUS: Keep = Fields(&[
     ("code message", Plain),
@@ -461,6 +478,7 @@ pub(super) fn allowed(object: &Value, listed: &str) -> Value {
         "ResourceQuota" => QUOTA,
         "LimitRange" => LIMIT_RANGE,
         "PodDisruptionBudget" => BUDGET,
+        CONTROLLER_FLAGS => FLAGS,
         "Status" | "UnreadResource" => STATUS,
         _ => WORKLOAD,
     };
@@ -487,7 +505,19 @@ pub(super) fn allowed(object: &Value, listed: &str) -> Value {
     if let Some(kinds) = metric_kinds(object) {
         annotate(&mut kept, METRIC_KIND, kinds);
     }
+    if let Some(delay) = metric_delay(object) {
+        annotate(&mut kept, METRIC_DELAY, delay);
+    }
     kept
+}
+
+/// The age of a ScaledObject's oldest metric, which only its whole triggers show.
+fn metric_delay(object: &Value) -> Option<String> {
+    let scaled = (object["kind"] == "ScaledObject").then(|| ScaledObject::read(object))?;
+    let metrics = scaled.unpaused["spec"]["metrics"].as_array()?.iter();
+    let ages = metrics.filter_map(|metric| MetricKind::age(metric, object));
+
+    Some(ages.max_by_key(|age| age.seconds())?.to_string())
 }
 
 /// The kinds of a ScaledObject's metrics, which only its whole triggers show.
@@ -518,6 +548,7 @@ fn metric_kinds(object: &Value) -> Option<String> {
 fn has_harmless_message(event: &Value) -> bool {
     let reasons = [
         "FailedCreate",
+        "FailedBinding",
         "NotTriggerScaleUp",
         "ScalingReplicaSet",
         "KEDAScaleTargetActivated",
@@ -551,6 +582,11 @@ impl Keep {
 
         match (self, value) {
             (Self::Whole, _) => Some(value.clone()),
+            (Self::EphemeralVolumes, Value::Array(volumes)) => {
+                let ephemeral = volumes.iter().filter(|it| it["ephemeral"].is_object());
+                let kept: Vec<_> = ephemeral.filter_map(|it| EPHEMERAL.of(it)).collect();
+                (!kept.is_empty()).then(|| kept.into())
+            }
             (_, Value::Array(items)) => Some(items.iter().filter_map(|it| self.of(it)).collect()),
             (Plain | Selector, Value::String(_) | Value::Number(_) | Value::Bool(_)) => {
                 Some(value.clone())

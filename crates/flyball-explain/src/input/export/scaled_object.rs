@@ -2,6 +2,7 @@
 
 use flyball_api::autoscaling::v2::MetricSpec;
 use flyball_api::json::{annotate, items};
+use flyball_api::metric_kind::age::METRIC_DELAY;
 use flyball_api::metric_kind::kind::METRIC_KIND;
 use flyball_api::object;
 use flyball_api::simulation::annotations::METRIC_NAMES;
@@ -67,9 +68,10 @@ pub(super) fn add_metric_names(scaled: &mut Value, hpa: &Value) {
 
 /// Lets the HPA stand for its ScaledObject, and returns a warning.
 pub(super) fn leave_out(scaled: &Value, hpa: &mut Value) -> String {
-    let kinds = &scaled["metadata"]["annotations"][METRIC_KIND];
-    if kinds.is_string() {
-        annotate(hpa, METRIC_KIND, kinds.clone());
+    for name in [METRIC_KIND, METRIC_DELAY] {
+        if let Some(text) = scaled["metadata"]["annotations"][name].as_str() {
+            annotate(hpa, name, text);
+        }
     }
 
     format!(

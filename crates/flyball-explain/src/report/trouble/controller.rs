@@ -5,6 +5,7 @@ use flyball_core::behavior::bounds::Limit;
 use flyball_core::behavior::stabilize::Held;
 use flyball_core::time::{Instant, Span};
 use flyball_hpa::messages::heartbeat::Heartbeat;
+use flyball_hpa::shown::status_manager;
 
 use super::Finding;
 use super::period::{is_scale_up_due, status_age};
@@ -13,7 +14,6 @@ use crate::change::Next;
 use crate::evidence::late::LateSyncs;
 use crate::evidence::status::End;
 use crate::evidence::witness::has_newer_values;
-use crate::input::situation::status_manager;
 use crate::report::activity::SILENCE_MIN;
 use crate::report::cluster_cause::ClusterCause;
 use crate::state::State;

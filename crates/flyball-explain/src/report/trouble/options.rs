@@ -5,6 +5,7 @@ use flyball_api::options::names::{PAUSED, PAUSED_UNTIL, SAFER_RULES, short};
 use flyball_api::{options, time};
 use flyball_core::options::{self as core, OVERRIDDEN, Override};
 use flyball_hpa::keda::Owner;
+use flyball_hpa::shown::ScaledBy;
 use serde::Deserialize as _;
 use serde_json::Value;
 
@@ -14,7 +15,7 @@ use super::subject::{Subject, items};
 use crate::change::Next;
 use crate::evidence::keda;
 use crate::input::gaps::Gap;
-use crate::report::options::{Chosen, ScaledBy};
+use crate::report::options::Chosen;
 use crate::state::State;
 use crate::statement::{Id, Statement};
 use crate::words::count;

@@ -82,7 +82,7 @@ pub(super) fn raise(subject: &Subject<'_>, room: &QuotaRoom, pods: i32) -> Optio
 
 /// `8 pods, and 2 more during a rollout`.
 pub(super) fn pods_with_surge(room: &QuotaRoom, pods: i32) -> String {
-    match room.surge(pods) {
+    match room.rollout(pods).added {
         0 => count(pods, "pod"),
         surge => format!("{}, and {surge} more during a rollout", count(pods, "pod")),
     }

@@ -16,6 +16,40 @@ use crate::words::count;
 const RETRY_MAX: Span = Span::seconds(1020);
 
 pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
+    refused_pod(subject).or_else(|| refused_claim(subject))
+}
+
+/// The claim of an ephemeral volume is created after its pod, so only that pod's event shows the refusal.
+fn refused_claim(subject: &Subject<'_>) -> Option<Finding> {
+    let pods = subject.case.situation.pods.iter();
+    let pending = pods.filter(|pod| pod.status.phase == "Pending");
+    let is_refusal = |event: &Value| {
+        event["reason"] == "FailedBinding" && text(&event["message"]).contains("exceeded quota")
+    };
+    let events: Vec<_> = pending
+        .filter_map(|pod| subject.event("Pod", &pod.metadata.name, is_refusal))
+        .collect();
+
+    let mut room = quota::room(subject);
+    let name = room.add_refusal(text(&events.first()?["message"]))?;
+    let text = format!(
+        "{} of {} can't start, because the quota {name} allows no more volume claims.",
+        count(i64::try_from(events.len()).ok()?, "pod"),
+        subject.name
+    );
+
+    let advice = format!(
+        "Raise {} in the quota, or make the ephemeral volumes smaller.",
+        room.allowed()?.resource
+    );
+    let object = format!("resourcequota/{name}");
+    let next = subject.kubectl(Next::new(Id::Quota, advice), &["describe", &object]);
+    let short = format!("quota {name} allows no more claims");
+    let finding = Finding::new(State::Failing, short, text, next);
+    Some(finding.with_obstacle(Obstacle::AddedPodsFail))
+}
+
+fn refused_pod(subject: &Subject<'_>) -> Option<Finding> {
     let message = refusal(subject)?;
     let scale = subject.case.situation.scale.as_ref().ok()?;
     let wanted = scale.spec.replicas;

@@ -57,7 +57,7 @@ pub(super) fn sentence(
     };
 
     let size = shortage(&world.workloads[autoscaler.target], most).unwrap_or(size);
-    let overload = overload(autoscaler, figures, usage, is_stuck);
+    let overload = overload(autoscaler, figures, usage, &syncs.reports, is_stuck);
     let is_other_overloaded =
         usage.overload_seconds > 0 && usage.line.as_ref().is_some_and(|it| !it.is_queue);
     let overload = match usage.waits {
@@ -169,7 +169,13 @@ fn root_cause(error: &str) -> String {
 }
 
 /// The overload. If there is none, the time above the target is added where it explains the size.
-fn overload(autoscaler: &Autoscaler, figures: &Figures, usage: &Usage, is_stuck: bool) -> String {
+fn overload(
+    autoscaler: &Autoscaler,
+    figures: &Figures,
+    usage: &Usage,
+    syncs: &[SyncReport],
+    is_stuck: bool,
+) -> String {
     let mut text = usage.overload();
     let Some(line) = &usage.line else {
         return text;
@@ -179,8 +185,13 @@ fn overload(autoscaler: &Autoscaler, figures: &Figures, usage: &Usage, is_stuck:
     }
     let tolerated =
         |it: MetricFigures| it.target_percent * (1.0 + autoscaler.policy.settings.tolerance);
-    // The peak leaves out the time without pods.
+    let is_above_band = |sync: &SyncReport| {
+        let both = sync.ratio.zip(sync.band);
+        both.is_some_and(|(ratio, [_, highest])| ratio.0 > highest.0)
+    };
+    // The peak leaves out the time without pods, and the syncs leave out the time between them.
     let is_tolerated = figures.replicas_final > 0
+        && !syncs.iter().any(is_above_band)
         && figures
             .worst()
             .is_some_and(|it| it.peak_percent <= tolerated(it));

@@ -1,13 +1,13 @@
 //! Delays the metrics of a workload that come from a slow monitoring service.
 
+use flyball_api::metric_kind::age::MetricAge;
 use flyball_api::metric_kind::kind::MetricKind;
-use flyball_api::metric_kind::queue_scalers::MetricAge;
 use flyball_text::screen::duration::duration_in_words;
 use serde_json::{Value, json};
 
 use crate::scenario::keda::loaded;
 
-/// Sets the `scrape` of a scenario's workload to that of its oldest metric, and returns a note. `manifest` is the autoscaler that the user
+/// Sets the `scrape` of a scenario's workload to that of its oldest metric, and returns a note unless the user has stated it. `manifest` is the autoscaler that the user
 /// has written. `None` if no metric is known to be old.
 ///
 /// A workload has one `scrape` for all its metrics. So one that it already has only gives way for a simulated queue.
@@ -16,7 +16,7 @@ pub fn apply_metric_age(manifest: &Value, workload: &mut Value) -> Option<String
     let ages = metrics
         .iter()
         .filter_map(|it| MetricKind::age(it, manifest));
-    let age = ages.max_by_key(|it| it.interval + it.window + it.lag)?;
+    let age = ages.max_by_key(|it| it.seconds())?;
 
     let MetricAge {
         source,
@@ -32,6 +32,10 @@ pub fn apply_metric_age(manifest: &Value, workload: &mut Value) -> Option<String
 
     let [every, over, later] = [interval, window, lag].map(|seconds| format!("{seconds}s"));
     workload["scrape"] = json!({"interval": every, "window": over, "lag": later});
+
+    if MetricAge::annotated(manifest).is_some() {
+        return None;
+    }
 
     let part = |words: &str, seconds| {
         (seconds > 0).then(|| format!(", {words} {}", duration_in_words(seconds)))

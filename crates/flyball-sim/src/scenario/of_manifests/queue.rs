@@ -13,6 +13,9 @@ use crate::scenario::load_argument::Wish;
 use crate::scenario::metric::Metric;
 use crate::scenario::queues::{CustomMetric, shutdown_seconds};
 
+const NO_DELAY: &str =
+    "assuming that the metric has no delay; --set metric-delay=lag=1m changes it";
+
 pub(super) struct Queue {
     name: String,
     /// The metric that counts its running jobs, if that is another one.
@@ -67,6 +70,7 @@ impl Queue {
 
         notes.extend(read(&fields).map(|queue| in_words(&queue, wish.watched())));
         notes.extend(workers.assumptions(MetricKind::has_usual_prefetch(&spec, manifest)));
+        notes.extend(MetricKind::guessed_age(&spec, manifest).map(|_| NO_DELAY.to_owned()));
 
         let running = metrics.iter().find(|it| it.is_running());
         Ok(Self {

@@ -40,7 +40,7 @@ pub(super) fn apply(
 
     let unknown = |quota| {
         format!(
-            "{name}: the ResourceQuota {quota} is left out, because it is not known whether it applies"
+            "{name}: the ResourceQuota {quota} is left out, because it is not known whether it applies, or because an amount is no quantity such as 3Gi"
         )
     };
     let mut notes: Vec<_> = room.unjudged().iter().map(unknown).collect();

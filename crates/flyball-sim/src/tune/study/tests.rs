@@ -27,7 +27,7 @@ fn world(duration: &str, seed: u64, cpu: &Value) -> World {
         ("duration", json!(duration)),
         ("seed", json!(seed)),
         ("load.cpu", cpu.clone()),
-        ("scrape", of_manifests::metrics_server()),
+        ("scrape", of_manifests::shown::Shown::default().scrape()),
     ];
     scenario(&changes).world().unwrap()
 }

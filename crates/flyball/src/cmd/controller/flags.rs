@@ -15,6 +15,7 @@ use flyball_core::policy::{Options, Profile};
 use flyball_core::release::Release;
 use flyball_core::safer::SaferRule;
 use flyball_hpa::settings::Controller;
+use flyball_hpa::shown::ControllerFlags;
 
 use crate::go_flag;
 use crate::release::{self, Choice, Named};
@@ -45,25 +46,25 @@ pub(crate) struct AutoscalerArgs {
 /// The flags that decisions depend on. `flyball explain` takes them, too.
 #[derive(Clone, Debug, clap::Args)]
 pub(crate) struct DecisionArgs {
-    /// Time between two syncs of an autoscaler that has no sync period of its own
-    #[arg(long, value_name = "DURATION", default_value = "15s", value_parser = go_flag::period)]
-    horizontal_pod_autoscaler_sync_period: Duration,
+    /// Time between two syncs of an autoscaler that has no sync period of its own [default: 15s]
+    #[arg(long, value_name = "DURATION", value_parser = go_flag::period)]
+    horizontal_pod_autoscaler_sync_period: Option<Duration>,
 
-    /// How long a high recommendation prevents scaling down if spec.behavior is not set
-    #[arg(long, value_name = "DURATION", default_value = "5m0s", value_parser = go_flag::duration)]
-    horizontal_pod_autoscaler_downscale_stabilization: Duration,
+    /// How long a high recommendation prevents scaling down if spec.behavior is not set [default: 5m0s]
+    #[arg(long, value_name = "DURATION", value_parser = go_flag::duration)]
+    horizontal_pod_autoscaler_downscale_stabilization: Option<Duration>,
 
-    /// How far the ratio of usage to target may be from 1 without a change, if the HPA has no tolerance
-    #[arg(long, value_name = "FRACTION", default_value_t = 0.1, value_parser = go_flag::number)]
-    horizontal_pod_autoscaler_tolerance: f64,
+    /// How far the ratio of usage to target may be from 1 without a change, if the HPA has no tolerance [default: 0.1]
+    #[arg(long, value_name = "FRACTION", value_parser = go_flag::number)]
+    horizontal_pod_autoscaler_tolerance: Option<f64>,
 
-    /// For this time after its start, a pod's CPU usage is used only while it is ready
-    #[arg(long, value_name = "DURATION", default_value = "5m0s", value_parser = go_flag::duration)]
-    horizontal_pod_autoscaler_cpu_initialization_period: Duration,
+    /// For this time after its start, a pod's CPU usage is used only while it is ready [default: 5m0s]
+    #[arg(long, value_name = "DURATION", value_parser = go_flag::duration)]
+    horizontal_pod_autoscaler_cpu_initialization_period: Option<Duration>,
 
-    /// For this time after its start, a pod that is not ready counts as starting
-    #[arg(long, value_name = "DURATION", default_value = "30s", value_parser = go_flag::duration)]
-    horizontal_pod_autoscaler_initial_readiness_delay: Duration,
+    /// For this time after its start, a pod that is not ready counts as starting [default: 30s]
+    #[arg(long, value_name = "DURATION", value_parser = go_flag::duration)]
+    horizontal_pod_autoscaler_initial_readiness_delay: Option<Duration>,
 
     /// Feature gates, such as HPAScaleToZero=false
     #[arg(
@@ -101,22 +102,53 @@ impl DecisionArgs {
     }
 
     fn config(&self) -> Config {
+        let usual = Config::default();
+
         Config {
             options: Options {
                 safer: self.safer_rules.iter().copied().collect(),
                 ..Options::default()
             },
-            sync_period: self.horizontal_pod_autoscaler_sync_period,
-            downscale_stabilization: self.horizontal_pod_autoscaler_downscale_stabilization,
-            tolerance: self.horizontal_pod_autoscaler_tolerance,
-            cpu_initialization_period: self.horizontal_pod_autoscaler_cpu_initialization_period,
-            initial_readiness_delay: self.horizontal_pod_autoscaler_initial_readiness_delay,
+            sync_period: self
+                .horizontal_pod_autoscaler_sync_period
+                .unwrap_or(usual.sync_period),
+            downscale_stabilization: self
+                .horizontal_pod_autoscaler_downscale_stabilization
+                .unwrap_or(usual.downscale_stabilization),
+            tolerance: self
+                .horizontal_pod_autoscaler_tolerance
+                .unwrap_or(usual.tolerance),
+            cpu_initialization_period: self
+                .horizontal_pod_autoscaler_cpu_initialization_period
+                .unwrap_or(usual.cpu_initialization_period),
+            initial_readiness_delay: self
+                .horizontal_pod_autoscaler_initial_readiness_delay
+                .unwrap_or(usual.initial_readiness_delay),
             gates: self.gates(Gates::default()),
             profile: match self.profile {
                 Some(Named::Arithmetic(profile)) => profile,
                 _ => Profile::default(),
             },
-            ..Config::default()
+            ..usual
+        }
+    }
+
+    /// Those that the user has given, also with their default values.
+    pub(crate) fn given(&self) -> ControllerFlags {
+        let millis = |time: Option<Duration>| time?.as_millis().try_into().ok();
+
+        ControllerFlags {
+            tolerance: self.horizontal_pod_autoscaler_tolerance,
+            sync_period_ms: millis(self.horizontal_pod_autoscaler_sync_period),
+            downscale_stabilization_ms: millis(
+                self.horizontal_pod_autoscaler_downscale_stabilization,
+            ),
+            cpu_initialization_period_ms: millis(
+                self.horizontal_pod_autoscaler_cpu_initialization_period,
+            ),
+            initial_readiness_delay_ms: millis(
+                self.horizontal_pod_autoscaler_initial_readiness_delay,
+            ),
         }
     }
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use flyball_api::metric_kind::age::{METRIC_DELAY, MetricAge};
 use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
 use flyball_text::screen::duration::duration_in_words;
 use flyball_workloads::load::jobs::{JobQueue, JobVariation};
@@ -38,6 +39,9 @@ pub(super) struct Origins {
     job_variation: Origin,
     startup: Origin,
     prefetch: Origin,
+    /// A plausible age of the metric, if its own is not known and this one is longer than the simulated one.
+    #[serde(skip)]
+    guessed_age: Option<MetricAge>,
 }
 
 /// Another value for a guessed fact.
@@ -50,6 +54,8 @@ pub(super) enum Guess {
     Startup(i64),
     /// A pod holds so many jobs.
     Prefetch(i64),
+    /// The metric is so old.
+    Delay(MetricAge),
 }
 
 impl Origins {
@@ -57,12 +63,19 @@ impl Origins {
     pub(super) fn of(queue: &ReadQueue<'_>, workload: &Workload, manifest: &Value) -> Self {
         let jobs = queue.jobs;
         let is_annotated = manifest["metadata"]["annotations"][METRIC_KIND].is_string();
-        let is_prefetch_usual = MetricKind::has_usual_prefetch(&queue.metric_spec(), manifest);
+        let metric = queue.metric_spec();
+        let is_prefetch_usual = MetricKind::has_usual_prefetch(&metric, manifest);
+
+        let scrape = &workload.scrape;
+        let simulated = (scrape.interval_ms + scrape.lag_ms) / 1000;
+        let guessed_age = MetricKind::guessed_age(&metric, manifest)
+            .filter(|age| jobs.has_whole_jobs && age.seconds() > simulated);
 
         Self {
             counted_jobs: match jobs.counts_running {
                 None if !jobs.shows_running() => Origin::Guessed,
                 _ if is_annotated => Origin::Given,
+                _ if MetricKind::counts_all_when_long(&metric, manifest) => Origin::Guessed,
                 _ => Origin::Read,
             },
             // A scenario with `serves` states that its work is even.
@@ -76,6 +89,7 @@ impl Origins {
                 None if is_prefetch_usual && jobs.has_whole_jobs => Origin::Guessed,
                 None => Origin::Read,
             },
+            guessed_age,
         }
     }
 
@@ -93,7 +107,8 @@ impl Origins {
         ];
 
         let guessed = all.into_iter().filter(|(it, _)| *it == Origin::Guessed);
-        guessed.map(|(_, guess)| guess).collect()
+        let guesses = guessed.map(|(_, guess)| guess);
+        guesses.chain(self.guessed_age.map(Guess::Delay)).collect()
     }
 }
 
@@ -121,6 +136,11 @@ impl Guess {
                 // Prefetch does most harm when a job waits behind a longer one.
                 queue.variation.get_or_insert(JobVariation::Moderate);
             }),
+            Self::Delay(age) => {
+                let target = Arc::make_mut(&mut world.workloads[world.autoscalers[at].target]);
+                target.scrape.interval_ms = age.interval * 1000;
+                target.scrape.lag_ms = age.lag * 1000;
+            }
             Self::Startup(seconds) => {
                 let target = Arc::make_mut(&mut world.workloads[world.autoscalers[at].target]);
 
@@ -142,6 +162,12 @@ impl Guess {
                 format!("a pod takes {} to start", duration_in_words(seconds))
             }
             Self::Prefetch(held) => format!("a pod holds {held} jobs"),
+            Self::Delay(age) => {
+                format!(
+                    "the metric is up to {} old",
+                    duration_in_words(age.seconds())
+                )
+            }
         }
     }
 
@@ -156,6 +182,9 @@ impl Guess {
                 "A readiness probe or --set startup=10s gives the real time.".to_owned()
             }
             Self::Prefetch(_) => "--prefetch gives the jobs that your pods hold.".to_owned(),
+            Self::Delay(_) => {
+                format!("The annotation {METRIC_DELAY} gives the real delay, such as interval=10s.")
+            }
         }
     }
 }

@@ -74,7 +74,7 @@ impl Service {
         let share = growth.saturating_mul(count(rooms.len()));
 
         let room = QuotaRoom::new(&workload, running.as_ref(), self.existing(), &self.others);
-        let pods = new.maximum.saturating_add(room.surge(new.maximum));
+        let pods = new.maximum.saturating_add(room.rollout(new.maximum).added);
         let alone = room
             .allowed()
             .filter(|it| it.pods < pods)
@@ -131,7 +131,7 @@ impl Service {
 
             let existing = replicas(&scaled["status"]["replicas"]);
             let room = QuotaRoom::new(template, None, existing, &self.others);
-            let pods = maximum.saturating_add(room.surge(maximum));
+            let pods = maximum.saturating_add(room.rollout(maximum).added);
             Some((room, pods))
         });
         rooms.collect()

@@ -9,7 +9,7 @@ use super::service::Service;
 use super::start::StartRecord;
 use super::{Hold, Size, Sizes};
 use crate::engine::world::World;
-use crate::scenario::of_manifests::metrics_server;
+use crate::scenario::of_manifests::shown::Shown;
 use crate::scenario::read::Document;
 use crate::tune::study::verdict::Verdict;
 use crate::tune::study::{Fields, Goal, Study};
@@ -146,7 +146,7 @@ impl Case {
         flyball_api::pod::availability::Availability::of(&self.workload, &self.others)
             .write_to(&mut workload);
 
-        let entry = json!({"deployment": workload, "hpa": self.hpa, "load": self.load, "startup": 30, "scrape": metrics_server()});
+        let entry = json!({"deployment": workload, "hpa": self.hpa, "load": self.load, "startup": 30, "scrape": Shown::default().scrape()});
         let text = json!({"duration": self.days * 86_400, "workloads": [entry]}).to_string();
         let document = Document::read(text.as_bytes(), &|_| Err(String::new())).unwrap();
         document.scenario().unwrap().world().unwrap()
