@@ -66,7 +66,7 @@ impl Case {
 }
 
 /// The two days sync at different moments. So the period is the longest that Kubernetes alone has had, with the time of its reads. And
-/// it counts from the end of an outage, because it is luck whether a sync comes just before one.
+/// it counts from a sync at the end of an outage, because it is luck whether a sync comes just before one.
 #[test]
 fn no_scale_up_is_more_than_one_global_period_later_than_without_flyball() {
     for seed in seeds() {
@@ -81,6 +81,7 @@ fn no_scale_up_is_more_than_one_global_period_later_than_without_flyball() {
                 let syncs = alone.built_in.reads.within(hpa, 0..end);
                 let gaps = syncs.windows(2).map(|pair| pair[1].sent - pair[0].sent);
                 let period = gaps.fold(0.0, f64::max);
+                let reading = period - GLOBAL_SECONDS;
 
                 let scale_ups = with.objects.scale_ups(hpa);
                 assert_eq!(scale_ups.len() as u64, JUMPS);
@@ -89,7 +90,7 @@ fn no_scale_up_is_more_than_one_global_period_later_than_without_flyball() {
                     let outage = seconds
                         .rev()
                         .find(|second| case.refusals.is_outage(*second));
-                    let from = outage.map_or(without, |last| (last + 1) as f64);
+                    let from = outage.map_or(without, |last| (last + 1) as f64 + reading);
                     latest = latest.max((scaled - from) / period);
                 }
             }
