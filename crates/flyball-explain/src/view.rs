@@ -383,6 +383,20 @@ pub(crate) fn metric_name(metric: &Metric) -> &str {
     }
 }
 
+/// How the figures of a metric are printed. A target such as `600Mi` shows that they are bytes, whatever the metric is.
+pub(crate) fn printed_unit(metric: &Metric) -> Unit {
+    const MEBIBYTE_MILLI: i64 = 1000 << 20;
+
+    match metric.aim() {
+        Aim::AverageValue(target) | Aim::Value(target)
+            if target > 0 && target % MEBIBYTE_MILLI == 0 =>
+        {
+            Unit::Memory
+        }
+        _ => unit(metric),
+    }
+}
+
 /// What the figures of a metric count.
 pub(crate) fn unit(metric: &Metric) -> Unit {
     match metric.resource().map(AsRef::as_ref) {

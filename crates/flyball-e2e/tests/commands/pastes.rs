@@ -462,3 +462,18 @@ fn a_target_that_is_printed_as_zero_decides_nothing() {
     let row = "web   Deployment/web   0/0   1   10   1   2m45s";
     check(&answer(row), "unknown", &["too little of its status"], &[]);
 }
+
+#[test]
+fn a_table_keeps_the_unit_of_a_target_in_bytes() {
+    let row = "ledger Deployment/ledger 209715200333m/600Mi, 4%/70% 3 12 3 2d";
+    let (_, out, _) = explain(row, &[]);
+    assert!(out.contains("200Mi (target 600Mi)"), "{out}");
+    assert!(!out.contains("629145600"), "{out}");
+}
+
+#[test]
+fn a_pasted_event_says_which_metric_was_above_its_target() {
+    let event = "2m Normal SuccessfulRescale horizontalpodautoscaler/web New size: 6; reason: pods metric sessions above target";
+    let (_, out, _) = explain(event, &["-o", "json"]);
+    assert!(out.contains("sessions was above its target"), "{out}");
+}

@@ -594,12 +594,6 @@ fn key(object: &Value) -> String {
     )
 }
 
-/// Manifests often leave the namespace out.
-fn in_namespace(object: &Value, namespace: &str) -> bool {
-    let own = text(object, "/metadata/namespace");
-    own.is_empty() || own == namespace
-}
-
 fn matches(selector: &Selector, object: &Value) -> bool {
     selector.matches_with(|label| object["metadata"]["labels"][label].as_str())
 }

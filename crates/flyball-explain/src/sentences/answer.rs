@@ -431,7 +431,7 @@ pub(crate) fn compare(metric: &MetricView<'_>) -> String {
         return format!("{name} is unknown");
     };
 
-    let unit = metric.unit();
+    let unit = crate::view::printed_unit(metric.metric);
     let target_text = amount(target as f64, unit);
     let is_total = metric.metric.is_object() || metric.metric.is_external();
 
@@ -480,7 +480,7 @@ pub(crate) fn product(metric: &MetricView<'_>, wanted: i32) -> String {
     let exact = number(exact);
     match metric.metric.aim() {
         Aim::AverageValue(target) if metric.metric.is_object() || metric.metric.is_external() => {
-            let unit = metric.unit();
+            let unit = crate::view::printed_unit(metric.metric);
             let total = amount(measure.usage as f64, unit);
             let target = amount(target as f64, unit);
             format!("{total} / {target} is {exact}{rounded}")

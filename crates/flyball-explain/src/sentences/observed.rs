@@ -463,7 +463,7 @@ fn hint(status: &Status<'_>) -> String {
 /// `CPU is at 83% (target 80%)`.
 pub(crate) fn compare(figure: &Figure) -> String {
     let name = crate::words::in_prose(&figure.name);
-    let unit = view::unit(&figure.metric);
+    let unit = view::printed_unit(&figure.metric);
     let [value, target] = [figure.value, figure.target].map(|one| amount(one as f64, unit));
     match figure.metric.aim() {
         Aim::Utilization(_) => {

@@ -5,7 +5,7 @@ use flyball_hpa::metrics_list::{MetricList, PodMetricsList};
 use flyball_series::source::request::plural;
 use serde_json::{Value, json};
 
-use super::{Bundle, BundleError, in_namespace, matches, read, text};
+use super::{Bundle, BundleError, matches, read, text};
 use crate::input::served::{Absent, Custom, External, Served};
 
 impl Bundle {
@@ -16,27 +16,18 @@ impl Bundle {
     ) -> Result<Served, BundleError> {
         let mut served = Served::default();
 
-        let loose = self.of("PodMetrics");
-        let lists = self.of("PodMetricsList").iter();
-        let lists = lists.filter(|list| {
+        let is_own = |list: &Value| {
             let place = text(list, "/metadata/selfLink");
             place.is_empty() || place.contains(&format!("/namespaces/{namespace}/"))
-        });
-        let mut is_served = !loose.is_empty();
-        let mut items: Vec<&Value> = loose.iter().collect();
-        // The server has applied the selector to a collected list, and not every server returns labels.
-        let is_selected =
-            lists.clone().any(|list| asked(list).is_some()) && self.of("PodMetricsList").len() == 1;
-        for list in lists {
-            is_served = true;
-            items.extend(list["items"].as_array().into_iter().flatten());
-        }
-        if is_served {
-            let selected = |item: &&Value| {
-                in_namespace(item, namespace)
-                    && (is_selected || selector.is_none_or(|selector| matches(selector, item)))
-            };
-            let items: Vec<_> = items.into_iter().filter(selected).collect();
+        };
+        let lists = self.of("PodMetricsList");
+        if !self.of("PodMetrics").is_empty() || lists.iter().any(is_own) {
+            // The server has applied the selector to a collected list, and not every server returns labels.
+            let is_selected = matches!(lists, [only] if is_own(only) && asked(only).is_some());
+            let selector = selector.filter(|_| !is_selected);
+
+            let mut items = self.usage(namespace, selector, is_own);
+            items.retain(|item| selector.is_none_or(|selector| matches(selector, item)));
             served.resource = Some(read::<PodMetricsList>(&json!({"items": items}))?);
         }
 

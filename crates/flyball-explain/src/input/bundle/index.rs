@@ -4,11 +4,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use flyball_api::json::items;
 use flyball_api::selector::Selector;
 use flyball_manifest::target::SimilarNames;
 use serde_json::Value;
 
 use super::{Bundle, KIND, key, text};
+
+/// The name under which the index has the items of all PodMetricsLists, as if they were a kind.
+const LISTED_USAGE: &str = "PodMetricsList.items";
 
 /// What an object is found by.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,6 +35,8 @@ pub(super) struct Index {
     autoscalers: BTreeMap<String, usize>,
     /// The kinds in lower case and the names of all objects but pods and events.
     names: BTreeSet<(String, String)>,
+    /// For each position of [`LISTED_USAGE`], that of its list and its own in that list.
+    listed_usage: Vec<(usize, usize)>,
 }
 
 impl Bundle {
@@ -48,6 +54,25 @@ impl Bundle {
         let all = self.of(kind);
         let positions = self.index().find(kind, namespace, by);
         positions.into_iter().map(|position| &all[position])
+    }
+
+    /// The PodMetrics that a selector may select: those that are objects of their own, and the items of the lists that are `wanted`.
+    pub(super) fn usage(
+        &self,
+        namespace: &str,
+        selector: Option<&Selector>,
+        is_wanted: impl Fn(&Value) -> bool,
+    ) -> Vec<&Value> {
+        let index = self.index();
+        let of = |kind| index.candidates(kind, namespace, selector).into_iter();
+
+        let loose = of("PodMetrics").map(|position| &self.of("PodMetrics")[position]);
+        let listed = of(LISTED_USAGE).filter_map(|position| {
+            let (list, item) = index.listed_usage[position];
+            let list = &self.of("PodMetricsList")[list];
+            is_wanted(list).then(|| &list["items"][item])
+        });
+        loose.chain(listed).collect()
     }
 
     /// The events of a namespace that are about an object with this name.
@@ -115,13 +140,13 @@ impl Index {
         let mut index = Self::default();
         for (kind, objects) in kinds {
             for (position, object) in objects.iter().enumerate() {
-                let namespace = text(object, "/metadata/namespace");
-                let of_kind = index
-                    .positions
-                    .entry((kind.clone(), namespace.to_owned()))
-                    .or_default();
-                for by in keys(kind, object) {
-                    of_kind.entry(by).or_default().push(position);
+                index.add(kind, object, position);
+
+                if kind == "PodMetricsList" {
+                    for (number, item) in items(&object["items"]).enumerate() {
+                        index.add(LISTED_USAGE, item, index.listed_usage.len());
+                        index.listed_usage.push((position, number));
+                    }
                 }
 
                 if is_workload_kind(kind) {
@@ -141,6 +166,17 @@ impl Index {
         index
     }
 
+    fn add(&mut self, kind: &str, object: &Value, position: usize) {
+        let namespace = text(object, "/metadata/namespace");
+        let of_kind = self
+            .positions
+            .entry((kind.to_owned(), namespace.to_owned()))
+            .or_default();
+        for by in keys(kind, object) {
+            of_kind.entry(by).or_default().push(position);
+        }
+    }
+
     pub(super) fn autoscaler(&self, wanted: &str) -> Option<usize> {
         self.autoscalers.get(wanted).copied()
     }
@@ -158,21 +194,26 @@ impl Index {
         found
     }
 
-    /// The pods that a selector may select: those with the rarest of the labels that it requires.
+    /// The pods that a selector may select.
     pub(super) fn pods(&self, namespace: &str, selector: &Selector) -> Vec<usize> {
-        let text = selector.to_string();
+        self.candidates("Pod", namespace, Some(selector))
+    }
+
+    /// The objects with the rarest of the labels that a selector requires.
+    fn candidates(&self, kind: &str, namespace: &str, selector: Option<&Selector>) -> Vec<usize> {
+        let text = selector.map(Selector::to_string).unwrap_or_default();
         let required = text
             .split(',')
             .filter(|one| one.contains('=') && !one.contains('!'));
         let labels = required.map(|one| By::Label(one.replace("==", "=")));
         let count = |by: &By| {
-            self.lists("Pod", namespace, by)
+            self.lists(kind, namespace, by)
                 .map(<[usize]>::len)
                 .iter()
                 .sum::<usize>()
         };
         let rarest = labels.min_by_key(count);
-        self.find("Pod", namespace, &rarest.unwrap_or(By::Namespace))
+        self.find(kind, namespace, &rarest.unwrap_or(By::Namespace))
     }
 
     fn lists(&self, kind: &str, namespace: &str, by: &By) -> [&[usize]; 2] {
@@ -195,7 +236,7 @@ fn keys(kind: &str, object: &Value) -> Vec<By> {
         "VerticalPodAutoscaler" => {
             keys.push(By::Subject(text(object, "/spec/targetRef/name").to_owned()));
         }
-        "Pod" => {
+        "Pod" | "PodMetrics" | LISTED_USAGE => {
             let labels = object["metadata"]["labels"]
                 .as_object()
                 .into_iter()

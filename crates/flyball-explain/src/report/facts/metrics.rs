@@ -269,6 +269,6 @@ fn show(metric: &MetricView<'_>, value: f64) -> String {
     if metric.is_utilization() {
         format!("{value:.0}%")
     } else {
-        amount(value, metric.unit())
+        amount(value, crate::view::printed_unit(metric.metric))
     }
 }

@@ -155,8 +155,9 @@ fn last_event(subject: &Subject<'_>) -> Option<Statement> {
 fn last_change(writes: &[Write<'_>]) -> Option<Statement> {
     let write = writes.iter().rfind(|write| write.error.is_none())?;
     let when = write.age.map(|age| format!(" ({} ago)", span(age)));
+    let metric = write.metric.unwrap_or("a metric");
     let why = match write.why {
-        Why::Grow => ", because a metric was above its target",
+        Why::Grow => &format!(", because {metric} was above its target"),
         Why::Shrink => ", because all metrics were below their targets",
         Why::BelowMinimum => ", because it was below minReplicas",
         Why::AboveMaximum => ", because it was above maxReplicas",
