@@ -1,5 +1,6 @@
 //! What a command can't check in a cluster: KEDA's ScaledJobs, and the kinds that it could not list.
 
+use flyball_api::kinds::TWINS;
 use flyball_client::path::collection;
 use flyball_explain::input::unread::{NotRead, SCALED_JOB, WhyNotRead};
 use serde_json::Value;
@@ -30,6 +31,15 @@ pub async fn scaled_jobs(cluster: &Cluster, namespace: Option<&str>) -> Option<N
 pub(crate) async fn has_scaled_jobs(cluster: &Cluster, namespace: Option<&str>) -> bool {
     let found = scaled_jobs(cluster, namespace).await;
     found.is_some_and(|jobs| jobs.why == WhyNotRead::Unsupported)
+}
+
+/// The twins, if they are installed and can't be listed. The list of the autoscalers then leaves them out.
+pub(crate) async fn unread_twins(cluster: &Cluster, namespace: Option<&str>) -> Option<NotRead> {
+    match cluster.try_list(TWINS, namespace).await {
+        Ok(()) | Err(ClusterError::Missing(_)) => None,
+        Err(_) if !cluster.may_have(TWINS).await => None,
+        Err(error) => Some(not_listed(TWINS.short_name(), &error)),
+    }
 }
 
 /// A resource whose list has failed with this error.

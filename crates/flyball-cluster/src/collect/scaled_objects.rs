@@ -18,7 +18,7 @@ use super::list::{List, Object};
 use super::requests::Requests;
 use crate::client::Cluster;
 use crate::collect::all_autoscalers::autoscalers;
-use crate::unchecked::scaled_jobs;
+use crate::unchecked::{scaled_jobs, unread_twins};
 
 /// The ScaledObjects of a namespace, or of the cluster, that have no autoscaler. KEDA deletes it during a pause. Without KEDA,
 /// or without the permission, there are none.
@@ -54,15 +54,16 @@ pub(super) struct ScaledObjects {
 }
 
 impl ScaledObjects {
-    /// The scope also says that the ScaledJobs are not checked.
+    /// The scope also says that the ScaledJobs are not checked, and whether the twins are.
     pub(super) async fn with_jobs(requests: &Requests<'_>, length_max: Option<usize>) -> Self {
         let namespace = Some(requests.scope).filter(|name| !name.is_empty());
-        let (mut scaled, jobs) = futures::join!(
+        let (mut scaled, jobs, twins) = futures::join!(
             Self::list(requests, length_max),
-            scaled_jobs(requests.cluster(), namespace)
+            scaled_jobs(requests.cluster(), namespace),
+            Box::pin(unread_twins(requests.cluster(), namespace))
         );
 
-        scaled.scope.unread.extend(jobs);
+        scaled.scope.unread.extend(jobs.into_iter().chain(twins));
         scaled
     }
 

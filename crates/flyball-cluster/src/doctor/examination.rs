@@ -2,10 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use flyball_api::autoscaling::TWIN;
-use flyball_api::kinds::TWINS;
 use flyball_api::selector::Selector;
-use flyball_api::target::group;
 use flyball_client::path::{collection, with_query};
 use flyball_core::release::Release;
 use flyball_core::time::Instant;
@@ -40,7 +37,6 @@ use crate::collect::collected::Collected;
 use crate::collect::reader::Reader;
 use crate::collect::sources::uses_flyball;
 use crate::diagnosis::{compare_statuses, diagnose};
-use crate::unchecked::not_listed;
 
 /// Requests that are sent at the same time.
 const AT_ONCE: usize = 16;
@@ -196,7 +192,6 @@ pub async fn examination(
     match found {
         Ok(found) => {
             unread.extend(found.collected.scope().unread);
-            unread.extend(examiner.unread_twins().await);
             findings.extend((found.skipped > 0).then(|| not_understood(found.skipped)));
             findings.extend(Sources::among(&found.around).findings());
             findings.extend(
@@ -339,16 +334,6 @@ impl Examiner<'_> {
             found.expects_usage |= one.expects_usage;
         }
         found
-    }
-
-    /// The list of the autoscalers leaves out twins that the user may not read.
-    async fn unread_twins(&self) -> Option<NotRead> {
-        self.groups.get(group(TWIN))?;
-
-        match self.cluster.try_list(TWINS, self.only()).await {
-            Ok(()) | Err(ClusterError::Missing(_)) => None,
-            Err(error) => Some(not_listed(TWINS.short_name(), &error)),
-        }
     }
 
     /// What a controller has reported about late syncs. A missing permission for events is a finding of its own.

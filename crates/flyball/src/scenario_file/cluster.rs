@@ -13,7 +13,7 @@ use flyball_cluster::collect;
 use flyball_cluster::zones::note_zones;
 use flyball_explain::evidence::period::unused::UnusedPeriods;
 use flyball_explain::input::bundle::Bundle;
-use flyball_explain::input::unread::unread_resource;
+use flyball_explain::input::unread::{GET_PERMISSIONS, unread_resource};
 use flyball_manifest::objects::{Contents, Object};
 use serde_json::Value;
 
@@ -34,6 +34,13 @@ pub(super) struct LiveObjects {
     pub minor_version: Option<u8>,
     pub unused_periods: UnusedPeriods,
 }
+
+/// Why the workload of an autoscaler was not read.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+struct NoTarget(String);
+
+crate::exit::exit_code!(Object: NoTarget);
 
 pub(super) fn read(arguments: &Arguments, args: &ClusterArgs) -> crate::Result<LiveObjects> {
     let runtime = tokio::runtime::Builder::new_current_thread()
@@ -81,22 +88,12 @@ async fn live_objects(arguments: &Arguments, args: &ClusterArgs) -> crate::Resul
 
     let lists = values.iter().filter(|object| object["kind"] == "PodList");
     let pods: Vec<_> = lists.cloned().flat_map(list::objects).collect();
+    check_target(&target, &values)?;
     values.retain(|object| {
         let kind = text(&object["kind"]);
         [target.kind, "PodMetricsList"].contains(&kind)
             || is_simulated_with(&autoscaler, kind, object)
     });
-
-    let has_target = |object: &Value| {
-        let is_workload = object["kind"] == target.kind || object["spec"]["template"].is_object();
-        is_workload && flags::metadata(object, "name") == target.name
-    };
-    if !values.iter().any(has_target) {
-        output::to_stderr(output::harmless(&format!(
-            "warning: {} {} can't be read from the cluster; `flyball explain` says why",
-            target.kind, target.name
-        )));
-    }
 
     values.extend(pods);
     if flags::is_scaled_object(&found) {
@@ -111,6 +108,30 @@ async fn live_objects(arguments: &Arguments, args: &ClusterArgs) -> crate::Resul
         minor_version: server_info(&cluster).minor_version,
         unused_periods,
     })
+}
+
+/// Without the workload, its requests, probes and replicas would all be guesses.
+fn check_target(target: &Reference<'_>, objects: &[Value]) -> Result<(), NoTarget> {
+    let Reference { kind, name, .. } = *target;
+    let is_target = |object: &Value| {
+        let is_workload = object["kind"] == kind || object["spec"]["template"].is_object();
+        is_workload && flags::metadata(object, "name") == name
+    };
+    if objects.iter().any(is_target) {
+        return Ok(());
+    }
+
+    let failure = objects.iter().find(|object| {
+        let details = &object["details"];
+        object["kind"] == "Status" && details["kind"] == kind && details["name"] == name
+    });
+    Err(NoTarget(output::harmless(&match failure {
+        Some(status) if status["code"] == 403 => {
+            format!("you may not read {kind} {name}, which a simulation needs; {GET_PERMISSIONS}")
+        }
+        Some(status) => format!("{kind} {name} can't be read: {}", text(&status["message"])),
+        None => format!("the cluster has no {kind} {name}; `flyball explain` says what to do"),
+    })))
 }
 
 /// Adds to the `objects` of a diagnosis what only a simulation reads.

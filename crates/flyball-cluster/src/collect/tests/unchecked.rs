@@ -1,5 +1,6 @@
 //! What an overview could not check, and the findings that stay.
 
+use flyball_api::autoscaling::TWIN;
 use flyball_explain::input::unread::{NotRead, not_checked};
 use flyball_explain::report::group::Group;
 use flyball_explain::state::State;
@@ -80,6 +81,29 @@ async fn scaled_jobs_are_counted_if_they_are_installed() {
         let in_each_version = |name: &&str| versions.map(|version| job(name, version));
         let server = Server::new(NOW, names.iter().flat_map(in_each_version).collect());
         server.state().forbidden.extend(forbidden);
+
+        let scope = overview(&server).await.scope();
+
+        assert_eq!(not_checked(&scope.unread).unwrap_or_default(), expected);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn forbidden_twins_are_named_if_they_are_installed() {
+    let mut twin = on_cpu("shop", "web");
+    twin[HPA]["apiVersion"] = TWIN.into();
+    // The discovery of this server only has the version v1.
+    let mut discovered = twin[HPA].clone();
+    discovered["apiVersion"] = "autoscaling.flyball.dev/v1".into();
+    twin.push(discovered);
+
+    for (objects, expected) in [
+        (twin, "Not checked: twins, which you may not read."),
+        (on_cpu("shop", "web"), ""),
+    ] {
+        let server = Server::new(NOW, objects);
+        let twins = "autoscaling.flyball.dev/v2/horizontalpodautoscalers";
+        server.state().forbidden.push(twins);
 
         let scope = overview(&server).await.scope();
 
