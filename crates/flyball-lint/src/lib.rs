@@ -230,6 +230,9 @@ fn value_of(field: &str) -> &str {
     end.map_or(field, |end| &field[..end])
 }
 
+/// **Bound:** the characters of a line that a finding keeps. One line of JSON can have a whole cluster.
+const SOURCE_MAX: usize = 500;
+
 /// Looks up lines and columns. Only files with findings are read again.
 fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, read: Read<'_>) {
     let mut files: BTreeMap<Arc<str>, Vec<&mut Finding>> = BTreeMap::new();
@@ -255,9 +258,8 @@ fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, read: Read<'_>) {
                 .line
                 .checked_sub(1)
                 .and_then(|index| lines.get(index));
-            line.copied()
-                .unwrap_or_default()
-                .clone_into(&mut finding.source);
+            let chars = line.into_iter().flat_map(|line| line.chars());
+            finding.source = chars.take(SOURCE_MAX).collect();
         }
     });
 }

@@ -1,12 +1,12 @@
 //! Renders a chart with `helm template`, as for a cluster of today. It evaluates no template itself.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fs, io};
 
-use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::objects::{Contents, Object, origin};
 use flyball_manifest::resolve::read::mentions_autoscaler;
 use serde_json::Value;
 
@@ -215,14 +215,15 @@ impl Chart<'_> {
         let output = format!("\n{}", helm.run(&arguments)?);
 
         let mut objects = Vec::new();
+        let mut templates = BTreeMap::new();
         for part in output.split(&format!("\n{SOURCE}")).skip(1) {
             let (source, text) = part.split_once('\n').unwrap_or((part, ""));
             let file = self.template(source);
-            let template: Arc<str> = file
-                .as_ref()
-                .map(|file| self.options.text(file))
-                .unwrap_or_default()
-                .into();
+            // Helm names the template again for each of its objects.
+            let template = templates.entry(source).or_insert_with(|| {
+                let text = file.as_ref().map(|file| self.options.text(file));
+                Arc::new(origin::Template::new(&text.unwrap_or_default()))
+            });
             let name = self
                 .tree
                 .name(&file.unwrap_or_else(|| self.folder.join(CHART)));

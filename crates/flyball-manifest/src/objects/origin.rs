@@ -2,6 +2,7 @@
 //!
 //! It gives a line only if that line has the rendered value, and never guesses.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde_json::Value;
@@ -22,9 +23,12 @@ pub(super) enum Origin {
         /// The file of the last kustomization that changes it.
         kustomization: Arc<str>,
     },
-    /// The text of a template.
-    Template(Arc<str>),
+    Template(Arc<Template>),
 }
+
+/// The places of the fields in the text of a template, by their names and values.
+#[derive(Debug)]
+pub struct Template(BTreeMap<String, BTreeMap<String, Vec<Place>>>);
 
 /// Where a field of an object is written.
 #[derive(Clone, Debug)]
@@ -67,9 +71,9 @@ impl Object {
         })
     }
 
-    /// This object as the output of a template with this text. It must have been read with the name of the template's file.
+    /// This object as the output of a template. It must have been read with the name of the template's file.
     #[must_use]
-    pub fn of_template(self, template: Arc<str>) -> Self {
+    pub fn of_template(self, template: Arc<Template>) -> Self {
         let object = Self {
             root: Arc::new(self.node().without_places()),
             path: String::new(),
@@ -145,8 +149,8 @@ impl Object {
 
         match self.origin.as_deref() {
             None => self.source_in(self, field).1,
-            Some(Origin::Template(text)) => {
-                let (near, place) = in_template(text, &self.value, field);
+            Some(Origin::Template(template)) => {
+                let (near, place) = template.find(&self.value, field);
                 Source {
                     place,
                     near,
@@ -286,38 +290,50 @@ fn is_same(rendered: &Value, written: &Value) -> bool {
     }
 }
 
-/// The only line of a template with the name of this field, or 0; and the place where the template has the rendered value.
-fn in_template(template: &str, object: &Value, field: &str) -> (usize, Place) {
-    let name = field.rsplit('.').next().unwrap_or_default();
-    let lines = template.lines().zip(1..).filter_map(|(text, line)| {
-        let rest = text.trim_start_matches([' ', '-']);
-        let value = rest.strip_prefix(name)?.strip_prefix(':')?;
-        let value = value.split(" #").next()?.trim().trim_matches(['"', '\'']);
-        let column = text.len() - rest.len() + 1;
-        let place = Place {
-            line,
-            column,
-            byte: 0,
+impl Template {
+    /// Reads the lines that look like `name: value`.
+    pub fn new(text: &str) -> Self {
+        let mut fields = BTreeMap::<_, BTreeMap<_, Vec<_>>>::new();
+        for (text, line) in text.lines().zip(1..) {
+            let rest = text.trim_start_matches([' ', '-']);
+            let Some((name, value)) = rest.split_once(':') else {
+                continue;
+            };
+            let value = value.split(" #").next().unwrap_or_default();
+            let value = value.trim().trim_matches(['"', '\'']);
+
+            let values = fields.entry(name.to_owned()).or_default();
+            values.entry(value.to_owned()).or_default().push(Place {
+                line,
+                column: text.len() - rest.len() + 1,
+                byte: 0,
+            });
+        }
+        Self(fields)
+    }
+
+    /// The only line with the name of this field, or 0; and the place where the template has the rendered value.
+    fn find(&self, object: &Value, field: &str) -> (usize, Place) {
+        let name = field.rsplit('.').next().unwrap_or_default();
+        let Some(values) = self.0.get(name) else {
+            return (0, NOWHERE);
         };
-        Some((value, place))
-    });
-    let lines: Vec<_> = lines.collect();
 
-    let rendered = object.pointer(&crate::field::pointer(field));
-    let rendered = rendered.filter(|value| occurrences(object, name, value) == 1);
-    let text = rendered.map(|value| {
-        value
-            .as_str()
-            .map_or_else(|| value.to_string(), str::to_owned)
-    });
+        let rendered = object.pointer(&crate::field::pointer(field));
+        let rendered = rendered.filter(|value| occurrences(object, name, value) == 1);
+        let text = rendered.map(|value| {
+            value
+                .as_str()
+                .map_or_else(|| value.to_string(), str::to_owned)
+        });
 
-    let same = lines
-        .iter()
-        .filter(|(value, _)| Some(*value) == text.as_deref());
-    match (same.collect::<Vec<_>>().as_slice(), lines.as_slice()) {
-        ([(_, place)], _) => (place.line, *place),
-        (_, [(_, place)]) => (place.line, NOWHERE),
-        _ => (0, NOWHERE),
+        let same = text.and_then(|text| values.get(&text));
+        let mut places = values.values().flatten();
+        match (same.map(Vec::as_slice), places.next(), places.next()) {
+            (Some([place]), ..) => (place.line, *place),
+            (_, Some(place), None) => (place.line, NOWHERE),
+            _ => (0, NOWHERE),
+        }
     }
 }
 
@@ -370,7 +386,8 @@ mod tests {
     #[test]
     fn a_template_has_a_line_only_for_a_literal_value() {
         let template = "{{ if .on }}\nkind: A\nspec:\n  a: {{ .a }}\n  b: 2 # fixed\n{{ end }}\n";
-        let object = read("t", "kind: A\nspec: {a: 1, b: 2}").of_template(template.into());
+        let object =
+            read("t", "kind: A\nspec: {a: 1, b: 2}").of_template(Template::new(template).into());
         assert_eq!((object.line_of("spec.a"), object.line_of("spec.b")), (0, 5));
         assert_eq!(object.source_of("spec.a").near, 4);
     }

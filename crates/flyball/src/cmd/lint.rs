@@ -122,7 +122,7 @@ impl From<Level> for Severity {
 #[derive(Debug, Error)]
 pub(crate) enum Failed {
     /// There are findings.
-    #[error("findings: {0}")]
+    #[error("findings that fail the check: {0}")]
     Findings(usize),
     /// Files or documents can't be read.
     #[error("could not be read: {0}")]
