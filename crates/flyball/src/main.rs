@@ -97,6 +97,18 @@ enum Command {
 }
 
 impl Command {
+    /// What it does before it prints its result. The others are quick, serve until they are stopped, or report each step.
+    const fn activity(&self) -> Option<&'static str> {
+        Some(match self {
+            Self::Simulate(_) | Self::Tune(_) | Self::Backtest(_) => "Simulating",
+            Self::Lint(_) | Self::Validate(_) | Self::Doctor(_) | Self::Explain(_) => "Checking",
+            Self::Timeline(_) | Self::Bundle(_) | Self::Capacity(_) | Self::Merge(_) => "Reading",
+            Self::Replay(_) => "Replaying",
+            Self::Convert(_) => "Converting",
+            _ => return None,
+        })
+    }
+
     /// Whether it may end as soon as its output is closed. The others have a verdict to give, or files and objects to change.
     const fn may_end_early(&self) -> bool {
         matches!(
@@ -135,7 +147,10 @@ fn main() -> ExitCode {
         output::end_when_closed();
     }
 
-    let result = run(cli.command);
+    let result = match cli.command.activity() {
+        Some(activity) => progress::with_activity(activity, || run(cli.command)),
+        None => run(cli.command),
+    };
     signal::end_if_signalled();
 
     match result {

@@ -19,7 +19,7 @@ use flyball_manifest::{BYTES_MAX, Checker, Fault, Problem};
 
 use crate::exit::{FileError, ManifestsRefused};
 use crate::flags::FileArgs;
-use crate::{output, text_file};
+use crate::{output, progress, text_file};
 
 pub(crate) use choice::{Input, of_one_cluster};
 pub(crate) use flyball_render::files;
@@ -166,6 +166,7 @@ pub(crate) fn read_up_to(most: usize, path: &Path) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     let limit = most as u64 + 1;
     if path.as_os_str() == STDIN {
+        let _pause = progress::Pause::new();
         io::stdin().lock().take(limit).read_to_end(&mut bytes)?;
     } else {
         File::open(path)?.take(limit).read_to_end(&mut bytes)?;

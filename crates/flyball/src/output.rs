@@ -5,7 +5,7 @@ mod filter;
 mod terminal;
 
 use std::fmt;
-use std::io::{self, Write as _};
+use std::io::{self, BufWriter, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 pub(crate) use flyball_text::words::harmless;
@@ -66,6 +66,8 @@ pub(crate) fn clear() -> io::Result<()> {
 }
 
 fn write_stdout(text: &str) -> io::Result<()> {
+    progress::end_activity();
+
     let written = progress::hidden_during(|| {
         let mut stdout = io::stdout().lock();
         stdout.write_all(text.as_bytes())?;
@@ -85,7 +87,36 @@ fn write_stdout(text: &str) -> io::Result<()> {
 
 /// Writes indented JSON.
 pub(crate) fn json(value: &impl Serialize) -> io::Result<()> {
-    json_lines(&serde_json::to_string_pretty(value)?)
+    stream_json(|out| serde_json::to_writer_pretty(out, value))
+}
+
+/// Writes JSON on one line.
+pub(crate) fn json_line(value: &impl Serialize) -> io::Result<()> {
+    stream_json(|out| serde_json::to_writer(out, value))
+}
+
+/// The text of a long run has hundreds of megabytes, so it is never in memory as a whole.
+fn stream_json(
+    write: impl FnOnce(&mut BufWriter<JsonPieces>) -> serde_json::Result<()>,
+) -> io::Result<()> {
+    let mut out = BufWriter::with_capacity(1 << 16, JsonPieces);
+    write(&mut out)?;
+    out.write_all(b"\n")?;
+    out.flush()
+}
+
+/// Stdout for pieces of JSON. Neither `serde_json` nor a `BufWriter` splits a character.
+struct JsonPieces;
+
+impl Write for JsonPieces {
+    fn write(&mut self, piece: &[u8]) -> io::Result<usize> {
+        verbatim(&filter::escaped(&String::from_utf8_lossy(piece)))?;
+        Ok(piece.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
 }
 
 /// Writes text that is JSON already, with a line end.

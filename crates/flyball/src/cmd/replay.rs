@@ -63,6 +63,9 @@ struct Outcome {
     /// Decisions that were not the same. With other settings only the first one, because the pods and their load would have
     /// been others from then on.
     different: Vec<Pair>,
+    /// Those that are only counted, because they are not printed.
+    #[serde(skip)]
+    further: usize,
 }
 
 #[derive(Debug, Serialize)]
@@ -79,7 +82,8 @@ struct Pair {
 pub(crate) async fn run(args: Args) -> crate::Result<()> {
     let mut choice = args.choice.open().await?;
     let outcome = match &args.with {
-        None => compare(&choice)?,
+        None if args.output.is_text() => compare(&choice, SHOWN_MAX)?,
+        None => compare(&choice, usize::MAX)?,
         Some(file) => {
             let bundle = Bundle::new(manifest_files::autoscalers(
                 std::slice::from_ref(file),
@@ -100,13 +104,13 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         return Err(choice.nothing().into());
     }
     if args.with.is_none() && !outcome.different.is_empty() {
-        return Err(Different(outcome.different.len()).into());
+        return Err(Different(outcome.different.len() + outcome.further).into());
     }
     Ok(())
 }
 
-/// Computes each decision again as it was.
-fn compare(choice: &Choice) -> crate::Result<Outcome> {
+/// Computes each decision again as it was, and keeps so many of those that differ.
+fn compare(choice: &Choice, kept_max: usize) -> crate::Result<Outcome> {
     let mut outcome = Outcome::default();
     let unreadable = choice.each(|recorded| match replay::again(&recorded) {
         Err(_) => outcome.without_inputs += 1,
@@ -114,6 +118,8 @@ fn compare(choice: &Choice) -> crate::Result<Outcome> {
             let fields = replay::compare::differences(&recorded, &computed);
             if fields.is_empty() {
                 outcome.same += 1;
+            } else if outcome.different.len() == kept_max {
+                outcome.further += 1;
             } else {
                 outcome.different.push(Pair {
                     fields,
@@ -168,7 +174,7 @@ fn words(outcome: &Outcome, is_other: bool) -> String {
         }
     }
 
-    for pair in outcome.different.iter().take(SHOWN_MAX) {
+    for pair in &outcome.different {
         let line = |record| output::harmless(&text::line(record).to_string());
         let at = Time::from_millis(pair.recorded.at_ms);
         let now = line(&pair.computed);
@@ -183,9 +189,8 @@ fn words(outcome: &Outcome, is_other: bool) -> String {
             write_values(&mut out, &pair.differences);
         }
     }
-    let more = outcome.different.len().saturating_sub(SHOWN_MAX);
-    if more > 0 {
-        let _ = writeln!(out, "\nfurther ones that differ: {more}");
+    if outcome.further > 0 {
+        let _ = writeln!(out, "\nfurther ones that differ: {}", outcome.further);
     }
 
     if is_other && !outcome.different.is_empty() {

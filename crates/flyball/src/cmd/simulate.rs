@@ -23,7 +23,6 @@ use flyball_sim::output::text::{Log, grid};
 use flyball_sim::part::{Part, WHOLE};
 use flyball_sim::scenario::Scenario;
 use flyball_sim::sweep::{Axis, SweepError};
-use serde_json::json;
 
 use crate::exit::UsageError;
 use crate::scenario_file::{self, ScenarioArgs, Source};
@@ -31,6 +30,10 @@ use crate::{drawing, output, progress, text_file};
 
 /// **Bound:** points of a sweep in memory. They are printed before the next ones are computed.
 const AT_ONCE: usize = 4096;
+
+/// **Bound:** the syncs that are in memory at once, with about 500 bytes each. YAML is made from a tree that needs ten times as much.
+const SYNCS_MAX: i64 = 2_000_000;
+const YAML_SYNCS_MAX: i64 = 250_000;
 
 /// The most columns of a chart, and those that its scale takes of them.
 const CHART_COLUMNS: usize = 80;
@@ -152,6 +155,7 @@ fn run_once(args: &Args, source: &Source) -> crate::Result<String> {
         || args.compare.is_some()
         || matches!(args.output, Form::Json | Form::Yaml);
     let parts = if is_whole {
+        check_syncs([&scenario].into_iter().chain(&other), args.output)?;
         vec![scenario]
     } else {
         scenario.split()?
@@ -194,7 +198,7 @@ fn run_once(args: &Args, source: &Source) -> crate::Result<String> {
         }
 
         match args.output {
-            Form::Json => output::json_lines(&serde_json::to_string(&rated)?)?,
+            Form::Json => output::json_line(&rated)?,
             Form::Yaml => output::yaml(&rated)?,
             Form::Csv if index == 0 => output::text(&text::csv(report))?,
             Form::Csv => output::text(&text::csv(report)[text::CSV_HEADER.len()..])?,
@@ -237,6 +241,30 @@ fn run_once(args: &Args, source: &Source) -> crate::Result<String> {
     Ok(verdicts)
 }
 
+/// Refuses runs whose syncs would not fit into memory together.
+fn check_syncs<'s>(scenarios: impl Iterator<Item = &'s Scenario>, form: Form) -> crate::Result<()> {
+    let mut syncs = 0;
+    for scenario in scenarios {
+        let world = scenario.world()?;
+        let each = world.autoscalers.iter();
+        let each = each.map(|one| i64::from(world.end / one.period.max(1)));
+        syncs += each.sum::<i64>();
+    }
+
+    let (limit, flags, instead) = match form {
+        Form::Yaml => (YAML_SYNCS_MAX, "-o yaml", "-o json"),
+        _ => (SYNCS_MAX, "-o json, --svg and --compare", "-o csv"),
+    };
+    if syncs > limit {
+        return Err(UsageError(format!(
+            "the run has {syncs} syncs, and the limit for {flags} is {limit}; \
+             simulate a shorter time or fewer autoscalers, or use {instead}"
+        ))
+        .into());
+    }
+    Ok(())
+}
+
 /// Whether a comparison is one of means: a side has them anyway, or an autoscaler has another sync period or polling interval on the
 /// other side.
 fn needs_means(one: &Scenario, other: &Scenario) -> crate::Result<bool> {
@@ -273,7 +301,7 @@ fn compare(args: &Args, mut one: Rated, mut other: Rated, price: Option<f64>) ->
     }
 
     match args.output {
-        Form::Json => output::json_lines(&json!([one, other]).to_string())?,
+        Form::Json => output::json_line(&[one, other])?,
         Form::Yaml => output::yaml(&[one, other])?,
         Form::Text | Form::Csv => output::lines(&text::compared_rated(&one, &other))?,
     }

@@ -124,3 +124,20 @@ fn another_replica_count_reason_or_state_fails_and_is_shown() {
         assert!(out.contains(shown), "{out}");
     }
 }
+
+#[test]
+fn all_differences_are_counted_and_json_has_each() {
+    let files = files();
+    let mut record = written(&files, "3222fa05/records.jsonl").remove(0);
+    record["to"] = json!(999);
+    let file = files.path().join("many.jsonl");
+    fs::write(&file, format!("{record}\n").repeat(25)).unwrap();
+
+    let (_, out, error) = run(flyball().arg("replay").arg(&file).arg("-A"));
+    assert_eq!(out.matches("computed again").count(), 20, "{out}");
+    assert!(out.ends_with("further ones that differ: 5\n"), "{out}");
+    assert!(error.contains("decisions that differ: 25;"), "{error}");
+
+    let outcome: Value = serde_json::from_str(&replay(&file, "json").1).unwrap();
+    assert_eq!(outcome["different"].as_array().unwrap().len(), 25);
+}
