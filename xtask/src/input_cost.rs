@@ -14,14 +14,20 @@ use crate::{instructions, project, tools};
 const FACTOR_MAX: f64 = 12.0;
 /// The number of autoscalers in the smaller input.
 const FEW: usize = 5;
+/// The pods of each autoscaler.
+const PODS: usize = 5;
+const METRICS: &str = "metrics.k8s.io/v1beta1";
 
 /// The arguments of each command. `./` is the folder with the input.
-const COMMANDS: [&str; 5] = [
+const COMMANDS: [&str; 8] = [
     "lint ./all.yaml",
     "lint ./tenants",
     "lint --fix --config ./lint.yaml ./old.yaml",
     "lint --fix --config ./lint.yaml ./old-list.json",
     "explain -f ./all.yaml",
+    "explain -f ./all.yaml -f ./pods.json -f ./usage.json",
+    "explain -f ./all.yaml -f ./pods.json -f ./usage-list.json",
+    "simulate ./all.yaml ./quota.yaml --load x1 --set duration=1m",
 ];
 
 pub(crate) fn run() -> Result<ExitCode> {
@@ -99,12 +105,36 @@ fn write_input(folder: &Path, count: usize) -> Result<()> {
     fs::write(folder.join("all.yaml"), yaml(&all("v2")))?;
     fs::write(folder.join("old.yaml"), yaml(&all("v2beta2")))?;
     fs::write(folder.join("old-list.json"), list.to_string())?;
+    for (file, version, kind, item) in [
+        ("pods.json", "v1", "PodList", "Pod"),
+        ("usage.json", "v1", "List", "PodMetrics"),
+        ("usage-list.json", METRICS, "PodMetricsList", "PodMetrics"),
+    ] {
+        let items: Vec<_> = (0..PODS * count).map(|index| pod(index, item)).collect();
+        let list = json!({"apiVersion": version, "kind": kind, "items": items});
+        fs::write(folder.join(file), list.to_string())?;
+    }
+    let quota =
+        "{apiVersion: v1, kind: ResourceQuota, metadata: {name: all}, spec: {hard: {pods: 999}}}";
+    fs::write(folder.join("quota.yaml"), quota)?;
     // A command must not fail.
     fs::write(
         folder.join("lint.yaml"),
         "rules: {api-version-removed: warning}\n",
     )?;
     Ok(())
+}
+
+/// A Pod or its PodMetrics.
+fn pod(index: usize, kind: &str) -> Value {
+    let app = format!("web{:03}", index / PODS);
+    let metadata = json!({"name": format!("{app}-{index}"), "labels": {"app": app}});
+    if kind == "Pod" {
+        return json!({"apiVersion": "v1", "kind": kind, "metadata": metadata});
+    }
+
+    let usage = json!({"name": "app", "usage": {"cpu": "300m"}});
+    json!({"apiVersion": METRICS, "kind": kind, "metadata": metadata, "containers": [usage]})
 }
 
 fn workload(name: &str, version: &str) -> [Value; 2] {

@@ -9,6 +9,7 @@
 //! | VictoriaMetrics export | `{"metric": {...}, "values": [2.4], "timestamps": [1798000000000]}` |
 //! | Datadog API | `{"series": [{"pointlist": [[1798000000000, 2.4]]}]}` |
 //! | CloudWatch | `{"MetricDataResults": [{"Timestamps": [...], "Values": [2.4]}]}` |
+//! | Cloud Monitoring | `{"timeSeries": [{"points": [{"interval": {...}, "value": {...}}]}]}` |
 //! | JSON records | `{"time": 1798000000, "cpu": 2.4}` |
 //! | results of k6, JMeter and Locust | `http_reqs,1798000000,1.000000,GET,200` |
 //!
@@ -18,14 +19,16 @@
 //! The format, the columns, the units and the order are detected. [`Measured::understood`]
 //! describes the result in one line.
 //!
-//! It must not guess between two readings of a file: what is ambiguous is an error that names the cause.
+//! It must not guess between two readings of a file: what is ambiguous is an error that names both, and the [`Meaning`] that chooses.
 
 mod cells;
 mod choose;
 mod columns;
 mod exposition;
+mod gaps;
 mod join;
 mod json;
+mod meaning;
 mod name;
 mod number;
 mod per_pod;
@@ -40,6 +43,7 @@ use flyball_workloads::load::curve::Nano;
 use serde_json::{Value, json};
 use thiserror::Error;
 
+pub use self::meaning::Meaning;
 use self::name::Name;
 use self::number::Suffix;
 pub(crate) use self::per_pod::PodAmounts;
@@ -56,7 +60,7 @@ const CELLS_MAX: usize = 10 * SAMPLES_MAX;
 
 /// A sentence with the formats that are read.
 pub const FORMATS: &str = "These formats are read: CSV with a time column, Prometheus' JSON and text formats, JSON of VictoriaMetrics, \
-    Datadog and CloudWatch, JSON records, and results of k6, JMeter (CSV) and Locust";
+    Datadog, CloudWatch and Cloud Monitoring, JSON records, and results of k6, JMeter (CSV) and Locust";
 
 /// Samples that are further apart hide peaks to which an autoscaler would react.
 const COARSE_MS: i64 = 60_000;
@@ -80,6 +84,8 @@ pub(crate) struct Export {
     pub start_ms: Option<i64>,
     /// Whether those dates have no time zone.
     pub lacks_zone: bool,
+    /// The question for the user, if it is only unclear on which day it begins. There is no `start_ms` then.
+    pub unclear_date: Option<String>,
     pub unit: UnitCertainty,
     pub pods: Option<RecordedPods>,
 }
@@ -116,6 +122,8 @@ pub struct Reading {
     pub factor: Option<f64>,
     /// The column or the number of the pods, if the values are those of an average one.
     pub replicas: Option<String>,
+    /// The answers to what the file leaves open.
+    pub meanings: Vec<Meaning>,
     pub(crate) pod: PodAmounts,
     /// How many times the measured traffic is simulated.
     pub(crate) growth: Option<f64>,
@@ -324,6 +332,8 @@ struct Remarks {
     unit: UnitCertainty,
     /// The values of an average pod, if they were multiplied by the pods.
     averages: Option<Vec<Sample>>,
+    /// See [`Export::unclear_date`].
+    unclear_date: Option<String>,
     notes: Vec<String>,
     /// Reasons to doubt that it was read as it is meant.
     warnings: Vec<String>,

@@ -191,14 +191,15 @@ pub struct Sweep<'d> {
 }
 
 impl<'d> Sweep<'d> {
-    /// Checks the scenario, also with the first and the last value of every axis.
+    /// Checks the scenario, also with the first two and the last value of every axis.
     ///
     /// # Errors
     /// The scenario has no such field, or is invalid with one of these values.
     pub fn new(document: &'d Document, axes: &'d [Axis]) -> Result<Self, SweepError> {
         let base = document.scenario()?.world()?;
         for axis in axes {
-            for value in [axis.values.first(), axis.values.last()]
+            // The second value of a range shows that its step is not whole.
+            for value in [axis.values.get(1), axis.values.first(), axis.values.last()]
                 .into_iter()
                 .flatten()
             {

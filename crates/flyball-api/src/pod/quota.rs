@@ -16,6 +16,7 @@ use serde_json::Value;
 
 use super::rollout::{RolloutPods, Strategy};
 use crate::quantity::{Format, Quantity};
+pub use gather::Quotas;
 use new_pod::NewPod;
 use refusal::Refusal;
 

@@ -202,3 +202,28 @@ status:
     let (out, _) = simulated(&format!("{} --load x3", file.path().display()));
     assert!(out.contains("from 12 to 18 pods"), "{out}");
 }
+
+#[test]
+fn an_application_is_named_and_gets_no_second_autoscaler() {
+    let file = tempfile::NamedTempFile::with_suffix(".yaml").unwrap();
+    let text = "{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: shop}}";
+    std::fs::write(&file, text).unwrap();
+
+    let (code, _, messages) = ran(&format!("tune {} --load x3", file.path().display()));
+    assert_eq!(code, Some(2), "{messages}");
+    let cause = "the Application shop, but not the manifests that it installs";
+    assert!(messages.contains(cause), "{messages}");
+}
+
+#[test]
+fn a_run_whose_syncs_would_not_fit_into_memory_is_refused() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, "days,cpu\n0,1\n10,1\n").unwrap();
+
+    let load = file.path().display();
+    let (code, _, messages) = ran(&format!(
+        "simulate web.yaml --load {load} --set period=3 -o yaml"
+    ));
+    assert_eq!(code, Some(2), "{messages}");
+    assert!(messages.contains("288000 syncs"), "{messages}");
+}

@@ -72,7 +72,15 @@ fn separator(text: &str) -> Option<u8> {
         let mut counts: Vec<usize> = records
             .filter(|record| record.len() > 1 || !record.as_slice().is_empty())
             .take(LOOKED_AT)
-            .map(|record| cells(&record, separator).count())
+            .map(|record| {
+                // A tab after a semicolon only aligns the columns.
+                let is_padding = record.len() > 1 && record[0].ends_with([';', '|', ',']);
+                if is_padding {
+                    1
+                } else {
+                    cells(&record, separator).count()
+                }
+            })
             .collect();
         counts.sort_unstable();
 
@@ -127,6 +135,8 @@ mod tests {
             ("a;b\n1,5;2,5\n", b';'),
             ("\"a, b\"\t\"c\"\n1\t2\n", b'\t'),
             ("Load of web, all pods\n\ntime;cpu\n1;2\n3;4\n", b';'),
+            ("a;\tb\n1;\t2.5\n", b';'),
+            ("a,\tb\n1,\t2.5\n", b','),
             ("0 2.4\n60 4.8\n", b' '),
             ("t,why\n1,\"a b\nc d\ne f\"\n2,\"a b\nc d\ne f\"\n", b','),
             (

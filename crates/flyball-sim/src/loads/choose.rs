@@ -50,13 +50,14 @@ pub(super) fn choose(
     if groups.len() > 1 && !is_sum {
         let percentage = groups
             .iter()
-            .find(|it| it.may_be_utilization(reading))
+            .find(|it| it.may_be_utilization(reading) && !it.is_unused(reading))
             .map(Group::name);
+        let are_parts = groups.iter().all(|group| group.may_be_part(reading));
         let is_known = narrow(&mut groups, reading) || !reading.columns.is_empty();
         if groups.len() > 1 || !is_known {
             let left: Vec<String> = groups.iter().map(Group::name).collect();
             let names = if is_known { &left } else { &every };
-            let several = if names.len() == every.len() {
+            let several = if names.len() == every.len() && are_parts {
                 format!("with a pattern such as {}", reading.option("column", "*"))
             } else {
                 "by naming each".to_owned()
@@ -96,6 +97,22 @@ impl Group {
     fn name(&self) -> String {
         let query = self.meaning.query.clone();
         query.unwrap_or_else(|| self.meaning.to_string())
+    }
+
+    fn is_unused(&self, reading: &Reading) -> bool {
+        let mut series = self.series.iter();
+        series.any(|one| one.name.is_unused(&reading.workload))
+    }
+
+    /// Whether it makes sense to add it to the others.
+    fn may_be_part(&self, reading: &Reading) -> bool {
+        let is_sum = self
+            .words
+            .each()
+            .all(|word| name::is_in("total sum all", word));
+        let is_sum = is_sum && self.words.each().next().is_some();
+
+        !(is_sum || self.words.has(AVERAGE) || self.is_unused(reading))
     }
 
     /// Whether it is a percentage that changes. A constant one is a target, in whatever language its heading is.
@@ -300,7 +317,10 @@ fn narrow(groups: &mut Vec<Group>, reading: &Reading) -> bool {
     }
 
     // A message suggests the first.
-    groups.sort_by_key(|group| (group.words.topic() == Topic::Other, !is_average(group)));
+    groups.sort_by_key(|group| {
+        let is_other = group.words.topic() == Topic::Other || group.is_unused(reading);
+        (is_other, !is_average(group))
+    });
     is_known
 }
 

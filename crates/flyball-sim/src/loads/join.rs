@@ -15,7 +15,7 @@ use super::{
 };
 
 /// If a series has no sample for this many of its usual intervals, its pod did not exist then.
-const MISSED: i64 = 3;
+pub(super) const MISSED: i64 = 3;
 
 /// Makes one load of the series.
 pub(super) fn join(mut found: ParsedFile, reading: &Reading) -> Result<Export, MeasuredError> {
@@ -110,7 +110,8 @@ pub(super) fn join(mut found: ParsedFile, reading: &Reading) -> Result<Export, M
         warnings,
         pods: recorded,
         unit: remarks.unit,
-        start_ms: (!found.counts_from_zero).then_some(first_ms),
+        start_ms: (!found.counts_from_zero && remarks.unclear_date.is_none()).then_some(first_ms),
+        unclear_date: remarks.unclear_date.take(),
         lacks_zone: found.lacks_zone,
     })
 }
@@ -243,7 +244,7 @@ fn doubt_repeats(series: &Series) -> Option<String> {
 }
 
 /// The times between the samples that are not 0.
-fn intervals(samples: &[Sample]) -> impl Iterator<Item = i64> {
+pub(super) fn intervals(samples: &[Sample]) -> impl Iterator<Item = i64> {
     let all = samples.windows(2).map(|pair| pair[1].at_ms - pair[0].at_ms);
     all.filter(|ms| *ms > 0)
 }

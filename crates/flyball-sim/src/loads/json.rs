@@ -1,4 +1,4 @@
-//! Reads JSON: responses of Prometheus, Datadog and CloudWatch, exports of VictoriaMetrics, results
+//! Reads JSON: responses of Prometheus, Datadog, CloudWatch and Cloud Monitoring, exports of VictoriaMetrics, results
 //! of k6, and lists of records.
 
 use std::collections::BTreeMap;
@@ -37,14 +37,15 @@ pub(super) fn read(text: &str, reading: &Reading) -> Result<ParsedFile, Measured
             if document["metric"] == requests::OF_K6 {
                 requests.extend(document["data"]["time"].as_str().map(str::to_owned));
             }
-        } else if !take(&document, &mut found)? {
+        } else if !take(&document, reading, &mut found)? {
             records.add(&document);
         }
     }
 
     if !requests.is_empty() {
         let times: Vec<&str> = requests.iter().map(String::as_str).collect();
-        return requests::count("k6", time::column("", &times)?.at_ms);
+        let at_ms = time::column("", &times, Decimal::Point, reading)?.at_ms;
+        return requests::count("k6", at_ms.into_iter().map(|at_ms| (at_ms, 1)));
     }
     if !records.rows.is_empty() {
         return records.read(reading);
@@ -64,7 +65,11 @@ pub(super) fn read(text: &str, reading: &Reading) -> Result<ParsedFile, Measured
 }
 
 /// Adds the series of a document; `false` if its format is not known.
-fn take(document: &Value, found: &mut ParsedFile) -> Result<bool, MeasuredError> {
+fn take(
+    document: &Value,
+    reading: &Reading,
+    found: &mut ParsedFile,
+) -> Result<bool, MeasuredError> {
     if document["status"] == "error" {
         let why = document["error"].as_str().unwrap_or("no reason given");
         return Err(file(format!(
@@ -110,16 +115,61 @@ fn take(document: &Value, found: &mut ParsedFile) -> Result<bool, MeasuredError>
     } else if document["MetricDataResults"].is_array() {
         found.format = "CloudWatch";
         for one in list(&document["MetricDataResults"]) {
-            let times: Vec<String> = list(&one["Timestamps"]).map(cell).collect();
-            let times: Vec<&str> = times.iter().map(String::as_str).collect();
-            let times = Value::from(time::column("", &times)?.at_ms);
-            let samples = pairs(list(&times).zip(list(&one["Values"])), 1.0)?;
+            let samples = dated(list(&one["Timestamps"]), list(&one["Values"]), reading)?;
             series.push(Series::new(Name::plain(&cell(&one["Label"])), samples));
+        }
+    } else if document["timeSeries"].is_array() {
+        found.format = "Cloud Monitoring";
+        for one in list(&document["timeSeries"]) {
+            series.push(of_cloud_monitoring(one, reading)?);
         }
     } else {
         return Ok(false);
     }
     Ok(true)
+}
+
+/// Combines times that are texts with values.
+fn dated<'a>(
+    times: impl Iterator<Item = &'a Value>,
+    values: impl Iterator<Item = &'a Value>,
+    reading: &Reading,
+) -> Result<Vec<Sample>, MeasuredError> {
+    let times: Vec<String> = times.map(cell).collect();
+    let times: Vec<&str> = times.iter().map(String::as_str).collect();
+    let times = Value::from(time::column("", &times, Decimal::Point, reading)?.at_ms);
+
+    let values: Vec<&Value> = values.collect();
+    pairs(list(&times).zip(values), 1.0)
+}
+
+/// One series in the format of Google's Cloud Monitoring.
+fn of_cloud_monitoring(one: &Value, reading: &Reading) -> Result<Series, MeasuredError> {
+    let field = match one["valueType"].as_str() {
+        Some("INT64") => "int64Value",
+        Some("DOUBLE") => "doubleValue",
+        _ => {
+            return Err(file(
+                "a series has no numbers; distributions are not supported",
+            ));
+        }
+    };
+    let points = || list(&one["points"]);
+    let times = points().map(|point| &point["interval"]["endTime"]);
+    let samples = dated(times, points().map(|point| &point["value"][field]), reading)?;
+
+    let mut found = name(&one["resource"]["labels"]);
+    found.labels.extend(name(&one["metric"]["labels"]).labels);
+    // In a name, a slash would mean "per".
+    found.metric = cell(&one["metric"]["type"]).replace('/', ".");
+
+    let unit = match one["metricKind"].as_str() {
+        Some("DELTA") => "per-interval",
+        Some("CUMULATIVE") => "cumulative",
+        _ => "",
+    };
+    found.add("unit".to_owned(), unit);
+    Ok(Series::new(found, samples))
 }
 
 /// Objects with the same fields, as the rows of a table.
@@ -177,7 +227,7 @@ impl Records {
         match table::of_rows(&self.headings, self.rows, b',', reading) {
             Ok(found) => Ok(ParsedFile { format, ..found }),
             Err(error) => Err(file(format!(
-                "the JSON is neither a response of Prometheus, VictoriaMetrics, Datadog or CloudWatch to a range query, nor a list of records with a time and a number ({error})"
+                "the JSON is neither a response of Prometheus, VictoriaMetrics, Datadog, CloudWatch or Cloud Monitoring to a range query, nor a list of records with a time and a number ({error})"
             ))),
         }
     }

@@ -28,6 +28,9 @@ const REQUESTS: &str = "request requests req reqs rps qps tps rpm throughput hit
 const OTHERS: &str = "latency duration elapsed error errors failure failures failed user users \
     vus threads replica replicas pods pod-count restarts network disk response";
 
+/// Words for the CPU or memory that nothing uses.
+const UNUSED: &str = "idle free available avail unused";
+
 /// What a series measures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Topic {
@@ -233,6 +236,23 @@ impl Name {
         Words::of(&parts.join(" "))
     }
 
+    /// Whether it is what is left of a resource, such as idle time. The name of the `workload` may have such a word by chance.
+    pub(super) fn is_unused(&self, workload: &str) -> bool {
+        let words = self.words();
+        let mode = Words::of(self.label("mode state").unwrap_or_default());
+
+        // `100 - idle` and `total - free` are usage.
+        let is_whole = |before: &str| {
+            let last = before.trim_end().rsplit([' ', '(', '*']).next();
+            last.is_some_and(|it| is_in("1 100", it) || it.to_lowercase().contains("memtotal"))
+        };
+        let mut minuses = self.metric.match_indices('-');
+        let is_inverted = minuses.any(|(at, _)| is_whole(&self.metric[..at]))
+            || words.has("non not without excluding");
+
+        (words.has(UNUSED) || mode.has(UNUSED)) && !is_inverted && !Words::of(workload).has(UNUSED)
+    }
+
     /// The name without labels, and the value of each label.
     pub(super) fn texts(&self) -> impl Iterator<Item = &str> {
         let values = self.labels.iter().map(|(_, value)| value.as_str());
@@ -332,6 +352,29 @@ mod tests {
         ] {
             assert_eq!(Name::read(name).meaning().to_string(), meaning);
         }
+    }
+
+    #[test]
+    fn idle_time_and_free_memory_are_no_usage_unless_they_are_subtracted() {
+        for (name, is_unused) in [
+            ("system.cpu.idle{service:api}", true),
+            ("%idle", true),
+            ("Idle - Waiting for something to happen", true),
+            ("node_cpu_seconds_total{mode=\"idle\"}", true),
+            ("node_memory_MemAvailable_bytes", true),
+            ("node_cpu_seconds_total{mode!=\"idle\"}", false),
+            ("100 - avg(rate(cpu{mode=\"idle\"}[5m])) * 100", false),
+            ("(1-system.cpu.idle)", false),
+            (
+                "node_memory_MemTotal_bytes - node_memory_MemFree_bytes",
+                false,
+            ),
+            ("non-idle CPU", false),
+            ("idle-worker-0", false),
+        ] {
+            assert_eq!(Name::read(name).is_unused("web"), is_unused, "{name}");
+        }
+        assert!(!Name::read("free-tier cpu").is_unused("free-tier"));
     }
 
     #[test]

@@ -50,6 +50,16 @@ pub(super) enum Decimal {
     Comma,
 }
 
+impl Decimal {
+    /// The digits as Rust parses them.
+    pub(super) fn without_groups(self, digits: &str) -> String {
+        let group = if self == Self::Point { ',' } else { '.' };
+        let is_group = |c: char| c.is_whitespace() || "'’".contains(c) || c == group;
+
+        digits.replace(is_group, "").replace(',', ".")
+    }
+}
+
 /// What a number shows about the decimal separator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Sign {
@@ -147,12 +157,7 @@ pub(super) fn sign(text: &str) -> Sign {
 /// The value of a number with a known decimal separator; `None` if it is negative or no number.
 pub(super) fn read(text: &str, decimal: Decimal) -> Option<(Nano, Suffix)> {
     let (digits, letters) = split(text);
-    let group = if decimal == Decimal::Point { ',' } else { '.' };
-    let digits = digits.replace(
-        |c: char| c.is_whitespace() || "'’".contains(c) || c == group,
-        "",
-    );
-    let value = nano(digits.replace(',', ".").parse().ok()?)?;
+    let value = nano(decimal.without_groups(digits).parse().ok()?)?;
 
     if letters == "%" {
         return Some((value, Suffix::Percent));

@@ -46,6 +46,17 @@ impl Context<'_> {
         remarks: &mut Remarks,
     ) -> Result<Vec<Sample>, MeasuredError> {
         let mut reading = self.reading.clone();
+        if unit::is_resource(&reading.metric) && series.name.is_unused(&reading.workload) {
+            let rest = if reading.metric == "cpu" {
+                "idle time"
+            } else {
+                "unused memory"
+            };
+            return Err(file(format!(
+                "{} is {rest}, and not usage; export the {} that the pods use",
+                series.name, reading.metric
+            )));
+        }
         if self.is_sum && reading.replicas.is_some() {
             let column = reading.option("column", &series.name.to_string());
             return Err(file(format!(
@@ -56,6 +67,7 @@ impl Context<'_> {
         if reading.unit.is_none() && self.is_utilization(&series)? {
             reading.unit = Some("percent".to_owned());
             reading.replicas = self.pods.map(PodCounts::column);
+            remarks.warn(unit::doubt_percentage(&series, &reading));
         } else if self.is_average(&series) {
             reading.replicas = self.pods.map(PodCounts::column);
         }

@@ -1,11 +1,14 @@
 //! Reads tables: CSV files of dashboards and spreadsheets.
 
+mod notation;
+
 use std::collections::BTreeMap;
 
+use self::notation::{Notation, clear_sign};
 use super::cells::{Row, rows};
 use super::columns::Columns;
 use super::name::{self, Name};
-use super::number::{self, Decimal, Sign};
+use super::number::{self, Decimal};
 use super::{MeasuredError, ParsedFile, Reading, Remarks, Sample, Series, file, requests, time};
 
 /// The error for a text that is no table of a load.
@@ -71,10 +74,11 @@ pub(super) fn of_rows(
     separator: u8,
     reading: &Reading,
 ) -> Result<ParsedFile, MeasuredError> {
-    if let Some((format, time, rows)) = requests::in_table(headings, &data)
-        && reading.columns.is_empty()
+    if reading.columns.is_empty()
+        && let Some(test) = requests::in_table(headings, &data)
     {
-        return requests::count(format, times("", &rows, &[time])?.at_ms);
+        let times = times("", &test.rows, &[test.time], Decimal::Point, reading)?;
+        return test.count(times);
     }
 
     let mut columns = Columns::find(headings, &data)?;
@@ -84,11 +88,29 @@ pub(super) fn of_rows(
     let summaries = data.split_off(last.map_or(data.len(), |last| last + 1));
 
     let clock = &headings[columns.times[0]];
-    let times = times(clock, &data.iter().collect::<Vec<_>>(), &columns.times)?;
+    let mut signs = columns.values.iter();
+    let notation = Notation {
+        usual: signs.find_map(|column| clear_sign(&data, *column).ok()?),
+        separator,
+        reading,
+    };
+
+    let first = data.first().map(|row| row.cell(columns.times[0]));
+    let has_texts = first.is_some_and(time::is_text);
+    let decimal = if has_texts {
+        Decimal::Point
+    } else {
+        notation.decimal(&data, columns.times[0])?
+    };
+    let rows: Vec<_> = data.iter().collect();
+    let times = times(clock, &rows, &columns.times, decimal, reading)?;
     columns.keep_labels_of_series(headings, &data, &times.at_ms);
 
-    let mut remarks = Remarks::default();
-    if times.from_zero && !time::has_unit(clock) {
+    let mut remarks = Remarks {
+        unclear_date: times.unclear_date,
+        ..Remarks::default()
+    };
+    if times.from_zero && !time::has_unit(clock) && !has_texts {
         let name = Some(clock.as_str()).filter(|name| !name.is_empty());
         let name = name.unwrap_or("the time");
         remarks.note(format!("{name} is read as seconds"));
@@ -102,7 +124,7 @@ pub(super) fn of_rows(
         headings,
         data: &data,
         at_ms: &times.at_ms,
-        separator,
+        notation,
     };
     Ok(ParsedFile {
         format: "table",
@@ -118,7 +140,7 @@ struct Table<'t> {
     headings: &'t [String],
     data: &'t [Row],
     at_ms: &'t [i64],
-    separator: u8,
+    notation: Notation<'t>,
 }
 
 impl Table<'_> {
@@ -129,11 +151,9 @@ impl Table<'_> {
             let labels = columns.labels.iter().map(|column| row.cell(*column));
             labelled.entry(labels.collect()).or_default().push(index);
         }
-        let mut signs = columns.values.iter();
-        let usual = signs.find_map(|column| clear_sign(self.data, *column).ok()?);
         let mut all = Vec::new();
         for column in &columns.values {
-            let decimal = decimal(self.data, *column, usual, self.separator);
+            let decimal = self.notation.decimal(self.data, *column);
             for (labels, rows) in &labelled {
                 let labels = columns.labels.iter().zip(labels);
                 let labels = labels.map(|(at, text)| (name::key(&self.headings[*at]), *text));
@@ -266,7 +286,13 @@ fn is_heading_of_pandas(row: &Row) -> bool {
     row.cell(0).is_empty() && names.all(|(number, name)| name.parse() == Ok(number))
 }
 
-fn times(heading: &str, data: &[&Row], columns: &[usize]) -> Result<time::Times, MeasuredError> {
+fn times(
+    heading: &str,
+    data: &[&Row],
+    columns: &[usize],
+    decimal: Decimal,
+    reading: &Reading,
+) -> Result<time::Times, MeasuredError> {
     let join = |row: &&Row| {
         columns
             .iter()
@@ -277,11 +303,11 @@ fn times(heading: &str, data: &[&Row], columns: &[usize]) -> Result<time::Times,
     let cells: Vec<String> = data.iter().map(join).collect();
     let cells: Vec<&str> = cells.iter().map(String::as_str).collect();
 
-    time::column(heading, &cells).map_err(|error| {
+    time::column(heading, &cells, decimal, reading).map_err(|error| {
         // If a column can't be read with its first n cells, more cells don't change that. A binary
         // search therefore finds the first bad cell.
         let counts: Vec<usize> = (1..=cells.len()).collect();
-        let good = counts.partition_point(|count| time::column(heading, &cells[..*count]).is_ok());
+        let good = counts.partition_point(|count| time::has_format(&cells[..*count], decimal));
         match data.get(good) {
             Some(row) if good > 0 => MeasuredError::Line {
                 line: row.line,
@@ -294,54 +320,4 @@ fn times(heading: &str, data: &[&Row], columns: &[usize]) -> Result<time::Times,
             _ => error,
         }
     })
-}
-
-/// The decimal separator of a column, from the first number that allows only one.
-fn clear_sign(data: &[Row], column: usize) -> Result<Option<Decimal>, MeasuredError> {
-    let mut clear: Option<(Decimal, u64)> = None;
-    for row in data {
-        let text = row.cell(column);
-        match (number::sign(text), clear) {
-            (Sign::Only(sign), Some((other, line))) if sign != other => {
-                return Err(MeasuredError::Line {
-                    line: row.line,
-                    why: format!(
-                        "{text:?} has another decimal separator than the number in line {line}; use the same everywhere"
-                    ),
-                });
-            }
-            (Sign::Only(sign), None) => clear = Some((sign, row.line)),
-            _ => {}
-        }
-    }
-    Ok(clear.map(|(sign, _)| sign))
-}
-
-/// The decimal separator of a column. `usual` is that of other columns.
-fn decimal(
-    data: &[Row],
-    column: usize,
-    usual: Option<Decimal>,
-    separator: u8,
-) -> Result<Decimal, MeasuredError> {
-    if let Some(sign) = clear_sign(data, column)?.or(usual) {
-        return Ok(sign);
-    }
-
-    let mut cells = data.iter().map(|row| (row.cell(column), row.line));
-    match cells.find(|(text, _)| number::sign(text) == Sign::Unclear) {
-        None => Ok(Decimal::Point),
-        // If commas separate the cells, a number with a comma is quoted, and the comma groups
-        // thousands.
-        Some(_) if separator != b';' => Ok(Decimal::Point),
-        Some((text, _)) if text.contains(',') => Ok(Decimal::Comma),
-        Some((text, line)) => Err(MeasuredError::Line {
-            line,
-            why: format!(
-                "{text:?} can mean {} or {}; write the one that is correct",
-                text.replace('.', ""),
-                format_args!("{text}0")
-            ),
-        }),
-    }
 }

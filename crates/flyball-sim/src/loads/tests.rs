@@ -34,6 +34,7 @@ fn a_load_is_the_same_in_every_format() {
         "0 2.4\n60 4.8\n180 7.2",
         "\u{feff}seconds;cpu\r\n0;2,4\r\n60;4,8\r\n180;7,2\r\n",
         "sep=;\r\nseconds;cpu\r\n0;2,4\r\n60;4,8\r\n180;7,2\r\n",
+        "seconds;\tcpu;\tdisk\n0;\t2.4;\t0\n60;\t4.8;\t0\n180;\t7.2;\t0\n",
         "cpu,seconds\n2.4,0\n4.8,60\n7.2,180\n",
         "seconds,cpu\n180,7.2\n60,4.8\n0,2.4\n",
         "Load of web\n\nseconds,cpu\n0,2.4\n,\n60,4.8\n180,7.2\n",
@@ -230,7 +231,6 @@ fn a_column_that_is_something_else_than_the_load_gets_a_warning() {
         ("value", "http_requests", "--load-unit per-interval"),
         ("value", "cpu", "millicores or percent"),
         ("avg cpu", "cpu", "if it is that of one pod"),
-        ("RequestCount", "http_requests", "--load-unit per-interval"),
     ] {
         let text = table(heading, [&["10"], &["30"], &["20"]]);
         let understood = Measured::read(&text, metric).unwrap().understood;
@@ -329,5 +329,172 @@ fn the_size_of_a_file_is_checked_before_its_content() {
     for text in ["x\n".repeat(LINES_MAX + 1), "x,".repeat(CELLS_MAX + 1)] {
         let error = Measured::read(&text, "cpu").unwrap_err().to_string();
         assert!(error.contains("the limit is"), "{error}");
+    }
+}
+
+/// The last second of a load and the sum of its values, or the error.
+fn read_as(text: &str, reading: &Reading, meanings: &[&str]) -> Result<(i64, i128), String> {
+    let reading = Reading {
+        meanings: meanings.iter().map(|name| name.parse().unwrap()).collect(),
+        ..reading.clone()
+    };
+    let export = reading.read(text).map_err(|error| error.to_string())?;
+    let samples = export.measured.samples;
+
+    let sum: i128 = samples.iter().map(|sample| sample.value).sum();
+    Ok((samples.last().unwrap().at_ms / 1000, sum / UNIT))
+}
+
+fn arrivals() -> Reading {
+    Reading {
+        is_of_arrivals: true,
+        ..Reading::default()
+    }
+}
+
+#[test]
+fn a_file_with_two_readings_is_refused_with_both_and_each_flag_gives_its_own() {
+    for (text, said, readings) in [
+        (
+            "date,rate\n1/2/2026,1\n2/2/2026,1\n",
+            "\"1/2/2026\" can mean 1 February 2026 or 2 January 2026",
+            [("day/month", 86_400, 2), ("month/day", 31 * 86_400, 2)],
+        ),
+        (
+            "time,rate\n00:00,1\n00:30,1\n",
+            "\"00:30\" can mean 30 min or 30 s",
+            [("hh:mm", 1800, 2), ("mm:ss", 30, 2)],
+        ),
+        (
+            "seconds;rate\n0;900\n60;1,200\n",
+            "\"1,200\" can mean 1200 or 1.2000",
+            [("decimal-point", 60, 2100), ("decimal-comma", 60, 901)],
+        ),
+        (
+            "seconds\trate\n0\t1\n2,000\t1\n",
+            "\"2,000\" can mean 2000 or 2.0000",
+            [("decimal-point", 2000, 2), ("decimal-comma", 2, 2)],
+        ),
+        // Most rows are missing, so the usual interval is three minutes.
+        (
+            "minutes,count\n0,180\n1,180\n4,180\n7,180\n",
+            "a gap of 2 min can mean that nothing happened or that nothing was recorded",
+            [("gaps-zero", 420, 12), ("gaps-unrecorded", 420, 4)],
+        ),
+    ] {
+        let error = read_as(text, &arrivals(), &[]).unwrap_err();
+        let [first, second] = readings.map(|(name, ..)| name);
+        let expected = format!("{said}; add --load-as {first} or --load-as {second}");
+        assert!(error.ends_with(&expected), "{error}");
+
+        for (name, seconds, sum) in readings {
+            assert_eq!(read_as(text, &arrivals(), &[name]), Ok((seconds, sum)));
+        }
+    }
+}
+
+#[test]
+fn a_flag_that_the_times_contradict_is_an_error() {
+    let error = read_as("date,rate\n22/2/2026,1\n", &arrivals(), &["month/day"]).unwrap_err();
+    assert_eq!(error, "the times don't fit --load-as month/day");
+}
+
+#[test]
+fn a_gap_that_hardly_changes_the_total_needs_no_answer() {
+    let minutes = (0..200).filter(|minute| *minute != 50);
+    let rows: Vec<_> = minutes.map(|minute| format!("{minute},60")).collect();
+    let text = format!("minutes,count\n{}", rows.join("\n"));
+
+    assert_eq!(read_as(&text, &arrivals(), &[]), Ok((199 * 60, 199)));
+}
+
+#[test]
+fn commas_can_group_the_thousands_of_a_time() {
+    let text = "seconds,cpu\n900,1\n\"1,200\",1\n";
+    assert_eq!(read(text), [(900, 1000), (1200, 1000)]);
+}
+
+#[test]
+fn a_count_of_requests_needs_its_unit() {
+    let rows = (0..20).map(|minute| format!("2026-12-22 10:{minute:02},90\n"));
+    let export = format!("time,value\n{}", rows.collect::<String>());
+
+    for text in [table("RequestCount", [&["10"], &["30"], &["20"]]), export] {
+        let error = Measured::read(&text, "http_requests").unwrap_err();
+        assert!(error.to_string().contains("add --load-unit per-interval"));
+    }
+}
+
+#[test]
+fn idle_time_is_never_the_load_nor_suggested_as_a_part_of_it() {
+    let text = table("Idle,System,Nice", [&["0.9,0.05,0.05"]; 3]);
+    let error = Measured::read(&text, "cpu").unwrap_err().to_string();
+    let advice = "--load-column System, or add up several by naming each";
+    assert!(error.ends_with(advice), "{error}");
+
+    let all = Reading {
+        metric: "cpu".to_owned(),
+        columns: vec!["*".to_owned()],
+        ..Reading::default()
+    };
+    let error = read_as(&text, &all, &[]).unwrap_err();
+    assert!(error.starts_with("Idle is idle time"), "{error}");
+}
+
+#[test]
+fn a_row_of_jmeter_that_sums_up_others_is_no_request() {
+    let of_three = "\"Number of samples in transaction : 3, number of failing samples : 0\"";
+    let buy = format!("0,buy,{of_three},null");
+
+    for (rows, expected) in [
+        (&["0,a,OK,u", "0,a-0,OK,u", "3,a-1,OK,u"][..], 2),
+        (
+            &[
+                "0,a,OK,u",
+                "0,a-0,OK,u",
+                "3,a-1,OK,u",
+                "3,a-1-0,OK,u",
+                "5,a-1-1,OK,u",
+            ],
+            3,
+        ),
+        (&["0,a,OK,u", "0,http://a/,OK,u", "3,http://a/b,OK,u"], 2),
+        (&["0,step,OK,u", "9,step-1,OK,u"], 2),
+        (&["0,a,OK,u", "1,b,OK,u", "2,c,OK,u", &buy], 3),
+        (&[&buy], 3),
+        (&["0,a,OK,u", "9,Debug Sampler,OK,null"], 1),
+        (&["0,query,OK,null"], 1),
+    ] {
+        let rows: Vec<_> = rows
+            .iter()
+            .map(|it| format!("179789760000{it},9,one"))
+            .collect();
+        let headings = "timeStamp,label,responseMessage,URL,elapsed,threadName";
+        let text = format!("{headings}\n{}", rows.join("\n"));
+
+        assert_eq!(read(&text), [(0, expected * 1000)], "{text}");
+    }
+}
+
+#[test]
+fn cloud_monitoring_says_what_its_values_count() {
+    for (kind, values, expected) in [
+        ("GAUGE", [2, 2, 2], (120, 6)),
+        ("DELTA", [120, 120, 120], (120, 6)),
+        ("CUMULATIVE", [240, 120, 0], (60, 4)),
+    ] {
+        let points = [2, 1, 0].into_iter().zip(values).map(|(minute, value)| {
+            let time = format!("2026-12-22T10:0{minute}:00Z");
+            json!({"interval": {"endTime": time}, "value": {"int64Value": value.to_string()}})
+        });
+        let metric = json!({"type": "example.com/topic/sent"});
+        let points: Vec<_> = points.collect();
+        let series =
+            json!({"metric": metric, "metricKind": kind, "valueType": "INT64", "points": points});
+        let text = json!({"timeSeries": [series]}).to_string();
+
+        for reading in [Reading::default(), arrivals()] {
+            assert_eq!(read_as(&text, &reading, &[]), Ok(expected), "{kind}");
+        }
     }
 }

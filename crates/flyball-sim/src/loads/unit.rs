@@ -5,12 +5,11 @@ mod arrivals;
 
 use flyball_workloads::load::curve::{Nano, UNIT};
 
-use super::UnitCertainty;
 use super::join::{span, step};
 use super::name::{PERCENT, Topic, Words, is_in};
 use super::number::Suffix;
 use super::per_pod::peak;
-use super::{MeasuredError, Reading, Remarks, Sample, Series, file};
+use super::{MeasuredError, Reading, Remarks, Sample, Series, UnitCertainty, file, gaps};
 
 /// Words of a value that may be that of one pod.
 pub(super) const AVERAGE: &str = "avg average mean per-pod";
@@ -45,6 +44,11 @@ const fn unit(name: &'static str, words: &'static str, topic: Topic, rule: Rule)
         rule,
     }
 }
+
+/// So few rows may be typed by hand, as the points at which a rate changes.
+const TYPED_MAX: usize = 10;
+/// Times from this one on are dates.
+const DATED_MS: i64 = 100_000_000_000;
 
 const COUNTER: Unit = unit("counter", "", Topic::Unknown, Rule::Counter);
 
@@ -82,7 +86,7 @@ pub(super) fn topic(metric: &str) -> Topic {
 
 /// Converts a series whose samples are in the order of time.
 pub(super) fn convert(
-    series: Series,
+    mut series: Series,
     reading: &Reading,
     remarks: &mut Remarks,
 ) -> Result<Vec<Sample>, MeasuredError> {
@@ -96,6 +100,8 @@ pub(super) fn convert(
             return Err(file(why));
         }
         units.push(named(name, reading)?);
+    } else if words.has("per-interval") {
+        units.push(named("per-interval", reading)?);
     } else if reading.is_of_arrivals {
         units.extend(arrivals::shown_unit(&series, reading)?);
         if units.is_empty() && reading.factor.is_none() && series.suffix != Suffix::Unit {
@@ -115,7 +121,7 @@ pub(super) fn convert(
                 ));
             }
         } else if units.is_empty() {
-            doubts.extend(doubt_interval(&series, &words, reading));
+            doubts.extend(doubt_interval(&series, &words, reading)?);
             doubts.extend(doubt_cores(&series, reading));
             doubts.extend(doubt_fraction(&series, &words, reading));
         }
@@ -134,6 +140,11 @@ pub(super) fn convert(
         remarks.warn(Some(doubt));
     }
 
+    if !units.contains(&COUNTER) {
+        let is_count = is_count(&series, &units, reading);
+        gaps::resolve(&mut series, is_count, reading, remarks)?;
+    }
+
     let mut samples = series.samples;
     for unit in units {
         remarks.note(match unit.rule {
@@ -145,6 +156,18 @@ pub(super) fn convert(
         samples = unit.rule.apply(samples);
     }
     Ok(samples)
+}
+
+/// Whether each value may be the number of events in a period.
+fn is_count(series: &Series, units: &[Unit], reading: &Reading) -> bool {
+    let is_of_period = |unit: &Unit| {
+        unit.topic == Topic::Requests
+            && !matches!(unit.rule, Rule::Times(_) | Rule::PerPeriod(1000))
+    };
+    let may_be_count = units.iter().any(is_of_period) || reading.is_of_arrivals;
+
+    units.iter().any(|unit| unit.rule == Rule::PerInterval)
+        || may_be_count && has_plain_integers(series) && series.samples.len() > TYPED_MAX
 }
 
 fn named(name: &str, reading: &Reading) -> Result<Unit, MeasuredError> {
@@ -263,8 +286,12 @@ fn doubt_fraction(series: &Series, words: &Words, reading: &Reading) -> Option<S
     })
 }
 
-/// A warning if a column of requests may count those of each interval.
-fn doubt_interval(series: &Series, words: &Words, reading: &Reading) -> Option<String> {
+/// A warning if a column of requests may count those of each interval, and an error if it is an export, or its name suggests that.
+fn doubt_interval(
+    series: &Series,
+    words: &Words,
+    reading: &Reading,
+) -> Result<Option<String>, MeasuredError> {
     let seconds = step(&series.samples) / 1000;
     let is_of_requests = match words.topic() {
         Topic::Unknown => Words::of(&reading.metric).topic() == Topic::Requests,
@@ -273,13 +300,31 @@ fn doubt_interval(series: &Series, words: &Words, reading: &Reading) -> Option<S
     let is_count = is_of_requests
         && !words.has("rate irate throughput per rps qps tps rpm")
         && has_plain_integers(series);
-    (is_count && seconds > 1).then(|| {
-        format!(
-            "{} is read as requests per second; if it counts those of {seconds} s, add {}",
-            series.name.metric,
-            reading.option("unit", "per-interval")
-        )
-    })
+    if !is_count || seconds <= 1 {
+        return Ok(None);
+    }
+
+    let name = &series.name.metric;
+    let [per_second, per_interval, counter] =
+        ["per-second", "per-interval", "counter"].map(|it| reading.option("unit", it));
+    let names_count = words.has("count counts increase") || words.each().last() == Some("sum");
+    let is_export = series.samples.len() > TYPED_MAX && series.samples[0].at_ms >= DATED_MS;
+    if (names_count || is_export) && *words != Words::of(&reading.metric) {
+        return Err(file(format!(
+            "{name} can mean the requests of {seconds} s, of one second, or all so far; add {per_interval}, {per_second} or {counter}"
+        )));
+    }
+    Ok(Some(format!(
+        "{name} is read as requests per second; if it counts those of {seconds} s, add {per_interval}"
+    )))
+}
+
+/// A warning if a percentage is not that of the metric's resource.
+pub(super) fn doubt_percentage(series: &Series, reading: &Reading) -> Option<String> {
+    let words = series.name.words();
+    let is_other = words.topic() != Topic::Other || words.has("throttled throttling");
+
+    doubt_topic(series, &words, reading).filter(|_| is_other && reading.factor.is_none())
 }
 
 /// A warning if the name of a series says that it is something else than the load.

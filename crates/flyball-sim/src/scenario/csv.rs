@@ -70,11 +70,15 @@ fn replace(
 /// Takes the fields that say how the file is read out of a curve.
 fn options(fields: &mut Map<String, Value>) -> Result<Reading, String> {
     let mut take = |field: &str| fields.remove(field).unwrap_or_default();
-    let columns = match take("column") {
-        Value::Null => Ok(Vec::new()),
-        Value::String(one) => Ok(vec![one]),
-        several => serde_json::from_value(several),
-    };
+    let [columns, meanings] = ["column", "as"].map(|field| {
+        let texts = match take(field) {
+            Value::Null => Ok(Vec::new()),
+            Value::String(one) => Ok(vec![one]),
+            several => serde_json::from_value(several),
+        };
+        texts.map_err(|_| format!("{field} must be a text, or a list of them"))
+    });
+    let meanings: Result<_, String> = meanings?.iter().map(|name| name.parse()).collect();
     let factor = serde_json::from_value::<Option<f64>>(take("factor")).ok();
     let factor = factor.filter(|factor| factor.is_none_or(|factor| factor > 0.0));
     let replicas = match take("replicas") {
@@ -85,7 +89,8 @@ fn options(fields: &mut Map<String, Value>) -> Result<Reading, String> {
 
     Ok(Reading {
         replicas,
-        columns: columns.map_err(|_| "column must be a text, or a list of them")?,
+        columns: columns?,
+        meanings: meanings.map_err(|why| format!("as: {why}"))?,
         unit: serde_json::from_value(take("unit")).map_err(|_| "unit must be a text")?,
         factor: factor.ok_or("factor must be a number above 0")?,
         is_in_scenario: true,
@@ -132,6 +137,18 @@ mod tests {
             Ok(expected.clone())
         );
         assert_eq!(read("0,2400m\n15.5,3"), Ok(expected));
+    }
+
+    #[test]
+    fn the_field_that_an_error_names_chooses_a_reading() {
+        let open = |_: &str| Ok("time,cpu\n00:00,1\n00:30,2\n".to_owned());
+        let read =
+            |mut load: Value| inline(&mut load, "load.cpu", &open, &mut Vec::new()).map(|()| load);
+
+        let (_, why) = read(json!({"csv": "a.csv"})).unwrap_err();
+        assert!(why.ends_with("add as: hh:mm or as: mm:ss"), "{why}");
+        let expected = json!({"points": [[0, "1"], [30, "2"]]});
+        assert_eq!(read(json!({"csv": "a.csv", "as": "mm:ss"})), Ok(expected));
     }
 
     #[test]

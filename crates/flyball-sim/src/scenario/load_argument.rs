@@ -56,6 +56,8 @@ pub struct Wish {
     watched: Second,
     start_ms: Option<i64>,
     lacks_zone: bool,
+    /// The question for the user, if the day on which the file begins is ambiguous.
+    pub(super) unclear_date: Option<String>,
     unit: UnitCertainty,
     pub(super) pods: Option<Arc<RecordedPods>>,
     /// Set if the load is the arrivals of a queue.
@@ -108,6 +110,7 @@ impl Wish {
         let mut watched = shape.watched();
         let mut start_ms = None;
         let mut lacks_zone = false;
+        let mut unclear_date = None;
         let mut pods = None;
         let has_suffix = load
             .split("..")
@@ -155,6 +158,9 @@ impl Wish {
             notes = export.notes(load);
             start_ms = export.start_ms;
             lacks_zone = export.lacks_zone;
+            unclear_date = export
+                .unclear_date
+                .map(|it| harmless(&format!("{load}: {it}")));
             unit = export.unit;
             pods = export.pods.map(Arc::new);
             let measured = export.measured;
@@ -174,6 +180,7 @@ impl Wish {
             watched,
             start_ms,
             lacks_zone,
+            unclear_date,
             unit,
             pods,
             jobs: None,

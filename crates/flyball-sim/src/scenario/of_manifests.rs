@@ -141,6 +141,10 @@ pub fn scenario(objects: &[Object], wishes: &[Wish]) -> Result<Made, Missing> {
     }
 
     notes.extend(shared_targets(&autoscalers));
+    let counted = quota::counted(objects);
+    let mut rooms = quota::Rooms::new(&counted, &running);
+    notes.extend(quota::shared(objects, &mut rooms));
+
     let mut workloads = Vec::new();
     let is_used = |wish| autoscalers.iter().any(|found| found.takes(wish));
     let is_used: Vec<_> = wishes.iter().map(is_used).collect();
@@ -154,9 +158,12 @@ pub fn scenario(objects: &[Object], wishes: &[Wish]) -> Result<Made, Missing> {
         let own = wishes.iter().zip(&is_used);
         let own = own.filter(|(wish, is_used)| !**is_used || found.takes(wish));
         let wishes: Vec<_> = own.map(|(wish, _)| found.wish(wish)).collect();
-        workloads.push(workload(
-            objects, &running, shown, found, &wishes, &mut notes,
-        )?);
+        let mut made = workload(objects, &running, shown, found, &wishes, &mut notes)?;
+
+        let target = found.scaler.target;
+        let status = target.map_or(&Value::Null, |it| &objects[it.object].value["status"]);
+        notes.extend(quota::apply(&mut rooms, status, &mut made));
+        workloads.push(made);
     }
 
     if workloads.iter().any(|one| one["scrape"] == shown.scrape()) {
@@ -178,6 +185,14 @@ pub fn scenario(objects: &[Object], wishes: &[Wish]) -> Result<Made, Missing> {
         .map(|one| &one.hpa["metadata"]["annotations"]);
     let follows_clock =
         managed.any(Managed::has_timetable) || annotations.any(|it| it[SCHEDULE].is_string());
+    let has_pause =
+        |one: &Autoscaler<'_>| one.hpa["metadata"]["annotations"][PAUSED_UNTIL].is_string();
+    if let Some(question) = wishes.iter().find_map(|wish| wish.unclear_date.as_ref())
+        && (follows_clock || autoscalers.iter().any(has_pause))
+    {
+        let why = format!("the autoscaler goes by the date, which is ambiguous in {question}");
+        return Err(Missing::Asked(why));
+    }
     if follows_clock && wishes.iter().all(|wish| wish.note.is_none()) {
         watched = DAY;
     }
@@ -274,6 +289,16 @@ fn autoscalers<'o>(
         return Err(Missing::Asked(format!(
             "{} is a ScaledJob, which Flyball doesn't support: KEDA starts its Jobs without an HPA",
             job.name()
+        )));
+    }
+
+    let installers = ["Application", "ApplicationSet", "HelmRelease"];
+    if let Some(one) = objects.iter().find(|it| installers.contains(&&*it.kind)) {
+        return Err(Missing::Asked(format!(
+            "the files have the {} {}, but not the manifests that it installs: give its chart or \
+             the output of `helm template`, or name the autoscaler in the cluster, as in hpa/NAME",
+            one.kind,
+            one.name()
         )));
     }
 
@@ -505,7 +530,6 @@ fn workload(
     notes.extend(shown::add_startup(running, &mut workload));
     notes.extend(age::apply_metric_age(&found.object.value, &mut workload));
     notes.extend(sources::apply(objects, &mut workload));
-    notes.extend(quota::apply(objects, running, status, &mut workload));
     Ok(workload)
 }
 

@@ -230,6 +230,7 @@ impl ScenarioArgs {
     /// What overload is, and what pods cost.
     pub(crate) fn yardstick(&self, source: &Source) -> Yardstick {
         let mut yardstick = self.measure.yardstick(source.export.measured_cpu);
+        yardstick.is_multiplied = source.export.is_multiplied;
         yardstick.was_at_limit = source.export.was_at_limit;
         yardstick.old_targets.clone_from(&source.old_targets);
         yardstick

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use flyball_manifest::objects::Object;
 use flyball_sim::loads::replicas::RecordedPods;
-use flyball_sim::loads::{FORMATS, Reading};
+use flyball_sim::loads::{FORMATS, Meaning, Reading};
 use flyball_sim::scenario::load_argument::arrivals::QueueArgument;
 use flyball_sim::scenario::load_argument::doubts::{LoadDoubts, UnitDoubt};
 use flyball_sim::scenario::load_argument::{self, Wish, WishError, Wishes};
@@ -62,6 +62,10 @@ pub(crate) struct LoadArgs {
     /// Multiply the file's values, for example by the cores for one request per second
     #[arg(long, value_name = "NUMBER", requires = "loads", value_parser = factor)]
     load_factor: Option<f64>,
+
+    /// How to read what is ambiguous in the file, such as month/day, mm:ss, decimal-comma or gaps-zero; the error names the choices
+    #[arg(long, value_name = "READING", requires = "loads")]
+    load_as: Vec<Meaning>,
 
     /// Let the autoscaler see the usage of pods at once [default: manifests get the delays of metrics-server, and scenarios their own]
     #[arg(long, conflicts_with = "metric_resolution")]
@@ -122,6 +126,8 @@ pub(crate) struct Export {
     pub(crate) start_ms: Option<i64>,
     /// `None` unless the CPU load is the measured usage of pods.
     pub(crate) measured_cpu: Option<MeasuredCpu>,
+    /// Whether `--load-factor` has changed the values.
+    pub(super) is_multiplied: bool,
     /// Whether a warning has said that a load may be in another unit.
     pub(crate) unit_doubt: Option<UnitDoubt>,
     /// Why their replicas speak against the simulation.
@@ -216,6 +222,7 @@ impl<'a> Loads<'a> {
         let main_file = files.min_by_key(|wish| wish.metric.as_deref() != Some("cpu"));
         Ok(Export {
             pods: main_file.and_then(recorded_pods),
+            is_multiplied: self.args.load_factor.is_some(),
             was_at_limit: None,
             unit_doubt: None,
             contradiction: None,
@@ -250,6 +257,7 @@ impl<'a> Loads<'a> {
         let mut reading = Reading::default();
         reading.columns.clone_from(&self.args.load_column);
         reading.unit.clone_from(&self.args.load_unit);
+        reading.meanings.clone_from(&self.args.load_as);
         reading.factor = self.args.load_factor;
         reading.replicas.clone_from(&self.args.load_replicas);
         reading

@@ -36,9 +36,24 @@ impl QuotaRoom {
         existing: Option<i32>,
         objects: impl IntoIterator<Item = &'v Value>,
     ) -> Self {
+        Quotas::around(workload, objects).room(workload, running_pod, existing)
+    }
+}
+
+/// The quotas of a namespace and what they count, for all its workloads.
+pub struct Quotas<'v> {
+    all: Vec<&'v Value>,
+    limit_ranges: Vec<&'v Value>,
+    planned: PlannedUsage<'v>,
+    pods: RunningPods<'v>,
+}
+
+impl<'v> Quotas<'v> {
+    /// Those among the `objects` for the namespace of this workload.
+    pub fn around(workload: &Value, objects: impl IntoIterator<Item = &'v Value>) -> Self {
         let mut objects = Vec::from_iter(objects);
         objects.retain(|one| may_share_namespace(one, workload));
-        let of_kind = |kind: &str| -> Vec<&Value> {
+        let of_kind = |kind: &str| -> Vec<&'v Value> {
             let found = objects.iter().copied().filter(|one| one["kind"] == kind);
             found.collect()
         };
@@ -59,17 +74,35 @@ impl QuotaRoom {
             .iter()
             .copied()
             .filter(|one| one["spec"]["containers"].is_array());
-        let pods = RunningPods::new(pods);
+        Self {
+            pods: RunningPods::new(pods),
+            all: quotas,
+            limit_ranges,
+            planned,
+        }
+    }
+
+    /// See [`QuotaRoom::new`].
+    pub fn room(
+        &self,
+        workload: &Value,
+        running_pod: Option<&'v Value>,
+        existing: Option<i32>,
+    ) -> QuotaRoom {
+        let quotas = &self.all;
+        let pods = &self.pods;
+        let planned = self.planned.seen_from(workload);
+
         let running = pods.usual(workload).or(running_pod).map(NewPod::like);
-        let template = NewPod::of_template(workload, &limit_ranges);
+        let template = NewPod::of_template(workload, &self.limit_ranges);
         let pod = running.as_ref().unwrap_or(&template);
 
-        let mut room = Self {
+        let mut room = QuotaRoom {
             namespace: object::namespace(workload).to_owned(),
             existing: existing.unwrap_or(0).max(0),
             strategy: Strategy::of(workload),
             is_upper_bound: !pod.is_admitted,
-            ..Self::default()
+            ..QuotaRoom::default()
         };
 
         // A workload without a namespace is in only one of them.
@@ -90,7 +123,7 @@ impl QuotaRoom {
         // A workload in a cluster may get its values from a LimitRange that was not read.
         let knows_values = pod.is_admitted || object::uid(workload).is_empty();
 
-        for (position, quota) in quotas.into_iter().enumerate() {
+        for (position, quota) in quotas.iter().copied().enumerate() {
             let name = object::name(quota);
             let applies = scope::includes(quota, pod).filter(|_| !is_ambiguous);
             room.unjudged

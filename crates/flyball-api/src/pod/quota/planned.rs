@@ -16,16 +16,22 @@ type Amounts = BTreeMap<(usize, String), i64>;
 
 /// The usage of workloads that have their replicas, or the minimum of their autoscaler.
 #[derive(Debug, Default)]
-pub(super) struct PlannedUsage {
-    own: Amounts,
-    of_others: Amounts,
+pub(super) struct PlannedUsage<'v> {
+    by_workload: BTreeMap<(Option<&'v str>, &'v str), Amounts>,
+    total: Amounts,
 }
 
-impl PlannedUsage {
+/// That usage, divided between one workload and the others.
+pub(super) struct Shares<'p> {
+    own: Option<&'p Amounts>,
+    total: &'p Amounts,
+}
+
+impl<'v> PlannedUsage<'v> {
     /// That of the workloads among the `objects` that name the same namespace as `own`.
     pub(super) fn new(
         own: &Value,
-        objects: &[&Value],
+        objects: &[&'v Value],
         quotas: &[&Value],
         limit_ranges: &[&Value],
     ) -> Self {
@@ -43,32 +49,34 @@ impl PlannedUsage {
         for workload in workloads.into_values() {
             let pods = minimums.get(object::name(workload)).copied();
             let pods = pods.or_else(|| workload["spec"]["replicas"].as_i64());
-            let totals = if identity(workload) == identity(own) {
-                &mut usage.own
-            } else {
-                &mut usage.of_others
-            };
+            let own = amounts(workload, pods.unwrap_or(1).max(0), quotas, limit_ranges);
 
-            for (key, amount) in amounts(workload, pods.unwrap_or(1).max(0), quotas, limit_ranges) {
-                let total = totals.entry(key).or_default();
-                *total = total.saturating_add(amount);
+            for (key, amount) in &own {
+                let total = usage.total.entry(key.clone()).or_default();
+                *total = total.saturating_add(*amount);
             }
+            usage.by_workload.insert(identity(workload), own);
         }
         usage
     }
 
+    pub(super) fn seen_from<'p>(&'p self, workload: &'p Value) -> Shares<'p> {
+        Shares {
+            own: self.by_workload.get(&identity(workload)),
+            total: &self.total,
+        }
+    }
+}
+
+impl Shares<'_> {
     pub(super) fn own(&self, quota: usize, entry: &str) -> i64 {
-        self.own
-            .get(&(quota, entry.to_owned()))
-            .copied()
-            .unwrap_or(0)
+        let own = self.own.and_then(|own| own.get(&(quota, entry.to_owned())));
+        own.copied().unwrap_or(0)
     }
 
     pub(super) fn of_others(&self, quota: usize, entry: &str) -> i64 {
-        self.of_others
-            .get(&(quota, entry.to_owned()))
-            .copied()
-            .unwrap_or(0)
+        let total = self.total.get(&(quota, entry.to_owned()));
+        total.map_or(0, |total| total - self.own(quota, entry))
     }
 }
 

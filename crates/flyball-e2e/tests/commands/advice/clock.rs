@@ -51,3 +51,30 @@ fn a_window_opens_at_its_local_time() {
         }
     }
 }
+
+#[test]
+fn an_ambiguous_date_is_only_refused_if_a_schedule_goes_by_it() {
+    let (deployment, _) = WEB.split_once("---").unwrap();
+    let load = "time,cpu cores\n3/7/2026 0:00,0.5\n3/7/2026 0:10,0.5\n";
+    let command = "simulate web.yaml --load cpu.csv";
+
+    let plain = Repository::new(&[("web.yaml", WEB), ("cpu.csv", load)]);
+    assert_eq!(first_json(&plain, command)["start_ms"], Value::Null);
+
+    for autoscaler in autoscalers() {
+        let manifests = format!("{deployment}---\n{autoscaler}");
+        let repository = Repository::new(&[("web.yaml", &manifests), ("cpu.csv", load)]);
+
+        let ended = repository.flyball(command);
+        let readings =
+            "3 July 2026 or 7 March 2026; add --load-as day/month or --load-as month/day";
+        assert!(
+            ended.code == 2 && ended.error.contains(readings),
+            "{ended:?}"
+        );
+
+        let report = first_json(&repository, &format!("{command} --load-as month/day"));
+        let march_7_ms: i64 = 1_772_841_600_000;
+        assert_eq!(report["start_ms"], march_7_ms);
+    }
+}

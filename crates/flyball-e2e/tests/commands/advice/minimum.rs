@@ -171,3 +171,17 @@ fn resize_writes_all_values_of_the_one_result() {
         assert!(written.contains(part), "{part}\n{written}");
     }
 }
+
+#[test]
+fn a_multiplied_week_gets_no_minimum_and_the_way_that_it_names_does() {
+    let repository = with_week(&idle_service(), daily_wave);
+
+    let out = printed(&repository, &format!("tune {FILES} --load-factor 1.2"));
+    assert!(
+        in_one_line(&out).contains("--load-factor has multiplied"),
+        "{out}"
+    );
+
+    let suggested = advice(&repository, &format!("{LOAD} --load x1.2"));
+    assert_eq!(suggested["minimum"]["to"], 6, "{suggested:#}");
+}

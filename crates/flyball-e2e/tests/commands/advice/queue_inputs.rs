@@ -46,6 +46,7 @@ fn a_file_is_converted_from_the_unit_that_it_shows() {
     for (heading, value, growth) in [
         ("NumberOfMessagesSent Sum", 600.0, 0.0),
         ("sum:jobs.sent{*}.as_count()", 600.0, 0.0),
+        ("NumberOfMessagesPublished", 600.0, 0.0),
         ("count", 600.0, 0.0),
         ("sum(increase(jobs_total[10m]))", 1200.0, 0.0),
         ("sum(rate(jobs_total[5m]))", 2.0, 0.0),

@@ -17,6 +17,8 @@ pub struct Yardstick {
     pub capacity: Vec<Given>,
     /// Whether the load is the recorded usage of pods, which can't exceed their limits.
     pub is_recorded: bool,
+    /// Whether a factor has made the load from the values of a file.
+    pub is_multiplied: bool,
     /// Whether today's targets are used instead of limits and requests.
     pub is_target: bool,
     /// The price of one pod for one hour, in any currency.

@@ -10,13 +10,13 @@ use crate::loads::{MeasuredError, Reading, Remarks, Series, UnitCertainty, file}
 
 const RATES: &str = "rate irate throughput";
 
-/// Words for the events of each period, also in CloudWatch, Datadog and Azure.
-const COUNTS: &str = "count counts increase delta number-of-messages-sent incoming-messages";
+/// Words for the events of each period, also in Datadog.
+const COUNTS: &str = "count counts increase delta";
 
 /// Metrics of clouds that count each period by itself, even if the values only rise.
-const CLOUD_COUNTS: &str = "number-of-messages-sent incoming-messages";
+const CLOUD_COUNTS: &str = "number-of-messages-sent number-of-messages-published incoming-messages";
 
-const COUNTERS: &str = "total count offset cumulative";
+const COUNTERS: &str = "total count offset";
 
 /// Words for the jobs that are in a queue.
 const LENGTHS: &str = "approximate backlog depth lag length undelivered messages-ready queue-size";
@@ -59,7 +59,7 @@ pub(super) fn shown_unit(
         per(range_ms)
     } else if is_counter(series, &words) {
         COUNTER
-    } else if words.has(COUNTS) || is_sum_of_each_period(series) {
+    } else if words.has(COUNTS) || words.has(CLOUD_COUNTS) || is_sum_of_each_period(series) {
         named("per-interval", reading)?
     } else {
         return Ok(None);
@@ -92,7 +92,9 @@ fn why_no_arrivals(words: &Words) -> Option<&'static str> {
         Some(
             "is the length of the queue, which doesn't show its arrivals: export the jobs that were sent",
         )
-    } else if words.has("number-of-messages-sent") && words.has(NO_SUMS) {
+    } else if words.has("number-of-messages-sent number-of-messages-published")
+        && words.has(NO_SUMS)
+    {
         Some("doesn't show the number of jobs: export the statistic Sum")
     } else {
         None
@@ -142,7 +144,7 @@ fn is_counter(series: &Series, words: &Words) -> bool {
     let rises = pairs.filter(|(one, next)| next > one).count();
 
     let is_large = series.samples.len() >= COUNTER_SAMPLES && values().max() >= Some(COUNTER_LEAST);
-    let has_suffix = series.name.metric.contains("_total");
+    let has_suffix = series.name.metric.contains("_total") || words.has("cumulative");
     let is_named = has_suffix || series.samples.len() >= COUNTER_SAMPLES && words.has(COUNTERS);
 
     // The counts of rare jobs also fall only to 0, but they seldom rise.

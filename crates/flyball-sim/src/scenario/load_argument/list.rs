@@ -150,8 +150,8 @@ impl<'w> Wishes<'w> {
         if *self.reading != Reading::default() && wishes.iter().all(|wish| wish.note.is_none()) {
             return Err(WishError {
                 text: self.texts.join(" --load "),
-                why: "--load-column, --load-unit, --load-replicas and --load-factor are for a file with a \
-                    measured load"
+                why: "--load-column, --load-unit, --load-replicas, --load-factor and --load-as are for a file \
+                    with a measured load"
                     .to_owned(),
             });
         }

@@ -205,9 +205,10 @@ impl Today<'_, '_> {
             return measured;
         }
 
-        let target = metric
-            .target(self.deployment, self.replicas)
-            .unwrap_or(1000.0);
+        // Without a request, the autoscaler reads no load, and the result says that.
+        let Some(target) = metric.target(self.deployment, self.replicas) else {
+            return 1000.0 * float(self.replicas);
+        };
         let total = target * float(self.replicas);
         let pods = if self.replicas == 1 {
             "pod is"

@@ -1,7 +1,9 @@
 //! Gives a simulated workload the number of pods that the ResourceQuotas of its namespace allow.
 
+use std::collections::BTreeMap;
+
 use flyball_api::object;
-use flyball_api::pod::quota::QuotaRoom;
+use flyball_api::pod::quota::{QuotaRoom, Quotas};
 use flyball_api::pod::running::RunningPods;
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::Resolved;
@@ -10,13 +12,8 @@ use serde_json::Value;
 /// KEDA's default of `maxReplicaCount`.
 const KEDA_MAXIMUM: i32 = 100;
 
-/// Sets the `quota` of a scenario's workload, and returns the notes on it. `status` is that of the scaled object.
-pub(super) fn apply(
-    objects: &[Object],
-    running: &RunningPods<'_>,
-    status: &Value,
-    workload: &mut Value,
-) -> Vec<String> {
+/// The objects that quotas read; none if there is no quota.
+pub(super) fn counted(objects: &[Object]) -> Vec<Value> {
     if !objects.iter().any(|one| one.kind == "ResourceQuota") {
         return Vec::new();
     }
@@ -24,19 +21,47 @@ pub(super) fn apply(
     let counted = objects
         .iter()
         .filter(|one| one.kind == "Pod" || QuotaRoom::KINDS.contains(&&*one.kind));
-    let counted: Vec<_> = counted.map(Object::whole).collect();
-    let room_of = |target: &Value, status: &Value| {
-        QuotaRoom::new(
+    counted.map(Object::whole).collect()
+}
+
+/// Finds the room of each workload. It gathers the quotas of a namespace only once.
+pub(super) struct Rooms<'v> {
+    counted: &'v [Value],
+    running: &'v RunningPods<'v>,
+    by_namespace: BTreeMap<String, Quotas<'v>>,
+}
+
+impl<'v> Rooms<'v> {
+    pub(super) const fn new(counted: &'v [Value], running: &'v RunningPods<'v>) -> Self {
+        Self {
+            counted,
+            running,
+            by_namespace: BTreeMap::new(),
+        }
+    }
+
+    fn of(&mut self, target: &Value, status: &Value) -> QuotaRoom {
+        let namespace = object::namespace(target).to_owned();
+        let quotas = self.by_namespace.entry(namespace);
+        let quotas = quotas.or_insert_with(|| Quotas::around(target, self.counted));
+
+        quotas.room(
             target,
-            running.usual(target),
+            self.running.usual(target),
             count(&status["replicas"]),
-            &counted,
         )
-    };
+    }
+}
+
+/// Sets the `quota` of a scenario's workload, and returns the notes on it. `status` is that of the scaled object.
+pub(super) fn apply(rooms: &mut Rooms<'_>, status: &Value, workload: &mut Value) -> Vec<String> {
+    if rooms.counted.is_empty() {
+        return Vec::new();
+    }
 
     let target = &workload["deployment"];
     let name = object::name(target).to_owned();
-    let room = room_of(target, status);
+    let room = rooms.of(target, status);
 
     let unknown = |quota| {
         format!(
@@ -50,7 +75,6 @@ pub(super) fn apply(
             "warning: the ResourceQuota {quota} refuses the pods of {name}, because a container lacks {resource}; simulating them as if a LimitRange had set it"
         )
     }));
-    notes.extend(shared(objects, &name, room_of));
 
     if let Some(allowed) = room.allowed() {
         let bound = if allowed.is_upper_bound {
@@ -71,12 +95,12 @@ pub(super) fn apply(
     notes
 }
 
-/// A warning for each quota that the autoscaled workloads can exceed together. Only the first workload gets them.
-fn shared(
-    objects: &[Object],
-    name: &str,
-    room_of: impl Fn(&Value, &Value) -> QuotaRoom,
-) -> Vec<String> {
+/// A warning for each quota that the autoscaled workloads can exceed together.
+pub(super) fn shared(objects: &[Object], rooms: &mut Rooms<'_>) -> Vec<String> {
+    if rooms.counted.is_empty() {
+        return Vec::new();
+    }
+
     let scalers = Resolved::of_objects(objects).scalers.into_iter();
     let scaled: Vec<_> = scalers
         .filter_map(|one| Some((one.manifest, one.target?)))
@@ -85,12 +109,9 @@ fn shared(
         .iter()
         .map(|(_, target)| objects[target.object].name())
         .collect();
-    if names.first() != Some(&name) {
-        return Vec::new();
-    }
 
     let rooms = scaled.iter().map(|(manifest, target)| {
-        let room = room_of(
+        let room = rooms.of(
             &objects[target.template].whole(),
             &objects[target.object].value["status"],
         );

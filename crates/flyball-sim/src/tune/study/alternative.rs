@@ -230,13 +230,18 @@ impl Study {
         if new < old && old <= Some(LOWEST) {
             return "the simulation has no node failures, which need spare pods".to_owned();
         }
+        if new < old && self.goal.yardstick.is_multiplied {
+            return "a lower minimum needs measured CPU usage, and --load-factor has multiplied the values; \
+                for more traffic, add a load such as --load x1.2 instead"
+                .to_owned();
+        }
         if new < old {
             return "only a week of measured CPU usage shows whether a lower minimum is safe"
                 .to_owned();
         }
 
         match self.pods_at_lowest_load(&other.set).difference() {
-            Some(cost) => format!("it has {cost}"),
+            Some(_) => "its minimum is also paid for at the lowest load".to_owned(),
             None => "a minimum is also paid for on quieter days".to_owned(),
         }
     }

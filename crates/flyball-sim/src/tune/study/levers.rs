@@ -54,7 +54,11 @@ impl Study {
         if budget.period_seconds > FAST {
             levers.push((format!("a sync every {FAST} s"), fast));
         }
-        if budget.scrape_seconds + 2 * budget.window_seconds + budget.lag_seconds > 3 * FAST {
+
+        // There is no safe way to get fresher CPU and memory than metrics-server has.
+        let mut metrics = world.autoscalers[at].policy.metrics.iter();
+        let age_seconds = budget.scrape_seconds + 2 * budget.window_seconds + budget.lag_seconds;
+        if age_seconds > 3 * FAST && metrics.all(|metric| metric.resource().is_none()) {
             levers.push((format!("metrics and syncs every {FAST} s"), fresh));
         }
 

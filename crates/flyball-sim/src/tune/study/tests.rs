@@ -244,16 +244,12 @@ fn each_lever_reduces_the_overload_of_a_spike() {
         names,
         [
             "a sync every 3 s",
-            "metrics and syncs every 3 s",
             "pods that start in 5 s, not 45 s",
             "no change"
         ]
     );
     let times: Vec<_> = levers.iter().map(|it| it.usage.overload_seconds).collect();
-    assert!(
-        times[1] < times[0] && times[..3].iter().all(|it| *it < times[3]),
-        "{times:?}"
-    );
+    assert!(times[..2].iter().all(|it| *it < times[2]), "{times:?}");
 }
 
 #[test]
