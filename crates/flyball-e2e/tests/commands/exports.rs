@@ -210,7 +210,7 @@ fn an_application_is_named_and_gets_no_second_autoscaler() {
     std::fs::write(&file, text).unwrap();
 
     let (code, _, messages) = ran(&format!("tune {} --load x3", file.path().display()));
-    assert_eq!(code, Some(2), "{messages}");
+    assert_eq!(code, Some(6), "{messages}");
     let cause = "the Application shop, but not the manifests that it installs";
     assert!(messages.contains(cause), "{messages}");
 }

@@ -32,9 +32,18 @@ pub(super) fn read(text: &str, reading: &Reading) -> Result<ParsedFile, Measured
         .iter()
         .rposition(|row| row.cells.len() >= filled.max(2));
     let headings = heading.map(|index| take_headings(&mut rows, index));
-    let headings = headings.unwrap_or_else(|| vec![String::new(); width]);
+    let mut headings = headings.unwrap_or_else(|| vec![String::new(); width]);
     // A script that appends to a file repeats the headings.
     data.retain(|row| row.cells != headings);
+
+    // A title in the first cell, above the times, names the values.
+    if let [title, empty] = &mut headings[..]
+        && empty.is_empty()
+        && !time::is_named(title)
+        && !time::has_unit(title)
+    {
+        std::mem::swap(title, empty);
+    }
 
     let mut found = of_rows(&headings, data, separator, reading)?;
     if !rows.is_empty() {

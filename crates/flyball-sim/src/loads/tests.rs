@@ -271,6 +271,7 @@ fn a_file_without_a_load_gives_an_error_with_the_cause() {
             "time,cpu\n2026-12-22 10:00,44 %\n2026-12-22 10:01,45 %\n",
             "is a percentage",
         ),
+        ("CPU (%),\n0,44.5\n60,45\n", "is a percentage"),
         (
             "seconds,cpu\n0,2.4\nsoon,3\n",
             "line 3: \"soon\" is not a time",

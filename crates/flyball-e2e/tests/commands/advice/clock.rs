@@ -69,7 +69,7 @@ fn an_ambiguous_date_is_only_refused_if_a_schedule_goes_by_it() {
         let readings =
             "3 July 2026 or 7 March 2026; add --load-as day/month or --load-as month/day";
         assert!(
-            ended.code == 2 && ended.error.contains(readings),
+            ended.code == 6 && ended.error.contains(readings),
             "{ended:?}"
         );
 
