@@ -125,7 +125,7 @@ fn slim(item: &Value) -> Value {
     let mut spec = item["spec"].clone();
     if let Some(pod) = spec.pointer_mut("/template/spec") {
         let probes = ["readinessProbe", "startupProbe", "livenessProbe"];
-        let of_sizes = ["image", "command", "args", "env"];
+        let of_sizes = ["image", "command", "args", "env", "ports"];
         let fields = [
             &["name", "resources", "restartPolicy"][..],
             &probes,

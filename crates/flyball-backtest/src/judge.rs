@@ -621,6 +621,10 @@ fn explain(row: &mut Row, verdict: &Verdict) {
         .map(|it| format!("{}: {}", it.brief(), it.gain))
         .collect();
 
+    // Another minimum would be a part of new sizes, and no alternative to them.
+    let mut rules = verdict.alternative.iter().map(|it| it.rule);
+    let is_part = verdict.new_sizes().is_some() && rules.any(|rule| rule == Rule::Minimum);
+
     // The other flags are those of `flyball tune`.
     let remedy = verdict.alternative.as_ref().map(|it| match it.rule {
         Rule::Kept | Rule::Peak | Rule::OneCore | Rule::UnknownCapacity => {
@@ -630,6 +634,7 @@ fn explain(row: &mut Row, verdict: &Verdict) {
     });
     row.held_back = verdict
         .held_back()
+        .filter(|_| !is_part)
         .map(|why| why + &remedy.unwrap_or_default());
 
     row.surge = verdict.surge.as_ref().map(|surge| Surge {

@@ -6,9 +6,11 @@ use std::sync::Arc;
 use flyball_api::pod::quota::QuotaRoom;
 use flyball_manifest::change::Change;
 use flyball_sim::engine::figures::cost::PodSize;
+use flyball_sim::engine::figures::usage::Usage;
 use flyball_sim::engine::run::Replay;
 use flyball_sim::engine::start::start_at_target;
-use flyball_sim::tune::study::Study;
+use flyball_sim::engine::world::World;
+use flyball_sim::tune::study::{Fields, Study};
 use serde::{Deserialize, Serialize};
 
 use crate::fit::tenths;
@@ -20,6 +22,9 @@ use crate::{Outcome, Row};
 
 /// Peaks of different workloads are added up if they are within so many seconds.
 const SLOT: i64 = 600;
+
+/// **Bound:** the multiple of a maximum that is tried if it causes no overload.
+const FACTOR_MAX: i32 = 10;
 
 /// What one workload needs for that load.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -85,7 +90,7 @@ impl Judge<'_> {
         row.outcome = Outcome::Keep;
 
         let maximum = world.autoscalers[0].policy.replicas_max;
-        if let Some((set, usage)) = study.maximum_for_load() {
+        if let Some((set, usage)) = study.maximum_for_load().or_else(|| wanted(&study, &world)) {
             world.autoscalers[0] = world.autoscalers[0].with(study.with(&set));
 
             let change = Change::in_cluster(&self.subject.manifest, &set)?;
@@ -126,6 +131,26 @@ impl Judge<'_> {
         });
         Ok(())
     }
+}
+
+/// The most pods that the targets call for, if the maximum withholds them without an overload. The target may know better than the
+/// capacity that is assumed.
+fn wanted(study: &Study, world: &World) -> Option<(Fields, Usage)> {
+    let maximum = world.autoscalers[0].policy.replicas_max;
+    let with = |pods: i32| Fields::from([("spec.maxReplicas".to_owned(), pods.into())]);
+
+    let mut free = world.clone();
+    let highest = maximum.saturating_mul(FACTOR_MAX);
+    free.autoscalers[0] = free.autoscalers[0].with(study.with(&with(highest)));
+    let pods = Replay::of(&free, 0, &[])
+        .sizes()
+        .iter()
+        .map(|(_, pods)| *pods)
+        .max()?;
+
+    // A maximum of 1 usually has a reason, and a metric that more pods don't lower runs to any maximum.
+    (maximum > 1 && maximum < pods && pods < highest)
+        .then(|| (with(pods), study.usage_of(&study.with(&with(pods)))))
 }
 
 impl Peak {

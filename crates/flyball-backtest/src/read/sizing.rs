@@ -106,13 +106,16 @@ impl Reader<'_> {
 
     async fn main_share(&self, container: &str) -> Result<Option<f64>, QueryError> {
         let query = self.queries.cpu_share(container);
-        let shares = self
+        let mut shares = self
             .ranges
             .over(self.ranges.grid)
             .column(&query, HOUR)
             .await?;
 
-        Ok(shares.into_iter().filter(|it| *it > 0.0).reduce(f64::max))
+        // The few highest are those of pods that start.
+        shares.retain(|it| *it > 0.0);
+        shares.sort_by(|one, other| other.total_cmp(one));
+        Ok(shares.get(shares.len() / 20).copied())
     }
 
     async fn start(&self, container: &str) -> Result<Option<StartRecord>, QueryError> {
@@ -137,7 +140,7 @@ impl Reader<'_> {
 
         let mut starts = Vec::new();
         for (pod, created, ready) in pods.into_iter().take(STARTS_MAX) {
-            let time = created as i64 - 60..(ready + WARM_UP + SETTLED) as i64;
+            let time = (created - WARM_UP) as i64 - 60..(ready + WARM_UP + SETTLED) as i64;
             let selector = self.queries.of_containers(CPU, container);
             let samples = match self.ranges.samples(time).read(&selector).await {
                 Ok(samples) => samples,
@@ -218,8 +221,8 @@ fn start_of<'c>(
         .map_or(0.0, |(_, it)| *it);
     let cpu_seconds = (after.1 - warming * (after.0 - ready)).max(before);
 
-    // Older pods show what the load takes at that time. A pod that starts with this one would warm up, too.
-    let older = others.filter(|it| it.first().is_some_and(|(at, _)| *at < created));
+    // Older pods show what the load takes at that time. One that started shortly before this one may still warm up.
+    let older = others.filter(|it| it.first().is_some_and(|(at, _)| *at < created - WARM_UP));
     let of_load = older
         .filter_map(|it| rate(it, ready, warm))
         .reduce(f64::min);
@@ -262,8 +265,8 @@ mod tests {
         };
         // It uses 0.75 cores until it is ready at second 50, and then 0.5.
         let own = counter(10, |at| 0.75 * at.min(50.0) + 0.5 * (at - 50.0).max(0.0));
-        let older = counter(-50, |at| 1000.0 + 0.125 * at);
-        let as_new = counter(10, |_| 0.0);
+        let older = counter(-170, |at| 1000.0 + 0.125 * at);
+        let as_new = counter(-50, |_| 0.0);
 
         let expected = StartRecord {
             seconds: 50.0,

@@ -9,6 +9,7 @@ mod same_change;
 mod secrets;
 mod server;
 mod services;
+mod sizes;
 mod timeline;
 mod verdict;
 

@@ -376,9 +376,7 @@ impl Changes {
         fields.extend(sizes.fields());
         if !sizes.fields().is_empty() {
             let hpa = study.with(&Fields::new());
-            let is_live = args.scenario.reads_cluster();
-            let set = if is_live { fields } else { sizes.fields() };
-            let change = delivery::of(&args.scenario, source, &hpa, &set, self, is_wanted)?;
+            let change = delivery::of(&args.scenario, source, &hpa, &fields, self, is_wanted)?;
             add(self, change);
         }
         if !sizes.resources().is_empty() {

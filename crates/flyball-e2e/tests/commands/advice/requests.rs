@@ -106,7 +106,7 @@ fn a_request_is_only_suggested_within_what_the_load_and_the_manifests_allow() {
             20,
             "",
             [0.48, 0.49],
-            Some("1300m"),
+            Some("1200m"),
         ),
         ("a VPA", requests("2"), 70, vertical, [0.05, 0.1], None),
         (
@@ -115,7 +115,7 @@ fn a_request_is_only_suggested_within_what_the_load_and_the_manifests_allow() {
             70,
             range,
             [0.05, 0.1],
-            Some("1300m"),
+            Some("1200m"),
         ),
         (
             "an unknown start",

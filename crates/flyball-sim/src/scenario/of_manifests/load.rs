@@ -198,7 +198,7 @@ impl Today<'_, '_> {
     fn amount(&mut self, metric: &Metric<'_>) -> f64 {
         if let Some(measured) = self.measured(metric) {
             self.notes.push(format!(
-                "{}: the load right now is {} in total, according to its status",
+                "{}: the load right now is {} in total, according to its status; flyball backtest --load x3 starts from last week",
                 self.name,
                 metric.amount_in_words(measured)
             ));

@@ -64,6 +64,8 @@ pub struct Sizes {
     pub minimum: Option<FromTo<i32>>,
     /// `spec.maxReplicas`, if it follows a smaller CPU request.
     pub maximum: Option<FromTo<i32>>,
+    /// A lower CPU target, if only that makes the smaller sizes safe.
+    pub target: Option<LowerTarget>,
     /// Why values stay.
     pub held: Vec<Held>,
     /// What today's pods reserve.
@@ -98,6 +100,17 @@ pub struct Sizes {
 pub struct FromTo<T> {
     pub from: T,
     pub to: T,
+}
+
+/// A CPU target in percent.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LowerTarget {
+    /// Its path in an HPA.
+    pub field: String,
+    /// Today's.
+    pub from: i32,
+    /// The new one.
+    pub to: i32,
 }
 
 /// One of the four values.
@@ -202,7 +215,7 @@ impl Study {
         let found = search.run(&verdict.set, verdict.selected.is_some());
 
         if let Some(why) = &found.withdrawn {
-            self.withdraw(verdict, found.choice.set.clone(), why);
+            self.withdraw(verdict, found.advice(), why);
         }
 
         let sizes = search.result(&found, verdict);
@@ -230,11 +243,16 @@ impl Sizes {
         !self.fields().is_empty() || !self.resources().is_empty()
     }
 
-    /// The new bounds of the autoscaler. They replace those of the advice.
+    /// The new bounds and target of the autoscaler. They replace those of the advice.
     pub fn fields(&self) -> Fields {
         let bounds = [(MINIMUM, self.minimum), (MAXIMUM, self.maximum)].into_iter();
         bounds
             .filter_map(|(field, it)| Some((field.to_owned(), it?.to.into())))
+            .chain(
+                self.target
+                    .iter()
+                    .map(|it| (it.field.clone(), it.to.into())),
+            )
             .collect()
     }
 

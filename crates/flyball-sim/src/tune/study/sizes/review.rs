@@ -53,7 +53,7 @@ impl Side<'_> {
     fn blocked_drain(self) -> Option<String> {
         self.world.workloads[0]
             .availability
-            .objection(self.values().minimum, 0.0)
+            .blocked_drain(self.values().minimum)
     }
 
     /// Why a start doesn't fit: with only the request, and with all CPU that the limit allows.

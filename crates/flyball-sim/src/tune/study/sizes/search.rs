@@ -14,7 +14,7 @@ use super::pods;
 use super::record::Reading;
 use super::service::Service;
 use super::week::Week;
-use super::{CPU_LIMIT, Hold, Reason, Size, Values};
+use super::{CPU_LIMIT, Hold, LowerTarget, Reason, Size, Values};
 use crate::engine::demand::Demand;
 use crate::engine::world::{Container, World};
 use crate::number::{float, integer, integer32, signed};
@@ -24,9 +24,14 @@ use crate::tune::study::minimum::{LOWEST, reads};
 use crate::tune::study::trials::cpu_target_milli;
 use crate::tune::study::{Fields, MAXIMUM, MINIMUM, Study};
 
-/// The candidates, as parts of today's CPU request and minimum.
-const CPU_PARTS: [f64; 3] = [0.8, 0.65, 0.5];
-const MINIMUM_PARTS: [f64; 2] = [0.75, 0.5];
+/// The candidates, as parts of today's CPU request and minimum. With only 50% and 75%, a near miss would lose half of the saving.
+const CPU_PARTS: [f64; 7] = [0.5, 0.55, 0.6, 0.65, 0.7, 0.75, 0.8];
+const MINIMUM_PARTS: [f64; 5] = [0.5, 0.5625, 0.625, 0.6875, 0.75];
+
+/// A lower CPU target adds pods sooner, and so can replace a part of the reserve. These parts of today's are tried,
+const TARGET_PARTS: [f64; 2] = [0.875, 0.75];
+/// and must leave at most this part of the cost without them.
+const WORTH_A_TARGET: f64 = 0.95;
 
 /// A change must leave at most this part of the cost. Smaller savings are near the load, and did harm in later weeks.
 const WORTH_A_CHANGE: f64 = 0.9;
@@ -71,12 +76,25 @@ pub(super) struct Choice {
 /// The end of a search.
 pub(super) struct Found {
     pub choice: Choice,
+    /// The target in the settings of the choice that is only there for its sizes.
+    pub lower_target: Option<LowerTarget>,
     /// Why the choice lacks fields of the advice, as a clause.
     pub withdrawn: Option<String>,
     /// Why nothing may be saved at all.
     pub no_saving: Option<Reason>,
     /// The candidates that a rule has stopped.
     pub rejected: Vec<(Values, Reason)>,
+}
+
+impl Found {
+    /// What is left of the advice for the autoscaler.
+    pub(super) fn advice(&self) -> Fields {
+        let mut set = self.choice.set.clone();
+        if let Some(target) = &self.lower_target {
+            set.remove(&target.field);
+        }
+        set
+    }
 }
 
 impl<'s> Search<'s> {
@@ -130,6 +148,7 @@ impl<'s> Search<'s> {
 
         let mut found = Found {
             choice: plain.clone(),
+            lower_target: None,
             withdrawn: None,
             no_saving: self.check_may_save().err(),
             rejected: Vec::new(),
@@ -159,7 +178,7 @@ impl<'s> Search<'s> {
         }
 
         let others = || "the new sizes save more with the reserve that it needs".to_owned();
-        found.withdrawn = (found.choice.set != *advice)
+        found.withdrawn = (found.advice() != *advice)
             .then(|| against_advice.map_or_else(others, |it| harmless(&it.why)));
         found
     }
@@ -190,8 +209,13 @@ impl<'s> Search<'s> {
     /// Improves on settings that have passed. `plain` are those without the cheaper fields.
     fn save(&self, found: &mut Found, plain: &Choice) {
         let settings = found.choice.clone();
-        let mut bases = vec![&settings, plain];
-        bases.dedup_by(|one, other| one.set == other.set);
+        let mut bases = vec![(settings.set.clone(), None), (plain.set.clone(), None)];
+        bases.dedup();
+        for target in self.lower_targets(&plain.set) {
+            let mut set = plain.set.clone();
+            set.insert(target.field.clone(), target.to.into());
+            bases.push((set, Some(target)));
+        }
 
         let less_memory = Values {
             memory: self.memory_for(&settings).unwrap_or(self.today.memory),
@@ -207,31 +231,48 @@ impl<'s> Search<'s> {
             found.choice.values = less_memory;
         }
 
-        let mut candidates: Vec<_> = bases
-            .into_iter()
-            .flat_map(|base| {
-                self.candidates(base.values)
-                    .into_iter()
-                    .map(move |it| (base, it))
-            })
-            .map(|(base, values)| (self.estimate(&base.set, values), base, values))
-            .collect();
-        candidates.sort_by(|one, other| one.0.total_cmp(&other.0));
-
         let mut goal = WORTH_A_CHANGE * self.cost(&found.choice);
         let mut is_smaller = false;
         let comparisons = checks::Comparisons::new(self, plain);
-        for (estimate, base, values) in candidates {
-            if estimate >= goal {
-                break;
-            }
-            match comparisons.check(&base.set, values, goal) {
-                Ok(choice) => {
-                    goal = self.cost(&choice);
-                    found.choice = choice;
-                    is_smaller = true;
+
+        for (set, lower_target) in bases {
+            if lower_target.is_some() {
+                let mut rules = found.rejected.iter().map(|(_, reason)| reason.rule);
+                if !rules.any(|rule| matches!(rule, Hold::Overload | Hold::TwiceTheLoad)) {
+                    break;
                 }
-                Err(reason) => found.rejected.push((values, reason)),
+                goal = goal.min(WORTH_A_TARGET * self.cost(&found.choice));
+            }
+
+            for mut open in self.candidates(plain.values) {
+                open.retain(|it| self.estimate(&set, *it) < goal);
+
+                // A larger request hardly ever breaks a rule that a smaller one keeps, so this is a binary search. It begins with the
+                // ends, because most services are idle or busy.
+                let mut next = 0;
+                let mut is_first = true;
+                while let Some(values) = open.get(next).copied() {
+                    match comparisons.check(&set, values, goal) {
+                        Ok(choice) => {
+                            goal = self.cost(&choice);
+                            found.choice = choice;
+                            found.lower_target.clone_from(&lower_target);
+                            is_smaller = true;
+                            open.truncate(next);
+                        }
+                        Err(reason) if reason.rule == Hold::NothingToSave => open.truncate(next),
+                        Err(reason) => {
+                            found.rejected.push((values, reason));
+                            open.drain(..=next);
+                        }
+                    }
+                    next = if is_first {
+                        open.len().saturating_sub(1)
+                    } else {
+                        open.len() / 2
+                    };
+                    is_first = false;
+                }
             }
         }
 
@@ -240,41 +281,66 @@ impl<'s> Search<'s> {
         }
     }
 
-    /// Each has the smallest memory request that it may get.
-    fn candidates(&self, base: Values) -> Vec<Values> {
-        let mut requests = vec![base.cpu];
+    /// They rely on new pods coming in time, so only a record of starts allows them.
+    fn lower_targets(&self, set: &Fields) -> Vec<LowerTarget> {
+        let knob = self.study.knobs.iter().find(|knob| {
+            let is_of_cpu = matches!(knob.part, Part::Target(it) if reads(self.metrics[it], "cpu"));
+            let is_free = !set.contains_key(&knob.field) && !self.study.goal.keeps(&knob.field);
+            is_of_cpu && is_free && knob.is_utilization() && !knob.values.is_empty()
+        });
+        let Some(knob) = knob.filter(|_| self.service.record.start.read().is_some()) else {
+            return Vec::new();
+        };
+
+        let today = amount(&knob.today);
+        let targets = TARGET_PARTS.into_iter().map(|part| LowerTarget {
+            field: knob.field.clone(),
+            from: integer32(today),
+            to: 5 * integer32(today * part / 5.0),
+        });
+        targets.filter(|it| it.to > 0).collect()
+    }
+
+    /// For each minimum the CPU requests, both from the smallest. Each has the smallest memory request that it may get.
+    fn candidates(&self, base: Values) -> Vec<Vec<Values>> {
+        let mut requests = Vec::new();
         if self.check_value(Size::Request).is_ok() {
-            let of_part = |part: f64| integer((float(base.cpu) * part / 10.0).ceil()) * 10;
+            let of_part = |part: f64| integer((float(base.cpu) * part / 10.0 - 1e-9).ceil()) * 10;
             let smallest = self.service.smallest_cpu();
-            let smaller = CPU_PARTS.map(|it| of_part(it).max(smallest));
-            requests.extend(smaller.into_iter().filter(|it| *it < base.cpu));
+            requests.extend(CPU_PARTS.map(|it| of_part(it).max(smallest).min(base.cpu)));
         }
+        requests.push(base.cpu);
         requests.dedup();
 
-        let may_lower =
-            self.check_value(Size::Minimum).is_ok() && base.minimum == self.today.minimum;
-        let mut all = Vec::new();
-        for cpu in requests {
-            let mut minimums = vec![base.minimum];
-            for part in MINIMUM_PARTS.into_iter().filter(|_| may_lower) {
+        let mut minimums = Vec::new();
+        if self.check_value(Size::Minimum).is_ok() && base.minimum == self.today.minimum {
+            minimums.extend(MINIMUM_PARTS.map(|part| {
                 let lowest = integer32((f64::from(base.minimum) * part).ceil()).max(LOWEST);
-                minimums.push(self.lowest_available(lowest, cpu).unwrap_or(lowest));
-            }
-            minimums.dedup();
-
-            let maximum = (f64::from(base.maximum) * float(base.cpu) / float(cpu.max(1))).ceil();
-            let candidates = minimums
-                .into_iter()
-                .filter(|it| cpu < base.cpu || *it < base.minimum);
-            all.extend(candidates.map(|minimum| Values {
-                cpu,
-                memory: self.smaller_memory(minimum).unwrap_or(base.memory),
-                minimum,
-                maximum: integer32(maximum).max(base.maximum),
-                ..base
+                self.lowest_available(lowest).unwrap_or(lowest)
             }));
         }
-        all
+        minimums.push(base.minimum);
+        minimums.dedup();
+
+        let with_minimum = |minimum: i32| {
+            let memory = self.smaller_memory(minimum).unwrap_or(base.memory);
+            let changed = requests
+                .iter()
+                .filter(|cpu| **cpu < base.cpu || minimum < base.minimum);
+
+            let with_request = |cpu: &i64| {
+                let maximum = f64::from(base.maximum) * float(base.cpu) / float((*cpu).max(1));
+                Values {
+                    cpu: *cpu,
+                    memory,
+                    minimum,
+                    maximum: integer32(maximum.ceil()).max(base.maximum),
+                    ..base
+                }
+            };
+            changed.map(with_request).collect()
+        };
+        minimums.into_iter().map(with_minimum).collect()
     }
 
     fn smaller_memory(&self, minimum: i32) -> Result<i64, Reason> {

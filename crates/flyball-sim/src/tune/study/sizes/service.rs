@@ -49,7 +49,7 @@ pub struct Service {
     pub(super) others: Vec<Value>,
     /// Whether admission has changed a request, and so would change a new one, too.
     is_overwritten: bool,
-    /// Whether the manifest comes from a bundle, which leaves out the image, the variables and the liveness probe.
+    /// Whether the manifest comes from a bundle or a link, which leave out the image, the variables and the liveness probe.
     is_trimmed: bool,
 }
 
@@ -92,7 +92,7 @@ impl Service {
             record: Record::default(),
             workload: workload.clone(),
             running: running.cloned(),
-            is_trimmed: containers.all(|it| it["image"].is_null()),
+            is_trimmed: containers.all(|it| it["image"].is_null() || it["image"] == "omitted"),
             others: others.iter().copied().cloned().collect(),
             container,
             pod,
@@ -262,6 +262,19 @@ impl Service {
         });
         Hold::ReadByProgram.refuse_if(is_read, || {
             "the program reads it with a resourceFieldRef, and may size itself by it".to_owned()
+        })
+    }
+
+    /// Fails if a higher maximum may not bring more pods, because no two of them can share a node or a zone.
+    pub(super) fn check_room_for_more_pods(&self) -> Result<(), Reason> {
+        let pod = &self.workload["spec"]["template"]["spec"];
+        let against = &pod["affinity"]["podAntiAffinity"];
+        let mut ports = items(&pod["containers"]).flat_map(|it| items(&it["ports"]));
+
+        let is_alone = against["requiredDuringSchedulingIgnoredDuringExecution"][0].is_object()
+            || ports.any(|it| it["hostPort"].as_i64() > Some(0));
+        Hold::MorePods.refuse_if(is_alone, || {
+            "a smaller one needs more pods, and an anti-affinity or a host port may leave no node for them".to_owned()
         })
     }
 

@@ -28,6 +28,14 @@ pub struct StartRecord {
     pub warm_up_cores: f64,
 }
 
+/// The field that ends a start, and after how many seconds. The first attempt of a probe comes at any time in its first period.
+#[derive(Clone, Copy)]
+struct Deadline {
+    name: &'static str,
+    earliest: f64,
+    latest: f64,
+}
+
 impl StartRecord {
     /// The seconds of a start that gets so many thousandths of a core.
     pub(super) fn seconds_with(self, milli: i64) -> f64 {
@@ -37,50 +45,71 @@ impl StartRecord {
 }
 
 impl Service {
-    /// The probe that kills a container which has not started, and after how many seconds.
-    pub(super) fn killing_probe(&self) -> Option<(&'static str, f64)> {
+    /// The probe that kills a container which has not started.
+    fn killing_probe(&self) -> Option<Deadline> {
         let main = self.main_containers().next()?;
         let mut names = ["startupProbe", "livenessProbe"].into_iter();
         let name = names.find(|it| main[*it].is_object())?;
 
-        // The API server takes 0 for the default. The first attempt may come right after the delay.
+        // The API server takes 0 for the default.
         let field = |field: &str| main[name][field].as_f64().filter(|it| *it > 0.0);
-        let retries = field("failureThreshold").unwrap_or(3.0) - 1.0;
         let period = field("periodSeconds").unwrap_or(10.0);
-        Some((
+        let latest = field("initialDelaySeconds").unwrap_or(0.0)
+            + field("failureThreshold").unwrap_or(3.0) * period;
+
+        Some(Deadline {
             name,
-            field("initialDelaySeconds").unwrap_or(0.0) + retries * period,
-        ))
+            earliest: latest - period,
+            latest,
+        })
     }
 
-    /// What ends a start first, and after how many seconds.
-    fn deadline(&self) -> (&'static str, f64) {
-        const FIELD: &str = "progressDeadlineSeconds";
-
-        let progress = self.workload["spec"].get(FIELD).and_then(Value::as_f64);
+    /// What ends a start first.
+    fn deadline(&self) -> Deadline {
+        let name = "progressDeadlineSeconds";
+        let progress = self.workload["spec"].get(name).and_then(Value::as_f64);
         let progress = progress.unwrap_or(PROGRESS_DEADLINE);
-        let probe = self.killing_probe().filter(|(_, it)| *it <= progress);
-        probe.unwrap_or((FIELD, progress))
+
+        let probe = self.killing_probe().filter(|it| it.latest <= progress);
+        probe.unwrap_or(Deadline {
+            name,
+            earliest: progress,
+            latest: progress,
+        })
     }
 
     /// Fails unless a start fits its deadline with so many thousandths of a core.
     pub(super) fn check_start(&self, milli: i64) -> Result<(), Reason> {
-        let (name, deadline) = self.deadline();
-
         match (&self.record.start, self.killing_probe()) {
             (Reading::Read(start), _) => {
+                let deadline = self.deadline();
                 let seconds = start.seconds_with(milli);
-                Hold::Start.refuse_if(seconds > deadline, || {
-                    let [takes, allowed] = [seconds, deadline].map(|it| duration_in_words(integer(it.ceil())));
-                    let cpu = written(float(milli));
-                    format!("with only {cpu} of CPU a start takes {takes}, and the {name} allows {allowed}")
+
+                // A start that gets no slower has been seen to pass.
+                let allowed = if seconds > start.seconds {
+                    deadline.earliest
+                } else {
+                    deadline.latest
+                };
+                Hold::Start.refuse_if(seconds > allowed, || {
+                    let [takes, allowed] =
+                        [seconds, allowed].map(|it| duration_in_words(integer(it.ceil())));
+                    let cpu = if seconds > start.seconds {
+                        format!("with only {} of CPU ", written(float(milli)))
+                    } else {
+                        String::new()
+                    };
+                    format!(
+                        "{cpu}a start takes {takes}, and the {} allows {allowed}",
+                        deadline.name
+                    )
                 })
             }
             (Reading::Failed, _) => {
                 Err(Hold::Unread.because("the starts of its pods can't be read"))
             }
-            (Reading::Absent, Some((probe, _))) => Err(Hold::Start.because(format!(
-                "no start of a pod is recorded, and the {probe} could kill a slower one"
+            (Reading::Absent, Some(Deadline { name, .. })) => Err(Hold::Start.because(format!(
+                "no start of a pod is recorded, and the {name} could kill a slower one"
             ))),
             (Reading::Absent, None) => Ok(()),
         }

@@ -296,6 +296,7 @@ fn each_rule_alone_holds_the_cpu_request() {
             (Hold::Jvm, |it| it.app()["command"] = json!(["java", "-jar", "app.jar"])),
             (Hold::Metric, |it| it.hpa["spec"]["metrics"] = json!([utilization("cpu", 150)])),
             (Hold::Quota, |it| it.add("ResourceQuota", &json!({"hard": {"limits.memory": "64Gi"}}))),
+            (Hold::MorePods, |it| it.app()["ports"] = json!([{"containerPort": 80, "hostPort": 80}])),
             (Hold::WarmUp, |it| it.set_start(10.0, 0.6)),
             (Hold::Start, |it| {
                 it.set_start(45.0, 0.0);
@@ -323,7 +324,7 @@ fn a_target_stays_above_what_a_pod_may_use_without_any_load() {
     });
 
     // Four pods of 500m would share that load, but each may use its 115m by itself.
-    assert_eq!(case.sizes().request.unwrap().to, "650m");
+    assert_eq!(case.sizes().request.unwrap().to, "550m");
 }
 
 #[test]
@@ -395,6 +396,26 @@ fn each_rule_alone_holds_the_minimum() {
             (Hold::MemoryTarget, |it| it.add_memory_target(29, 500)),
         ],
     );
+}
+
+#[test]
+fn a_lower_target_can_replace_the_reserve_if_starts_are_recorded() {
+    let case = Case::with_many_pods().changed(|it| {
+        let day = |day: i32| {
+            [
+                (0, "1"),
+                (36_000, "2200m"),
+                (37_200, "3100m"),
+                (38_400, "1"),
+            ]
+            .map(|(at, cores)| json!([day * 86_400 + at, cores]))
+        };
+        it.load["cpu"] = json!({"steps": (0..7).flat_map(day).collect::<Vec<_>>()});
+    });
+    assert_eq!(case.sizes().brief(), "minimum 12 -> 6, target 70 -> 60");
+
+    let unknown = case.changed(|it| it.record.start = Reading::Absent);
+    assert_eq!(unknown.sizes().brief(), "minimum 12 -> 7");
 }
 
 #[test]

@@ -9,6 +9,7 @@ use crate::engine::figures::larger;
 use crate::engine::run::Replay;
 use crate::engine::world::World;
 use crate::number::{float, signed};
+use crate::tune::study::score::SLIGHT;
 
 pub(super) const WEEK: f64 = 7.0 * 86_400.0;
 
@@ -25,6 +26,8 @@ pub(super) struct Week {
     /// The seconds above the request, and those at the limit.
     pub above: i64,
     pub at_limit: i64,
+    /// The pods that would have been needed for the load above the request, summed over all seconds.
+    pub missing: f64,
     /// The highest load of a pod, in thousandths of a core.
     pub peak: f64,
     pub fewest: i32,
@@ -62,6 +65,10 @@ impl Week {
 
             week.peak = week.peak.max(most / ready);
             week.above += seconds_above(request);
+            if request > 0.0 && most > request * ready {
+                let missing = loads.iter().map(|load| (load / request - ready).max(0.0));
+                week.missing += missing.sum::<f64>();
+            }
             week.at_limit += seconds_above(limit);
         }
         week
@@ -82,6 +89,14 @@ impl Week {
                 duration_in_words(added)
             )
         })
+    }
+
+    /// Fails if twice the load finds many pods missing, however short that is. A minimum is often there for one burst.
+    pub(super) fn check_bursts(self, old: Self) -> Result<(), Reason> {
+        Hold::TwiceTheLoad.refuse_if(
+            self.missing - old.missing > SLIGHT * self.pod_seconds,
+            || "with twice the load, a burst would find too few pods".to_owned(),
+        )
     }
 
     /// The same for twice the load. What only fits the recorded week adds overload in a third of the later ones.

@@ -83,7 +83,15 @@ impl Sizes {
         let bounds = bounds.into_iter().filter_map(|(size, it)| {
             it.map(|it| format!("{} {} -> {}", size.words(), it.from, it.to))
         });
-        amounts.chain(bounds).collect::<Vec<_>>().join(", ")
+        let target = self
+            .target
+            .iter()
+            .map(|it| format!("target {} -> {}", it.from, it.to));
+        amounts
+            .chain(bounds)
+            .chain(target)
+            .collect::<Vec<_>>()
+            .join(", ")
     }
 
     /// Why values stay, with one sentence for each reason. That an unused maximum is free needs none.
@@ -155,6 +163,7 @@ impl Search<'_> {
             minimum: changed(today.minimum, new.minimum)
                 .filter(|it| Some(it.to) != advised.min_replicas),
             maximum: changed(today.maximum, new.maximum).filter(|it| it.to != advised.max_replicas),
+            target: found.lower_target.clone(),
             held: self.held(found),
             before: old_pod.requested(study.today().pod_hours(), old_pod),
             after: new_pod.requested(usage.pod_hours(), old_pod),
@@ -199,7 +208,7 @@ impl Search<'_> {
     }
 
     fn notes(&self, sizes: &Sizes, choice: &Choice) -> Vec<String> {
-        let with = if choice.set.is_empty() {
+        let with = if choice.set.len() == usize::from(sizes.target.is_some()) {
             "New sizes"
         } else {
             "That change with new sizes"

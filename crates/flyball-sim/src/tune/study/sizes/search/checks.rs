@@ -160,6 +160,9 @@ impl<'c> Comparisons<'c> {
             .replay(world, &choice.set, self.replayed(choice.values));
         let old = self.old(&self.doubled, world);
         week.check_doubled(old)?;
+        if choice.values.minimum < self.values.minimum {
+            week.check_bursts(old)?;
+        }
 
         let recorded = self.old(&self.recorded, self.search.world);
         choice.added = Some([choice.week.above - recorded.above, week.above - old.above]);

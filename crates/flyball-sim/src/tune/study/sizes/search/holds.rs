@@ -80,6 +80,7 @@ impl Search<'_> {
 
     fn check_smaller_request(&self) -> Result<(), Reason> {
         self.check_other_request()?;
+        self.service.check_room_for_more_pods()?;
 
         let smallest = self.service.smallest_cpu();
         Hold::NothingToSave.refuse_if(self.today.cpu <= smallest, || {
@@ -125,10 +126,10 @@ impl Search<'_> {
         availability.objection(minimum, self.pods_like(needed_pods, cpu))
     }
 
-    /// The lowest minimum from this one up to today's without such an objection.
-    pub(super) fn lowest_available(&self, lowest: i32, cpu: i64) -> Option<i32> {
+    /// The lowest minimum from this one up to today's without such an objection, for today's request.
+    pub(super) fn lowest_available(&self, lowest: i32) -> Option<i32> {
         let (availability, needed_pods) = availability(self.world, self.at);
-        availability.lowest(lowest..self.today.minimum, self.pods_like(needed_pods, cpu))
+        availability.lowest(lowest..self.today.minimum, needed_pods.unwrap_or(0.0))
     }
 
     /// So many of today's pods, as pods with this CPU request.

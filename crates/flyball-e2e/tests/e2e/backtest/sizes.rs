@@ -1,0 +1,320 @@
+//! The sizes, the totals, the check of a proposal and a multiple of the load, for a day of CPU usage and two weeks of memory.
+
+use std::fmt::Write as _;
+use std::fs;
+
+use flyball_e2e::process::run;
+use serde_json::{Value, json};
+
+use super::server::{Prometheus, response};
+use super::{number, row};
+use crate::tools::monitoring::tool;
+
+/// 2026-03-02T00:00:00Z, at which a backtest of these tests ends.
+const END: i32 = 1_772_409_600;
+const DAY: i32 = 86_400;
+const TODAY: &str = "-A -f today.json --since 24h";
+
+/// A service that has had its `pods` all the time.
+#[derive(Clone, Copy)]
+struct Service {
+    name: &'static str,
+    pods: usize,
+    /// What each pod uses.
+    cores: f64,
+    mib: u64,
+    requests: [&'static str; 2],
+    /// Its third pod was created at noon, and used so many cores in the three minutes until it was ready.
+    startup_cores: f64,
+}
+
+const IDLE: Service = Service {
+    name: "idle",
+    pods: 3,
+    cores: 0.1,
+    mib: 420,
+    requests: ["1", "512Mi"],
+    startup_cores: 0.2,
+};
+
+/// Its CPU is well used, and its memory is not.
+const LARGE: Service = Service {
+    name: "large",
+    cores: 1.3,
+    mib: 900,
+    requests: ["2", "8Gi"],
+    ..IDLE
+};
+
+impl Service {
+    fn manifests(self) -> [Value; 2] {
+        let metadata = json!({"name": self.name, "namespace": "shop"});
+        let labels = json!({"app": self.name});
+        let probe = json!({"tcpSocket": {"port": 80}, "periodSeconds": 5, "failureThreshold": 48});
+        let requests = json!({"cpu": self.requests[0], "memory": self.requests[1]});
+        let app = json!({"name": "app", "image": "web", "startupProbe": probe, "resources": {"requests": requests}});
+        let target = json!({"type": "Utilization", "averageUtilization": 75});
+
+        [
+            json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": {
+                "selector": {"matchLabels": labels},
+                "template": {"metadata": {"labels": labels}, "spec": {"containers": [app]}},
+            }}),
+            json!({"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler", "metadata": metadata, "spec": {
+                "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": self.name},
+                "minReplicas": self.pods,
+                "maxReplicas": 4,
+                "metrics": [{"type": "Resource", "resource": {"name": "cpu", "target": target}}],
+            }}),
+        ]
+    }
+
+    fn write_samples(self, samples: &mut String) {
+        let mut add = |series: &str, labels: &str, value: f64, at: i32| {
+            writeln!(
+                samples,
+                r#"{series}{{cluster="full",namespace="shop",{labels}}} {value} {at}"#
+            )
+            .unwrap();
+        };
+
+        let hpa = format!(r#"horizontalpodautoscaler="{}""#, self.name);
+        for at in (END - DAY - 600..=END).step_by(60) {
+            for count in ["desired", "current"] {
+                add(
+                    &format!("kube_horizontalpodautoscaler_status_{count}_replicas"),
+                    &hpa,
+                    self.pods as f64,
+                    at,
+                );
+            }
+        }
+
+        let noon = END - DAY / 2;
+        let long_ago = END - 15 * DAY;
+        for (letter, created, gone) in [
+            ('b', long_ago, END),
+            ('c', long_ago, END),
+            ('d', long_ago, noon),
+            ('f', noon - 180, END),
+        ] {
+            let pod = format!(
+                r#"pod="{}-7d9f8b6c54-x2x4{letter}",container="app""#,
+                self.name
+            );
+            let ready = created + 180;
+
+            for at in (created..END - DAY - 600).step_by(1800) {
+                add(
+                    "container_memory_working_set_bytes",
+                    &pod,
+                    (self.mib << 20) as f64,
+                    at,
+                );
+            }
+            for at in (created.max(END - DAY - 600)..=gone).step_by(60) {
+                let used = self.startup_cores * f64::from(at.min(ready) - created)
+                    + self.cores * f64::from((at - ready).max(0));
+                add("container_cpu_usage_seconds_total", &pod, used, at);
+                add(
+                    "container_memory_working_set_bytes",
+                    &pod,
+                    (self.mib << 20) as f64,
+                    at,
+                );
+                add(
+                    "kube_pod_status_ready",
+                    &format!(r#"{pod},condition="false""#),
+                    (at < ready).into(),
+                    at,
+                );
+                add("kube_pod_created", &pod, created.into(), at);
+                if at >= ready {
+                    add("kube_pod_status_ready_time", &pod, ready.into(), at);
+                }
+            }
+        }
+    }
+}
+
+fn write(prometheus: &Prometheus, file: &str, items: &[Value]) {
+    let list = json!({"apiVersion": "v1", "kind": "List", "items": items});
+    fs::write(prometheus.path(file), list.to_string()).unwrap();
+}
+
+fn record(services: &[Service]) -> Prometheus {
+    let mut samples = String::new();
+    for service in services {
+        service.write_samples(&mut samples);
+    }
+
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("samples"), samples + "# EOF\n").unwrap();
+    let arguments = "tsdb create-blocks-from --max-block-duration=500h openmetrics samples data";
+    let (code, _, error) = run(tool("promtool")
+        .current_dir(&folder)
+        .args(arguments.split(' ')));
+    assert_eq!(code, Some(0), "{error}");
+
+    let prometheus = Prometheus::start(folder, "", &["--storage.tsdb.retention.time=50y"]);
+    let manifests: Vec<_> = services.iter().flat_map(|it| it.manifests()).collect();
+    write(&prometheus, "today.json", &manifests);
+    prometheus
+}
+
+fn printed(prometheus: &Prometheus, words: &str) -> (Option<i32>, String) {
+    let (code, out, error) = run(&mut prometheus.backtest(words));
+    (
+        code,
+        (out + &error)
+            .split_whitespace()
+            .collect::<Vec<_>>()
+            .join(" "),
+    )
+}
+
+#[test]
+fn text_csv_json_and_patches_have_the_same_result_and_weigh_by_the_requests() {
+    let prometheus = record(&[IDLE, LARGE]);
+    let flags = format!("{TODAY} --price core=0.04,gib=0.005 --csv table.csv --patches patches");
+    let report = prometheus.report(&flags);
+    let (_, text) = printed(&prometheus, &flags);
+    let csv = fs::read_to_string(prometheus.path("table.csv")).unwrap();
+
+    for (name, change) in [
+        ("idle", "CPU request 1 -> 500m, maximum 4 -> 8"),
+        ("large", "memory request 8Gi -> 4Gi"),
+    ] {
+        let row = row(&report, name);
+        assert!(
+            row["summary"] == change && number(row, "/gain") > 0.0,
+            "{row:#}"
+        );
+        assert!(
+            text.contains(change) && csv.contains(change),
+            "{text}\n{csv}"
+        );
+    }
+
+    // With 8 GiB as a core, the pods are 12.19 cores, and each service saves 1.5.
+    let first = "The changes for 2 of 2 autoscalers save 25% of the cost: on average 1.50 of 9.00 cores, and 12.0 of 25.5 GiB. \
+        A month costs 268 instead of 356.";
+    assert!(
+        text.starts_with(first) && text.contains("large 262.80 219.00"),
+        "{text}"
+    );
+    assert_eq!(text.matches("if nodes go away").count(), 1, "{text}");
+
+    let line = text
+        .split("kubectl -n shop patch hpa/idle")
+        .nth(1)
+        .expect(&text);
+    assert!(
+        line.contains("&& kubectl -n shop patch deployment/idle"),
+        "{text}"
+    );
+    for (file, value) in [
+        ("1-autoscaler", "maxReplicas: 8"),
+        ("2-workload", "cpu: 500m"),
+    ] {
+        let patch = fs::read_to_string(
+            prometheus.path(&format!("patches/sizes/shop_hpa_idle.{file}.yaml")),
+        );
+        assert!(patch.unwrap().contains(value), "{file}");
+    }
+
+    prometheus.report(&format!("{flags} --lower-minimum"));
+    assert_eq!(
+        fs::read_dir(prometheus.path("patches/sizes"))
+            .unwrap()
+            .count(),
+        0
+    );
+}
+
+#[test]
+fn a_start_must_fit_its_probe_with_only_the_request() {
+    let starting = |name, startup_cores| Service {
+        name,
+        startup_cores,
+        ..IDLE
+    };
+    let report = record(&[starting("slow", 0.8), starting("slower", 1.2)]).report(TODAY);
+
+    // 144 CPU seconds take 222 s with 650m, and the probe allows 235 s.
+    assert_eq!(row(&report, "slow")["request"]["to"], "650m");
+    assert_eq!(row(&report, "slower")["sizes"]["held"][0]["rule"], "start");
+}
+
+#[test]
+fn a_request_stays_if_the_memory_cannot_be_read() {
+    let prometheus = record(&[LARGE]);
+    let front = prometheus.front(|request| {
+        if request.path.contains("min_over_time%28container_memory") {
+            response(
+                "400 Bad Request",
+                r#"{"status": "error", "errorType": "bad_data", "error": "refused"}"#,
+            )
+        } else {
+            request.pass_on("")
+        }
+    });
+
+    let (code, text) = printed(&prometheus, &format!("{TODAY} --prometheus {front}"));
+    assert!(
+        code == Some(0) && text.contains("the memory usage of its pods can't be read"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_proposal_fails_for_a_limit_below_the_peak_and_is_warned_of_a_request() {
+    let prometheus = record(&[LARGE]);
+
+    for (resources, expected, words) in [
+        (
+            json!({"requests": {"cpu": "2"}, "limits": {"memory": "2Gi"}}),
+            0,
+            "acceptable",
+        ),
+        (
+            json!({"requests": {"cpu": "2", "memory": "800Mi"}}),
+            0,
+            "Warning: pods have used 900Mi",
+        ),
+        (
+            json!({"requests": {"cpu": "2"}, "limits": {"memory": "800Mi"}}),
+            1,
+            "OOM-killed",
+        ),
+    ] {
+        let [mut workload, _] = LARGE.manifests();
+        workload["spec"]["template"]["spec"]["containers"][0]["resources"] = resources;
+        write(&prometheus, "new.json", &[workload]);
+
+        let (code, text) = printed(&prometheus, &format!("{TODAY} --with new.json"));
+        assert!(code == Some(expected) && text.contains(words), "{text}");
+    }
+}
+
+#[test]
+fn three_times_the_load_names_the_overloaded_with_their_maximum_and_the_small_quota() {
+    let prometheus = record(&[IDLE, LARGE]);
+    let quota = json!({"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": "team", "namespace": "shop"},
+        "spec": {"hard": {"requests.cpu": "15"}}});
+    write(&prometheus, "quota.json", &[quota]);
+
+    let flags = format!("{TODAY} -f quota.json --load x3 --patches patches");
+    let (_, text) = printed(&prometheus, &flags);
+    for words in [
+        "With 3 times the load, 1 of 2 autoscalers are overloaded",
+        "request up to 19.0 cores",
+        "too small: shop/team",
+        "max 4 -> 8",
+    ] {
+        assert!(text.contains(words), "{words}\n{text}");
+    }
+
+    let patch = fs::read_to_string(prometheus.path("patches/shop_hpa_large.yaml")).unwrap();
+    assert!(patch.contains("maxReplicas: 8"), "{patch}");
+}
