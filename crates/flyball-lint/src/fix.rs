@@ -1,9 +1,8 @@
 //! Applies the safe changes of findings to the text of a file. Comments and everything else stay as they are. [`Plan`] decides
 //! which changes are safe; nothing here writes a file.
 
-mod overlay;
 pub mod plan;
-mod valid;
+pub mod valid;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,8 +12,6 @@ use flyball_manifest::objects::{Contents, Object};
 use serde_json::{Value, json};
 
 use crate::finding::{Edit, Finding};
-
-pub use overlay::Overlay;
 
 /// The text with the fixes of all findings, which must be of this file. An object that gets another `apiVersion` also gets
 /// the fields that this version needs. One with misspelled fields gets no other fixes yet. Whether the result is valid is not
@@ -112,9 +109,9 @@ fn complete(object: &mut Value, old: &str) {
     }
 }
 
-/// What a change of a file looks like, as `diff -u` prints it.
+/// What a change of a file looks like, as `diff -U0` prints it. The lines around it could have passwords.
 pub fn difference(file: &str, before: &str, after: &str) -> String {
-    crate::diff::unified_diff(file, before, after, 3)
+    crate::diff::unified_diff(file, before, after, 0)
 }
 
 /// Writes or removes a field such as `spec.metrics[0].type`. Nothing happens if its parent doesn't exist.

@@ -213,7 +213,7 @@ fn of_folders(settings: &Value, tree: &Tree) -> Option<Vec<Parameters>> {
 }
 
 /// The folders that a pattern matches, from the root. `None` unless each of its steps has at most one `*`, and no other wildcard.
-fn matching(root: &Path, pattern: &str) -> Option<Vec<String>> {
+pub(crate) fn matching(root: &Path, pattern: &str) -> Option<Vec<String>> {
     let mut found = vec![String::new()];
 
     for step in pattern.split('/') {

@@ -11,9 +11,10 @@ use flyball_manifest::resolve::read::mentions_autoscaler;
 use serde_json::Value;
 
 use crate::dependencies;
+use crate::gitops::list;
+use crate::installation::Installation;
 use crate::options::{NAMESPACE, RELEASE};
 use crate::private_folder::PrivateFolder;
-use crate::release::Release;
 use crate::tool::Tool;
 use crate::tree::{self, CHART, Tree};
 use crate::values::Values;
@@ -44,6 +45,8 @@ const APIS: [(&str, &[&str]); 10] = [
         &["Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"],
     ),
 ];
+/// **Bound:** the subcharts of a chart that are looked into. They can form a loop.
+const SUBCHARTS_MAX: usize = 200;
 /// What Helm prints before the output of each template.
 const SOURCE: &str = "---\n# Source: ";
 /// The folders that belong to a chart.
@@ -203,8 +206,52 @@ impl Chart<'_> {
         })
     }
 
+    /// The real paths of its files, with those of its dependencies.
+    pub(crate) fn all_files(&self) -> Vec<PathBuf> {
+        let charts = self.with_subcharts();
+        let all = charts.iter().flat_map(|(folder, _)| {
+            let all = files(folder, self.tree).unwrap_or_default().into_iter();
+            // Helm loads other files too, but only uses them if a template asks for them.
+            all.filter(move |file| {
+                !is_values(file)
+                    || file.ends_with("values.yaml") && tree::parent(file) == folder
+                    || file.starts_with(folder.join("templates"))
+            })
+        });
+        all.filter(|file| !file.iter().any(|step| step == ".git"))
+            .collect()
+    }
+
+    /// Its folder and those of its unpacked subcharts, each with the keys under which it gets its values.
+    pub(crate) fn with_subcharts(&self) -> Vec<(PathBuf, Vec<String>)> {
+        let mut all = vec![(self.folder.to_owned(), Vec::new())];
+        let mut next = 0;
+        while let Some((folder, keys)) = all.get(next).filter(|_| next < SUBCHARTS_MAX).cloned() {
+            next += 1;
+            let description = self.description(&folder);
+            let linked = dependencies::local(self, &folder).unwrap_or_default();
+            let inner = dependencies::vendored(&folder).chain(linked);
+
+            for inner in inner.filter_map(|it| self.tree.inside(&it).ok()) {
+                let name = self.description(&inner)["name"].clone();
+                let listed = list(&description["dependencies"]).filter(|one| one["name"] == name);
+                let mut names: Vec<_> = listed.map(|it| it.get("alias").unwrap_or(&name)).collect();
+                if names.is_empty() {
+                    names.push(&name);
+                }
+                for name in names.into_iter().filter_map(Value::as_str) {
+                    all.push((inner.clone(), [&keys[..], &[name.to_owned()]].concat()));
+                }
+            }
+        }
+        all
+    }
+
     /// The objects that would be deployed.
-    pub(crate) fn objects(&self, release: Option<&Release>) -> Result<Vec<Object>, NotRendered> {
+    pub(crate) fn objects(
+        &self,
+        release: Option<&Installation>,
+    ) -> Result<Vec<Object>, NotRendered> {
         files(self.folder, self.tree)?;
         let helm = Tool::find(&["helm"], self.options)?;
 
@@ -246,7 +293,7 @@ impl Chart<'_> {
     /// All but the last one, which is the chart's folder.
     fn arguments(
         &self,
-        release: Option<&Release>,
+        release: Option<&Installation>,
         scratch: &PrivateFolder,
     ) -> io::Result<Vec<OsString>> {
         let options = self.options;
@@ -281,7 +328,7 @@ impl Chart<'_> {
         );
         all.extend(options.set.iter().map(|value| format!("--set={value}")));
         if let Some(release) = release {
-            all.extend(release.flags(scratch)?);
+            all.extend(release.flags(scratch, options)?);
         }
         all.extend(["--".to_owned(), name.clone()]);
 

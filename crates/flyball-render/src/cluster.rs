@@ -8,9 +8,9 @@ use flyball_manifest::objects::Object;
 
 use crate::chart::{Chart, Template};
 use crate::gitops::GitOps;
+use crate::installation::Installation;
 use crate::options::RELEASE;
 use crate::overlay::Overlay;
-use crate::release::Release;
 use crate::unchecked::Cause;
 use crate::{NotRendered, Options};
 
@@ -220,7 +220,7 @@ impl Cluster {
         name: String,
         chart: &Chart<'_>,
         template: Option<&Template>,
-        release: Option<&Release>,
+        release: Option<&Installation>,
     ) -> Self {
         let mut cluster = Self {
             name,

@@ -57,12 +57,17 @@ fn is_archive_of(name: &str, path: &Path) -> bool {
     })
 }
 
-/// The folder that Helm can render: the chart's own if it has no such dependency, or else a copy in `scratch`.
+/// The folder that Helm can render: the chart's own if it has no such dependency and no replaced file, or else a copy in
+/// `scratch`.
 pub(crate) fn complete(chart: &Chart<'_>, scratch: &PrivateFolder) -> Result<PathBuf, NotRendered> {
-    if local(chart, chart.folder)?.is_empty() {
+    if local(chart, chart.folder)?.is_empty() && !chart.options.replaces_below(chart.folder) {
         return Ok(chart.folder.to_owned());
     }
+    copy(chart, scratch)
+}
 
+/// Makes that copy, and returns its folder.
+pub(crate) fn copy(chart: &Chart<'_>, scratch: &PrivateFolder) -> Result<PathBuf, NotRendered> {
     let target = Path::new("chart");
     let mut copy = Copier {
         chart,
@@ -98,7 +103,11 @@ impl Copier<'_> {
         }
 
         if metadata.is_file() {
-            let written = fs::read(source).and_then(|bytes| self.scratch.write(target, bytes));
+            let bytes = match self.chart.options.replaced(source) {
+                Some(text) => Ok(text.clone().into_bytes()),
+                None => fs::read(source),
+            };
+            let written = bytes.and_then(|bytes| self.scratch.write(target, bytes));
             return written.map(drop).map_err(failed);
         }
 

@@ -4,7 +4,7 @@ use thiserror::Error;
 
 /// Why a kustomization or chart was not rendered, and what to do.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
-pub enum NotRendered {
+pub(crate) enum NotRendered {
     /// The user does not want it.
     #[error("--no-render was given")]
     Unwanted,
@@ -36,4 +36,21 @@ pub enum NotRendered {
     /// It is not known which files the tool would read.
     #[error("{0}; render it yourself, and pipe the result to flyball")]
     Unknown(String),
+}
+
+impl NotRendered {
+    /// The reason without what a tool has said and without addresses, which can have passwords.
+    pub(crate) fn without_values(&self) -> String {
+        match self {
+            Self::Failed { why, .. } if why.contains("missing in charts/ directory") => {
+                "the dependencies of its chart are missing; run `helm dependency build`, or add --allow-downloads".to_owned()
+            }
+            Self::Failed { tool, why } if !why.starts_with("it ") => {
+                format!("{tool} failed; run it yourself to see why")
+            }
+            Self::Download(_) => "it needs a download; --allow-downloads allows that".to_owned(),
+            Self::Unknown(why) => why.clone(),
+            other => other.to_string(),
+        }
+    }
 }

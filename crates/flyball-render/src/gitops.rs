@@ -10,9 +10,9 @@ use serde_json::Value;
 use crate::Options;
 use crate::application::Application;
 use crate::argo::Applications;
+use crate::installation::Installation;
 use crate::kustomization::Kustomization;
 use crate::patched::Patched;
-use crate::release::Release;
 use crate::tree::{self, CHART, Tree};
 use crate::unchecked::Warning;
 use crate::values::Values;
@@ -30,7 +30,7 @@ pub(crate) struct GitOps {
     /// The real paths of the files of values that these tools name.
     pub values_files: BTreeSet<PathBuf>,
     /// For the real path of a chart, the Applications and HelmReleases that install it with known values.
-    releases: BTreeMap<PathBuf, Vec<Release>>,
+    releases: BTreeMap<PathBuf, Vec<Installation>>,
     /// For the real path of a folder, who changes which of its objects.
     changes: BTreeMap<PathBuf, Vec<(String, Patched)>>,
 }
@@ -67,7 +67,7 @@ pub(crate) fn is_mentioned(text: &str) -> bool {
 }
 
 /// Whether a text names an API group of Flux. Early versions of Flux 1 had `weave.works`.
-fn is_of_flux(text: &str) -> bool {
+pub(crate) fn is_of_flux(text: &str) -> bool {
     text.contains(".fluxcd.io/") || text.contains(".weave.works/")
 }
 
@@ -152,7 +152,9 @@ impl GitOps {
         if !is_patched
             && !options.has_values()
             && let Some(chart) = local_chart(path, tree)
-            && let Some(release) = Release::of_flux(object, &chart, tree)
+            && spec["chart"]["spec"]["sourceRef"]["kind"] == "GitRepository"
+            && let release = Installation::of_flux(object, Some(&chart), tree, &mut |_| None)
+            && release.is_known()
         {
             self.releases.entry(chart).or_default().push(release);
             return;
@@ -291,7 +293,8 @@ impl GitOps {
     /// Returns whether the source is a chart in the named folder whose values are all known.
     fn add_release(&mut self, application: &Application, source: &Value, tree: &Tree) -> bool {
         if let Some(chart) = local_chart(&source["path"], tree)
-            && let Some(release) = Release::of(application, source, &chart, tree)
+            && let release = Installation::of(application, source, Some(&chart), tree)
+            && release.is_known()
         {
             self.releases.entry(chart).or_default().push(release);
             return true;
@@ -313,7 +316,7 @@ impl GitOps {
     }
 
     /// The ways in which a chart is rendered. `None` stands for its default values, or the user's.
-    pub(crate) fn releases_of(&self, folder: &Path) -> Vec<Option<&Release>> {
+    pub(crate) fn releases_of(&self, folder: &Path) -> Vec<Option<&Installation>> {
         let mut releases: Vec<_> = self
             .releases
             .get(folder)

@@ -75,18 +75,42 @@ pub(crate) struct Kustomization {
 impl Kustomization {
     /// The kustomization in a folder, if there is one.
     pub(crate) fn read(folder: &Path, tree: &Tree, options: &Options) -> Option<Self> {
+        file_in(folder)?;
+        Self::with_fields(folder, &Value::Null, tree, options)
+    }
+
+    /// The same with further fields, for which the folder needs no kustomization. Their lists are appended to its own.
+    pub(crate) fn with_fields(
+        folder: &Path,
+        added: &Value,
+        tree: &Tree,
+        options: &Options,
+    ) -> Option<Self> {
+        let file = file_in(folder);
         let mut reader = Reader {
             folder,
             tree,
             options,
             plugins: 0,
             found: Self {
-                file: file_in(folder)?,
+                file: file
+                    .clone()
+                    .unwrap_or_else(|| folder.join(KUSTOMIZATIONS[0])),
                 only_lists: true,
                 ..Self::default()
             },
         };
-        let mut copy = reader.fields_of(folder)?;
+        let mut copy = match file {
+            Some(_) => reader.fields_of(folder)?,
+            None => Value::Null,
+        };
+        for (name, value) in added.as_object().into_iter().flatten() {
+            match (&mut copy[name], value) {
+                (Value::Array(own), Value::Array(more)) => own.extend(more.clone()),
+                (own, _) => *own = value.clone(),
+            }
+        }
+
         for (name, value) in fields(&mut copy) {
             reader.found.only_lists &= INERT.contains(&name.as_str());
             reader.field(&name, value);
@@ -103,7 +127,7 @@ impl Kustomization {
     }
 }
 
-fn file_in(folder: &Path) -> Option<PathBuf> {
+pub(crate) fn file_in(folder: &Path) -> Option<PathBuf> {
     let mut files = KUSTOMIZATIONS.iter().map(|name| folder.join(name));
     files.find(|file| file.is_file())
 }

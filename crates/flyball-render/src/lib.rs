@@ -3,7 +3,8 @@
 //!
 //! The repository may be a stranger's. Unless the user asks for it, nothing is downloaded and nothing outside the repository
 //! is read. `survey` sorts the files, `kustomization` and `chart` check what the tools would read, `tool` runs them with
-//! limits, `cluster` says what is known in the end, and `unchecked` what is not. Nothing is printed, and no file of the user is written.
+//! limits, `cluster` says what is known in the end, and `unchecked` what is not. `repository` follows Argo CD and Flux, finds the place
+//! for a change, and proves it. Nothing is printed, and no file of the user is written.
 
 mod application;
 mod argo;
@@ -12,30 +13,26 @@ pub mod cluster;
 mod dependencies;
 mod error;
 mod gitops;
+mod installation;
 mod kustomization;
 mod options;
 mod overlay;
 mod patched;
 pub mod private_folder;
 mod programs;
-mod release;
-pub mod sharing;
+pub mod repository;
 mod survey;
 mod tool;
 mod tree;
 pub mod unchecked;
 mod values;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::slice;
 
-use rayon::prelude::*;
-use serde_json::Value;
-
 use cluster::Cluster;
 use error::NotRendered;
-use kustomization::Role;
 pub use options::Options;
 use survey::Survey;
 pub use tree::files;
@@ -150,55 +147,8 @@ fn tree_of(path: &Path, options: &Options) -> Option<Tree> {
     Tree::new(folder, options).ok()
 }
 
-/// What an overlay deploys before and after a change of files.
-#[derive(Debug)]
-pub struct Comparison {
-    /// The folder of the overlay.
-    pub overlay: String,
-    /// The changed files that it uses.
-    pub files: Vec<String>,
-    /// Its objects, in the order of kustomize.
-    pub before: Result<Vec<Value>, NotRendered>,
-    /// The same after the change.
-    pub after: Result<Vec<Value>, NotRendered>,
-}
-
-/// Renders all overlays that use one of the files in `texts`, with and without these new texts. It searches the whole
-/// repositories of the paths. Overlays that only list files are left out: they have no patch that could be lost.
-pub fn compare(
-    paths: &[PathBuf],
-    options: &Options,
-    texts: &BTreeMap<String, String>,
-) -> Vec<Comparison> {
-    let changed = options.with_texts(texts);
-    let mut roots = BTreeSet::new();
-    let trees = paths.iter().filter_map(|path| tree_of(path, options));
-
-    let mut comparisons = Vec::new();
-    for tree in trees.filter(|tree| roots.insert(tree.root.clone())) {
-        let survey = Survey::new(&tree, files(slice::from_ref(&tree.root)), options);
-        let overlays = survey.kustomizations().overlays();
-        comparisons.par_extend(overlays.par_iter().filter_map(|overlay| {
-            let used = overlay
-                .files(Role::Resource)
-                .chain(overlay.files(Role::Patch));
-            let files = used.filter_map(|file| Some(changed.replaced(file)?.0.clone()));
-            let files: Vec<_> = files.collect();
-
-            let objects = |options| {
-                let rendered = overlay.rendered(options)?;
-                Ok(rendered.into_iter().map(|(object, _)| object).collect())
-            };
-
-            let is_affected = !files.is_empty() && !overlay.only_lists() && !overlay.is_component();
-            is_affected.then(|| Comparison {
-                overlay: tree.name(overlay.folder),
-                files,
-                before: objects(options),
-                after: objects(&changed),
-            })
-        }));
-    }
-
-    comparisons
+/// The folder of the kustomization that uses a file as a patch. The file is one of the named `paths`, or is below one.
+pub fn patched_folder(file: &Path, paths: &[PathBuf], options: &Options) -> Option<String> {
+    let named = paths.iter().find(|path| file.starts_with(path))?;
+    survey::patch_user(file, &tree_of(named, options)?, options)
 }

@@ -17,6 +17,9 @@ pub(crate) const NAMESPACE: &str = "default";
 /// The version of Kubernetes for which charts are rendered by default.
 const KUBE_VERSION: &str = "1.37.2";
 
+/// Texts by the real paths of the files that they replace.
+pub(crate) type Texts = BTreeMap<PathBuf, String>;
+
 /// How repositories are read. By default, no tool is found.
 #[derive(Clone, Debug)]
 pub struct Options {
@@ -32,7 +35,9 @@ pub struct Options {
     pub kube_version: String,
     /// The folder that references must not leave. By default that of the Git repository.
     pub repository: Option<PathBuf>,
-    /// Whether kustomize may download bases and charts.
+    /// Copies of charts that the repository installs from elsewhere.
+    pub charts: Vec<PathBuf>,
+    /// Whether kustomize and Helm may download bases and charts.
     pub allows_downloads: bool,
     /// Whether tools are started at all.
     pub renders: bool,
@@ -43,7 +48,7 @@ pub struct Options {
     /// Converts the bytes of a file to UTF-8.
     pub decode: fn(Vec<u8>) -> Vec<u8>,
     /// Texts that are read in place of files, by their real paths.
-    texts: BTreeMap<PathBuf, (String, String)>,
+    pub(crate) texts: Texts,
 }
 
 impl Default for Options {
@@ -55,6 +60,7 @@ impl Default for Options {
             namespace: NAMESPACE.to_owned(),
             kube_version: KUBE_VERSION.to_owned(),
             repository: None,
+            charts: Vec::new(),
             allows_downloads: false,
             renders: true,
             timeout: Duration::from_mins(1),
@@ -67,21 +73,30 @@ impl Default for Options {
 
 impl Options {
     /// Whether the user has given values for charts.
-    pub(crate) fn has_values(&self) -> bool {
+    pub fn has_values(&self) -> bool {
         !self.values.is_empty() || !self.set.is_empty()
     }
 
-    /// The same, as if the files with these names had these texts. Charts are not affected.
+    /// The same, as if the files with these names had these texts.
     #[must_use]
     pub fn with_texts(&self, texts: &BTreeMap<String, String>) -> Self {
-        let real = |(name, text): (&String, &String)| {
-            Some((
-                Path::new(name).canonicalize().ok()?,
-                (name.clone(), text.clone()),
-            ))
-        };
+        self.with(&by_real_paths(texts))
+    }
+
+    pub(crate) fn with(&self, texts: &Texts) -> Self {
         Self {
-            texts: texts.iter().filter_map(real).collect(),
+            texts: texts.clone(),
+            ..self.clone()
+        }
+    }
+
+    /// The same without the flags that are meant for a chart that the user has named.
+    pub(crate) fn without_values(&self) -> Self {
+        Self {
+            values: Vec::new(),
+            set: Vec::new(),
+            release: RELEASE.to_owned(),
+            namespace: NAMESPACE.to_owned(),
             ..self.clone()
         }
     }
@@ -92,14 +107,18 @@ impl Options {
             .map(OsString::as_os_str)
     }
 
-    /// The name and text that replace a file.
-    pub(crate) fn replaced(&self, real: &Path) -> Option<&(String, String)> {
+    /// The text that replaces a file.
+    pub(crate) fn replaced(&self, real: &Path) -> Option<&String> {
         self.texts.get(real)
+    }
+
+    pub(crate) fn replaces_below(&self, folder: &Path) -> bool {
+        self.texts.keys().any(|file| file.starts_with(folder))
     }
 
     /// The text of a file, up to one byte more than a manifest may have; empty if it can't be read.
     pub(crate) fn text(&self, real: &Path) -> String {
-        if let Some((_, text)) = self.replaced(real) {
+        if let Some(text) = self.replaced(real) {
             return text.clone();
         }
         let mut bytes = Vec::new();
@@ -110,4 +129,12 @@ impl Options {
         }
         String::from_utf8_lossy(&(self.decode)(bytes)).into_owned()
     }
+}
+
+/// Texts by the names of their files, with real paths in place of these.
+pub(crate) fn by_real_paths(texts: &BTreeMap<String, String>) -> Texts {
+    let real = |(name, text): (&String, &String)| {
+        Some((Path::new(name).canonicalize().ok()?, text.clone()))
+    };
+    texts.iter().filter_map(real).collect()
 }

@@ -47,6 +47,23 @@ impl<'k> Kustomizations<'k> {
         Self { all, tree }
     }
 
+    /// The kustomization in `folder` as Flux or Argo CD change it with the fields `added`, and those that it refers to.
+    pub(crate) fn deployed(
+        folder: &Path,
+        added: &Value,
+        tree: &'k Tree,
+        options: &Options,
+    ) -> Self {
+        let top = Kustomization::with_fields(folder, added, tree, options).unwrap_or_default();
+        let mut found = Self::read(
+            with_role(&top, Role::Base).cloned().collect(),
+            tree,
+            options,
+        );
+        found.all.insert(folder.to_owned(), top);
+        found
+    }
+
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&PathBuf, &Kustomization)> {
         self.all.iter()
     }
@@ -94,7 +111,7 @@ impl<'k> Kustomizations<'k> {
         false
     }
 
-    fn overlay<'o>(&'o self, folder: &'o PathBuf) -> Overlay<'o> {
+    pub(crate) fn overlay<'o>(&'o self, folder: &'o PathBuf) -> Overlay<'o> {
         let mut overlay = Overlay {
             folder,
             tree: self.tree,
@@ -134,7 +151,7 @@ pub(crate) struct Overlay<'o> {
 }
 
 impl Overlay<'_> {
-    fn kustomizations(&self) -> impl DoubleEndedIterator<Item = &Kustomization> {
+    pub(crate) fn kustomizations(&self) -> impl DoubleEndedIterator<Item = &Kustomization> {
         self.members.iter().map(|(_, one)| *one)
     }
 
@@ -185,7 +202,7 @@ impl Overlay<'_> {
     }
 
     /// Whether it does nothing but list files, so that their objects are deployed as they are written.
-    pub(crate) fn only_lists(&self) -> bool {
+    fn only_lists(&self) -> bool {
         let is_plain = |one: &Kustomization| one.only_lists && one.refusal.is_none();
         !self.is_irregular && self.kustomizations().all(is_plain)
     }
@@ -299,10 +316,7 @@ impl Overlay<'_> {
     }
 
     /// The output of kustomize, with the real path of each object's file if that is known.
-    pub(crate) fn rendered(
-        &self,
-        options: &Options,
-    ) -> Result<Vec<(Value, Option<PathBuf>)>, NotRendered> {
+    fn rendered(&self, options: &Options) -> Result<Vec<(Value, Option<PathBuf>)>, NotRendered> {
         if let Some(refusal) = self
             .kustomizations()
             .rev()
@@ -382,7 +396,7 @@ impl Overlay<'_> {
             }
 
             match options.replaced(file) {
-                Some((_, text)) => copy.write(self.in_repository(file), text)?,
+                Some(text) => copy.write(self.in_repository(file), text)?,
                 None => copy.write(self.in_repository(file), fs::read(file)?)?,
             };
         }

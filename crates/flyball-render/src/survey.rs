@@ -90,6 +90,15 @@ impl<'s> Survey<'s> {
         &self.kustomizations
     }
 
+    pub(crate) fn charts(&self) -> &[PathBuf] {
+        &self.charts
+    }
+
+    /// The files that belong to no chart.
+    pub(crate) fn files(&self) -> &[PathBuf] {
+        &self.files
+    }
+
     /// Renders what can have an autoscaler, and adds it to `reading` with the other files.
     pub(crate) fn read(self, reading: &mut Reading) {
         let tree = self.tree;

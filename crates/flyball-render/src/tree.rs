@@ -103,6 +103,16 @@ impl Tree {
 
     /// False if an address is clearly that of another repository. Only the last step is compared, so that a fork counts.
     pub(crate) fn may_be_clone_of(&self, address: &str) -> bool {
+        !address.starts_with("oci://") && self.has_remote(address) != Some(false)
+    }
+
+    /// Whether Git knows it by this address.
+    pub(crate) fn is_clone_of(&self, address: &str) -> bool {
+        self.has_remote(address) == Some(true)
+    }
+
+    /// `None` if it has no remotes.
+    fn has_remote(&self, address: &str) -> Option<bool> {
         let name = |address: &str| {
             let last = address
                 .trim()
@@ -122,7 +132,7 @@ impl Tree {
             .map(name)
             .collect();
 
-        !address.starts_with("oci://") && (remotes.is_empty() || remotes.contains(&name(address)))
+        (!remotes.is_empty()).then(|| remotes.contains(&name(address)))
     }
 
     /// The real path of something that must exist inside the repository.

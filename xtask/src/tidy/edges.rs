@@ -110,7 +110,7 @@ const RULES: &[Rule] = &[
     },
     Rule {
         name: "flyball-render",
-        may: &["flyball-manifest"],
+        may: &["flyball-api", "flyball-manifest"],
         never: NO_CLUSTER,
     },
     Rule {

@@ -24,7 +24,7 @@ mod ordinary_files;
 mod random_fixes;
 pub(crate) mod redaction;
 mod referee;
-mod repositories;
+pub(crate) mod repositories;
 mod same_simulation;
 mod staging;
 pub(crate) mod sync_period;

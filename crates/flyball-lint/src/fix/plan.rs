@@ -4,14 +4,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use flyball_api::gates::{Gate, Gates};
+use flyball_api::gates::Gates;
 use flyball_manifest::Checker;
 use flyball_manifest::change::patch::Patch;
 use flyball_manifest::objects::Contents;
 use rayon::prelude::*;
 use serde_json::Value;
 
-use super::{Overlay, fixed, valid};
+use super::{fixed, valid};
 use crate::{Finding, Read, Report};
 
 /// How often files are fixed and checked again, because one fix can uncover the next: a misspelled field may have
@@ -27,8 +27,46 @@ pub type Texts = BTreeMap<String, String>;
 pub trait Files {
     /// The findings.
     fn lint(&self, texts: &Texts) -> Report;
-    /// The overlays that use at least one of these texts.
-    fn compare(&self, texts: &Texts) -> Vec<Overlay>;
+    /// The side effects of these texts on what is rendered. `changes` are those of the written objects, and `check` says why a
+    /// rendered one is not valid.
+    fn side_effects(
+        &self,
+        texts: &Texts,
+        changes: &[flyball_manifest::change::Change],
+        check: &(dyn Fn(&Value) -> Option<String> + Sync),
+    ) -> Vec<SideEffect>;
+}
+
+/// Why some changed files must not be written.
+#[derive(Debug)]
+pub struct SideEffect {
+    /// A clause.
+    pub why: String,
+    /// Their names.
+    pub files: Vec<String>,
+    /// The kind and the rendered name of the object that it is about, if it is about one.
+    pub object: Option<(String, String)>,
+}
+
+impl SideEffect {
+    /// The changes that have likely caused it. The others must be tried again without them.
+    fn causes<'c>(&self, changes: &[&'c Change]) -> Vec<&'c Change> {
+        let is_likely = |change: &Change| match &self.object {
+            // An overlay may add a prefix and a suffix to names.
+            Some((kind, name)) => {
+                let own = flyball_api::object::name(&change.old);
+                change.old["kind"] == *kind && name.contains(own)
+            }
+            None => change.old["apiVersion"] != change.new["apiVersion"],
+        };
+
+        let mut causes = changes.to_vec();
+        causes.retain(|change| self.files.iter().any(|file| **file == *change.key.0));
+        if causes.iter().any(|change| is_likely(change)) {
+            causes.retain(|change| is_likely(change));
+        }
+        causes
+    }
 }
 
 /// The safe fixes of a report. After them, there are no further ones.
@@ -48,10 +86,10 @@ fn key(finding: &Finding) -> Key {
 }
 
 /// An object that fixes have changed.
-pub(super) struct Change {
+struct Change {
     key: Key,
-    pub old: Value,
-    pub new: Value,
+    old: Value,
+    new: Value,
     /// Why it must not be changed like this.
     problem: Option<String>,
 }
@@ -101,28 +139,6 @@ impl Plan {
     }
 }
 
-/// Why a file must not get a new text, by the checks that fixes have to pass; `None` if that is safe.
-pub fn why_unsafe(files: &dyn Files, file: &str, old: &String, new: &String) -> Option<String> {
-    let checker = Checker::new(Gates::default().with(Gate::ConfigurableSyncPeriod, true));
-    // Unlike a fix, this change need not repair an object, such as one with a removed API version.
-    let was_valid = changes(Some(&checker), file, [new, old])
-        .iter()
-        .all(|undone| undone.problem.is_none());
-    let checker = was_valid.then_some(&checker);
-
-    let changes = changes(checker, file, [old, new]);
-    if let Some(problem) = changes.iter().find_map(|change| change.problem.clone()) {
-        return Some(problem);
-    }
-
-    let changes: Vec<_> = changes.iter().collect();
-    let overlays = files.compare(&[(file.to_owned(), new.clone())].into());
-    let mut refused = overlays
-        .iter()
-        .flat_map(|overlay| overlay.refused(checker, &changes));
-    refused.next().map(|(_, why)| why)
-}
-
 struct Trial<'t> {
     checker: Checker,
     read: Read<'t>,
@@ -144,7 +160,7 @@ impl Trial<'_> {
             findings = self.files.lint(&texts).findings;
         }
 
-        let checker = Some(&self.checker);
+        let checker = &self.checker;
         let originals = &self.originals;
         let changes: BTreeMap<&String, Vec<Change>> = texts
             .par_iter()
@@ -159,10 +175,17 @@ impl Trial<'_> {
         refused.extend(all.filter_map(|one| Some((one.key.clone(), one.problem.clone()?))));
 
         if refused.is_empty() && !texts.is_empty() {
-            for overlay in self.files.compare(&texts) {
-                let used = overlay.files.iter().filter_map(|file| changes.get(file));
-                let found = overlay.refused(checker, &used.flatten().collect::<Vec<_>>());
-                for (change, why) in found {
+            let all: Vec<_> = changes.values().flatten().collect();
+            let written = all.iter().map(|one| flyball_manifest::change::Change {
+                old: one.old.clone(),
+                new: one.new.clone(),
+            });
+            let written: Vec<_> = written.collect();
+            let check = |object: &Value| valid::problem_of(checker, object);
+
+            for effect in self.files.side_effects(&texts, &written, &check) {
+                for change in effect.causes(&all) {
+                    let why = &effect.why;
                     let patch = Patch::between(&change.old, &change.new).sentence();
                     refused
                         .entry(change.key.clone())
@@ -206,7 +229,7 @@ impl Trial<'_> {
 }
 
 /// The objects that differ between the old and the new text of a file.
-fn changes(checker: Option<&Checker>, file: &str, texts: [&String; 2]) -> Vec<Change> {
+fn changes(checker: &Checker, file: &str, texts: [&String; 2]) -> Vec<Change> {
     let [old, new] = texts.map(|text| Contents::read(file, text.as_bytes()));
     // The actions of a template may reach into the documents that can be read.
     let is_template = !old.notes.is_empty();
@@ -219,9 +242,7 @@ fn changes(checker: Option<&Checker>, file: &str, texts: [&String; 2]) -> Vec<Ch
         problem: if is_template {
             Some("the file is a template".to_owned())
         } else {
-            checker
-                .and_then(|checker| valid::problem(checker, new))
-                .map(|why| format!("it would not be valid: {why}"))
+            valid::problem(checker, new).map(|why| format!("it would not be valid: {why}"))
         },
     });
     changes.collect()

@@ -1,8 +1,22 @@
 //! Whether an API server would accept an object that a fix has changed.
 
-use flyball_manifest::objects::Object;
+use flyball_api::gates::{Gate, Gates};
+use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::schema::{Gvk, Schema};
 use flyball_manifest::{Checker, Problem, is_autoscaler, keda};
+use serde_json::Value;
+
+/// Why an API server would refuse an object that advice has changed. Unlike a fix, advice need not repair an object, such as one with
+/// a removed API version.
+pub fn new_problem(before: &Value, after: &Value) -> Option<String> {
+    let checker = Checker::new(Gates::default().with(Gate::ConfigurableSyncPeriod, true));
+    problem_of(&checker, after).filter(|_| problem_of(&checker, before).is_none())
+}
+
+pub(super) fn problem_of(checker: &Checker, object: &Value) -> Option<String> {
+    let objects = Contents::read("", object.to_string().as_bytes()).objects;
+    problem(checker, objects.first()?)
+}
 
 /// The first reason to refuse it. Autoscalers and Deployments are checked with all rules of a server, other kinds
 /// with their fields and types.

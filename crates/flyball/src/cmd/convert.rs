@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
 use flyball_manifest::{Difference, Report, Target};
-use flyball_render::sharing::patched_folder;
+use flyball_render::patched_folder;
 use thiserror::Error;
 
 use crate::exit::{ManifestsRefused, UsageError, exit_code};

@@ -13,6 +13,7 @@ use std::sync::atomic::Ordering;
 use clap::ValueEnum;
 use flyball_api::gates::{Gate, Gates};
 use flyball_lint::diff::unified_diff;
+use flyball_lint::fix::difference;
 use flyball_sim::engine::figures::capacity::Burst;
 use flyball_sim::part::{Part, WHOLE};
 use flyball_sim::scenario::Scenario;
@@ -314,8 +315,10 @@ impl Changes {
     /// Returns why the change can't be written.
     fn add(&mut self, change: Delivery, source: &Source, wants_file: bool) -> Option<String> {
         match change {
-            Delivery::File(file, old, new) => {
-                self.add_file(file, old, new);
+            Delivery::Files(files) => {
+                for (file, old, new) in files {
+                    self.add_file(file, old, new);
+                }
 
                 let doubt = source.export.unit_doubt.map(|_| DOUBTED_UNIT);
                 let contradiction = source.export.contradiction.as_ref().map(|_| CONTRADICTED);
@@ -367,7 +370,9 @@ impl Changes {
             Delivery::Command(command) => commands.push(command),
             change => {
                 let why = changes.add(change, source, is_wanted);
-                refusal = refusal.take().or(why);
+                let mut all: Vec<String> = refusal.take().into_iter().chain(why).collect();
+                all.dedup();
+                refusal = Some(all.join(". Also, ")).filter(|it| !it.is_empty());
             }
         };
 
@@ -426,7 +431,7 @@ impl Changes {
             ));
         }
 
-        self.text.extend(["\n", &diff]);
+        self.text.extend(["\n", &difference(&name, &old, &new)]);
         match self.files.iter_mut().find(|(path, ..)| *path == file) {
             Some((_, _, text)) => *text = new,
             None => self.files.push((file, old, new)),

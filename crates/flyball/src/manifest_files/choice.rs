@@ -7,6 +7,7 @@ use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::resolve::read::{keep_complete, mentions_autoscaler, why_incomplete};
 use flyball_render::Reading;
 use flyball_render::cluster::{Cluster, choose_application, is_autoscaler, title};
+use flyball_render::repository::Repository;
 use flyball_sim::tune::selection::is_selected;
 
 use super::{RenderArgs, may_be_input, notes, read};
@@ -32,19 +33,41 @@ pub(crate) fn of_one_cluster(
     render: &RenderArgs,
     hpa: Option<&str>,
 ) -> crate::Result<Vec<Input>> {
-    let mut reading = Reading::new(paths, &render.options(), &|_| false);
-    if let Some(wanted) = hpa {
-        let name = Name::parse(wanted)?;
-        choose_application(&mut reading.clusters, |one| {
+    let options = render.options();
+    let mut reading = Reading::new(paths, &options, &|_| false);
+    let name = hpa.map(Name::parse).transpose()?;
+    let is_wanted = |one: &Object| {
+        hpa.zip(name.as_ref()).is_none_or(|(wanted, name)| {
             is_selected(one.namespace(), one.name(), autoscaler_name(wanted))
                 || name.can_mean(&one.whole())
-        });
+        })
+    };
+    if hpa.is_some() {
+        choose_application(&mut reading.clusters, is_wanted);
     }
 
     let is_own =
         |cluster: &Cluster| cluster.is_named && (cluster.has_autoscaler() || cluster.lacks_objects);
     // Naming a kustomization or chart chooses it, whatever else is in its folder.
     let has_chosen = reading.clusters.iter().any(is_own);
+
+    // A name can choose among what Argo CD or Flux deploy, and the folder of a cluster has nothing but their objects.
+    let has_none = || {
+        let mut clusters = reading.clusters.iter();
+        !clusters.any(|it| it.has_autoscaler() || it.lacks_objects)
+            && plain_folders(reading.files.iter()).folders.is_empty()
+    };
+    if let [folder] = paths
+        && folder.is_dir()
+        && !has_chosen
+        && !options.has_values()
+        && (hpa.is_some() || has_none())
+        && let Some(mut objects) = Repository::deployed_from(folder, &options, &is_wanted)
+    {
+        notes(&keep_complete(&mut objects));
+        return Ok(vec![Input::Rendered(objects)]);
+    }
+
     let own: Vec<_> = reading
         .clusters
         .iter()

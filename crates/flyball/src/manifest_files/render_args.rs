@@ -38,7 +38,11 @@ pub(crate) struct RenderArgs {
     #[arg(long, value_name = "DIR", value_parser = existing, help_heading = HEADING)]
     repository: Option<PathBuf>,
 
-    /// Let kustomize download bases and charts, with your environment. Only for repositories that you trust
+    /// A copy of a chart that the repository installs from elsewhere, to prove a change of its values; can be repeated
+    #[arg(long, value_name = "DIR", value_parser = existing, help_heading = HEADING)]
+    chart: Vec<PathBuf>,
+
+    /// Let kustomize and Helm download bases and charts, with your environment. Only for repositories that you trust
     #[arg(long, help_heading = HEADING)]
     allow_downloads: bool,
 
@@ -77,6 +81,7 @@ impl RenderArgs {
         options.namespace = flags.release_namespace.unwrap_or(options.namespace);
         options.kube_version = flags.kube_version.unwrap_or(options.kube_version);
         options.repository = flags.repository;
+        options.charts = flags.chart;
         options.allows_downloads = flags.allow_downloads;
         options.renders = !flags.no_render;
         let timeout = flags

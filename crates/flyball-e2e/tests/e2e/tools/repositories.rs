@@ -5,6 +5,7 @@ mod charts;
 mod confined;
 mod findings;
 mod overlays;
+pub(crate) mod places;
 mod unchecked;
 mod writes;
 mod written_results;

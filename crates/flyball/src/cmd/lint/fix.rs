@@ -3,10 +3,10 @@
 use std::fs;
 use std::path::Path;
 
-use flyball_lint::fix::Overlay;
-use flyball_lint::fix::plan::{Files, Plan, Texts};
+use flyball_lint::fix::plan::{Files, Plan, SideEffect, Texts};
 use flyball_lint::{Report, Severity, fix};
-use flyball_render::sharing::OtherUser;
+use flyball_manifest::change::Change;
+use serde_json::Value;
 
 use super::Linter;
 use crate::exit::Context as _;
@@ -22,40 +22,28 @@ impl Files for Linter {
         self.run(texts)
     }
 
-    fn compare(&self, texts: &Texts) -> Vec<Overlay> {
-        let templates = texts.keys().filter(|file| is_template(file)).map(|file| {
-            let why = "the file is the template of a chart".to_owned();
-            Overlay::new(file.clone(), vec![file.clone()], Err(why))
-        });
-        let overlays = self.overlays(texts).into_iter().map(|one| {
-            let name = one.overlay;
-            let rendered = match (one.before, one.after) {
-                (Ok(before), Ok(after)) => Ok([before, after]),
-                (Err(why), _) => Err(format!("its effect on {name} is unknown: {why}")),
-                (_, Err(why)) => Err(format!("it would break {name}: {why}")),
+    fn side_effects(
+        &self,
+        texts: &Texts,
+        changes: &[Change],
+        check: &(dyn Fn(&Value) -> Option<String> + Sync),
+    ) -> Vec<SideEffect> {
+        let repositories = self.repositories();
+        let all = repositories.iter();
+        let objections = all.flat_map(|it| it.objections(texts, changes, &|_, after| check(after)));
+
+        let effects = objections.map(|objection| {
+            let is_meant = |name: &&String| {
+                fs::canonicalize(name).is_ok_and(|real| objection.files.contains(&real))
             };
-            Overlay::new(name, one.files, rendered)
+            SideEffect {
+                files: texts.keys().filter(is_meant).cloned().collect(),
+                why: objection.why,
+                object: objection.object,
+            }
         });
-        let unnamed = self
-            .other_users(texts)
-            .into_iter()
-            .map(|OtherUser { overlay, file }| {
-                let why = format!(
-                    "{overlay} uses this file, too; add a patch to your overlay, or name the \
-                     base to change all overlays"
-                );
-                Overlay::new(overlay, vec![file], Err(why))
-            });
-
-        templates.chain(overlays).chain(unnamed).collect()
+        effects.collect()
     }
-}
-
-/// Whether Helm would render the file, also if it was read as it is.
-fn is_template(file: &str) -> bool {
-    let path = fs::canonicalize(file).unwrap_or_default();
-    let mut folders = path.ancestors().filter(|one| one.ends_with("templates"));
-    folders.any(|folder| folder.with_file_name("Chart.yaml").exists())
 }
 
 /// Prints what the fixes change, or changes the files.

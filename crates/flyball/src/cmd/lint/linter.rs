@@ -9,9 +9,9 @@ use flyball_lint::rules::folder_not_checked::add_unchecked_folder;
 use flyball_lint::{Group, Report, lint_deployed};
 use flyball_manifest::resolve::read::mentions_autoscaler;
 use flyball_render::cluster::title;
-use flyball_render::sharing::{OtherUser, other_users};
+use flyball_render::repository::Repository;
 use flyball_render::unchecked::warnings;
-use flyball_render::{Comparison, Options, Reading};
+use flyball_render::{Options, Reading};
 
 use crate::manifest_files;
 
@@ -116,14 +116,9 @@ impl Linter {
         (report, files)
     }
 
-    /// The overlays that use these files, if neither they nor the files are among the paths.
-    pub(crate) fn other_users(&self, texts: &Texts) -> Vec<OtherUser> {
-        other_users(&self.paths, &self.options, texts.keys())
-    }
-
-    /// What the overlays that use these files deploy, with and without the new texts.
-    pub(crate) fn overlays(&self, texts: &Texts) -> Vec<Comparison> {
-        flyball_render::compare(&self.paths, &self.options, texts)
+    /// The repositories around the paths.
+    pub(crate) fn repositories(&self) -> Vec<Repository> {
+        Repository::all(&self.paths, &self.options)
     }
 }
 

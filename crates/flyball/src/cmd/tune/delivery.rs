@@ -1,16 +1,15 @@
-//! Puts the settings that `flyball tune` recommends into the text of the file with the autoscaler. If that can't be done, it says why,
+//! Puts the settings that `flyball tune` recommends into the texts of the files from which the autoscaler comes. If that can't be done, it says why,
 //! and makes a patch.
 
 use std::path::{Path, PathBuf};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_lint::fix::plan::why_unsafe;
+use flyball_lint::fix::valid::new_problem;
 use flyball_manifest::change::Change;
-use flyball_manifest::change::keda::path_in_scaled_object;
 use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
-use flyball_manifest::objects::origin::place_to_change;
-use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::objects::Object;
 use flyball_manifest::{Node, Report};
+use flyball_render::repository::place::Wanted;
 use flyball_sim::scenario::read::Refused;
 use flyball_sim::tune::selection::is_manifest_of;
 use flyball_sim::tune::study::Fields;
@@ -27,8 +26,8 @@ const STANDARD_INPUT: &str = "the manifest was read from the standard input: nam
 
 /// How the user gets the new settings.
 pub(super) enum Delivery {
-    /// A file, its text, and its text with the new fields.
-    File(PathBuf, String, String),
+    /// Each file, its text, and its text with the new fields.
+    Files(Vec<(PathBuf, String, String)>),
     /// No file can be changed. There may be a line with a patch, or with what to do instead.
     Unwritten { why: String, patch: Option<String> },
     /// The autoscaler is in a cluster, and this command changes it.
@@ -191,7 +190,7 @@ fn of_scenario(
     if value(&new)? != wanted {
         return Err(refused(file, Report::of_unreadable(&ALIASES)));
     }
-    Ok(Delivery::File(file.to_owned(), old, new))
+    Ok(Delivery::Files(vec![(file.to_owned(), old, new)]))
 }
 
 fn of_manifest(
@@ -200,27 +199,20 @@ fn of_manifest(
     set: &Fields,
     earlier: &Changes,
 ) -> crate::Result<Delivery> {
-    let written = object.as_written();
-    let change = match changed(&written.unwrap_or(object).whole(), set) {
-        Ok(change) => change,
-        Err(instead) => return Ok(instead),
-    };
-
-    let patch = change.patch().sentence();
-    match written {
-        Some(written) => in_file(args, written, change.new, patch, earlier),
-        None => Ok(Delivery::Unwritten {
-            why: why_rendered(object, set, "autoscaler"),
-            patch: Some(patch),
-        }),
+    match changed(&object.whole(), set) {
+        Ok(change) => {
+            let patch = change.patch().sentence();
+            in_files(args, object, change, patch, earlier)
+        }
+        Err(instead) => Ok(instead),
     }
 }
 
-/// Replaces an object in its file, after the `earlier` changes, or else offers the `patch`.
-pub(super) fn in_file(
+/// Puts the change of an object into the files from which it comes, after the `earlier` changes, or else offers the `patch`.
+pub(super) fn in_files(
     args: &ScenarioArgs,
-    written: &Object,
-    mut wanted: Value,
+    object: &Object,
+    change: Change,
     patch: String,
     earlier: &Changes,
 ) -> crate::Result<Delivery> {
@@ -228,48 +220,37 @@ pub(super) fn in_file(
         why,
         patch: Some(patch),
     };
-    if &*written.file == "-" {
+    if &*object.file == "-" {
         return Ok(unwritten(STANDARD_INPUT.to_owned()));
     }
 
-    // The items of a list need not have a kind.
-    if let Some(fields) = wanted
-        .as_object_mut()
-        .filter(|_| written.value["kind"].is_null())
-    {
-        fields.retain(|name, _| name != "kind" && name != "apiVersion");
+    let name = |file: &Path| file.display().to_string();
+    let texts = earlier.files.iter();
+    let texts = texts
+        .map(|(file, _, new)| (name(file), new.clone()))
+        .collect();
+
+    let mut why = format!("{} is no ordinary file", object.file);
+    for mut repository in args.linter()?.repositories() {
+        let releases = match repository.releases_of(object) {
+            Ok(releases) => releases,
+            Err(reason) => {
+                why = reason;
+                continue;
+            }
+        };
+
+        repository.assume(&texts);
+        if let Err(why) = repository.place(&[Wanted { releases, change }], &new_problem) {
+            return Ok(unwritten(why));
+        }
+        let files = repository.changed_files().into_iter().map(|file| {
+            let old = earlier.text_of(&file.path).map_or(file.old, str::to_owned);
+            (file.path, old, file.new)
+        });
+        return Ok(Delivery::Files(
+            files.filter(|(_, old, new)| old != new).collect(),
+        ));
     }
-
-    let file = PathBuf::from(&*written.file);
-    let on_disk = text(&file)?;
-    let old = earlier.text_of(&file).unwrap_or(&on_disk).to_owned();
-
-    // An earlier change can have moved the object.
-    let objects = Contents::read(&written.file, old.as_bytes()).objects;
-    let new = objects
-        .get(written.index())
-        .and_then(|it| it.rewritten(&old, &wanted));
-    let new = new.ok_or_else(|| refused(&file, Report::of_unreadable(&ALIASES)))?;
-
-    let why = why_unsafe(&args.linter()?, &written.file, &on_disk, &new);
-    Ok(match why {
-        Some(why) => unwritten(format!("{}: {why}", written.file)),
-        None => Delivery::File(file, old, new),
-    })
-}
-
-/// Why the fields of an object that a tool has rendered are left to the user, and where they come from.
-pub(super) fn why_rendered(object: &Object, set: &Fields, noun: &str) -> String {
-    let place = |field: &String| {
-        let field = path_in_scaled_object(&object.value, field).unwrap_or_else(|| field.clone());
-        format!("{field} in {}", place_to_change(object, &field))
-    };
-    let places: Vec<_> = set.keys().map(place).collect();
-    let places = places.join(", ");
-
-    if object.is_of_template() {
-        format!("the {noun} comes from a template: change its values, or {places}")
-    } else {
-        format!("a kustomization changes the {noun}: add the patch to it, or change {places}")
-    }
+    Ok(unwritten(why))
 }

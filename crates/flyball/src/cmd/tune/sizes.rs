@@ -8,7 +8,7 @@ use flyball_sim::tune::study::verdict::Verdict;
 use flyball_sim::tune::study::{Fields, Study};
 
 use super::Changes;
-use super::delivery::{Delivery, in_file, needs_command, why_rendered, workload_of};
+use super::delivery::{Delivery, in_files, needs_command, workload_of};
 use crate::scenario_file::{ScenarioArgs, Source, template_of_workload};
 
 /// The workload whose sizes a verdict has.
@@ -56,8 +56,7 @@ impl<'s> SizedWorkload<'s> {
             return Ok(by_hand());
         };
 
-        let written = object.as_written();
-        let old = written.unwrap_or(object).whole();
+        let old = object.whole();
         let Some(new) = sizes.resized(&old) else {
             return Ok(by_hand());
         };
@@ -72,15 +71,6 @@ impl<'s> SizedWorkload<'s> {
 
         let patch = sizes.workload_patch().unwrap_or_default();
         let patch = format!("As a strategic merge patch: {patch}");
-        if let Some(written) = written {
-            return in_file(args, written, change.new, patch, earlier);
-        }
-
-        let paths = change.paths().into_iter();
-        let set = paths.map(|(path, value)| (path, value.clone())).collect();
-        Ok(Delivery::Unwritten {
-            why: why_rendered(object, &set, "workload"),
-            patch: Some(patch),
-        })
+        in_files(args, object, change, patch, earlier)
     }
 }

@@ -33,11 +33,16 @@ fn a_shared_base_is_only_written_if_it_is_named() {
 
             let ended = repository.flyball(&format!("{command} staging"));
             let said = format!("{}{}", ended.out, ended.error);
-            assert!(
-                said.contains("production uses") && said.contains("merge patch"),
+            // Advice goes into a patch, but a fix belongs in its source.
+            let is_refused = said.contains("production uses") && said.contains("merge patch");
+            let is_patched = repository
+                .read("staging/kustomization.yaml")
+                .contains("maxReplicas: 15");
+            assert_eq!(
+                [is_patched, !is_refused, ended.code == 0],
+                [command == TUNE; 3],
                 "{said}"
             );
-            assert_eq!(ended.code, 1);
             assert_eq!(rendered(), before);
 
             repository.flyball(&format!("{command} base"));
@@ -47,15 +52,19 @@ fn a_shared_base_is_only_written_if_it_is_named() {
 }
 
 #[test]
-fn a_change_that_an_overlay_would_override_fails_and_names_the_patch() {
+fn the_patch_that_decides_is_changed() {
     let repository = two_overlays(WEB, "patches: [{path: hpa.yaml}]");
     let patch = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: web}\nspec:\n  maxReplicas: 9\n";
     repository.write("production/hpa.yaml", patch);
 
     let ended = repository.flyball(&format!("{TUNE} production"));
 
-    assert_eq!(ended.code, 1, "{ended:?}");
-    assert!(ended.error.contains("production/hpa.yaml:5"), "{ended:?}");
+    assert_eq!(
+        repository.read("production/hpa.yaml"),
+        patch.replace('9', "15"),
+        "{ended:?}"
+    );
+    assert_eq!(repository.read("base/web.yaml"), WEB);
 }
 
 #[test]
@@ -164,11 +173,10 @@ fn a_value_of_an_inline_patch_is_changed_in_its_kustomization() {
         ("production/kustomization.yaml", &overlay),
     ]);
 
-    let ended = repository.flyball("tune production --load x10 --write");
-    assert!(
-        ended
-            .error
-            .contains("spec.maxReplicas in production/kustomization.yaml"),
+    let ended = repository.flyball(&format!("{TUNE} production"));
+    assert_eq!(
+        repository.read("production/kustomization.yaml"),
+        overlay.replace('3', "15"),
         "{ended:?}"
     );
 }

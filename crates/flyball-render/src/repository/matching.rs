@@ -1,0 +1,551 @@
+//! Finds the release from which a live object comes, and places the advice for it. Equal values may veto a match, but never choose one:
+//! after a change that is not deployed yet, only staging may equal the cluster.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+use std::sync::Arc;
+
+use flyball_api::autoscaling;
+use flyball_api::json::text;
+use flyball_manifest::change::Change;
+use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
+use flyball_manifest::objects::origin::place_to_change;
+use flyball_manifest::objects::{Contents, Object};
+use rayon::prelude::*;
+use serde_json::{Value, json};
+
+use super::Repository;
+use super::fields::{Field, Identity, at, is_same, leaves, plain};
+use super::owners::{APPLICATION, APPLICATION_SET, HELM_RELEASE, KUSTOMIZATION, Owner};
+use super::place::{Placed, Wanted};
+use super::proof::Check;
+use super::release::{Release, Source};
+use super::roots::marks;
+use crate::cluster::{is_autoscaler, listed};
+use crate::gitops::list;
+use crate::values::Values;
+
+/// **Bound:** the owners of a live object that are followed. They can form a loop.
+const CLAIMS_MAX: usize = 8;
+const CONTAINERS: &str = "/spec/template/spec/containers";
+const SETTINGS: [&str; 3] = ["minReplicas", "maxReplicas", "metrics"];
+
+/// The advice for a service of a cluster.
+#[derive(Debug)]
+pub struct Advice<'a> {
+    /// The live HPA or ScaledObject.
+    pub autoscaler: &'a Value,
+    /// The live workload; null if it is not known.
+    pub workload: &'a Value,
+    /// New values by their paths in an HPA of autoscaling/v2.
+    pub fields: &'a BTreeMap<String, Value>,
+    /// A strategic merge patch with new resources for containers; null if there are none.
+    pub workload_patch: &'a Value,
+}
+
+/// An owner that a live object names in its labels or annotations.
+struct Claim {
+    kind: &'static str,
+    name: String,
+    /// Empty if it is not known.
+    namespace: String,
+    /// Null if the owner could not be read.
+    spec: Value,
+}
+
+impl Repository {
+    /// Takes note of the cluster's Applications, Kustomizations and HelmReleases. Those that only the cluster has become releases, too.
+    pub fn add_live_owners(&mut self, owners: &[Value]) {
+        let read = |it: &Value| Contents::read("", it.to_string().as_bytes()).objects;
+        self.live = owners.iter().flat_map(read).collect();
+
+        let mut links: Vec<_> = self
+            .live
+            .iter()
+            .flat_map(|it| self.live_links(it))
+            .collect();
+        while let Some(link) = links.pop() {
+            let own = link.owner();
+            let mut known = self.releases.iter().filter(|it| it.parent.is_some());
+            if known.any(|it| {
+                it.owner
+                    .as_ref()
+                    .is_some_and(|it| it.is_like(own.kind, &own.name, &own.spec))
+            }) {
+                continue;
+            }
+
+            let release = self.deployed(None, link, &self.texts);
+            let family = self.with_descendants(release, &self.texts);
+            let files: BTreeSet<_> = family.iter().flat_map(|it| it.files.iter()).collect();
+            if !files.is_empty() {
+                let is_covered = |root: &Release| {
+                    root.owner.is_none() && marks(root).iter().all(|it| files.contains(it))
+                };
+                self.releases.retain(|it| !is_covered(it.top()));
+                self.releases.extend(family);
+            }
+        }
+    }
+
+    /// Puts the advice into the texts. If the repository has it already, no field is placed.
+    pub fn place_advice(
+        &mut self,
+        advice: &Advice<'_>,
+        check: Check<'_>,
+    ) -> Result<Placed, String> {
+        let releases = self.releases_of_live(advice.autoscaler)?;
+        let mut wanted = Vec::new();
+
+        let rendered = self.rendered_or_live(&releases[0], advice.autoscaler)?;
+        let advised = Change::in_cluster(advice.autoscaler, advice.fields).map_err(|it| it.0)?;
+        if let Some(object) = &rendered {
+            self.check_rivals(&releases[0], object)?;
+            let all = [&object.whole(), &advised.old, &advised.new].map(settings);
+            self.check_equal(&releases[0], object, &all)?;
+        }
+        let manifest = rendered.map_or_else(|| advice.autoscaler.clone(), |it| it.whole());
+        let change = Change::of_manifest(&manifest, advice.fields).map_err(|it| it.0)?;
+        wanted.push(Wanted {
+            releases: releases.clone(),
+            change,
+        });
+
+        let is_resized = !advice.workload_patch.is_null();
+        let releases = match self.releases_of_workload(releases, advice.workload) {
+            // The autoscaler's advice also holds for a workload that is deployed from elsewhere.
+            Err(_) if !is_resized => return self.place(&wanted, check),
+            releases => releases?,
+        };
+        let rendered = self.rendered_or_live(&releases[0], advice.workload)?;
+        let advised = resized(advice.workload, advice.workload_patch)?;
+        if let Some(object) = &rendered {
+            let all = [&object.whole(), advice.workload, &advised].map(resources);
+            self.check_equal(&releases[0], object, &all)?;
+        }
+
+        let old = rendered.map_or_else(|| advice.workload.clone(), |it| it.whole());
+        let new = resized(&old, advice.workload_patch)?;
+        wanted.push(Wanted {
+            releases,
+            change: Change { old, new },
+        });
+        self.place(&wanted, check)
+    }
+
+    /// The autoscaler and the workload that the repository has for a live service, if they have other settings than the live ones.
+    pub fn proposal_for(&self, autoscaler: &Value, workload: &Value) -> Result<Vec<Value>, String> {
+        let rendered = |releases: &[Arc<Release>], live: &Value| {
+            let release = &releases[0];
+            let object = self.object(release, &Identity::of(live));
+            let mut object = object
+                .map_err(|why| format!("{}: {why}", self.title(release)))?
+                .whole();
+            object["metadata"]["namespace"] = live["metadata"]["namespace"].clone();
+            flyball_manifest::upgrade(&mut object);
+            Ok::<_, String>(object)
+        };
+        let releases = self.releases_of_live(autoscaler)?;
+        let mut proposal = vec![rendered(&releases, autoscaler)?];
+
+        let behavior = |it: &Value| hpa_spec(it)["behavior"].clone();
+        let mut differs = !is_equal(&settings(&proposal[0]), &settings(autoscaler))
+            || behavior(&proposal[0]) != behavior(autoscaler);
+        if let Ok(releases) = self.releases_of_workload(releases, workload) {
+            proposal.push(rendered(&releases, workload)?);
+            differs |= !is_equal(&resources(&proposal[1]), &resources(workload));
+        }
+        Ok(if differs { proposal } else { Vec::new() })
+    }
+
+    /// Whether Argo CD or Flux deploy anything from below the named folder.
+    pub fn has_owners(&self) -> bool {
+        let mut deployed = self.releases.iter().filter(|it| it.parent.is_some());
+        deployed.any(|it| it.top().folder.as_ref().is_some_and(|it| self.is_named(it)))
+    }
+
+    /// The branch or tag that the Application of a live object follows, unless that is a usual main branch.
+    pub fn other_revision(&self, autoscaler: &Value) -> Option<String> {
+        let releases = self.releases_of_live(autoscaler).ok()?;
+        let spec = &releases[0].owners().find(|it| it.kind == APPLICATION)?.spec;
+        let sources = list(&spec["sources"]).chain([&spec["source"]]);
+        let mut revisions = sources
+            .filter(|it| it["chart"].is_null())
+            .map(|it| text(&it["targetRevision"]));
+        let other = revisions.find(|it| !["", "HEAD", "main", "master"].contains(it));
+        other.map(str::to_owned)
+    }
+
+    /// `None` if the release can't be rendered.
+    fn rendered_or_live(&self, release: &Release, live: &Value) -> Result<Option<Object>, String> {
+        let is_rendered = self.objects(release, &self.texts).is_ok();
+        is_rendered
+            .then(|| self.object(release, &Identity::of(live)))
+            .transpose()
+    }
+
+    /// A workload is usually in the releases of its autoscaler.
+    fn releases_of_workload(
+        &self,
+        of_autoscaler: Vec<Arc<Release>>,
+        workload: &Value,
+    ) -> Result<Vec<Arc<Release>>, String> {
+        if workload.is_null() {
+            return Err("its workload is not known".to_owned());
+        }
+        match self.rendered_or_live(&of_autoscaler[0], workload) {
+            Ok(_) => Ok(of_autoscaler),
+            Err(_) => self.releases_of_live(workload),
+        }
+    }
+
+    /// The releases of one installation, or of the clusters below a named folder.
+    fn releases_of_live(&self, live: &Value) -> Result<Vec<Arc<Release>>, String> {
+        let identity = Identity::of(live);
+        let is_it =
+            |it: &Object| it.kind == identity.kind && Identity::of(&it.whole()).can_be(&identity);
+        let claims = self.claims(live);
+
+        let is_named_folder = |it: &Path| it != self.tree.root && self.is_named(it);
+        let is_narrowed = self.named.iter().all(|it| is_named_folder(it));
+        let mut all = if self.flags.has_values() {
+            self.named_releases()
+        } else {
+            let is_below = |release: &Release| {
+                let files = release.installation().into_iter().flat_map(|it| it.files());
+                let mut own = release.chain().flat_map(|it| &it.folder).chain(files);
+                !is_narrowed || own.any(|it| self.is_named(it))
+            };
+            let below = self.releases.iter().filter(|it| is_below(it));
+            below.cloned().collect()
+        };
+
+        // Argo CD does not install with Helm itself.
+        let is_of_helm = live["metadata"]["annotations"]["meta.helm.sh/release-name"].is_string();
+        all.retain(|it| !is_of_helm || it.owner.as_ref().is_none_or(|it| it.kind != APPLICATION));
+
+        let is_claimed =
+            |it: &Arc<Release>| !claims.is_empty() && it.owner.is_some() && agrees(it, &claims);
+        let has_claimed = all.iter().any(is_claimed);
+        if has_claimed {
+            all.retain(is_claimed);
+        } else if let Some(claim) = claims.first().filter(|_| !self.flags.has_values()) {
+            // An owner that could be read, and that reads this repository, would be a release.
+            let is_open = |it: &Owner| it.kind == APPLICATION_SET;
+            all.retain(|it| claim.spec.is_null() && it.owner.as_ref().is_none_or(is_open));
+        }
+
+        let is_workload = !live["spec"]["template"].is_null();
+        let is_candidate = |release: &&Arc<Release>| {
+            (is_workload || has_claimed || self.may_scale(release))
+                && match self.objects(release, &self.texts) {
+                    Ok(objects) => objects.iter().any(is_it),
+                    Err(_) => has_claimed || self.may_have(release, &identity),
+                }
+        };
+        let mut found: Vec<_> = all.par_iter().filter(is_candidate).cloned().collect();
+        found.sort_by(|a, b| a.id.cmp(&b.id));
+
+        let Some(first) = found.first() else {
+            let owner = claims
+                .first()
+                .map(|it| format!(" of the {} {}", it.kind, it.name));
+            return Err(format!(
+                "{} does not have {}{}",
+                self.name(&self.named[0]),
+                identity.title(),
+                owner.unwrap_or_default()
+            ));
+        };
+
+        let clusters: BTreeSet<_> = found.iter().map(|it| &it.top().id).collect();
+        let are_named_clusters = clusters.len() == found.len()
+            && found.iter().all(|it| {
+                it.owner.is_some() && it.top().folder.as_deref().is_some_and(is_named_folder)
+            });
+        if are_named_clusters || found.iter().all(|it| it.is_same_as(first)) {
+            return Ok(found);
+        }
+        let titles: Vec<_> = found.iter().map(|it| self.title(it)).collect();
+        Err(format!(
+            "it can come from {}; name the right folder with --write DIR",
+            listed(&titles)
+        ))
+    }
+
+    /// Whether a release that can't be rendered shows signs of an object.
+    fn may_have(&self, release: &Release, identity: &Identity) -> bool {
+        let is_like = |name: &str| !name.is_empty() && identity.name.contains(name);
+        let Some(installation) = release.installation() else {
+            let written = self.written(&*release.files, &self.texts);
+            let mut kustomizations = written.iter().filter(|it| it.kind == KUSTOMIZATION);
+            let is_elsewhere = kustomizations.any(|it| {
+                let is_top = Path::new(&*it.file)
+                    .canonicalize()
+                    .is_ok_and(|it| it.parent() == release.folder.as_deref());
+                is_top
+                    && it.value["namespace"]
+                        .as_str()
+                        .is_some_and(|it| it != identity.namespace)
+            });
+            return !is_elsewhere
+                && written
+                    .iter()
+                    .any(|it| it.kind == identity.kind && is_like(it.name()));
+        };
+
+        if release
+            .namespace
+            .as_ref()
+            .is_some_and(|it| *it != identity.namespace)
+        {
+            return false;
+        }
+
+        let mut values = Values::default();
+        for layer in &installation.layers {
+            values.add(&self.values(layer, &self.texts));
+        }
+        let chart = match &release.source {
+            Source::OutsideChart(address, _) => address.name(),
+            _ => release
+                .folder
+                .as_ref()
+                .and_then(|it| it.file_name()?.to_str())
+                .unwrap_or_default(),
+        };
+        is_like(&installation.name) || is_like(chart) || values.turn_on_autoscaling()
+    }
+
+    /// The owners of a live object, the nearest one first.
+    fn claims(&self, object: &Value) -> Vec<Claim> {
+        let mut claims = Vec::<Claim>::new();
+        let mut next = Some(object);
+        while let Some(mut claim) = next.and_then(|it| self.claim(&it["metadata"])) {
+            let is_known = claims
+                .iter()
+                .any(|it| (it.kind, &it.name) == (claim.kind, &claim.name));
+            if is_known || claims.len() == CLAIMS_MAX {
+                break;
+            }
+
+            let mut live = self
+                .live
+                .iter()
+                .filter(|it| claim.is_of(&it.kind, it.namespace(), it.name()));
+            next = live
+                .next()
+                .filter(|_| live.next().is_none())
+                .map(|it| &it.value);
+            claim.spec = next.map(|it| it["spec"].clone()).unwrap_or_default();
+            claims.push(claim);
+        }
+        claims
+    }
+
+    fn claim(&self, metadata: &Value) -> Option<Claim> {
+        let labels = &metadata["labels"];
+        let claim = |kind, namespace: &str, name: &str| Claim {
+            kind,
+            name: name.to_owned(),
+            namespace: namespace.to_owned(),
+            spec: Value::Null,
+        };
+        for (kind, group) in [(HELM_RELEASE, "helm"), (KUSTOMIZATION, "kustomize")] {
+            let label = |name: &str| labels[format!("{group}.toolkit.fluxcd.io/{name}")].as_str();
+            if let Some(name) = label("name") {
+                return Some(claim(kind, label("namespace").unwrap_or_default(), name));
+            }
+        }
+
+        // Charts set this label, too, so only the name of a live Application counts.
+        let is_of_helm = metadata["annotations"]["meta.helm.sh/release-name"].is_string();
+        let instance = labels["app.kubernetes.io/instance"]
+            .as_str()
+            .filter(|name| {
+                !is_of_helm
+                    && self
+                        .live
+                        .iter()
+                        .any(|it| it.kind == APPLICATION && it.name() == *name)
+            });
+        let tracking = metadata["annotations"]["argocd.argoproj.io/tracking-id"].as_str();
+        let name = tracking
+            .and_then(|it| it.split(':').next())
+            .or_else(|| labels["argocd.argoproj.io/instance"].as_str())
+            .or(instance)?;
+        let (namespace, name) = name.split_once('_').unwrap_or(("", name));
+        Some(claim(APPLICATION, namespace, name))
+    }
+
+    /// Fails if the `rendered` settings are neither the live ones nor the advised ones.
+    fn check_equal(
+        &self,
+        release: &Release,
+        object: &Object,
+        [rendered, live, advised]: &[Value; 3],
+    ) -> Result<(), String> {
+        let mut others = differences(rendered, live);
+        others.retain(|it| !is_same(&it.old, at(advised, &it.steps)));
+        let Some(other) = others.first() else {
+            return Ok(());
+        };
+
+        let words = |value: &Value| match value {
+            Value::Null => "none".to_owned(),
+            Value::Array(all) => format!("{} entries", all.len()),
+            Value::Object(_) => "other fields".to_owned(),
+            // The names of metrics can have addresses.
+            _ if super::fields::amount(&plain(value)).is_none() => "another text".to_owned(),
+            _ => plain(value),
+        };
+        let path = other.path();
+        let place = match &release.source {
+            Source::Files(_) | Source::Overlay { .. } => place_to_change(object, &path),
+            _ => self.title(release),
+        };
+        Err(format!(
+            "the repository differs from the cluster: {path} is {} in {}, and {} in the cluster; deploy or undo that first",
+            words(&other.old),
+            place.trim_start_matches("./"),
+            words(&other.new)
+        ))
+    }
+
+    fn check_rivals(&self, release: &Release, autoscaler: &Object) -> Result<(), String> {
+        let target = |it: &Object| {
+            (
+                it.namespace().to_owned(),
+                it.value["spec"]["scaleTargetRef"]["name"].clone(),
+            )
+        };
+        let objects = self.objects(release, &self.texts).unwrap_or_default();
+        let rivals = objects
+            .iter()
+            .filter(|it| is_autoscaler(it) && target(it) == target(autoscaler));
+        match rivals.count() {
+            0 | 1 => Ok(()),
+            _ => Err(format!(
+                "{} has two autoscalers for its target; keep only one",
+                self.title(release)
+            )),
+        }
+    }
+}
+
+impl Claim {
+    fn is_of(&self, kind: &str, namespace: &str, name: &str) -> bool {
+        (self.kind, self.name.as_str()) == (kind, name)
+            && (self.namespace.is_empty() || namespace.is_empty() || self.namespace == namespace)
+    }
+}
+
+impl Owner {
+    /// Whether it has this kind and name, and deploys the same files to the same place as an owner with this `spec`.
+    fn is_like(&self, kind: &str, name: &str, spec: &Value) -> bool {
+        (self.kind, self.name.as_str()) == (kind, name) && origin(&self.spec) == origin(spec)
+    }
+}
+
+/// The fields of an owner that tell environments apart, other than values.
+fn origin(spec: &Value) -> Value {
+    let path = |it: &Value| {
+        text(it)
+            .trim_start_matches(['.', '/'])
+            .trim_end_matches('/')
+            .to_owned()
+    };
+    let sources = list(&spec["sources"]).chain([&spec["source"], &spec["chart"]["spec"], spec]);
+    let sources = sources.map(|it| {
+        let files = list(&it["helm"]["valueFiles"]).chain(list(&it["valuesFiles"]));
+        json!([
+            path(&it["path"]),
+            path(&it["chart"]),
+            files.collect::<Vec<_>>()
+        ])
+    });
+    let destination = ["name", "server", "namespace"].map(|it| text(&spec["destination"][it]));
+    json!([
+        sources.collect::<Vec<_>>(),
+        destination,
+        text(&spec["targetNamespace"])
+    ])
+}
+
+/// Whether the owners of a release are those of a live object, as far as both are known.
+fn agrees(release: &Release, claims: &[Claim]) -> bool {
+    release.owners().zip(claims).all(|(owner, claim)| {
+        claim.is_of(owner.kind, &owner.namespace, &owner.name)
+            && (claim.spec.is_null() || owner.is_like(claim.kind, &claim.name, &claim.spec))
+    })
+}
+
+/// The `spec` of an HPA in version 2 with its defaults, also for a ScaledObject.
+fn hpa_spec(autoscaler: &Value) -> Value {
+    let mut hpa = autoscaler.clone();
+    if hpa["kind"] == SCALED_OBJECT {
+        hpa = ScaledObject::read(autoscaler).unpaused;
+    }
+    flyball_manifest::upgrade(&mut hpa);
+    autoscaling::stored(&hpa).map_or_else(|_| hpa["spec"].clone(), |it| json!(it.spec))
+}
+
+/// The bounds and the metrics.
+fn settings(autoscaler: &Value) -> Value {
+    let spec = hpa_spec(autoscaler);
+    let mut own: Value = SETTINGS.iter().map(|it| (*it, spec[it].clone())).collect();
+    if autoscaler["kind"] == SCALED_OBJECT {
+        // KEDA's HPA never has a minimum of 0.
+        own["minReplicas"] = autoscaler["spec"]["minReplicaCount"]
+            .as_i64()
+            .unwrap_or(0)
+            .into();
+    }
+    json!({"spec": own})
+}
+
+/// The requests and limits of CPU and memory, by the names of the containers.
+fn resources(workload: &Value) -> Value {
+    let containers = list(workload.pointer(CONTAINERS).unwrap_or(&Value::Null));
+    let amounts = containers.map(|container| {
+        let mut own = json!({});
+        for (steps, value) in leaves(&container["resources"]) {
+            if let [bound, resource] = &steps[..]
+                && ["cpu", "memory"].contains(&resource.as_str())
+            {
+                own[bound][resource] = value.clone();
+            }
+        }
+        (text(&container["name"]), own)
+    });
+    amounts.collect()
+}
+
+fn differences(rendered: &Value, live: &Value) -> Vec<Field> {
+    let mut all = Field::between(rendered, live);
+    all.retain(|it| !is_same(&it.old, &it.new));
+    all
+}
+
+fn is_equal(rendered: &Value, live: &Value) -> bool {
+    differences(rendered, live).is_empty()
+}
+
+/// The workload with the resources of a strategic merge patch.
+fn resized(workload: &Value, patch: &Value) -> Result<Value, String> {
+    let mut new = workload.clone();
+    for changed in list(patch.pointer(CONTAINERS).unwrap_or(&Value::Null)) {
+        let name = text(&changed["name"]);
+        let all = new.pointer_mut(CONTAINERS).and_then(Value::as_array_mut);
+        let container = all.into_iter().flatten().find(|it| it["name"] == name);
+        let container = container.ok_or_else(|| format!("its workload has no container {name}"))?;
+
+        let resources = json!({"resources": changed["resources"]});
+        for field in Field::between(&Value::Null, &resources) {
+            if !field.is_in(container) {
+                field.put_into(container, &Value::Null);
+            }
+        }
+    }
+    Ok(new)
+}

@@ -1,0 +1,155 @@
+//! The release that a command on files means.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use flyball_manifest::objects::Object;
+use flyball_manifest::resolve::read::mentions_autoscaler;
+use rayon::prelude::*;
+
+use super::Repository;
+use super::fields::Identity;
+use super::release::Release;
+use super::roots::of_files;
+use crate::Options;
+use crate::cluster::{is_autoscaler, listed};
+use crate::kustomization::file_in;
+use crate::tree::{self, CHART};
+
+impl Repository {
+    /// The objects of the only release with a wanted autoscaler that the Applications and Kustomizations in a folder deploy.
+    pub fn deployed_from(
+        folder: &Path,
+        options: &Options,
+        is_wanted: &(dyn Fn(&Object) -> bool + Sync),
+    ) -> Option<Vec<Object>> {
+        let repository = Self::unlisted(&[folder.to_owned()], options)?;
+        let mut releases = repository.list(&repository.tree.folder);
+        releases.retain(|it| it.owner.is_some());
+
+        let found = repository.having(&releases, &|it| is_autoscaler(it) && is_wanted(it));
+        let first = found.first()?;
+        let objects = repository.objects(first, &repository.texts).ok()?;
+        found
+            .iter()
+            .all(|it| it.is_same_as(first))
+            .then(|| objects.to_vec())
+    }
+
+    /// The releases from which a command has read an object. The error says why that is not clear.
+    pub fn releases_of(&self, object: &Object) -> Result<Vec<Arc<Release>>, String> {
+        let identity = Identity::of(&object.whole());
+        let file = Path::new(&*object.file).canonicalize().unwrap_or_default();
+        let is_it =
+            |it: &Object| it.kind == object.kind && Identity::of(&it.whole()).can_be(&identity);
+        let with_it = |mut all: Vec<Arc<Release>>| {
+            all.retain(|it| it.files.contains(&file) || object.is_of_template());
+            let found = all.par_iter().filter(|it| self.has(it, &is_it));
+            found.cloned().collect::<Vec<_>>()
+        };
+
+        if let Some(named) = with_it(self.named_releases()).into_iter().next() {
+            return Ok(vec![named]);
+        }
+
+        let mut below = self.releases.clone();
+        below.retain(|it| {
+            it.chain()
+                .any(|link| link.folder.as_ref().is_some_and(|it| self.is_named(it)))
+        });
+        let mut found = with_it(below);
+        if found.iter().any(|it| it.owner.is_some()) {
+            found.retain(|it| it.owner.is_some());
+        }
+
+        match found.first() {
+            // A kustomization that can't be rendered is read file by file.
+            None if !object.is_rendered() && file.is_file() && self.is_near(&file) => {
+                Ok(vec![named(of_files(&file, vec![file.clone()]))])
+            }
+            None => Err(format!(
+                "it is not known which release has {}",
+                identity.title()
+            )),
+            Some(first) if found.iter().all(|it| it.is_same_as(first)) => Ok(found),
+            Some(_) => {
+                let titles: Vec<_> = found.iter().map(|it| self.title(it)).collect();
+                Err(format!(
+                    "{} in {} is deployed by {}; choose one with --hpa NAMESPACE/NAME, or name the file to change all",
+                    identity.title(),
+                    object.location(""),
+                    listed(&titles)
+                ))
+            }
+        }
+    }
+
+    fn is_near(&self, file: &Path) -> bool {
+        file.starts_with(&self.tree.root) || self.is_named(file)
+    }
+
+    /// The files, overlays and charts that the user has named. With values, that is each chart below a named folder.
+    pub(super) fn named_releases(&self) -> Vec<Arc<Release>> {
+        let mut all = Vec::new();
+        for path in &self.named {
+            let below = self.manifests.iter().filter(|it| it.starts_with(path));
+            let charts = below
+                .clone()
+                .filter(|it| it.ends_with(CHART))
+                .map(|it| tree::parent(it));
+            let charts = charts.filter(|it| it == path || self.flags.has_values());
+            all.extend(charts.map(|it| self.of_chart(it, self.flags.clone())));
+
+            if path.is_file() {
+                all.push(of_files(path, vec![path.clone()]));
+            } else if file_in(path).is_some() {
+                all.push(self.of_overlay(path));
+            } else {
+                let own = below.filter(|it| tree::parent(it) == path);
+                all.push(of_files(
+                    path,
+                    own.flat_map(|it| it.canonicalize()).collect(),
+                ));
+            }
+        }
+        all.into_iter().map(named).collect()
+    }
+
+    /// Those of the releases that have such an autoscaler. Only those are rendered whose files mention one.
+    fn having(
+        &self,
+        releases: &[Arc<Release>],
+        is_it: &(dyn Fn(&Object) -> bool + Sync),
+    ) -> Vec<Arc<Release>> {
+        let found = releases.par_iter();
+        let found = found.filter(|it| self.may_scale(it) && self.has(it, is_it));
+        found.cloned().collect()
+    }
+
+    /// Whether one of its files mentions an autoscaler, or can hide one.
+    pub(super) fn may_scale(&self, release: &Release) -> bool {
+        let scaling = self.inputs.get(format!("scaling {}", release.id), || {
+            let files = release.files.iter().filter(|file| {
+                let text = self.options.text(file);
+                let has_more = ["helmCharts", "dependencies:", "://"]
+                    .iter()
+                    .any(|it| text.contains(it));
+                let is_list = file.ends_with(CHART) || tree::is_called(file, &tree::KUSTOMIZATIONS);
+                mentions_autoscaler(&text) || is_list && has_more
+            });
+            Arc::new(files.cloned().collect())
+        });
+        !scaling.is_empty() || release.folder.is_none()
+    }
+
+    fn has(&self, release: &Release, is_it: &(dyn Fn(&Object) -> bool + Sync)) -> bool {
+        let objects = self.objects(release, &self.texts);
+        objects.is_ok_and(|all| all.iter().any(is_it))
+    }
+}
+
+fn named(mut release: Release) -> Arc<Release> {
+    release.id.insert_str(0, "named ");
+    release.is_named = true;
+    Arc::new(release)
+}

@@ -1,0 +1,457 @@
+//! Ways to set a field without changing the key that decides it today: a value that wins over that key, or a patch.
+//!
+//! They are only candidates, in the order in which people would choose them. The proof decides.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::{Node, yaml};
+use serde_json::{Value, json};
+
+use super::Repository;
+use super::fields::{Field, Steps, at, entry, is_index, is_same, leaves, path, plain};
+use super::key::{Key, is_defaults};
+use super::owners::{APPLICATION, HELM_RELEASE, Owner};
+use super::release::{Release, Source};
+use crate::gitops::list;
+use crate::installation::{Installation, Layer};
+use crate::kustomization::{Role, file_in};
+use crate::options::Texts;
+use crate::overlay::Kustomizations;
+
+/// **Bound:** the keys that are guessed for one field.
+const GUESSES_MAX: usize = 4;
+/// The keys under which charts have the settings of an autoscaler, in lower case.
+const AUTOSCALING: [&str; 6] = [
+    "autoscaling",
+    "autoscale",
+    "hpa",
+    "horizontalpodautoscaler",
+    "keda",
+    "scaledobject",
+];
+
+/// A file with a new text.
+pub(super) struct Edit {
+    pub file: PathBuf,
+    pub text: String,
+    /// The key that it sets, if that is not the field's own.
+    pub key: Option<String>,
+}
+
+impl Repository {
+    /// For a release without a chart: ways to give one `rendered` object these fields.
+    pub(super) fn patches(
+        &self,
+        release: &Release,
+        rendered: &Value,
+        fields: &[Field],
+        texts: &Texts,
+    ) -> Vec<Edit> {
+        let put = |written: &mut Value| {
+            fields
+                .iter()
+                .try_for_each(|it| it.put_into(written, rendered))
+        };
+        let mut edits = self.in_documents(release, rendered, texts, &put);
+
+        let Source::Overlay { folder, .. } = &release.source else {
+            return edits;
+        };
+        let [own, of_owner] = self.new_patches(release, rendered, fields, texts);
+        if let Some(file) = file_in(folder).and_then(|it| self.tree.inside(&it).ok()) {
+            let add = |patch| self.in_file(&file, texts, &|it| push(entry(it, "patches")?, patch));
+            edits.extend(own.iter().filter_map(add));
+        }
+
+        if let Some((owner, parent)) = release.owner.as_ref().zip(release.parent.as_ref()) {
+            for patch in own.iter().chain(&of_owner) {
+                edits.extend(
+                    self.in_documents(parent, &owner.object(), texts, &|written| {
+                        let settings = match owner.kind {
+                            APPLICATION => entry(source_of(written, release)?, "kustomize")?,
+                            _ => written.get_mut("spec")?,
+                        };
+                        push(entry(settings, "patches")?, patch)
+                    }),
+                );
+            }
+        }
+        edits
+    }
+
+    /// Entries of `patches` that set these fields: for the name of the object in its file, and for its rendered name if that differs.
+    fn new_patches(
+        &self,
+        release: &Release,
+        rendered: &Value,
+        fields: &[Field],
+        texts: &Texts,
+    ) -> [Vec<Value>; 2] {
+        let name = plain(&rendered["metadata"]["name"]);
+        let written = self.documents(release, rendered, texts);
+        let first = written.last().map_or(name.as_str(), |(_, it)| it.name());
+
+        let with_name = |name: &str| {
+            let target = json!({"kind": rendered["kind"], "name": name});
+            let mut merged = json!({"apiVersion": rendered["apiVersion"], "kind": rendered["kind"], "metadata": {"name": name}});
+            let is_merged = fields
+                .iter()
+                .all(|it| it.put_into(&mut merged, rendered).is_some());
+
+            let patches = is_merged
+                .then_some(merged)
+                .into_iter()
+                .chain([operations(rendered, fields)]);
+            let entries = patches.map(|it| json!({"target": target, "patch": yaml::write(&it)}));
+            entries.collect()
+        };
+        [
+            with_name(first),
+            if first == name {
+                Vec::new()
+            } else {
+                with_name(&name)
+            },
+        ]
+    }
+
+    /// For a release with a chart: ways to set a field in its values. `key` is the one that decides today.
+    pub(super) fn overrides(
+        &self,
+        release: &Release,
+        field: &Field,
+        key: Option<&Key>,
+        texts: &Texts,
+    ) -> Vec<Edit> {
+        let Some(installation) = release.installation() else {
+            return Vec::new();
+        };
+        let mut keys = key.map(|it| it.in_values.clone()).unwrap_or_default();
+        for guess in self.guesses(release, installation, field, texts) {
+            if !keys.contains(&guess) {
+                keys.push(guess);
+            }
+        }
+        // A list in values replaces the whole list.
+        keys.retain(|steps| !steps.iter().any(|it| is_index(it)));
+
+        let with_key = |steps: &Steps| {
+            let edits = self.in_values(release, installation, steps, &field.new, texts);
+            let key = Some(path(steps));
+            edits.into_iter().map(move |edit| Edit {
+                key: key.clone(),
+                ..edit
+            })
+        };
+        keys.iter().flat_map(with_key).collect()
+    }
+
+    fn in_values(
+        &self,
+        release: &Release,
+        installation: &Installation,
+        steps: &[String],
+        value: &Value,
+        texts: &Texts,
+    ) -> Vec<Edit> {
+        let set = |values: &mut Value| {
+            *steps.iter().try_fold(values, |it, step| entry(it, step))? = value.clone();
+            Some(())
+        };
+        let mut edits = Vec::new();
+
+        let layers = installation.layers.iter().enumerate().rev();
+        let last = layers.filter(|(index, _)| installation.unknown_from(*index).is_none());
+        let mut last = last.filter_map(|(_, layer)| match layer {
+            Layer::File(file) => Some(file.clone()),
+            // A generator has made it of a file.
+            Layer::ConfigMap(text) => {
+                let mut files = release.parent.as_ref()?.files.iter();
+                files.find(|it| self.text(it, texts) == *text).cloned()
+            }
+            Layer::Inline(_) | Layer::Unknown(_) => None,
+        });
+        let last = last.next().filter(|file| !is_defaults(file));
+        edits.extend(last.and_then(|file| self.in_file(&file, texts, &set)));
+
+        if let Some((owner, parent)) = release.owner.as_ref().zip(release.parent.as_ref()) {
+            let object = owner.object();
+            if owner.kind == HELM_RELEASE {
+                let steps = [&["spec".to_owned(), "values".to_owned()][..], steps].concat();
+                let mut new = object.clone();
+                if let Some(place) = steps.iter().try_fold(&mut new, |it, step| entry(it, step)) {
+                    *place = value.clone();
+                }
+                edits.extend(self.patches(parent, &object, &Field::between(&object, &new), texts));
+            } else {
+                edits.extend(self.in_documents(parent, &object, texts, &|written| {
+                    let helm = entry(source_of(written, release)?, "helm")?;
+                    if let Some(values) = helm.get_mut("valuesObject") {
+                        return set(values);
+                    }
+                    let parameter = json!({"name": path(steps), "value": plain(value)});
+                    push(entry(helm, "parameters")?, &parameter)
+                }));
+            }
+        }
+
+        if let Source::Chart(folder, _) = &release.source
+            && self.may_change_defaults(release)
+        {
+            edits.extend(self.in_file(&folder.join("values.yaml"), texts, &set));
+        }
+        edits
+    }
+
+    /// Whether the chart is only there for this release. Another file of values is a sign of one that a pipeline installs.
+    pub(super) fn may_change_defaults(&self, release: &Release) -> bool {
+        let Source::Chart(folder, installation) = &release.source else {
+            return false;
+        };
+        let mut others = self
+            .releases
+            .iter()
+            .filter(|it| it.folder == release.folder);
+        let is_only = if release.is_named {
+            others.count() <= 1
+        } else {
+            others.all(|it| it.is_same_as(release))
+        };
+        is_only
+            && self.chart(folder).other_values().is_empty()
+            && installation.files().all(|file| is_defaults(file))
+            && installation.unknown_from(0).is_none()
+    }
+
+    /// Keys that charts usually have for a field, below those that the chart or the release has.
+    fn guesses(
+        &self,
+        release: &Release,
+        installation: &Installation,
+        field: &Field,
+        texts: &Texts,
+    ) -> Vec<Steps> {
+        let resources = field.steps.iter().position(|it| it == "resources");
+        let behavior = field.steps.iter().position(|it| it == "behavior");
+        let own = match resources {
+            Some(at) => &field.steps[at + 1..],
+            None => &field.steps[behavior.unwrap_or(field.steps.len() - 1)..],
+        };
+        let is_parent = |step: &String| match resources {
+            Some(_) => step == "resources",
+            None => AUTOSCALING.contains(&step.to_lowercase().as_str()),
+        };
+
+        let mut guesses = BTreeSet::new();
+        for (above, values) in self.all_values(release, installation, texts) {
+            for (steps, leaf) in leaves(&values) {
+                let Some(end) = steps.iter().rposition(is_parent) else {
+                    continue;
+                };
+                // The keys of a component come first if the object has its name.
+                let parent = [&above[..], &steps[..=end]].concat();
+                let name = field.object.name.to_lowercase().replace('-', "");
+                let is_foreign = |it: &&String| !name.contains(&it.to_lowercase().replace('-', ""));
+                let foreign = parent.iter().filter(is_foreign).count();
+
+                if resources.is_none() && !leaf.is_null() && is_same(leaf, &field.old) {
+                    guesses.insert((foreign, 1, [&above[..], &steps].concat()));
+                }
+                guesses.insert((foreign, 0, [&parent[..], own].concat()));
+            }
+        }
+        let best = guesses.into_iter().map(|(.., steps)| steps);
+        best.take(GUESSES_MAX).collect()
+    }
+
+    /// The values of a release and the defaults of its charts, each with the keys above them.
+    fn all_values(
+        &self,
+        release: &Release,
+        installation: &Installation,
+        texts: &Texts,
+    ) -> Vec<(Steps, Value)> {
+        let charts = match &release.source {
+            Source::Chart(folder, _) => self.chart(folder).with_subcharts(),
+            Source::OutsideChart(address, _) => {
+                let copy = self.outside_chart(address);
+                copy.map(|it| it.chart(&self.options).with_subcharts())
+                    .unwrap_or_default()
+            }
+            _ => Vec::new(),
+        };
+        let defaults = charts.into_iter();
+        let defaults =
+            defaults.map(|(folder, keys)| (keys, Layer::File(folder.join("values.yaml"))));
+        let own = installation
+            .layers
+            .iter()
+            .map(|it| (Vec::new(), it.clone()));
+        let all = defaults.chain(own);
+        all.map(|(keys, layer)| (keys, self.values(&layer, texts)))
+            .collect()
+    }
+
+    /// The manifests and patches in a release's files of which an object may be made, the one that is applied last first.
+    fn documents(
+        &self,
+        release: &Release,
+        rendered: &Value,
+        texts: &Texts,
+    ) -> Vec<(PathBuf, Object)> {
+        let files = match &release.source {
+            Source::Files(files) => files.clone(),
+            Source::Overlay { folder, added, .. } => {
+                let all = Kustomizations::deployed(folder, added, &self.tree, &self.options);
+                let overlay = all.overlay(folder);
+                let files = overlay
+                    .files(Role::Resource)
+                    .chain(overlay.files(Role::Patch));
+                files.cloned().collect()
+            }
+            _ => Vec::new(),
+        };
+
+        let name = plain(&rendered["metadata"]["name"]);
+        let mut found = Vec::new();
+        for file in files.iter().rev() {
+            let mut objects = self.written([file], texts);
+            objects.retain(|it| rendered["kind"] == it.kind && name.contains(it.name()));
+            found.extend(objects.into_iter().map(|it| (file.clone(), it)));
+        }
+        // `web` is also a part of `web-admin`.
+        let longest = found.iter().map(|(_, it)| it.name().len()).max();
+        found.retain(|(_, it)| Some(it.name().len()) == longest);
+        found
+    }
+
+    fn in_documents(
+        &self,
+        release: &Release,
+        rendered: &Value,
+        texts: &Texts,
+        change: &dyn Fn(&mut Value) -> Option<()>,
+    ) -> Vec<Edit> {
+        let documents = self.documents(release, rendered, texts).into_iter();
+        let edits = documents.filter_map(|(file, object)| {
+            let mut wanted = object.value.clone();
+            change(&mut wanted)?;
+            let text = object.rewritten(&self.text(&file, texts), &wanted)?;
+            Some(Edit {
+                file,
+                text,
+                key: None,
+            })
+        });
+        edits.collect()
+    }
+
+    /// Changes a file that has one document, or none.
+    fn in_file(
+        &self,
+        file: &Path,
+        texts: &Texts,
+        change: &dyn Fn(&mut Value) -> Option<()>,
+    ) -> Option<Edit> {
+        let file = file.canonicalize().ok()?;
+        let old = self.text(&file, texts);
+        let (documents, contents) = Contents::documents("", old.as_bytes());
+        if documents.len() > 1 || !contents.problems.is_empty() || !contents.notes.is_empty() {
+            return None;
+        }
+
+        let mut wanted = documents.first().cloned().unwrap_or_default();
+        change(&mut wanted)?;
+        let text = match documents.first() {
+            Some(_) => Node::rewrite(old.as_bytes(), &wanted).ok()?,
+            None if old.is_empty() || old.ends_with('\n') => old + &yaml::write(&wanted),
+            None => old + "\n" + &yaml::write(&wanted),
+        };
+
+        // An alias can make the editor change more.
+        let is_exact = Contents::documents("", text.as_bytes()).0 == [wanted];
+        is_exact.then_some(Edit {
+            file,
+            text,
+            key: None,
+        })
+    }
+}
+
+impl Owner {
+    fn object(&self) -> Value {
+        let version = if self.kind == HELM_RELEASE {
+            "helm.toolkit.fluxcd.io/v2"
+        } else {
+            ""
+        };
+        json!({"apiVersion": version, "kind": self.kind, "metadata": {"name": self.name}, "spec": self.spec})
+    }
+}
+
+/// The source of a written Application that is the one of this release.
+fn source_of<'v>(application: &'v mut Value, release: &Release) -> Option<&'v mut Value> {
+    let spec = application.get_mut("spec")?;
+    if !spec["sources"].is_array() {
+        return spec.get_mut("source");
+    }
+
+    let is_own = |source: &Value| match (&release.folder, &release.source) {
+        (_, Source::OutsideChart(address, _)) => plain(&source["chart"]).ends_with(address.name()),
+        (Some(folder), _) => {
+            let path = source["path"].as_str();
+            path.is_some_and(|it| folder.ends_with(it.trim_start_matches("./")))
+        }
+        (None, _) => false,
+    };
+    let index = list(&spec["sources"]).position(is_own)?;
+    spec["sources"].get_mut(index)
+}
+
+fn push(list: &mut Value, element: &Value) -> Option<()> {
+    if list.is_null() {
+        *list = json!([]);
+    }
+    list.as_array_mut()?.push(element.clone());
+    Some(())
+}
+
+/// A JSON patch. It tests what each element of a list is, so that it fails if the base gets another order.
+fn operations(rendered: &Value, fields: &[Field]) -> Value {
+    let pointer = |steps: &[String]| {
+        let escaped = steps
+            .iter()
+            .map(|it| it.replace('~', "~0").replace('/', "~1"));
+        format!("/{}", escaped.collect::<Vec<_>>().join("/"))
+    };
+
+    let mut all = Vec::new();
+    let mut object = rendered.clone();
+    for field in fields {
+        let steps = &field.steps;
+        for end in (0..steps.len()).filter(|at| is_index(&steps[*at])) {
+            let mut names = leaves(at(rendered, &steps[..=end]));
+            names.retain(|(it, _)| it.last().is_some_and(|it| it == "name" || it == "type"));
+            let name = names
+                .iter()
+                .min_by_key(|(it, _)| (it.last().cloned(), it.len()));
+            let test = name.map(|(below, value)| {
+                json!({"op": "test", "path": pointer(&[&steps[..=end], below].concat()), "value": value})
+            });
+            all.extend(test.filter(|it| !all.contains(it)));
+        }
+
+        let missing = (1..steps.len()).find(|end| at(&object, &steps[..*end]).is_null());
+        let steps = &steps[..missing.unwrap_or(steps.len())];
+        let operation = if field.old.is_null() {
+            "add"
+        } else {
+            "replace"
+        };
+        field.put_into(&mut object, rendered);
+        all.push(json!({"op": operation, "path": pointer(steps), "value": at(&object, steps)}));
+    }
+    all.into()
+}
