@@ -71,6 +71,7 @@ impl Judge<'_> {
         if let Err(why) = self.fill(&mut row, effort) {
             row.summary = why;
         }
+        self.add_past_change(&mut row);
         row
     }
 

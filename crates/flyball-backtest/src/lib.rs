@@ -18,6 +18,7 @@
 //! - A fact about the pods in a timeline: its query in `read/topics/table.rs`, its words in `explain/report/past/observation.rs`; a symptom
 //!   in `explain/report/past/concern.rs`. Then run `test backtest`.
 
+pub mod advised;
 mod cause;
 mod chart;
 pub mod cluster;
@@ -30,6 +31,7 @@ mod model;
 mod more_load;
 pub mod output;
 mod past;
+mod past_change;
 mod pod;
 pub mod queue;
 pub mod read;

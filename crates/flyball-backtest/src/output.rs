@@ -14,6 +14,7 @@ pub use html::html;
 
 use self::summary::{monthly_costs, totals, unseen};
 use crate::judge::sentence;
+use crate::past_change::PastChange;
 use crate::queue::judge as queue;
 use crate::row::Figures;
 use crate::{Outcome, Report, Row};
@@ -129,8 +130,12 @@ fn notes_of(row: &Row, has_details: bool, is_alone: bool) -> Vec<String> {
         .map(|it| it.notes.join(" "))
         .filter(|it| !it.is_empty());
 
+    let past_change = row.past_change.as_ref();
+    let past_change = past_change.filter(|it| has_details || is_alone || it.harm.is_some());
+
     let all = reason
         .into_iter()
+        .chain(past_change.map(PastChange::sentences))
         .chain(gains)
         .chain(result)
         .chain(row.sizes().into_iter().flat_map(|it| it.checks.clone()))
@@ -144,20 +149,18 @@ fn notes_of(row: &Row, has_details: bool, is_alone: bool) -> Vec<String> {
 fn cells(row: &Row) -> [String; 6] {
     let none = || "-".to_owned();
     let fit = row.fit.map(|fit| fit.agreeing_percent.floor());
-    let both = row.today.as_ref().zip(row.changed.as_ref());
     let change = match row.outcome {
         Outcome::NoFit => "does not fit",
         Outcome::NoAdvice | Outcome::Unknown => "unknown",
         _ => &row.summary,
     };
-    let gain = both.map(|(today, changed)| gain(today, changed));
     let star = if is_unsearched(row) { " *" } else { "" };
     [
         row.title(),
         fit.map_or_else(none, |fit| format!("{fit}%")),
         row.today.as_ref().map_or_else(none, cost),
         row.today.as_ref().map_or_else(none, overload),
-        gain.unwrap_or_else(none),
+        gain_of(row).unwrap_or_else(none),
         format!("{change}{star}"),
     ]
     .map(|cell| harmless(&cell))
@@ -183,6 +186,10 @@ fn overload(figures: &Figures) -> String {
         0 => format!("never {}", figures.overload),
         seconds => format!("{} {}", duration_in_words(seconds), figures.overload),
     }
+}
+
+pub(crate) fn gain_of(row: &Row) -> Option<String> {
+    Some(gain(row.today.as_ref()?, row.changed.as_ref()?))
 }
 
 fn gain(today: &Figures, changed: &Figures) -> String {

@@ -18,6 +18,7 @@ use crate::chart::Chart;
 use crate::cost::Cost;
 use crate::fit::{Fit, tenths};
 use crate::more_load::Need;
+use crate::past_change::PastChange;
 use crate::queue::jobs::JobsSummary;
 use crate::read::range::Grid;
 use crate::sizes::Patches;
@@ -124,6 +125,9 @@ pub struct Row {
     /// Only for a multiple of the load.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) need: Option<Need>,
+    /// The last change of its settings during the record.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) past_change: Option<PastChange>,
     pub(crate) notes: Vec<String>,
     /// If a backlog prevents advice, the outline of a scenario with its queue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -217,6 +221,7 @@ impl Row {
             need: None,
             request: None,
             minimum: None,
+            past_change: None,
             notes: Vec::new(),
             chart: None,
         }
@@ -292,13 +297,19 @@ impl Row {
         )
     }
 
-    /// The order of the table: proposals that are worse, overloaded workloads by their overload, and the others by their savings.
+    /// The order of the table: proposals that are worse or changes that did harm, overloaded workloads by their overload, and the others by their savings.
     pub(crate) fn order(&self, other: &Self) -> Ordering {
         let overload = |row: &Self| {
             let today = row.today.as_ref().filter(|_| row.overloaded);
             today.map_or(0, |today| today.overload_seconds)
         };
-        let key = |row: &Self| (row.outcome != Outcome::Worse, -overload(row), row.outcome);
+        let key = |row: &Self| {
+            (
+                row.outcome != Outcome::Worse && !row.has_harmful_change(),
+                -overload(row),
+                row.outcome,
+            )
+        };
 
         let by_saving = other.saving().total_cmp(&self.saving());
         let by_hours = other.saved_hours().total_cmp(&self.saved_hours());

@@ -8,6 +8,7 @@ use serde::Serialize;
 use crate::cost::Cost;
 use crate::fit::tenths;
 use crate::more_load::Peak;
+use crate::past_change::PastChanges;
 use crate::{Outcome, Row};
 
 /// The sums over all autoscalers.
@@ -28,6 +29,9 @@ pub(crate) struct Total {
     /// Only for a multiple of the load.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub peak: Option<Peak>,
+    /// Only if settings have changed during the record.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub past_changes: Option<PastChanges>,
     /// The number of overloaded workloads.
     pub overloaded: usize,
     /// The number of autoscalers that could not be judged.
@@ -82,7 +86,7 @@ fn held_back(rows: &[Row]) -> Vec<HeldBack> {
 }
 
 /// If no pod has requests, only their number counts.
-fn saved_percent(Cost { before, after }: Cost) -> f64 {
+pub(crate) fn saved_percent(Cost { before, after }: Cost) -> f64 {
     let part = match (before.weight, before.pods) {
         (0.0, 0.0) => 1.0,
         (0.0, pods) => after.pods / pods,
@@ -137,6 +141,7 @@ impl Total {
             saved_percent: saved_percent(cost),
             held_back: held_back(rows),
             peak,
+            past_changes: PastChanges::of(rows),
             overloaded: rows.iter().filter(|row| row.overloaded).count(),
             unknown: rows.iter().filter(is_unknown).count(),
         }

@@ -16,6 +16,7 @@ pub mod client;
 pub mod collect;
 pub mod controller_flags;
 pub mod dependents;
+pub mod deployers;
 pub mod diagnosis;
 pub mod doctor;
 pub mod handover;

@@ -2,10 +2,12 @@
 
 mod write;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use flyball_manifest::text::saved_like;
+
+use crate::exit::Context as _;
 
 pub(crate) use flyball_manifest::text::plain;
 pub(crate) use write::write;
@@ -47,6 +49,35 @@ pub(crate) fn change(path: &Path, old: &str, new: &str) -> io::Result<()> {
     write(path, &saved)
 }
 
+/// Gives each file its new text in place of its old one. Half of a change can do harm, so after an error the others are changed back.
+pub(crate) fn change_all(files: &[(PathBuf, String, String)]) -> crate::Result<()> {
+    for (index, (path, old, new)) in files.iter().enumerate() {
+        let changed = change(path, old, new).map_err(|error| {
+            let earlier = files[..index].iter();
+            let undone: Vec<_> = earlier
+                .map(|(path, old, new)| change(path, new, old))
+                .collect();
+            (error, undone.iter().all(Result::is_ok))
+        });
+
+        if let Err((error, is_undone)) = changed {
+            let others = if is_undone {
+                ""
+            } else {
+                ", but others are not: see `git status`"
+            };
+            let why = || {
+                format!(
+                    "can't write {}; the file is unchanged{others}",
+                    path.display()
+                )
+            };
+            return Err(error).with_context(why);
+        }
+    }
+    Ok(())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -74,6 +105,16 @@ mod tests {
             change(file.path(), &old, &old.replace('1', "7\nc: 8")).unwrap();
             assert_eq!(fs::read(&file).unwrap(), form("a: 7\nc: 8\nb: 2\n"));
         }
+    }
+
+    #[test]
+    fn if_one_file_can_not_be_changed_none_is() {
+        let folder = tempfile::tempdir().unwrap();
+        let files = ["first", "missing"].map(|it| (folder.path().join(it), "a".into(), "b".into()));
+        fs::write(&files[0].0, "a").unwrap();
+
+        assert!(change_all(&files).is_err());
+        assert_eq!(fs::read(&files[0].0).unwrap(), b"a");
     }
 
     #[test]

@@ -38,9 +38,9 @@ pub(super) fn totals(report: &Report) -> Vec<String> {
     let all = rows.len();
     let unknown =
         (unknown > 0).then(|| format!("{unknown} of {all} autoscalers could not be judged."));
-    known
-        .into_iter()
-        .filter(|_| is_simulated)
+    let past = total.past_changes.iter().flat_map(|it| it.lines(rows));
+    past.map(|it| harmless(&it))
+        .chain(known.into_iter().filter(|_| is_simulated))
         .chain(unknown)
         .collect()
 }

@@ -4,6 +4,7 @@ mod access;
 mod backlog;
 mod live;
 mod pods;
+mod repository;
 mod requests;
 mod same_change;
 mod secrets;

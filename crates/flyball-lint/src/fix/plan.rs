@@ -242,7 +242,11 @@ fn changes(checker: &Checker, file: &str, texts: [&String; 2]) -> Vec<Change> {
         problem: if is_template {
             Some("the file is a template".to_owned())
         } else {
-            valid::problem(checker, new).map(|why| format!("it would not be valid: {why}"))
+            // A base may leave the maximum to its overlays. What they render is checked, too.
+            let is_open = file != "-" && new.value["spec"]["maxReplicas"].is_null();
+            valid::problem(checker, new)
+                .filter(|why| !(is_open && why.starts_with("spec.maxReplicas")))
+                .map(|why| format!("it would not be valid: {why}"))
         },
     });
     changes.collect()

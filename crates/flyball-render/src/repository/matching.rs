@@ -134,7 +134,12 @@ impl Repository {
     }
 
     /// The autoscaler and the workload that the repository has for a live service, if they have other settings than the live ones.
-    pub fn proposal_for(&self, autoscaler: &Value, workload: &Value) -> Result<Vec<Value>, String> {
+    /// `None` if it does not have that service.
+    pub fn proposal_for(
+        &self,
+        autoscaler: &Value,
+        workload: &Value,
+    ) -> Result<Option<Vec<Value>>, String> {
         let rendered = |releases: &[Arc<Release>], live: &Value| {
             let release = &releases[0];
             let object = self.object(release, &Identity::of(live));
@@ -145,6 +150,9 @@ impl Repository {
             flyball_manifest::upgrade(&mut object);
             Ok::<_, String>(object)
         };
+        if self.candidates(autoscaler).is_empty() {
+            return Ok(None);
+        }
         let releases = self.releases_of_live(autoscaler)?;
         let mut proposal = vec![rendered(&releases, autoscaler)?];
 
@@ -155,7 +163,7 @@ impl Repository {
             proposal.push(rendered(&releases, workload)?);
             differs |= !is_equal(&resources(&proposal[1]), &resources(workload));
         }
-        Ok(if differs { proposal } else { Vec::new() })
+        Ok(Some(if differs { proposal } else { Vec::new() }))
     }
 
     /// Whether Argo CD or Flux deploy anything from below the named folder.
@@ -199,15 +207,14 @@ impl Repository {
         }
     }
 
-    /// The releases of one installation, or of the clusters below a named folder.
-    fn releases_of_live(&self, live: &Value) -> Result<Vec<Arc<Release>>, String> {
+    /// The releases from which a live object can come.
+    fn candidates(&self, live: &Value) -> Vec<Arc<Release>> {
         let identity = Identity::of(live);
         let is_it =
             |it: &Object| it.kind == identity.kind && Identity::of(&it.whole()).can_be(&identity);
         let claims = self.claims(live);
 
-        let is_named_folder = |it: &Path| it != self.tree.root && self.is_named(it);
-        let is_narrowed = self.named.iter().all(|it| is_named_folder(it));
+        let is_narrowed = !self.named.contains(&self.tree.root);
         let mut all = if self.flags.has_values() {
             self.named_releases()
         } else {
@@ -245,19 +252,18 @@ impl Repository {
         };
         let mut found: Vec<_> = all.par_iter().filter(is_candidate).cloned().collect();
         found.sort_by(|a, b| a.id.cmp(&b.id));
+        found
+    }
 
+    /// The releases of one installation, or of the clusters below a named folder.
+    fn releases_of_live(&self, live: &Value) -> Result<Vec<Arc<Release>>, String> {
+        let found = self.candidates(live);
         let Some(first) = found.first() else {
-            let owner = claims
-                .first()
-                .map(|it| format!(" of the {} {}", it.kind, it.name));
-            return Err(format!(
-                "{} does not have {}{}",
-                self.name(&self.named[0]),
-                identity.title(),
-                owner.unwrap_or_default()
-            ));
+            return Err(self.why_absent(live));
         };
 
+        let is_named_folder =
+            |it: &Path| !self.named.contains(&self.tree.root) && self.is_named(it);
         let clusters: BTreeSet<_> = found.iter().map(|it| &it.top().id).collect();
         let are_named_clusters = clusters.len() == found.len()
             && found.iter().all(|it| {
@@ -271,6 +277,28 @@ impl Repository {
             "it can come from {}; name the right folder with --write DIR",
             listed(&titles)
         ))
+    }
+
+    fn why_absent(&self, live: &Value) -> String {
+        let claims = self.claims(live);
+        let owner = claims
+            .first()
+            .map(|it| format!(" of the {} {}", it.kind, it.name));
+        let mut owners = self.releases.iter().filter_map(|it| it.owner.as_ref());
+        let advice = match owners.find(|it| it.kind == APPLICATION_SET) {
+            Some(set) => format!(
+                "; the Applications of the ApplicationSet {} are only known if you may list them in the cluster",
+                set.name
+            ),
+            None => {
+                "; for a chart that a pipeline installs, give --values and --release".to_owned()
+            }
+        };
+        format!(
+            "no release here has {}{}{advice}",
+            Identity::of(live).title(),
+            owner.unwrap_or_default()
+        )
     }
 
     /// Whether a release that can't be rendered shows signs of an object.

@@ -155,11 +155,18 @@ impl Repository {
         }
 
         let generators = list(&set.value["spec"]["generators"]);
-        let combined = generators.flat_map(|it| list(&it["matrix"]["generators"]));
-        let directories = combined.flat_map(|it| list(&it["git"]["directories"]));
+        let combined: Vec<_> = generators
+            .flat_map(|it| list(&it["matrix"]["generators"]))
+            .collect();
+        let has_clusters = combined.iter().any(|it| !it["clusters"].is_null());
+        let directories = combined
+            .iter()
+            .flat_map(|it| list(&it["git"]["directories"]));
         let mut patterns: Vec<_> = directories.map(|it| text(&it["path"]).to_owned()).collect();
-        let is_repeated = !patterns.is_empty() && path.matches("{{").count() == 1;
-        if !is_repeated {
+
+        // A matrix repeats a folder unless its path depends on both generators.
+        let is_repeated = (has_clusters || !patterns.is_empty()) && path.matches("{{").count() == 1;
+        if !is_repeated || patterns.is_empty() {
             patterns = vec![wildcards(path)];
         }
 

@@ -41,8 +41,6 @@ pub struct Placed {
 /// Where one field has gone.
 #[derive(Debug)]
 pub struct PlacedField {
-    /// The kind of its object.
-    pub kind: String,
     /// Such as `spec.maxReplicas`.
     pub path: String,
     /// Null if it was missing.
@@ -338,7 +336,6 @@ impl Search<'_> {
 
     fn record(&mut self, field: &Field, file: &Path, key: String) {
         self.placed.push(PlacedField {
-            kind: field.object.kind.clone(),
             path: field.path(),
             old: field.old.clone(),
             new: field.new.clone(),

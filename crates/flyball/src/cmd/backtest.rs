@@ -3,6 +3,8 @@
 
 mod files;
 mod flags;
+mod pull_request;
+mod repository;
 mod subjects;
 
 use flyball_backtest::output::terminal::report_on_screen;
@@ -42,8 +44,23 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     };
 
     let source = if has_files { None } else { live.as_ref() };
-    let subjects = subjects::find(&args, source).await;
+    let proposed = repository::of_proposal(&args, source).await?;
+    let subjects = subjects::find(&args, source, proposed.as_ref()).await;
     let subjects = subjects.map_err(|error| args.names.with_path_reading(error))?;
+    if subjects.is_empty() {
+        return Ok(output::line(
+            "The repository has the same settings as the cluster.",
+        )?);
+    }
+
+    let mut destination = None;
+    if let Some(folder) = &args.write {
+        destination = Some((
+            repository::open(&args, folder, source).await?,
+            subjects.clone(),
+        ));
+    }
+
     let with_way_out = |error| args.prometheus.with_way_out(error, &args.cluster.config);
     let connected = args.prometheus.connect(live.as_ref(), &clock).await;
     let (client, address) = connected.map_err(with_way_out)?;
@@ -94,6 +111,10 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     let mut report = backtest.report();
     complete_queue_commands(&mut report, &args.source_flags());
     files::of_report(&args, &report)?;
+    if let Some((repository, subjects)) = destination {
+        return repository::write(repository, &report, &subjects);
+    }
+
     if files::prints_csv(&args) {
         output::text(&render::csv(&report))?;
     } else {

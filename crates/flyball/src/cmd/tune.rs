@@ -31,7 +31,7 @@ use serde_json::Value;
 
 use self::delivery::Delivery;
 use self::sizes::SizedWorkload;
-use crate::exit::{Context as _, FileError, Unexpected, UsageError};
+use crate::exit::{FileError, Unexpected, UsageError};
 use crate::flags::OutputArgs;
 use crate::scenario_file::{self, Origin, ScenarioArgs, Source, WeightArgs};
 use crate::{manifest_files, output, progress, text_file};
@@ -448,10 +448,7 @@ fn write(args: &Args, changes: Changes) -> crate::Result<()> {
         return Ok(());
     }
 
-    for (path, old, new) in changes.files {
-        text_file::change(&path, &old, &new)
-            .with_context(|| format!("can't write {}; the file is unchanged", path.display()))?;
-    }
+    text_file::change_all(&changes.files)?;
     warn_of_replicas(args)
 }
 

@@ -24,12 +24,12 @@ use crate::scenario_file::{JobArgs, MeasureArgs, ResolutionArgs, WeightArgs};
 use crate::{go_flag, when};
 
 const EXIT_CODES: &str = "\
-Exit codes: 0 done; 1 a proposal is worse; 2 wrong usage; 5 the cluster or Prometheus can't be used; 6 there is no such \
+Exit codes: 0 done; 1 a proposal is worse, or advice is unwritten; 2 wrong usage; 5 the cluster or Prometheus can't be used; 6 there is no such \
 autoscaler, or a proposal can't be judged.";
 
 /// Replay last week's load from Prometheus, and find better settings for each autoscaler.
 ///
-/// It reads the series of kube-state-metrics and cAdvisor, and changes nothing. It only gives advice for autoscalers whose replayed
+/// It reads the series of kube-state-metrics and cAdvisor, and changes nothing in the cluster. It only gives advice for autoscalers whose replayed
 /// replica counts agree with the recorded ones. With files, it reads their autoscalers in place of those of a cluster.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXIT_CODES)]
@@ -93,9 +93,14 @@ pub(crate) struct Args {
     #[arg(long, value_name = "DURATION", default_value = "1m", value_parser = go_flag::duration)]
     pub(super) search_time: Duration,
 
-    /// Give no advice, but compare these proposed manifests with today's; can be repeated
+    /// Give no advice, but compare these proposed manifests, or this GitOps repository, with today's; can be repeated
     #[arg(long, value_name = "FILE|DIR", conflicts_with = "patches")]
     pub(super) with: Vec<PathBuf>,
+
+    /// Write the advice into the GitOps repository in this folder, and print the text for a pull request. A folder inside it chooses among
+    /// clusters. It never commits [default: .]
+    #[arg(long, value_name = "DIR", num_args = 0..=1, default_missing_value = ".", value_parser = super::repository::folder, conflicts_with_all = ["with", "output", "load"])]
+    pub(super) write: Option<PathBuf>,
 
     /// How much longer the overload of a proposal may be
     #[arg(long, value_name = "DURATION", default_value = "1m", value_parser = go_flag::duration, requires = "with")]

@@ -9,28 +9,35 @@ use flyball_cluster::unchecked::{not_listed, scaled_jobs};
 use flyball_explain::input::unread::{
     NotRead, SCALED_JOB, WhyNotRead, not_checked, unread_resource,
 };
+use flyball_render::repository::Repository;
 use serde_json::Value;
 
 use super::{Args, Untested};
 use crate::flags::names::Name;
 use crate::flags::{Lookup, is_in, metadata};
 
-/// The autoscalers of the command line. `live` is the cluster, unless they are read from files.
-pub(super) async fn find(args: &Args, live: Option<&Cluster>) -> crate::Result<Vec<Subject>> {
+/// The autoscalers of the command line. `live` is the cluster, unless they are read from files. There are only none if the
+/// `repository` of `--with` changes none.
+pub(super) async fn find(
+    args: &Args,
+    live: Option<&Cluster>,
+    repository: Option<&Repository>,
+) -> crate::Result<Vec<Subject>> {
     let names = args.names.names()?;
     let mut proposal = Vec::new();
-    if !args.with.is_empty() {
+    if !args.with.is_empty() && repository.is_none() {
         proposal = crate::manifest_files::objects(&args.with, &args.render)?;
     }
 
     let Some(cluster) = live.filter(|_| !args.all_namespaces) else {
         let namespace = args.cluster.namespace.as_deref().unwrap_or("default");
-        return in_namespace(args, &proposal, live, &names, namespace).await;
+        return in_namespace(args, &proposal, repository, live, &names, namespace).await;
     };
     if names.is_empty() {
         return in_namespace(
             args,
             &proposal,
+            repository,
             live,
             &names,
             args.cluster.namespace(cluster),
@@ -52,7 +59,7 @@ pub(super) async fn find(args: &Args, live: Option<&Cluster>) -> crate::Result<V
 
     let mut subjects = Vec::new();
     for (namespace, names) in &by_namespace {
-        subjects.extend(in_namespace(args, &proposal, live, names, namespace).await?);
+        subjects.extend(in_namespace(args, &proposal, repository, live, names, namespace).await?);
     }
     Ok(subjects)
 }
@@ -61,6 +68,7 @@ pub(super) async fn find(args: &Args, live: Option<&Cluster>) -> crate::Result<V
 async fn in_namespace(
     args: &Args,
     proposal: &[Value],
+    repository: Option<&Repository>,
     live: Option<&Cluster>,
     names: &[Name],
     default: &str,
@@ -89,7 +97,7 @@ async fn in_namespace(
         unread.extend(NotRead::scaled_jobs(jobs.count()));
     }
 
-    let mut subjects = if args.with.is_empty() {
+    let mut subjects = if args.with.is_empty() || repository.is_some() {
         Subject::all(&objects, default)
     } else {
         Subject::proposed(&objects, proposal, default)
@@ -115,7 +123,7 @@ async fn in_namespace(
 
     if subjects.is_empty() {
         return Err(Untested(match live {
-            _ if !args.with.is_empty() => {
+            _ if !args.with.is_empty() && repository.is_none() => {
                 "the files of --with change no autoscaler, and no target of one".to_owned()
             }
             Some(_) if !args.all_namespaces => {
@@ -124,6 +132,11 @@ async fn in_namespace(
             _ => format!("there is no autoscaler in {place}"),
         })
         .into());
+    }
+
+    if let Some(repository) = repository {
+        let proposal = super::repository::proposal(repository, &subjects)?;
+        return Ok(Subject::proposed(&objects, &proposal, default));
     }
     Ok(subjects)
 }

@@ -1,0 +1,95 @@
+//! The advice of a report with the live objects that it is for, so that it can be written into their sources.
+
+use flyball_sim::tune::study::Fields;
+use flyball_workloads::object::text;
+use serde_json::Value;
+
+use crate::cost::Cost;
+use crate::subject::Subject;
+use crate::total::saved_percent;
+use crate::{Outcome, Report, Row};
+
+/// A service that should change.
+#[derive(Debug)]
+pub struct Advised<'a> {
+    /// `NAMESPACE/NAME`.
+    pub title: String,
+    /// The HPA or the ScaledObject.
+    pub autoscaler: Value,
+    /// Null if it is not known.
+    pub workload: Value,
+    /// The new fields of the autoscaler.
+    pub fields: &'a Fields,
+    /// A strategic merge patch; null if the pods stay as they are.
+    pub workload_patch: Value,
+    /// Such as `-40% cost`.
+    pub gain: String,
+    /// What a reviewer should check, a sentence each.
+    pub checks: Vec<String>,
+    row: &'a Row,
+}
+
+impl Subject {
+    /// Its HPA or ScaledObject, and its workload or null. Both have their namespace.
+    pub fn objects(&self) -> [Value; 2] {
+        let mut workload = Value::Null;
+        if !self.workload.is_null() {
+            workload = self.template.clone();
+            workload["spec"] = self.workload.clone();
+        }
+
+        let mut both = [self.manifest.clone(), workload];
+        for object in both.iter_mut().filter(|it| it.is_object()) {
+            object["metadata"]["namespace"] = self.namespace().into();
+        }
+        both
+    }
+}
+
+impl Report {
+    /// The services with advice, in the order of the table.
+    pub fn advised<'a>(&'a self, subjects: &[Subject]) -> Vec<Advised<'a>> {
+        let changes = self
+            .rows()
+            .iter()
+            .filter(|it| it.outcome == Outcome::Change);
+        let advised = changes.filter_map(|row| {
+            let subject = subjects.iter().find(|it| {
+                it.namespace() == row.namespace
+                    && text(&it.manifest, "/kind") == row.kind
+                    && text(&it.manifest, "/metadata/name") == row.name
+            })?;
+            let [autoscaler, workload] = subject.objects();
+            let sizes = row.new_sizes();
+
+            Some(Advised {
+                title: row.title(),
+                autoscaler,
+                workload,
+                fields: &row.fields,
+                workload_patch: sizes.and_then(|it| it.workload_patch()).unwrap_or_default(),
+                gain: crate::output::gain_of(row).unwrap_or_default(),
+                checks: sizes.map(|it| it.checks.clone()).unwrap_or_default(),
+                row,
+            })
+        });
+        advised.collect()
+    }
+
+    /// The cost of all autoscalers if only these change, and the percentage that this saves.
+    pub fn cost_with(&self, changed: &[&Advised<'_>]) -> (Cost, f64) {
+        let costs = self.rows().iter().filter_map(|row| {
+            let cost = row.cost?;
+            let is_changed = changed.iter().any(|it| std::ptr::eq(it.row, row));
+            let after = if is_changed { cost.after } else { cost.before };
+            Some(Cost { after, ..cost })
+        });
+        let cost = costs.sum();
+        (cost, saved_percent(cost))
+    }
+
+    /// The start and the end of the replayed time.
+    pub fn time(&self) -> [&str; 2] {
+        [&self.since, &self.until]
+    }
+}

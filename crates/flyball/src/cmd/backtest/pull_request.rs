@@ -1,0 +1,206 @@
+//! The text for a pull request, in Markdown. It has the changed values and no others: no lines around them, and no messages of tools.
+
+use std::collections::BTreeSet;
+
+use flyball_backtest::Report;
+use flyball_backtest::advised::Advised;
+use flyball_render::repository::place::{Placed, PlacedField};
+use flyball_sim::output::text::amount;
+use flyball_sim::tune::study::sizes::UNSEEN;
+use serde_json::Value;
+
+use crate::output::harmless;
+
+/// The releases that are named as compared.
+const NAMED_MAX: usize = 8;
+
+/// What has become of the advice for a service.
+pub(super) struct Outcome<'o> {
+    pub service: &'o Advised<'o>,
+    pub placed: Result<Placed, String>,
+    /// The branch or tag that its Application follows, unless that is a main branch.
+    pub revision: Option<String>,
+}
+
+pub(super) fn markdown(report: &Report, outcomes: &[Outcome<'_>]) -> String {
+    let placed = outcomes
+        .iter()
+        .filter_map(|it| Some((it, it.placed.as_ref().ok()?)));
+    let (present, written): (Vec<_>, Vec<_>) = placed.partition(|(_, it)| it.fields.is_empty());
+    let mut parts = vec!["## Autoscaling advice from Flyball".to_owned()];
+
+    if outcomes.is_empty() {
+        parts
+            .push("No change is advised. Without --write, `flyball backtest` says why.".to_owned());
+    }
+    if !written.is_empty() {
+        let services: Vec<_> = written.iter().map(|(it, _)| it.service).collect();
+        parts.push(total(report, &services));
+        parts.push(table(&written));
+        parts.extend(list("Check before you merge", checks(&written)));
+    }
+
+    let refused = outcomes.iter().filter_map(|it| {
+        let why = escaped(it.placed.as_ref().err()?);
+        Some(format!(
+            "{} ({}): {why}.",
+            code(&it.service.title),
+            escaped(&it.service.gain)
+        ))
+    });
+    parts.extend(list("Not written", refused.collect()));
+
+    if !present.is_empty() {
+        let names: Vec<_> = present
+            .iter()
+            .map(|(it, _)| code(&it.service.title))
+            .collect();
+        parts.push(format!(
+            "The repository already has the advice for {}.",
+            names.join(", ")
+        ));
+    }
+    if !written.is_empty() {
+        parts.push(proof(&written));
+    }
+    parts.join("\n\n") + "\n"
+}
+
+fn total(report: &Report, services: &[&Advised<'_>]) -> String {
+    let (cost, percent) = report.cost_with(services);
+    let [since, until] = report.time();
+    let verb = if percent < 0.0 { "add" } else { "save" };
+
+    let monthly = cost.before.monthly.zip(cost.after.monthly);
+    let monthly = monthly
+        .map(|(old, new)| format!(" A month costs {} instead of {}.", amount(new), amount(old)));
+    format!(
+        "On the load from {since} to {until}, these changes {verb} {:.0}% of the cost of all {} autoscaled services.{}",
+        percent.abs(),
+        report.rows().len(),
+        monthly.unwrap_or_default()
+    )
+}
+
+fn table(written: &[(&Outcome<'_>, &Placed)]) -> String {
+    let mut lines = vec![
+        "| service | effect | pods restart | field | old | new | file | key |".to_owned(),
+        "|---|---|---|---|---|---|---|---|".to_owned(),
+    ];
+    for (outcome, placed) in written {
+        let restarts = placed
+            .fields
+            .iter()
+            .any(|it| it.path.starts_with("spec.template"));
+        let mut first = Some([
+            code(&outcome.service.title),
+            escaped(&outcome.service.gain),
+            if restarts { "yes" } else { "no" }.to_owned(),
+        ]);
+
+        for PlacedField {
+            path,
+            old,
+            new,
+            file,
+            key,
+        } in &placed.fields
+        {
+            let field = path
+                .rsplit_once(".resources.")
+                .map_or(path.as_str(), |(_, it)| it);
+            let own = [
+                code(field.trim_start_matches("spec.")),
+                value(old),
+                value(new),
+                code(file),
+                code(key),
+            ];
+            let cells = [&first.take().unwrap_or_default()[..], &own].concat();
+            lines.push(format!("| {} |", cells.join(" | ")));
+        }
+    }
+    lines.join("\n")
+}
+
+fn checks(written: &[(&Outcome<'_>, &Placed)]) -> Vec<String> {
+    let mut all = Vec::new();
+    for (
+        Outcome {
+            service, revision, ..
+        },
+        _,
+    ) in written
+    {
+        let revision = revision.as_ref().map(|it| {
+            format!(
+                "Its Application follows {}, so the change has to reach that.",
+                code(it)
+            )
+        });
+        let own = service.checks.iter().map(|it| escaped(it)).chain(revision);
+        all.extend(own.map(|it| format!("{}: {it}", code(&service.title))));
+    }
+
+    let is_resized = written
+        .iter()
+        .any(|(it, _)| !it.service.workload_patch.is_null());
+    all.extend(is_resized.then(|| escaped(UNSEEN)));
+    all
+}
+
+fn proof(written: &[(&Outcome<'_>, &Placed)]) -> String {
+    let compared: BTreeSet<_> = written.iter().flat_map(|(_, it)| &it.compared).collect();
+    let mut names: Vec<_> = compared
+        .iter()
+        .take(NAMED_MAX)
+        .map(|it| escaped(it))
+        .collect();
+    if compared.len() > NAMED_MAX {
+        names.push(format!("and {} more", compared.len() - NAMED_MAX));
+    }
+    format!(
+        "Flyball has rendered each release that reads a changed file, before and after, and only these fields differ. \
+         It can't see readers in other repositories or in CI scripts. Compared: {}.",
+        names.join(", ")
+    )
+}
+
+fn list(heading: &str, items: Vec<String>) -> Option<String> {
+    let items: Vec<_> = items.into_iter().map(|it| format!("- {it}")).collect();
+    (!items.is_empty()).then(|| format!("### {heading}\n\n{}", items.join("\n")))
+}
+
+fn value(value: &Value) -> String {
+    match value {
+        Value::Null => "none".to_owned(),
+        Value::String(text) => escaped(text),
+        Value::Array(_) | Value::Object(_) => code(&value.to_string()),
+        _ => value.to_string(),
+    }
+}
+
+fn code(text: &str) -> String {
+    format!("`{}`", harmless(text).replace('`', "'").replace('|', "\\|"))
+}
+
+/// Text that stays text: no markup, no link, and no mention of a user.
+fn escaped(text: &str) -> String {
+    let text = harmless(text).replace('\\', "\\\\").replace('<', "&lt;");
+    let text = text.replace('@', "@&#8203;").replace("](", "]\\(");
+    text.replace('*', "\\*").replace('|', "\\|")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_from_a_repository_stay_text() {
+        assert_eq!(code("a`b|c"), r"`a'b\|c`");
+        assert_eq!(
+            escaped("<b>[a](b) *c* @d"),
+            r"&lt;b>[a]\(b) \*c\* @&#8203;d"
+        );
+    }
+}

@@ -1,0 +1,133 @@
+//! `flyball backtest --write`, and `--with` for a GitOps repository. `flyball_render::repository` finds and proves the places.
+
+use std::path::{Path, PathBuf};
+
+use flyball_backtest::Report;
+use flyball_backtest::subject::Subject;
+use flyball_cluster::client::Cluster;
+use flyball_cluster::deployers::deployers;
+use flyball_lint::fix::valid::new_problem;
+use flyball_render::repository::Repository;
+use flyball_render::repository::matching::Advice;
+use serde_json::Value;
+
+use super::pull_request::{Outcome, markdown};
+use super::{Args, Untested};
+use crate::exit::{Unexpected, UsageError};
+use crate::{manifest_files, output, text_file};
+
+/// The repository around a folder, with the owners that the cluster has.
+pub(super) async fn open(
+    args: &Args,
+    folder: &Path,
+    live: Option<&Cluster>,
+) -> crate::Result<Repository> {
+    let repository = Repository::new(&[folder.to_owned()], &args.render.options());
+    let unreadable = || {
+        UsageError(output::harmless(&format!(
+            "{} can't be read",
+            folder.display()
+        )))
+    };
+    let mut repository = repository.ok_or_else(unreadable)?;
+
+    if let Some(live) = live {
+        repository.add_live_owners(&deployers(live).await);
+    }
+    Ok(repository)
+}
+
+/// The value of `--write`.
+pub(super) fn folder(text: &str) -> Result<PathBuf, &'static str> {
+    let why =
+        "it is no folder; name the repository, or put the name of an autoscaler before --write";
+    Path::new(text).is_dir().then(|| text.into()).ok_or(why)
+}
+
+/// The repository that `--with` names, if Argo CD or Flux deploy it. Other manifests are read as they are.
+pub(super) async fn of_proposal(
+    args: &Args,
+    live: Option<&Cluster>,
+) -> crate::Result<Option<Repository>> {
+    match &args.with[..] {
+        [folder] if folder.is_dir() && !args.render.options().has_values() => {
+            Ok(Some(open(args, folder, live).await?).filter(Repository::has_owners))
+        }
+        _ => Ok(None),
+    }
+}
+
+/// The objects of those services for which the repository has other settings. It fails for one whose source is not clear.
+pub(super) fn proposal(repository: &Repository, subjects: &[Subject]) -> crate::Result<Vec<Value>> {
+    let mut proposal = Vec::new();
+    let mut absent = Vec::new();
+    for [autoscaler, workload] in subjects.iter().map(Subject::objects) {
+        let name = crate::flags::key(&autoscaler);
+        let unclear = |why| {
+            Untested(output::harmless(&format!(
+                "{name} can't be compared: {why}. To leave it out, name the others"
+            )))
+        };
+        match repository
+            .proposal_for(&autoscaler, &workload)
+            .map_err(unclear)?
+        {
+            Some(objects) => proposal.extend(objects),
+            None => absent.push(name),
+        }
+    }
+
+    if absent.len() == subjects.len() {
+        return Err(
+            Untested("the repository of --with has none of these autoscalers".to_owned()).into(),
+        );
+    }
+    if !absent.is_empty() {
+        let note = format!(
+            "not compared, because the repository doesn't have them: {}",
+            absent.join(", ")
+        );
+        manifest_files::note(&output::harmless(&note));
+    }
+    Ok(proposal)
+}
+
+/// Writes the advice, and prints the text for the pull request. Fails if some advice is unwritten.
+pub(super) fn write(
+    mut repository: Repository,
+    report: &Report,
+    subjects: &[Subject],
+) -> crate::Result<()> {
+    let advised = report.advised(subjects);
+    let outcomes = advised.iter().map(|service| {
+        let advice = Advice {
+            autoscaler: &service.autoscaler,
+            workload: &service.workload,
+            fields: service.fields,
+            workload_patch: &service.workload_patch,
+        };
+        Outcome {
+            service,
+            placed: repository.place_advice(&advice, &new_problem),
+            revision: repository.other_revision(&service.autoscaler),
+        }
+    });
+    let outcomes: Vec<_> = outcomes.collect();
+
+    let files = repository.changed_files();
+    let files: Vec<_> = files
+        .into_iter()
+        .map(|it| (it.path, it.old, it.new))
+        .collect();
+    text_file::change_all(&files)?;
+    output::verbatim(&markdown(report, &outcomes))?;
+
+    match outcomes.iter().filter(|it| it.placed.is_err()).count() {
+        0 => Ok(()),
+        count => Err(Unexpected(format!(
+            "the advice for {count} of {} services was not written",
+            outcomes.len()
+        ))
+        .into()),
+    }
+}
