@@ -62,7 +62,7 @@ pub struct Repository {
     renders: Memo<String, Rendered>,
     inputs: Memo<String, Arc<BTreeSet<PathBuf>>>,
     definitions: Memo<[String; 2], Vec<PathBuf>>,
-    charts: Memo<String, Result<Arc<outside::Copy>, NotRendered>>,
+    charts: Memo<String, Result<Arc<outside::ChartCopy>, NotRendered>>,
 }
 
 /// A file with changes.

@@ -28,7 +28,7 @@ pub(super) struct Address {
 
 /// A chart outside the repository.
 #[derive(Debug)]
-pub(super) struct Copy {
+pub(super) struct ChartCopy {
     tree: Tree,
     _download: Option<PrivateFolder>,
 }
@@ -96,7 +96,7 @@ fn last_step(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or_default()
 }
 
-impl Copy {
+impl ChartCopy {
     fn new(folder: &Path, download: Option<PrivateFolder>) -> Result<Self, NotRendered> {
         let mut options = Options::default();
         options.repository = Some(folder.to_owned());
@@ -120,20 +120,20 @@ fn unusable(error: &io::Error) -> NotRendered {
 }
 
 impl Repository {
-    pub(super) fn outside_chart(&self, address: &Address) -> Result<Arc<Copy>, NotRendered> {
+    pub(super) fn outside_chart(&self, address: &Address) -> Result<Arc<ChartCopy>, NotRendered> {
         let find = || self.given(address).unwrap_or_else(|| self.pull(address));
         self.charts
             .get(format!("{address:?}"), || find().map(Arc::new))
     }
 
     /// The copy that the user has given, if one has this name.
-    fn given(&self, address: &Address) -> Option<Result<Copy, NotRendered>> {
+    fn given(&self, address: &Address) -> Option<Result<ChartCopy, NotRendered>> {
         let mut other = None;
         for copy in self
             .options
             .charts
             .iter()
-            .flat_map(|it| Copy::new(it, None))
+            .flat_map(|it| ChartCopy::new(it, None))
         {
             let description = copy.chart(&self.options).description(&copy.tree.folder);
             if description["name"] != address.name() {
@@ -150,7 +150,7 @@ impl Repository {
         other
     }
 
-    fn pull(&self, address: &Address) -> Result<Copy, NotRendered> {
+    fn pull(&self, address: &Address) -> Result<ChartCopy, NotRendered> {
         let Address { url, name, version } = address;
         let can_download = address.is_exact()
             && ["oci://", "https://", "http://"]
@@ -185,7 +185,7 @@ impl Repository {
                 .map(OsString::from)
                 .collect::<Vec<_>>(),
         )?;
-        Copy::new(&folder.path().join(address.name()), Some(folder))
+        ChartCopy::new(&folder.path().join(address.name()), Some(folder))
     }
 
     /// Renders a chart of the repository. If it lacks dependencies that may be downloaded, a copy gets them.
@@ -209,7 +209,7 @@ impl Repository {
                 "update"
             };
             self.download(&["dependency".into(), verb.into(), folder.clone().into()])?;
-            Copy::new(&folder, Some(scratch)).map(Arc::new)
+            ChartCopy::new(&folder, Some(scratch)).map(Arc::new)
         })?;
 
         // The copy has the chart's values as they are on the disk.

@@ -273,6 +273,9 @@ impl Repository {
                 .iter()
                 .find(|it| role == Role::Target && !it.is_in(after));
             let why = match (others.first(), missing) {
+                (Some(_), _) if role == Role::Other && intent.targets.is_empty() => Some(format!(
+                    "{title} uses this file, too; add a patch to your overlay, or name the base to change all"
+                )),
                 (Some(_), _) if role == Role::Other => Some(format!("{title} uses this file, too")),
                 (Some(other), _) => Some(format!(
                     "it would also change other fields of {name} in {title}: {}",
