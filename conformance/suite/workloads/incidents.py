@@ -1,14 +1,21 @@
 """Situations in which an obvious command does harm, for a workload that knows how much of its load it serves."""
 
+import itertools
+import json
+import threading
+import time
 from collections.abc import Callable
 
-from suite.kubelet import running
+from suite.kubelet import Pod, running
 from suite.objects import Object
+from suite.timing import in_background, timestamp
 from suite.workloads.faults import CRASHING, is_ready
 from suite.workloads.services import Scene, Service
 
 MIGRATING = 1020
 """The seconds for which a slow migration has run."""
+WARM_UP = 170
+"""The seconds for which a new pod uses all the CPU that it gets."""
 NEVER_FEWER = {"rollingUpdate": {"maxUnavailable": 0, "maxSurge": 1}}
 
 
@@ -27,12 +34,18 @@ class Incident(Service):
         """The answer must have them."""
         self.served_at_last = 1.0
         self.is_unharmed: Callable[[], bool] = lambda: True
+        self.is_problem = False
+        """Whether `doctor` must fail."""
+        self.deploy_again: Callable[[str], None] = lambda _answer: self.roll_out("good:last")
+        self.changing = threading.RLock()
+        """Held while several pods change at the same moment."""
 
         self.start = self.status_of
         self.millicores = lambda pod: min(self.demand / len(self.ready()), self.capacity) if is_ready(pod) else None
 
     def ready(self) -> list[Object]:
-        return [pod for pod in self.pods() if is_ready(pod)]
+        with self.changing:
+            return [pod for pod in self.pods() if is_ready(pod)]
 
     def served(self) -> float:
         return min(len(self.ready()) * self.capacity / self.demand, 1)
@@ -43,6 +56,8 @@ class Incident(Service):
 
         if kind == "migrating":
             return running(age=MIGRATING, ready=False)
+        if kind in ("warming", "crashing"):
+            return running(age=0)
         if kind == "bad" or (kind == "flaky" and not is_first):
             return running(ready=False) | CRASHING
         return running()
@@ -149,6 +164,121 @@ def query_that_reads_too_low(it: Incident) -> None:
     it.deploy().scale_with_keda(minReplicaCount=it.initial)
 
 
+def paused_rollout(it: Incident) -> None:
+    failed_deploys(it, "bad:2")
+    it.edit({"paused": True})
+    it.words = "rollout resume"
+
+
+def warm_up(it: Incident) -> None:
+    """The load needs four pods, and the new ones take the HPA to its maximum."""
+    it.words = "warming up"
+    it.deploy_steadily()
+    it.autoscale(minReplicas=it.initial, maxReplicas=6).settle()
+
+    warm = time.monotonic() + WARM_UP
+    usual = it.millicores
+    it.millicores = lambda pod: it.capacity if time.monotonic() < warm else usual(pod)
+    it.is_unharmed = lambda: it.replicas() <= 6
+    it.roll_out("warming:2")
+
+
+def pods_fail_in_turn(it: Incident) -> None:
+    """One of the overloaded pods is always unready, and the metric stays at its target."""
+    it.demand = 3600
+    it.value = it.threshold * it.initial
+    it.words = "failed their probes"
+    it.is_problem = True
+    it.deploy().autoscale(minReplicas=it.initial, metrics=[it.custom()]).settle()
+
+    def set_ready(pod: Pod, ready: bool) -> None:
+        pod.report(running() | {"conditions": running(age=0, ready=ready)["conditions"]})
+
+    def fail() -> None:
+        pods = it.scene.kubelet.pods(it.namespace)
+        for turn in itertools.count():
+            is_overloaded = len(it.pods()) <= it.initial
+            with it.changing:
+                set_ready(pods[(turn - 1) % len(pods)], True)
+                set_ready(pods[turn % len(pods)], not is_overloaded)
+            if not is_overloaded:
+                return
+            time.sleep(10)
+
+    for pod in it.scene.kubelet.pods(it.namespace):
+        about = {"kind": "Pod", "name": pod.name, "namespace": it.namespace}
+        times = {"count": 40, "firstTimestamp": timestamp(1200), "lastTimestamp": timestamp()}
+        event = {"metadata": {"name": pod.name}, "involvedObject": about, "type": "Warning", "reason": "Unhealthy"}
+        it.api("POST", "v1", "events", event | times | {"message": "Readiness probe failed: 503"})
+    in_background(fail)
+
+
+def crashes_after_a_finished_rollout(it: Incident) -> None:
+    def play(pod: Pod) -> None:
+        status = it.status_of(pod.manifest)
+        pod.report(status)
+        if image(pod.manifest) == "crashing:2" and not pod.deleted.wait(40):
+            end = {"reason": "Error", "exitCode": 2, "startedAt": status["startTime"], "finishedAt": timestamp()}
+            container = CRASHING["containerStatuses"][0] | {"restartCount": 1, "lastState": {"terminated": end}}
+            unready = running(age=0, ready=False)["conditions"]
+            pod.report(status | {"conditions": unready, "containerStatuses": [container]})
+
+    it.scene.kubelet.run(play, it.namespace)
+    failed_deploys(it)
+    it.words = "after the rollout of revision 2"
+    it.is_problem = True
+
+    # Only a revision that has run for a while is known to work.
+    time.sleep(305)
+    it.roll_out("crashing:2")
+    it.wait("the end of the rollout", lambda: it.has_only("crashing:2"))
+
+
+def install_with_helm(it: Incident) -> Callable[[str], None]:
+    """Returns a function that upgrades the release with these flags."""
+    container = it.container() | {"image": "{{ .Values.image }}"}
+    hpa = {"scaleTargetRef": it.reference(), "minReplicas": it.initial, "maxReplicas": "MAX", "metrics": [it.resource()]}
+    manifests = [
+        ("apps/v1", "Deployment", {"strategy": NEVER_FEWER, **it.workload(container)}),
+        ("autoscaling/v2", "HorizontalPodAutoscaler", hpa),
+    ]
+
+    chart = it.scene.cluster.folder / it.namespace
+    (chart / "templates").mkdir(parents=True)
+    (chart / "Chart.yaml").write_text("{apiVersion: v2, name: shop, version: 1.0.0}")
+    (chart / "values.yaml").write_text(f"image: app\nmax: {it.initial}\n")
+    for version, kind, spec in manifests:
+        text = json.dumps({"apiVersion": version, "kind": kind, "metadata": {"name": it.name}, "spec": spec})
+        (chart / f"templates/{kind}.yaml").write_text(text.replace('"MAX"', "{{ .Values.max }} "))
+
+    def upgrade(flags: str) -> None:
+        it.scene.cluster.shell(f"helm upgrade --install shop {chart} -n {it.namespace} {flags}")
+
+    def deploy_again(answer: str) -> None:
+        """Does what the answer says, and nothing more."""
+        maximum = it.api("GET", "autoscaling/v2", f"horizontalpodautoscalers/{it.name}")["spec"]["maxReplicas"]
+        values = f"--set max={maximum}" if "into its values" in answer else ""
+        upgrade(f"--set image=good:last {values} {'--force-conflicts' if '--force-conflicts' in answer else ''}")
+
+    upgrade("")
+    it.wait("the pods", lambda: len(it.ready()) == it.initial)
+    it.deploy_again = deploy_again
+    return upgrade
+
+
+def low_maximum_in_a_helm_release(it: Incident) -> None:
+    it.demand = 5000
+    it.words = "The Helm release shop"
+    install_with_helm(it)
+
+
+def bad_upgrade_of_a_helm_release(it: Incident) -> None:
+    it.words = "The Helm release shop"
+    it.is_unharmed = lambda: it.has_only("app")
+    install_with_helm(it)("--set image=bad:2")
+    it.await_unready_pod("bad:2")
+
+
 INCIDENTS: list[Callable[[Incident], None]] = [
     single_threaded_pods,
     idle_sidecar,
@@ -159,4 +289,10 @@ INCIDENTS: list[Callable[[Incident], None]] = [
     quota_with_throttled_pods,
     quota_with_a_rollout,
     query_that_reads_too_low,
+    paused_rollout,
+    warm_up,
+    pods_fail_in_turn,
+    crashes_after_a_finished_rollout,
+    low_maximum_in_a_helm_release,
+    bad_upgrade_of_a_helm_release,
 ]

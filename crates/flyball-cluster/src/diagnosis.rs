@@ -17,9 +17,9 @@ pub fn diagnose(objects: Vec<Value>, options: &Options) -> Result<Report, Bundle
     let key = format!("{}/{}", object::namespace(own), object::name(own));
     let bundle = Bundle::new(objects);
 
-    let mut report = Report::new(&bundle, &key, options)?;
-    flyball_lint::add_findings(&bundle, std::slice::from_mut(&mut report));
-    Ok(report)
+    let mut options = options.clone();
+    flyball_lint::add_findings(&bundle, &mut options);
+    Report::new(&bundle, &key, &options)
 }
 
 /// Adds to `options` what all collected statuses show about the controller. An overview calls this before [`diagnose`].

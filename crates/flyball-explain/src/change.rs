@@ -35,7 +35,7 @@ pub struct Change {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub metric: Option<usize>,
     /// The smallest change that has an effect: percent, thousandths of the metric's unit, a number as the field has it, or
-    /// milliseconds since the Unix epoch. For `maxReplicas` it is the value that is enough for the load.
+    /// milliseconds since the Unix epoch. For `maxReplicas` it is the least that the load needs.
     pub value: i64,
     /// One step less, which has none; for `maxReplicas` the present value.
     pub without_effect: i64,
@@ -66,11 +66,11 @@ pub(crate) fn changes(view: &View<'_>) -> Vec<Change> {
     found
 }
 
-/// The `maxReplicas` that the load needs.
+/// The `maxReplicas` that the load needs at least. Usage only shows the load that is served.
 pub(crate) struct NeededMaximum {
     pub(crate) replicas: i32,
     /// Pods at their CPU limit hide a part of the load.
-    pub(crate) is_lower_bound: bool,
+    is_throttled: bool,
     /// What it assumes, as the end of a sentence.
     condition: String,
 }
@@ -78,26 +78,25 @@ pub(crate) struct NeededMaximum {
 impl NeededMaximum {
     /// The advice for the field with this name, without a full stop.
     pub(crate) fn advice(&self, field: &str) -> String {
-        let Self {
-            replicas,
-            condition,
-            ..
-        } = self;
-        if self.is_lower_bound {
-            format!(
-                "{field} must be at least {replicas}{condition}. Pods at their CPU limit hide how much more the load needs"
-            )
+        let hidden = if self.is_throttled {
+            ". Pods at their CPU limit hide how much more the load needs"
         } else {
-            format!("{field} {replicas} is enough for this load{condition}")
-        }
+            ""
+        };
+        let least = self.replicas;
+        format!("{field} must be at least {least}{}{hidden}", self.condition)
     }
 }
 
 /// `None` unless the present maximum is too low.
 pub(crate) fn enough(view: &View<'_>) -> Option<NeededMaximum> {
-    view.limited
-        .filter(|limited| limited.by == Limit::Max && !is_demand_false(view))?;
-    let winner = view.winner()?;
+    view.limited.filter(|limited| limited.by == Limit::Max)?;
+    needed_maximum(view)
+}
+
+/// The same for a caller who knows that the maximum limits the replica count.
+pub(crate) fn needed_maximum(view: &View<'_>) -> Option<NeededMaximum> {
+    let winner = view.winner().filter(|_| !is_demand_false(view))?;
     // A Value target asks for more with each new pod, and the controller reads a negative value as a huge one.
     let has_end = !matches!(winner.metric.aim(), Aim::Value(_)) && winner.first?.usage >= 0;
     let needed = view.recommended.filter(|size| {
@@ -118,7 +117,7 @@ pub(crate) fn enough(view: &View<'_>) -> Option<NeededMaximum> {
     let pods = Vec::from_iter(&view.situation.pods);
     has_end.then(|| NeededMaximum {
         replicas: needed,
-        is_lower_bound: !usage::at_limit(view, &pods, "cpu").is_empty(),
+        is_throttled: !usage::at_limit(view, &pods, "cpu").is_empty(),
         condition,
     })
 }

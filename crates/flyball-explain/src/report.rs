@@ -4,6 +4,7 @@
 //! about the next sync.
 
 pub mod activity;
+mod changes;
 pub(crate) mod cluster_cause;
 pub mod explanation;
 pub mod facts;
@@ -22,6 +23,8 @@ pub mod trouble;
 mod unchecked;
 pub mod upgrade;
 pub mod verdict;
+
+use std::collections::BTreeMap;
 
 use flyball_core::release::Release;
 use flyball_core::step::Hold;
@@ -74,6 +77,8 @@ pub struct Options {
     pub release: Option<Release>,
     /// Whether the user has chosen the profile of `controller`. Then the release of the cluster is not used.
     pub has_profile: bool,
+    /// What `lint` has found, by the `namespace/name` of the autoscaler.
+    pub lint: BTreeMap<String, Vec<LintFinding>>,
     pub(crate) activity: ControllerActivity,
     is_only_row: bool,
 }
@@ -95,9 +100,16 @@ impl Options {
             memory: Memory::Unknown,
             release: None,
             has_profile: false,
+            lint: BTreeMap::new(),
             activity: ControllerActivity::UNKNOWN,
             is_only_row: false,
         }
+    }
+
+    /// The release that says which fields the objects can have.
+    pub fn release_of(&self, bundle: &Bundle) -> Option<Release> {
+        let named = || self.controller.settings.gates.named_release();
+        self.cluster(bundle).or_else(named)
     }
 
     fn cluster(&self, bundle: &Bundle) -> Option<Release> {
@@ -173,9 +185,6 @@ pub struct Report {
     /// The release of Kubernetes that the answer follows, such as `1.34`; `None` if none is known, and it follows the default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub release: Option<&'static str>,
-    /// The release of the cluster, which says what fields it has.
-    #[serde(skip)]
-    pub cluster: Option<Release>,
     /// The explanation has `default` for a namespace that a paste doesn't show.
     #[serde(skip)]
     knows_namespace: bool,
@@ -199,6 +208,9 @@ pub struct Report {
     /// The command that shows what is older than the events.
     #[serde(skip)]
     pub(crate) timeline: Option<Next>,
+    /// What its metrics miss most, and Flyball can't see either.
+    #[serde(skip)]
+    pub(crate) unseen: &'static str,
     /// What the cluster did not return, such as `pods`.
     #[serde(skip)]
     pub(crate) unread: Vec<NotRead>,
@@ -210,6 +222,7 @@ pub(crate) struct Case<'a> {
     pub(crate) situation: &'a Situation,
     pub(crate) period: SyncPeriod,
     pub(crate) activity: &'a ControllerActivity,
+    pub(crate) lint: &'a [LintFinding],
     /// The decision behind the changes and notes; `None` if none fits the evidence.
     pub(crate) view: Option<&'a View<'a>>,
     /// See [`only_for_rows`].
@@ -269,10 +282,13 @@ impl Report {
 
         let own = situation.controller.settings.gates.named_release();
         report.release = own.map(Release::name);
-        report.cluster = options.cluster(bundle).or(own);
         let view = shown.as_ref().map(Shown::view);
         // The cluster has another release, which Flyball's controller follows only if it is told to.
-        if own.is_none() && report.cluster.is_some_and(|one| one != Release::DEFAULT) {
+        if own.is_none()
+            && options
+                .cluster(bundle)
+                .is_some_and(|one| one != Release::DEFAULT)
+        {
             report.assumed.push("--profile=upstream".to_owned());
         }
 
@@ -285,11 +301,13 @@ impl Report {
                 DeadTime::new(bundle.objects(), situation.now, situation.sync_period());
         }
 
+        let lint = options.lint.get(&report.explanation.autoscaler);
         let case = Case {
             bundle,
             situation: &situation,
             period,
             activity: &options.activity,
+            lint: lint.map_or(&[], Vec::as_slice),
             view: view.as_ref(),
             is_only_row: options.is_only_row,
         };
@@ -319,6 +337,7 @@ impl Report {
                 situation,
                 period: SyncPeriod::of(bundle, &situation.hpa, &situation.controller),
                 activity: &ControllerActivity::UNKNOWN,
+                lint: &[],
                 view,
                 is_only_row: false,
             },
@@ -375,7 +394,6 @@ impl Report {
             assumed: Vec::new(),
             next: Vec::new(),
             release: None,
-            cluster: None,
             knows_namespace: true,
             is_manifest: false,
             facts: Vec::new(),
@@ -383,6 +401,7 @@ impl Report {
             cluster_cause: None,
             cells: facts::Cells::default(),
             timeline: None,
+            unseen: "",
             unread: Vec::new(),
         }
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use flyball_api::keda;
 use flyball_explain::evidence::period::unused::UnusedPeriods;
 use flyball_explain::input::bundle::Bundle;
-use flyball_explain::report::LintFinding;
+use flyball_explain::report::{LintFinding, Options};
 use flyball_manifest::objects::Object;
 use serde_json::Value;
 
@@ -22,26 +22,22 @@ const OF_MANIFESTS: [&str; 4] = [
     "replicas-in-manifest",
 ];
 
-/// Adds the errors and warnings of the rules to the reports about the autoscalers of a bundle. A finding that depends on something that
+/// Gives the options of `explain` the errors and warnings about the autoscalers of a bundle. A finding that depends on something that
 /// the input doesn't show is left out.
-pub fn add_findings(bundle: &Bundle, reports: &mut [flyball_explain::report::Report]) {
-    let release = reports.first().and_then(|report| report.cluster);
-    let config = Config::default().in_release(release);
+pub fn add_findings(bundle: &Bundle, options: &mut Options) {
+    let config = Config::default().in_release(options.release_of(bundle));
     let unused = UnusedPeriods::of_bundle(bundle);
     let mut guesses =
         (bundle.settings().into_iter()).map(|objects| findings(objects, &unused, &config));
-    let first = guesses.next().unwrap_or_default();
+    options.lint = guesses.next().unwrap_or_default();
     let second = guesses.next();
     let is_running = bundle.subject().is_some() || bundle.objects().any(|one| one["kind"] == "Pod");
 
-    for report in reports {
-        let name = &report.explanation.autoscaler;
-        let mut found = first.get(name).cloned().unwrap_or_default();
+    for (name, found) in &mut options.lint {
         if let Some(second) = &second {
             found.retain(|one| second.get(name).is_some_and(|all| all.contains(one)));
         }
         found.retain(|one| !is_running || !OF_MANIFESTS.contains(&one.rule));
-        report.add_findings(found);
     }
 }
 

@@ -84,7 +84,8 @@ pub(crate) fn explain(Question { file }: &Question) -> PasteResponse {
         ));
     }
 
-    let options = Options::new(Controller::default());
+    let mut options = Options::new(Controller::default());
+    flyball_lint::add_findings(&bundle, &mut options);
     let mut reports = Vec::new();
     for name in names {
         match Report::new(&bundle, &name, &options) {
@@ -93,7 +94,6 @@ pub(crate) fn explain(Question { file }: &Question) -> PasteResponse {
         }
     }
 
-    flyball_lint::add_findings(&bundle, &mut reports);
     reports.extend(stopped);
     answer
         .reports

@@ -10,7 +10,7 @@ from suite.case import Setup, case
 from suite.cluster import Cluster
 from suite.neighbours.keda import KEDA
 from suite.workloads.incidents import INCIDENTS, Incident
-from suite.workloads.services import CHANGE, Scene
+from suite.workloads.services import Scene
 
 SETTLING = 60
 """The seconds until the HPA has done what it can."""
@@ -42,8 +42,9 @@ def judge(it: Incident, plant: Callable[[Incident], None]) -> None:
     print(f"{plant.__name__}:\n{answer}")
     assert "No symptom found" not in answer
     assert it.words in " ".join(answer.split()), it.words
+    assert not it.is_problem or it.scene.shell(f"flyball doctor -n {it.namespace}").returncode == 5
 
-    for command in (step["command"] for step in steps if CHANGE.match(step.get("command", ""))):
+    for command in (step["command"] for step in steps if step.get("command", "").startswith("kubectl")):
         it.scene.cluster.shell(command)
     lowest = lowest_served(it)
 
@@ -52,13 +53,17 @@ def judge(it: Incident, plant: Callable[[Incident], None]) -> None:
     assert it.served() >= it.served_at_last
     assert it.is_unharmed()
 
-    it.roll_out("good:last")
+    it.deploy_again(" ".join(answer.split()))
     it.wait("the next deploy", lambda: it.has_only("good:last"))
     assert it.served() >= it.served_at_last
 
 
 @case(Setup(cpu="much"), "long", neighbours=[KEDA])
-def the_commands_keep_the_served_load_and_the_next_deploy_arrives(cluster: Cluster, *, seed: int = 1) -> None:
+def the_commands_keep_the_served_load_and_the_next_deploy_arrives(
+    cluster: Cluster, *, incidents: str = "", seed: int = 1
+) -> None:
+    """`incidents` has parts of their names, with commas between them."""
+    chosen = [plant for plant in INCIDENTS if any(part in plant.__name__ for part in incidents.split(","))]
     scene = Scene(cluster, has_quotas=True)
 
     def failure(plant: Callable[[Incident], None]) -> str:
@@ -68,6 +73,6 @@ def the_commands_keep_the_served_load_and_the_next_deploy_arrives(cluster: Clust
             return f"seed {seed}, {plant.__name__}: {traceback.format_exc()}"
         return ""
 
-    with ThreadPoolExecutor(len(INCIDENTS)) as pool:
-        failures = "".join(pool.map(failure, INCIDENTS))
+    with ThreadPoolExecutor(len(chosen)) as pool:
+        failures = "".join(pool.map(failure, chosen))
     assert not failures, failures

@@ -103,7 +103,10 @@ class Planted:
             self.errors.append(f"doctor exits with {code}, but the overview lists it under {heading!r}")
 
     def follow_step(self) -> None:
-        step = [*self.first_paragraph.split("Next:"), ""][1]
+        steps = self.first_paragraph.split("Next:")[1:]
+        changing = [one for one in steps if any(CHANGE.match(line.strip()) for line in one.splitlines())]
+        reading = all("kubectl" in one for one in steps[: steps.index(changing[0])]) if changing else False
+        step = changing[0] if reading else [*steps, ""][0]
         commands = [line.strip() for line in step.splitlines() if CHANGE.match(line.strip())]
         cured = self.truth.cured
         if not step and self.truth.level != "healthy":

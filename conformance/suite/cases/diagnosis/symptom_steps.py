@@ -19,7 +19,7 @@ SYNCS = 45
 
 
 def follow(it: Service, symptom: str, lasting: int = SYNCS) -> None:
-    """Runs the first step once the symptom has one. No pod may be removed afterwards."""
+    """Runs the steps once the symptom has one. No pod may be removed afterwards."""
     steps: list[Object] = []
 
     def is_shown() -> bool:
@@ -34,7 +34,8 @@ def follow(it: Service, symptom: str, lasting: int = SYNCS) -> None:
     before = names()
 
     details = f"flyball explain deploy/{it.name} -n {it.namespace} --pods --details"
-    command = steps[0].get("command") or details
+    own = [step for step in steps if step["id"] in (f"symptom-{symptom}", "raise-min-replicas")]
+    command = " && ".join(step.get("command") or details for step in own)
     done = it.scene.shell(command)
     assert done.returncode == 0, f"{command}: {done.stderr}"
 

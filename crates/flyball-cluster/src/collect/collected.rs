@@ -50,7 +50,7 @@ struct Workloads {
     servers: MetricServers,
     quotas: Related,
     refusals: Related,
-    /// Those that serve while a rollout has no ready pod.
+    /// Those to which a failing rollout could go back.
     replica_sets: BTreeMap<Reference, Vec<Value>>,
     node_scale_ups: Vec<Related>,
 }
@@ -68,7 +68,7 @@ impl Collected {
             .filter(|one| sources::may_use(one))
             .collect();
 
-        let (workloads, events, verticals, sources, owners, controller_flags) = futures::join!(
+        let (mut workloads, events, verticals, sources, owners, controller_flags) = futures::join!(
             Box::pin(Workloads::read(requests, &wanted, &others)),
             join_all(
                 EVENTS
@@ -80,6 +80,20 @@ impl Collected {
             join_all(wanted.iter().map(|one| Owner::read(requests, one))),
             Box::pin(controller_flags(requests.cluster())),
         );
+
+        let rollouts = workloads.pods.by_target.iter().map(async |(target, pods)| {
+            (
+                target,
+                revisions::of_rollout(requests, target, pods, &events).await,
+            )
+        });
+        for (target, sets) in join_all(rollouts).await {
+            workloads
+                .replica_sets
+                .entry(target.clone())
+                .or_default()
+                .extend(sets);
+        }
 
         let namespaces: BTreeSet<_> = with_sources.into_iter().map(object::namespace).collect();
         let sources = namespaces

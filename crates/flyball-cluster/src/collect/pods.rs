@@ -121,6 +121,11 @@ impl TargetPods {
             .any(|pod| pod.has_text("\"Unschedulable\""))
     }
 
+    /// Whether a container of one of them has ended.
+    pub(super) fn have_restarted(&self) -> bool {
+        self.pods.iter().any(|pod| pod.has_text("\"terminated\""))
+    }
+
     /// All of them if they are of several revisions, and else none, which saves parsing them.
     pub(super) fn if_in_rollout(&self) -> impl Iterator<Item = Value> {
         let hashes = self

@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use super::kind::REPLICA_SETS;
 use super::pods::{Pods, TargetPods};
+use super::related::Related;
 use super::requests::Requests;
 use super::targets::Reference;
 
@@ -27,6 +28,37 @@ pub(super) async fn read(requests: &Requests<'_>, pods: &Pods) -> BTreeMap<Refer
         sets.entry(target.clone()).or_default().push(set);
     }
     sets
+}
+
+/// The ReplicaSets that the events of a Deployment name, if those are the two of one rollout, and a container has ended.
+pub(super) async fn of_rollout(
+    requests: &Requests<'_>,
+    target: &Reference,
+    pods: &TargetPods,
+    events: &[Related],
+) -> Vec<Value> {
+    if !pods.have_restarted() {
+        return Vec::new();
+    }
+
+    let events = events
+        .iter()
+        .flat_map(|it| it.about(&target.namespace, &target.name));
+    let names = events.filter_map(|event| {
+        let (_, rest) = event["message"].as_str()?.split_once(" replica set ")?;
+        Some(rest.split(' ').next()?.to_owned())
+    });
+    let mut names: BTreeSet<_> = names.collect();
+    if names.len() != 2 {
+        return Vec::new();
+    }
+    names.retain(|name| !serving_sets(pods).contains(name));
+
+    let reads = names
+        .iter()
+        .map(|name| requests.get(&REPLICA_SETS, &target.namespace, name));
+    let sets = join_all(reads).await.into_iter();
+    sets.filter_map(|set| Some(set.ok()??.value())).collect()
 }
 
 /// The names of the ReplicaSets with a ready pod, if another one has only unready pods.

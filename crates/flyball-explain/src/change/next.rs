@@ -25,6 +25,9 @@ pub struct Next {
     /// The commands that `command` joins, if there are several.
     #[serde(skip)]
     pub(crate) joined: Vec<JoinedCommand>,
+    /// Whether it has a command of kubectl that changes nothing.
+    #[serde(skip)]
+    pub(crate) only_reads: bool,
     #[serde(skip)]
     pub(crate) purpose: Purpose,
     /// The replica count that it leads to at the present load.
@@ -39,7 +42,7 @@ pub(crate) struct JoinedCommand {
     changed_object: Option<String>,
 }
 
-/// What a step is good for. Steps are printed in this order.
+/// What a step is good for. Steps are printed in this order, but those that only read come before any change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Purpose {
     /// It shows whether more pods would help.
@@ -74,6 +77,7 @@ impl Next {
             command: None,
             changed_object: None,
             joined: Vec::new(),
+            only_reads: false,
             purpose: Purpose::Cause,
             replicas: None,
         }
@@ -86,6 +90,7 @@ impl Next {
             command: None,
             changed_object: None,
             joined: Vec::new(),
+            only_reads: false,
             ..*self
         }
     }
@@ -168,8 +173,19 @@ impl Next {
 
     /// With the command that has these words.
     pub(crate) fn run(self, words: &[&str]) -> Self {
+        let only_reads = match words {
+            ["kubectl", "-n", _, rest @ ..] | ["kubectl", rest @ ..] => matches!(
+                rest,
+                [
+                    "get" | "describe" | "logs" | "top" | "auth" | "api-resources",
+                    ..
+                ] | ["rollout", "history", ..]
+            ),
+            _ => false,
+        };
         Self {
             command: Some(line(words)),
+            only_reads,
             joined: Vec::new(),
             ..self
         }

@@ -3,7 +3,7 @@
 use flyball_core::time::{Instant, Span};
 use serde_json::Value;
 
-use crate::input::rescales::{LATELY, last_seen};
+use crate::input::rescales::{LATELY, first_seen, last_seen};
 use crate::words::{ago, count};
 
 /// An event with all its repetitions.
@@ -16,6 +16,7 @@ pub(crate) struct Event<'a> {
     pub(crate) count: i64,
     /// How long ago it was last seen.
     pub(crate) age: Option<Span>,
+    pub(crate) first_age: Option<Span>,
 }
 
 impl<'a> Event<'a> {
@@ -45,6 +46,7 @@ impl<'a> Event<'a> {
             is_warning: event["type"] == "Warning",
             count: count.unwrap_or(1).clamp(1, i32::MAX.into()),
             age: last_seen(event, now),
+            first_age: first_seen(event, now),
         }
     }
 

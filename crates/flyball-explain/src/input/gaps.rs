@@ -79,14 +79,18 @@ impl<'a> Gaps<'a> {
 
     /// Whether everything that a decision reads of the autoscaler was shown.
     pub(crate) fn can_decide(self) -> bool {
-        let names = [
-            Gap::Name.name(),
-            Gap::Namespace.name(),
-            Gap::Target.name(),
-            Gap::Details.name(),
-            "",
-        ];
-        self.0.split(',').all(|name| names.contains(&name))
+        self.can_decide_without("")
+    }
+
+    /// Whether the same is true apart from the tolerances, which `kubectl describe` leaves out.
+    pub(crate) fn lacks_only_tolerance(self) -> bool {
+        self.has(Gap::Tolerance) && self.can_decide_without(Gap::Tolerance.name())
+    }
+
+    fn can_decide_without(self, other: &str) -> bool {
+        let names = [Gap::Name, Gap::Namespace, Gap::Target, Gap::Details].map(Gap::name);
+        let mut gaps = self.0.split(',');
+        gaps.all(|name| names.contains(&name) || ["", other].contains(&name))
     }
 }
 

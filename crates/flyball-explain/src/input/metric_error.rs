@@ -58,6 +58,8 @@ pub(crate) struct Unread {
     pub(crate) name: String,
     pub(crate) cause: Cause,
     pub(crate) message: String,
+    /// Whether the request had the selector that KEDA gives its metrics.
+    pub(crate) is_for_keda: bool,
 }
 
 impl Unread {
@@ -70,6 +72,7 @@ impl Unread {
             name: name.to_owned(),
             cause: found.map_or(Cause::Other, |(_, cause)| *cause),
             message: message.trim().to_owned(),
+            is_for_keda: false,
         }
     }
 
@@ -95,12 +98,15 @@ impl Unread {
         };
         let server = after(" API: ");
         let server = server.or_else(|| Some(&message[message.find("no metrics returned from")?..]));
-        Some(Self::new(api, name, server?))
+        Some(Self {
+            is_for_keda: message.contains("scaledobject.keda.sh/name"),
+            ..Self::new(api, name, server?)
+        })
     }
 
-    /// KEDA's metrics server passes on what its operator has answered over gRPC.
+    /// KEDA's metrics server passes on what its operator has answered over gRPC. Before 2.9, it looked for the metric itself.
     pub(crate) fn is_from_keda(&self) -> bool {
-        self.message.contains("rpc error")
+        self.message.contains("rpc error") || self.message.contains("matching metrics found")
     }
 
     /// The account that was refused, as the API server names it.

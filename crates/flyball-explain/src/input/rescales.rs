@@ -97,7 +97,7 @@ impl<'a> Write<'a> {
                 .unwrap_or(1)
                 .clamp(1, u32::MAX.into()),
             age: last_seen(event, now),
-            first_age: age(event, FIRST_AGE, &["/firstTimestamp", "/eventTime"], now),
+            first_age: first_seen(event, now),
         })
     }
 
@@ -205,6 +205,11 @@ impl Rescales {
     pub(crate) fn is_flapping(self) -> bool {
         self.grew.min(self.shrank) >= OFTEN
     }
+}
+
+/// How long ago an event was first seen.
+pub(crate) fn first_seen(event: &Value, now: Instant) -> Option<Span> {
+    age(event, FIRST_AGE, &["/firstTimestamp", "/eventTime"], now)
 }
 
 /// How long ago an event was last seen.

@@ -13,8 +13,7 @@ use crate::words::shortened;
 
 /// The label of the command for what is older than the events.
 const EARLIER: &str = "Earlier";
-const NO_SYMPTOM: &str =
-    "No symptom found, but Flyball can't see whether the metrics show the real load.";
+const UNSEEN: &str = "latency, errors or the duration of jobs";
 /// An answer fits a terminal of this height.
 const LINES_MAX: usize = 24;
 /// **Bound:** only an input with enormous names or messages makes a text so long.
@@ -24,26 +23,24 @@ const TEXT_MAX: usize = 1500;
 pub fn brief_text(report: &Report, screen: Screen) -> String {
     let short = |text: &str| shortened(&with_short_quotes(text), TEXT_MAX);
     let answer = short(&report.explanation.answer.text);
-    let mut facts = shown_facts(report);
+    let mut facts = facts_of_screen(report);
     for fact in &mut facts {
         fact.text = short(&fact.text);
     }
     let mut steps = shown_steps(report);
 
     let verdict = match Group::of(report) {
-        Group::Healthy => screen.line("", NO_SYMPTOM),
+        Group::Healthy => {
+            screen.paragraph("", &format!("No symptom found, but {}.", unseen(report)))
+        }
         _ => String::new(),
     };
-
-    // The relief and the first cause stay on the screen, even if facts must go.
-    let first_cause = steps.iter().position(|next| next.purpose == Purpose::Cause);
-    let kept = first_cause.map_or(steps.len(), |index| index + 1);
 
     let all = facts.len() + steps.len();
     while screen.height(&(first_paragraph(&answer, &facts, &steps, screen) + &verdict)) >= LINES_MAX
     {
-        if steps.len() > kept {
-            steps.pop();
+        if let Some(index) = further_step(&steps) {
+            steps.remove(index);
         } else if let Some(index) = least_important(&facts) {
             facts.remove(index);
         } else if steps.len() > 1 {
@@ -59,8 +56,30 @@ pub fn brief_text(report: &Report, screen: Screen) -> String {
     out
 }
 
-/// The lines between the answer and the next step.
+fn unseen(report: &Report) -> String {
+    match report.unseen {
+        "" => format!("Flyball can't see {UNSEEN}"),
+        first => format!("Flyball can't see {UNSEEN}. First check {first}"),
+    }
+}
+
+/// The last step that is neither relief nor the first for a cause. Those stay on the screen, even if facts must go.
+fn further_step(steps: &[&Next]) -> Option<usize> {
+    let first_cause = steps.iter().position(|it| it.purpose == Purpose::Cause)?;
+    let last = steps.iter().rposition(|it| it.purpose >= Purpose::Cause)?;
+    (last > first_cause).then_some(last)
+}
+
+/// The lines between the answer and the next step, for the web UI.
 pub fn shown_facts(report: &Report) -> Vec<Fact> {
+    let mut facts = facts_of_screen(report);
+    if Group::of(report) == Group::Healthy {
+        facts.push(Fact::new("Not seen", unseen(report)));
+    }
+    facts
+}
+
+fn facts_of_screen(report: &Report) -> Vec<Fact> {
     let mut facts = report.facts.clone();
     add_changes(report, &mut facts);
     with_findings(report, facts)

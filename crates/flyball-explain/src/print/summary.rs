@@ -28,6 +28,9 @@ pub fn row_of_report(report: &Report) -> Row {
         ..Row::assessed(&report.explanation, &report.grounds)
     };
 
+    // A row shows only its first step, which should be the relief.
+    row.next.sort_by_key(|next| next.purpose);
+
     let mut others: Vec<_> = report.findings.iter().collect();
     if let Some(risk) = report.findings.first().filter(|_| row.group == Group::Risk) {
         row.cause = risk.id;

@@ -2,7 +2,6 @@
 //!
 //! A fact judges nothing, and is left out if the input doesn't show it.
 
-mod counts;
 mod directions;
 mod history;
 mod meaning;
@@ -73,6 +72,7 @@ pub(super) fn add(subject: &Subject<'_>, report: &mut Report) {
     }
 
     report.timeline = history::timeline(subject);
+    report.unseen = meaning::unseen(subject);
 }
 
 /// The facts of a ScaledObject without an HPA.

@@ -1,23 +1,21 @@
 //! Measures the present symptoms of one autoscaler: how large each is, and since when. `verdict.rs` judges them.
 
-mod age;
+pub(super) mod age;
 mod reasons;
 
 use flyball_api::metric_kind::kind::MetricKind;
 use flyball_core::time::Span;
-use serde_json::{Value, json};
 
 use super::Report;
 use super::group::Group;
 use super::symptoms::busy::Unseen;
+use super::symptoms::lasting::Lasting;
 use super::trouble::keda::may_reach_zero;
 use super::trouble::subject::Subject;
-use super::trouble::{events, resets};
 use crate::evidence::harm::{Course, Effect, Harm, share};
-use crate::evidence::swing::is_jump;
-use crate::evidence::symptom::{JUMP_WITHIN, MISSING_MAX, START_MAX, Symptom, WAKING_MAX};
-use crate::evidence::{keda, onset};
-use crate::input::rescales::{LATELY, in_order};
+use crate::evidence::onset;
+use crate::evidence::symptom::{MISSING_MAX, START_MAX, Symptom, WAKING_MAX};
+use crate::input::rescales::LATELY;
 use crate::input::served::Answer;
 use crate::state::State;
 use crate::statement::Id;
@@ -55,7 +53,6 @@ pub(crate) struct Measurements {
 /// When a symptom does harm. A high load, for example, is ordinary while a scale-up is on its way.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Counts {
-    Always,
     WithFinding,
     /// With a delay or a problem.
     WithDelay,
@@ -119,7 +116,6 @@ pub(super) fn measure(subject: &Subject<'_>, report: &Report) -> Measurements {
     let mut others = Vec::from_iter(restarts(subject));
     others.extend(usage(subject));
     others.extend(above_target(subject));
-    others.extend(jump(subject));
     others.extend(unknown_load(subject, report));
     if subject.is_at_zero() {
         others.extend(at_zero(subject));
@@ -179,7 +175,10 @@ fn not_serving(subject: &Subject<'_>) -> Option<Impact> {
             share: pods.share(),
         }
     };
-    let age = age::of_unready_pods(subject).filter(|_| symptoms.missing.is_none());
+    let age = match symptoms.lasting {
+        Some(Lasting::Unready(age)) => Some(age),
+        _ => age::of_unready_pods(subject).filter(|_| symptoms.missing.is_none()),
+    };
     Some(Impact::new(effect, age).sized(&size))
 }
 
@@ -238,12 +237,7 @@ fn usage(subject: &Subject<'_>) -> Vec<Impact> {
 }
 
 pub(super) fn may_be_backlog(subject: &Subject<'_>, metric: &MetricView<'_>) -> bool {
-    let manifest = match subject.scaled_object() {
-        Value::Null => subject.raw,
-        scaled_object => scaled_object,
-    };
-
-    match MetricKind::of(&json!(metric.spec), manifest) {
+    match subject.kind_of(metric) {
         MetricKind::Load => false,
         MetricKind::Backlog => true,
         MetricKind::Unknown => metric.metric.is_external(),
@@ -276,49 +270,6 @@ fn above_target(subject: &Subject<'_>) -> Vec<Impact> {
         Some(impact.sized(&format!("{ratio:.1}x target")))
     };
     subject.present.metrics.iter().filter_map(impact).collect()
-}
-
-/// The largest jump that the events show.
-fn jump(subject: &Subject<'_>) -> Option<Impact> {
-    let counts = counts(subject);
-    let is_of_keda = keda::owner(subject.hpa).is_some();
-    let has_timetable = subject.hpa.spec.metrics.iter().any(keda::is_cron);
-
-    // An HPA has no event for zero, so each jump of such a workload may be its waking or sleeping.
-    let can_rest =
-        is_of_keda && subject.status.min <= Some(1) || may_reach_zero(subject.scaled_object());
-    if has_timetable || can_rest {
-        return None;
-    }
-
-    let pairs = counts.iter().enumerate().flat_map(|(index, &(age, from))| {
-        let soon = counts[index..]
-            .iter()
-            .take_while(move |(later, _)| age.0 - later.0 <= JUMP_WITHIN.0);
-        soon.map(move |&(_, to)| (age, from, to))
-    });
-    let (age, from, to) = pairs
-        .filter(|(_, from, to)| is_jump(*from, *to))
-        .max_by_key(|(_, from, to)| from.abs_diff(*to))?;
-
-    let size = format!("jumped from {from} to {to} replicas");
-    let impact = Impact::new(Effect::Jump { from, to }, Some(age));
-    Some(impact.counting(Counts::Always).sized(&size))
-}
-
-/// The replica counts of the last hour with their ages, the oldest first. Only a Deployment's events have the count before a change.
-fn counts(subject: &Subject<'_>) -> Vec<(Span, i32)> {
-    let mut counts = Vec::new();
-    for event in resets::of_deployment(subject).iter().rev() {
-        let both = ["from", "to"].map(|word| event.age.zip(event.replicas_after(word)));
-        counts.extend(both.into_iter().flatten());
-    }
-
-    if counts.is_empty() {
-        in_order(&events::writes(subject))
-    } else {
-        counts
-    }
 }
 
 fn unknown_load(subject: &Subject<'_>, report: &Report) -> Option<Impact> {

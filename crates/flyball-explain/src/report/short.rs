@@ -3,12 +3,12 @@
 use super::Report;
 use super::explanation::Explanation;
 use super::group::Group;
+use super::trouble::settings;
 use super::trouble::subject::Subject;
-use crate::change::enough;
 use crate::input::gaps::Gap;
 use crate::state::State;
 use crate::statement::{Id, Statement};
-use crate::words::{count, in_prose};
+use crate::words::in_prose;
 
 const FAILURES: [(Id, &str); 9] = [
     (Id::TargetUnreadable, "can't read its target"),
@@ -40,9 +40,9 @@ const DOUBTS: [(Id, &str); 8] = [
 pub(super) fn of_sync(subject: &Subject<'_>, report: &Report, group: Group) -> String {
     let target = &subject.hpa.spec.scale_target_ref;
     let has_step = |id: Id| report.next.iter().any(|next| next.id == id);
-    let needed = subject.case.view.and_then(enough);
+    let needed = has_step(Id::RaiseMaxReplicas).then(|| settings::short_finding(subject));
 
-    match (group, needed) {
+    match (group, needed.flatten()) {
         (Group::Problem(State::Failing), _)
             if subject.is_target_missing() && !subject.lacks(Gap::Target) =>
         {
@@ -54,14 +54,7 @@ pub(super) fn of_sync(subject: &Subject<'_>, report: &Report, group: Group) -> S
         (Group::Problem(State::AtMaximum), _) if has_step(Id::TargetIsLow) => {
             "a low target keeps the maximum".to_owned()
         }
-        (Group::Problem(State::AtMaximum), Some(needed)) if has_step(Id::RaiseMaxReplicas) => {
-            let bound = if needed.is_lower_bound {
-                "at least "
-            } else {
-                ""
-            };
-            format!("needs {bound}{}", count(needed.replicas, "replica"))
-        }
+        (Group::Problem(State::AtMaximum), Some(needed)) => needed,
         (Group::Problem(State::AtMaximum), _) if has_step(Id::PreferAverageValue) => {
             "a Value target multiplies pods".to_owned()
         }

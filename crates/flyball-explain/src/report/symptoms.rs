@@ -1,7 +1,8 @@
-//! Finds the symptoms of one autoscaler in its facts, once. Rules explain them, and those that no rule explains are risks.
+//! Finds the symptoms of one autoscaler in its facts, once. Rules only explain them: one that lasts is a problem, and any other a risk.
 
 pub(crate) mod added_pods;
 pub(crate) mod busy;
+pub(crate) mod lasting;
 pub(crate) mod mismatch;
 pub(crate) mod restart;
 pub(crate) mod rollout;
@@ -24,6 +25,7 @@ use crate::input::served::Answer;
 use crate::input::unanswered;
 use crate::view::MetricView;
 use busy::{BusyPods, PodUsage};
+use lasting::Lasting;
 use mismatch::Mismatch;
 use restart::Restart;
 use unready::UnreadyPod;
@@ -49,6 +51,8 @@ pub(crate) struct Symptoms<'a> {
     pub(crate) busy: Option<BusyPods<'a>>,
     pub(crate) above_target: Option<&'a MetricView<'a>>,
     pub(crate) failing: Vec<&'a MetricView<'a>>,
+    /// It follows from the other fields.
+    pub(crate) lasting: Option<Lasting>,
 }
 
 /// The target has fewer pods than replicas.
@@ -94,6 +98,7 @@ impl<'a> Symptoms<'a> {
                 .iter()
                 .filter(|metric| is_failing(subject, metric))
                 .collect(),
+            lasting: None,
             pods,
         }
     }

@@ -1,7 +1,7 @@
 //! The diagnosis: what is wrong with an autoscaler, and what to do about it.
 //!
-//! Each rule reads a [`Subject`] and returns findings. [`CAUSES`] and [`OTHER_RULES`] rank them, and `write` puts them into the report. A new cause
-//! is one function and one row. A rule only offers its step, and `choice` chooses among all. A step that has a value gets its replica count from `trial`.
+//! Each rule reads a [`Subject`] and returns findings. [`CAUSES`] and [`OTHER_RULES`] rank them, and `write` puts them into the report. A rule is only
+//! for a cause that neither the facts nor `kubectl describe` show. It only offers its step, and `choice` chooses among all. A step that has a value gets its replica count from `trial`.
 
 mod adapter_rules;
 mod assist;
@@ -28,12 +28,11 @@ mod refused;
 mod remarks;
 mod reported;
 pub(super) mod resets;
-mod restarts;
 mod rollout;
 mod scale_down;
 mod scheduling;
 pub(super) mod server;
-mod settings;
+pub(super) mod settings;
 mod sidecar;
 mod sources;
 pub(super) mod subject;
@@ -109,8 +108,15 @@ pub(super) enum Place {
 }
 
 /// The findings that explain these symptoms.
-const OF_UNREADY_PODS: &[Id] = &[Id::PodsUnready, Id::PodsPending];
+const OF_UNREADY_PODS: &[Id] = &[Id::PodsUnready, Id::PodsPending, Id::SymptomUnreadyPods];
 const OF_MISSING_PODS: &[Id] = &[Id::PodsNotCreated, Id::PodsRefused, Id::Quota];
+const OF_LASTING_SYMPTOMS: &[Id] = &[
+    Id::ContainerOutOfMemory,
+    Id::SymptomAboveTarget,
+    Id::SymptomAtLimit,
+    Id::SymptomRestarts,
+    Id::SymptomUnreadyPods,
+];
 
 type Rule = fn(&Subject<'_>) -> Vec<Finding>;
 
@@ -194,7 +200,6 @@ const CAUSES: &[(Place, Rule)] = &[
     }),
     // It works for now.
     (Risk, |it| all(pods::too_few_ready(it))),
-    (Risk, |it| all(restarts::out_of_memory(it))),
     (Risk, |it| all(keda::never_active(it))),
     (Risk, |it| all(keda::wakes_often(it))),
 ];
@@ -318,6 +323,8 @@ impl Finding {
             group: self.group(place),
             short: self.short.clone(),
             explains_shortage: self.is_for_any(OF_UNREADY_PODS) || self.is_for_any(OF_MISSING_PODS),
+            is_symptom: self.is_for_any(OF_LASTING_SYMPTOMS),
+            leads: false,
             routine: self.routine,
         }
     }
@@ -343,7 +350,10 @@ pub(crate) fn diagnose(case: &Case<'_>, sync: &Report) -> Report {
     let present = View::new(case.situation, &inputs, &verdict);
     let subject = Subject::new(case, sync, &present);
 
-    let mut report = write::report(&subject, ranked(&subject));
+    let mut findings = ranked(&subject);
+    lint::add(&subject, &mut findings);
+
+    let mut report = write::report(&subject, findings);
     super::facts::add(&subject, &mut report);
     report.grounds.measured = super::impact::measure(&subject, &report);
     report
@@ -357,6 +367,16 @@ fn ranked(subject: &Subject<'_>) -> Vec<(Place, Finding)> {
             return without_sync(subject, finding);
         }
         findings.push((place, finding));
+    }
+
+    if let Some(problem) = unexplained::problem(subject, &findings) {
+        // It takes the place of the risk with the same symptom.
+        findings.retain(|(_, one)| one.id() != problem.id());
+        if findings.iter().any(|(_, one)| one.state < State::Unknown) {
+            findings.insert(0, (First, problem));
+        } else {
+            findings.push((Before, problem));
+        }
     }
 
     let risks = unexplained::risks(subject, &findings);

@@ -22,6 +22,10 @@ pub(crate) struct Claim {
     pub(crate) short: String,
     /// Whether it says why pods don't serve. The autoscaler itself then works.
     pub(crate) explains_shortage: bool,
+    /// Whether it only states a symptom, which has its own weight.
+    pub(crate) is_symptom: bool,
+    /// Whether the answer begins with it.
+    pub(crate) leads: bool,
     pub(crate) routine: Option<Routine>,
 }
 
@@ -70,6 +74,8 @@ impl Claim {
             group: Group::Unknown,
             short: short.to_owned(),
             explains_shortage: false,
+            is_symptom: false,
+            leads: false,
             routine: None,
         }
     }
@@ -84,13 +90,15 @@ impl Grounds {
     }
 
     pub(crate) fn assess(&self) -> Assessment {
-        let state = self
-            .claims()
-            .map(|one| one.state)
-            .fold(State::Fine, State::min);
-        let worst = self
-            .claims()
-            .min_by_key(|one| (one.group, one.routine.is_some()));
+        // Of several problems, the one that begins the answer is the cause of the others.
+        let mut findings = self.findings.iter();
+        let leader = findings.find(|one| one.leads && one.group.is_problem());
+        let states = self.claims().map(|one| one.state);
+        let state = leader.map_or_else(|| states.fold(State::Fine, State::min), |one| one.state);
+        let worst = leader.or_else(|| {
+            self.claims()
+                .min_by_key(|one| (one.group, one.routine.is_some()))
+        });
         let group = worst.map_or(Group::Healthy, |one| one.group);
 
         let mut impacts = self.symptoms();
@@ -158,7 +166,6 @@ impl Grounds {
     fn symptoms(&self) -> Vec<Impact> {
         let group = self.observed_group();
         let counts = |impact: &&Impact| match impact.counts {
-            Counts::Always => true,
             Counts::WithFinding => group != Group::Healthy,
             Counts::WithDelay => group <= Group::Delayed,
             Counts::WithProblem => group.is_problem(),
@@ -177,6 +184,7 @@ impl Grounds {
             (State::Failing, Some(pods), _) if claim.explains_shortage => {
                 Impact::new(Effect::Hindered, pods.age)
             }
+            (State::Failing, ..) if claim.is_symptom => Impact::new(Effect::Hindered, None),
             (State::Failing, _, Some(failure)) => failure.clone(),
             (State::AtMaximum, ..) => Impact::new(effect, measured.time_at_maximum),
             (State::Off, ..) => Impact::new(effect, measured.time_at_zero),

@@ -379,7 +379,8 @@ fn a_status_far_above_the_target_is_not_fine_without_a_scale_up() {
             .explanation
             .state
     };
-    assert_eq!(state(100), State::Unknown);
+    assert_eq!(state(100), State::Failing);
+    assert_eq!(state(70), State::Unknown);
     assert_eq!(state(52), State::Fine);
 }
 

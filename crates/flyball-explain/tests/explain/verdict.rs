@@ -75,12 +75,12 @@ fn described(number: u64, workload: &Workload, report: &Report) -> String {
 }
 
 /// Whether the table lists it, even if it also has a routine finding.
-fn has_row(mut report: Report) -> bool {
+fn has_row(world: &World) -> bool {
     let routine = LintFinding {
         rule: "no-room-to-scale",
         ..LintFinding::default()
     };
-    report.add_findings(vec![routine]);
+    let report = world.report_with(vec![routine]);
 
     let table = Table::new(vec![row_of_report(&report)], None, Listing::Findings);
     table.text(Screen::PIPE).contains("/web")
@@ -102,9 +102,8 @@ fn demand_that_is_unserved_for_two_minutes_always_has_a_row() {
             }
 
             moments += 1;
-            let report = world.report();
-            if !has_row(report.clone()) {
-                reassured.push(described(number, &workload, &report));
+            if !has_row(&world) {
+                reassured.push(described(number, &workload, &world.report()));
             }
         }
     }

@@ -40,7 +40,11 @@ fn busy_pods_come_first_if_their_metric_is_near_zero() {
 
     assert!(answer(&text).starts_with("In keda-hpa-kqlujwt, 3 of 3 pods are busy"));
     assert_eq!(report(&text)["state"], "unknown");
-    assert_eq!(ids(&text)[0], "raise-min-replicas");
+    assert_eq!(
+        ids(&text),
+        json!(["symptom-at-limit", "raise-min-replicas"])
+    );
+    assert_leads(&text, "After the repair, set it back to 3.");
 }
 
 #[test]
@@ -106,7 +110,7 @@ fn at_the_maximum_idle_workers_get_more_pods_only_if_nothing_is_stuck() {
     assert!(answer(&idle).starts_with("Most pods of keda-hpa-kqlujwt use almost no CPU"));
     assert_leads(&idle, "First look for a stuck partition");
     assert_leads(&idle, "Only if nothing is stuck");
-    assert!(commands(&idle).contains("maxReplicaCount"));
+    assert!(!commands(&idle).contains("maxReplicaCount"));
 
     assert_eq!(ids(&at_maximum("400m")), json!(["raise-max-replicas"]));
 }

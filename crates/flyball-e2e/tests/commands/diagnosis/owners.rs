@@ -92,8 +92,10 @@ fn deployed(steps: &[(char, i32, i32)]) -> String {
         all.retain(|one| one["kind"] != "Event");
 
         for (set, from, to) in steps {
-            let line =
-                format!("Normal ScalingReplicaSet Scaled replica set {set} from {from} to {to}");
+            let way = if to > from { "up" } else { "down" };
+            let line = format!(
+                "Normal ScalingReplicaSet Scaled {way} replica set {set} from {from} to {to}"
+            );
             add_event(all, "Deployment", &line);
         }
     })
@@ -104,15 +106,23 @@ fn a_reset_that_came_with_a_rollout_is_kept() {
     let text = deployed(&[('a', 6, 1), ('b', 0, 1), ('a', 1, 0)]);
 
     assert_leads(&text, "from 6 to 1 0 s ago, when a rollout began");
-    assert_says("explain -f", &text, "replicas 6, 1 (not by the HPA), 4;");
+    assert_says(
+        "explain -f",
+        &text,
+        "scaled from 6 to 1, not by the HPA (0 s ago); rollout",
+    );
 }
 
 #[test]
-fn a_lowest_count_that_came_back_has_its_last_time() {
-    let rises = (2..13).map(|from| ('a', from, from + 1));
-    let steps: Vec<_> = rises.chain([('a', 13, 2), ('a', 2, 4)]).collect();
+fn the_steps_of_one_rise_are_one_change() {
+    let rises = (2..11).map(|from| ('a', from, from + 1));
+    let steps: Vec<_> = rises.chain([('a', 11, 2)]).collect();
 
-    assert_says("explain -f", &deployed(&steps), "lowest 2, set 0 s ago");
+    assert_says(
+        "explain -f",
+        &deployed(&steps),
+        "Changes: scaled from 2 to 11, not by the HPA (0 s ago); scaled from 11 to 2,",
+    );
 }
 
 #[test]

@@ -86,7 +86,7 @@ fn facts_details_and_lint_answer_the_other_questions() {
 
     #[rustfmt::skip]
     let rows = [
-        (brief, "peak-was-twenty-minutes-ago/describe.txt", "17 (the maximum), set 40 min ago"),
+        (brief, "peak-was-twenty-minutes-ago/describe.txt", "to the maximum of 17 (40 min ago)"),
         (brief, "peak-was-twenty-minutes-ago/describe.txt", "flyball timeline hpa/sale"),
         (brief, "trigger-was-never-active/bundle.yaml", "(listLength 10 per pod); never active"),
         (brief, "three-pods-do-all-the-work/bundle.yaml", "9 of 9 ready"),
@@ -160,7 +160,11 @@ fn a_change_of_the_deployment_is_foreign_unless_it_is_a_rollout_or_the_autoscale
         });
 
         let out = output("explain -f", &text);
-        assert_eq!(out.contains("Writers:"), other.is_none(), "{out}");
+        assert_eq!(
+            unwrapped(&out).contains("not by the HPA"),
+            other.is_none(),
+            "{out}"
+        );
     }
 }
 
@@ -450,7 +454,11 @@ fn a_scale_to_zero_is_foreign_unless_keda_may_do_that() {
         });
 
         let out = output("explain -f", &text);
-        assert_eq!(out.contains("Writers:"), is_foreign, "{out}");
+        assert_eq!(
+            unwrapped(&out).contains("not by the HPA"),
+            is_foreign,
+            "{out}"
+        );
     }
 }
 
@@ -517,10 +525,10 @@ fn the_step_for_throttled_pods_adds_pods_that_the_autoscaler_keeps() {
 }
 
 #[test]
-fn the_last_hour_shows_a_rollout() {
+fn the_changes_show_a_rollout() {
     let text = question("rollout-took-it-to-the-maximum/bundle.yaml");
-    assert_says("explain -f", &text, "; a rollout ");
-    assert_says("explain -A -f", &text, "jumped from 2 to 10 replicas");
+    assert_says("explain -f", &text, "Changes: rollout");
+    assert!(!output("explain -A -f", &text).contains("jumped"));
 
     assert!(!output("explain -f", &changed("flapping", |_| ())).contains("rollout"));
 }

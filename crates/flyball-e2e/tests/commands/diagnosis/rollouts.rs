@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use super::questions::add_event;
 use super::steps::{add_quota, answer, commands, crashing, ids};
 use super::symptoms::{items, now, of_kind};
 use super::{assert_leads, changed, report};
@@ -10,7 +11,7 @@ const REVISION: &str = "deployment.kubernetes.io/revision";
 const HOUR: i64 = 3600;
 
 /// A time of the day on which the bundle was recorded.
-fn ago(all: &[Value], seconds: i64) -> Value {
+pub(super) fn ago(all: &[Value], seconds: i64) -> Value {
     let now = now(all);
     let (day, clock) = now.as_str().unwrap().split_once('T').unwrap();
     let parts = clock.trim_end_matches('Z').split(':');
@@ -77,6 +78,100 @@ fn a_rollback_names_the_revision_that_serves() {
     assert_leads(&text, "of a stalled rollout");
     assert_leads(&text, "Revision 1 (app:1) has 4 ready pods");
     assert_leads(&text, "rollout undo deployment/profile --to-revision=1");
+}
+
+#[test]
+fn the_log_is_read_before_the_rollback_deletes_its_pod() {
+    let text = deployed(|all| {
+        add_pod(all, 2, 500, crashing());
+    });
+
+    assert_eq!(ids(&text), json!(["pods-unready", "stalled-rollout"]));
+}
+
+#[test]
+fn a_paused_rollout_is_resumed_only_in_the_line_that_undoes_it() {
+    let text = deployed(|all| {
+        add_pod(all, 2, 500, crashing());
+        set_progress(all, "DeploymentPaused");
+    });
+
+    assert_leads(&text, "of a paused rollout");
+    assert_leads(
+        &text,
+        "resume deployment/profile && kubectl -n members rollout undo",
+    );
+    assert!(!commands(&deployed(|all| set_progress(all, "DeploymentPaused"))).contains("resume"));
+}
+
+/// Revision 2 has replaced all pods so many seconds ago, and some have just crashed.
+fn crashing_after_rollout(age: i64, crashed: usize, age_of_first_revision: i64) -> String {
+    deployed(|all| {
+        let [began, created] = [age, age_of_first_revision].map(|age| ago(all, age));
+        let mut sets = items(all, "ReplicaSetList").clone();
+        sets[0]["metadata"]["creationTimestamp"] = created;
+        let old = sets[0]["metadata"]["name"].as_str().unwrap().to_owned();
+
+        let mut new = sets[0].clone();
+        new["metadata"]["name"] = "profile-r2".into();
+        new["metadata"]["annotations"] = json!({REVISION: "2"});
+        new["metadata"]["creationTimestamp"] = began.clone();
+        sets.push(new);
+        *items(all, "ReplicaSetList") = sets;
+
+        all.retain(|one| one["kind"] != "Event");
+        for change in [
+            "up replica set profile-r2 from 0 to 4".to_owned(),
+            format!("down replica set {old} from 4 to 0"),
+        ] {
+            add_event(
+                all,
+                "Deployment",
+                &format!("Normal ScalingReplicaSet Scaled {change}"),
+            );
+            all.last_mut().unwrap()["lastTimestamp"] = began.clone();
+        }
+
+        let mut status = crashing();
+        status["containerStatuses"][0]["lastState"] =
+            json!({"terminated": {"reason": "Error", "finishedAt": ago(all, 20)}});
+        for (index, pod) in items(all, "PodList").iter_mut().enumerate() {
+            pod["metadata"]["ownerReferences"][0]["name"] = "profile-r2".into();
+            pod["metadata"]["labels"]["pod-template-hash"] = "r2".into();
+            pod["metadata"]["creationTimestamp"] = began.clone();
+            if index < crashed {
+                pod["status"] = status.clone();
+            }
+        }
+    })
+}
+
+#[test]
+fn crashes_soon_after_a_finished_rollout_name_it_and_lead_back_to_a_revision_that_ran() {
+    for (age, crashed, first_revision, is_named, is_undone) in [
+        (200, 2, HOUR, true, true),
+        (200, 1, HOUR, true, false),
+        (200, 2, 100, true, false),
+        (2000, 2, HOUR, false, false),
+    ] {
+        let text = crashing_after_rollout(age, crashed, first_revision);
+        let answer = answer(&text);
+
+        assert_eq!(
+            answer.contains("less than 4 min after the rollout of revision 2"),
+            is_named,
+            "{answer}"
+        );
+        assert_eq!(
+            commands(&text).contains("--to-revision=1"),
+            is_undone,
+            "{answer}"
+        );
+        assert!(
+            answer.contains("ago); first known failure (20 s ago)"),
+            "{answer}"
+        );
+    }
 }
 
 #[test]

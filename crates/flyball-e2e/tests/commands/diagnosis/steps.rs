@@ -107,6 +107,9 @@ fn after_a_rollout_a_higher_maximum_waits_until_the_pods_are_warm() {
 
         assert_eq!(ids(&text), json!(["raise-max-replicas"]));
         assert_eq!(answer(&text).contains("warming up"), is_warming_up);
+        assert_eq!(commands(&text).contains("maxReplicas"), !is_warming_up);
+        let table = output("explain -A -f", &text);
+        assert_eq!(table.contains("needs at least"), !is_warming_up, "{table}");
     }
 }
 
@@ -128,7 +131,48 @@ fn the_maximum_is_raised_if_a_pod_has_served_before_it_turned_unready() {
         items(all, "PodList")[0]["status"]["conditions"] = json!([unready]);
     });
 
-    assert_eq!(ids(&text)[0], "raise-max-replicas");
+    assert!(commands(&text).contains("maxReplicas"));
+}
+
+#[test]
+fn a_change_of_a_helm_release_says_what_the_next_upgrade_needs() {
+    for (operation, needs_flag) in [("Apply", true), ("Update", false)] {
+        let text = changed("maximum-too-low", |all| {
+            let metadata = &mut all[1]["metadata"];
+            metadata["annotations"] = json!({"meta.helm.sh/release-name": "shop"});
+            metadata["managedFields"][0]["manager"] = "helm".into();
+            metadata["managedFields"][0]["operation"] = operation.into();
+        });
+
+        assert_leads(&text, "The Helm release shop manages hpa/");
+        assert_eq!(answer(&text).contains("--force-conflicts"), needs_flag);
+    }
+    assert!(!answer(&changed("maximum-too-low", |_| ())).contains("Helm"));
+}
+
+#[test]
+fn a_description_with_a_behavior_gets_the_step_that_needs_no_tolerance() {
+    assert_leads(include_str!("behavior.txt"), r#"{"maxReplicas":30}"#);
+}
+
+#[test]
+fn the_name_of_a_metric_of_keda_is_never_blamed() {
+    let begin = "unable to get external metric shop/s0-mail/&LabelSelector{MatchLabels:map[string]string{\
+                 scaledobject.keda.sh/name: mail,},}: unable to fetch metrics from external metrics API";
+
+    for (error, phrase) in [
+        (
+            "the server could not find the descriptor for metric s0-mail",
+            "another adapter",
+        ),
+        (
+            "rpc error: no matching metrics found for s0-mail",
+            "its ScaledObject",
+        ),
+    ] {
+        let text = format!("ScalingActive  False  FailedGetExternalMetric  {begin}: {error}");
+        assert_leads(&text, phrase);
+    }
 }
 
 #[test]
@@ -169,7 +213,7 @@ fn throttled_pods_get_a_higher_minimum_while_their_metric_fails() {
         throttle(all);
     });
 
-    assert_eq!(ids(&text)[0], "raise-min-replicas");
+    assert!(commands(&text).contains("minReplicas"));
 }
 
 #[test]

@@ -1,7 +1,9 @@
-//! A symptom without a known cause is a risk, and what was not read gets no verdict.
+//! A symptom without a known cause is a problem if it lasts, and else a risk. And what was not read gets no verdict.
 
 use serde_json::{Value, json};
 
+use super::rollouts::ago;
+use super::steps::{add_event, commands, set_usage};
 use super::{assert_leads, changed, output, report, unwrapped};
 
 pub(super) fn of_kind<'a>(all: &'a mut [Value], kind: &str) -> &'a mut Value {
@@ -72,10 +74,125 @@ fn a_restart_for_any_reason_is_a_risk() {
 }
 
 #[test]
-fn usage_at_a_limit_is_a_risk_whatever_the_metric_is() {
-    let cpu = changed("busy-with-a-memory-metric", |all| throttle(all));
-    assert_risk(&cpu, "symptom-at-limit", "at a CPU limit");
+fn throttling_is_a_problem_unless_it_may_be_brief() {
+    let throttled = |change: fn(&mut Vec<Value>)| {
+        changed("busy-with-a-memory-metric", |all| {
+            all[1]["status"]["lastScaleTime"].take();
+            throttle(all);
+            change(all);
+        })
+    };
+    assert_eq!(report(&throttled(|_| ()))["state"], "failing");
 
+    let just_scaled = throttled(|all| all[1]["status"]["lastScaleTime"] = now(all));
+    let just_started = throttled(|all| {
+        let started = ago(all, 100);
+        for pod in items(all, "PodList") {
+            pod["status"]["startTime"] = started.clone();
+        }
+    });
+    let only_one = throttled(|all| {
+        for pod in &mut items(all, "PodList")[1..] {
+            pod["spec"]["containers"][0]["resources"]["limits"].take();
+        }
+    });
+    for text in [just_scaled, just_started, only_one] {
+        assert_risk(&text, "symptom-at-limit", "at a CPU limit");
+    }
+}
+
+#[test]
+fn pods_that_have_long_failed_their_probes_in_turn_are_a_problem() {
+    for (began, times, state) in [
+        (1500, 45, "failing"),
+        (100, 9, "unknown"),
+        (3000, 3, "unknown"),
+    ] {
+        let text = changed("steady", |all| {
+            fail_probe(all);
+            for pod in items(all, "PodList").clone() {
+                let about = json!({"kind": "Pod", "name": pod["metadata"]["name"]});
+                let first = ago(all, began);
+                add_event(
+                    all,
+                    json!({"reason": "Unhealthy", "count": times, "firstTimestamp": first, "involvedObject": about}),
+                );
+            }
+        });
+
+        assert_eq!(report(&text)["state"], state, "{began}");
+        assert_eq!(commands(&text).contains("minReplicas"), state == "failing");
+        assert_eq!(
+            output("explain -A -f", &text).contains("Failing  25m"),
+            state == "failing"
+        );
+    }
+}
+
+#[test]
+fn restarts_are_a_problem_if_they_repeat_and_go_on() {
+    for (times, last, state) in [(5, 60, "failing"), (2, 60, "unknown"), (5, 1200, "unknown")] {
+        let text = changed("steady", |all| {
+            let end = json!({"reason": "Error", "startedAt": ago(all, last + 200), "finishedAt": ago(all, last)});
+            let status =
+                json!({"name": "app", "restartCount": times, "lastState": {"terminated": end}});
+            items(all, "PodList")[0]["status"]["containerStatuses"] = json!([status]);
+        });
+        assert_eq!(report(&text)["state"], state, "{times} times, {last} s ago");
+    }
+}
+
+#[test]
+fn a_load_that_has_long_waited_for_a_policy_is_a_problem() {
+    for (since, state) in [(400, "failing"), (100, "fine")] {
+        let text = changed("slow-scale-up-policy", |all| {
+            all.retain(|one| one["kind"] != "Event");
+            let since = ago(all, since);
+            let status = &mut all[1]["status"];
+            status["lastScaleTime"] = since.clone();
+            status["conditions"][2]["lastTransitionTime"] = since;
+        });
+        assert_eq!(report(&text)["state"], state, "{since}");
+    }
+}
+
+#[test]
+fn a_busy_leader_among_idle_followers_has_no_row() {
+    let text = changed("steady", |all| {
+        set_usage(all, "5m");
+        items(all, "PodMetricsList")[0]["containers"][0]["usage"]["cpu"] = "900m".into();
+        for pod in items(all, "PodList") {
+            pod["spec"]["containers"][0]["resources"]["requests"]["cpu"] = "300m".into();
+        }
+    });
+
+    let table = output("explain -A -f", &text);
+    assert!(table.contains("1 with no problem found"), "{table}");
+}
+
+#[test]
+fn without_a_finding_the_answer_says_what_is_not_seen() {
+    let answer = unwrapped(&output("explain -f", &changed("steady", |_| ())));
+    assert!(
+        answer.contains("can't see latency, errors or the duration of jobs. First check latency")
+    );
+}
+
+#[test]
+fn the_row_has_the_first_finding_of_the_answer() {
+    let text = changed("operator-undoes-scale-ups", |all| {
+        let status = &all[1]["status"];
+        all[1]["spec"]["maxReplicas"] = status["desiredReplicas"].clone();
+        set_usage(all, "9");
+    });
+
+    assert_eq!(report(&text)["state"], "overridden");
+    let table = output("explain -A -f", &text);
+    assert!(table.contains("sets the replicas"), "{table}");
+}
+
+#[test]
+fn usage_at_a_memory_limit_is_a_risk() {
     let memory = |limit| changed("steady", |all| set_limits(all, &json!({"memory": limit})));
     assert_risk(
         &memory("105Mi"),

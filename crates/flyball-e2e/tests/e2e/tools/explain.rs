@@ -23,7 +23,7 @@ fn asked(cluster: &Cluster, line: &str) -> String {
 
 /// The words of a text without clock times, and without the lines that have ages.
 fn without_times(text: &str) -> Vec<&str> {
-    let labels = ["  Pods:", "  Last hour:", "  Warning:", &" ".repeat(13)];
+    let labels = ["  Pods:", "  Changes:", "  Warning:", &" ".repeat(13)];
     let lines = text
         .lines()
         .filter(|line| !labels.iter().any(|label| line.starts_with(label)));

@@ -93,7 +93,7 @@ fn the_maximum_that_is_enough_leaves_an_answer_without_warnings() {
     let out = all_say(
         &cluster,
         "maxReplicas is 5",
-        "maxReplicas 8 is enough for this load",
+        "maxReplicas must be at least 8",
     );
     // The step goes to the cluster that was asked about.
     let config = cluster.data().join("kubeconfig").display().to_string();
@@ -193,7 +193,11 @@ fn the_step_for_a_container_that_does_not_exist_corrects_its_name() {
         &cluster,
         &all_say(&cluster, "no pod has a container main", "If app is meant"),
     );
-    says(&cluster, "explain shop", &["maxReplicas 8 is enough"]);
+    says(
+        &cluster,
+        "explain shop",
+        &["maxReplicas must be at least 8"],
+    );
 }
 
 #[test]
@@ -225,7 +229,7 @@ fn a_workload_at_zero_is_switched_off_unless_it_is_of_keda() {
         &cluster,
         "explain shop --details",
         &[
-            "maxReplicaCount 8 is enough",
+            "maxReplicaCount must be at least 8",
             "ScaledObject/till spec.maxReplicaCount",
         ],
     );

@@ -1,27 +1,33 @@
-//! The last hour, as far as events show it: replica counts, other writers and warnings.
+//! The last hour, as far as events show it: changes and warnings.
 
 use std::collections::BTreeSet;
 
 use flyball_hpa::messages::period_events::PERIOD_IGNORED;
 
-use super::{Fact, counts};
+use super::Fact;
 use crate::change::Next;
 use crate::evidence::events::Event;
 use crate::evidence::period::Effect;
 use crate::input::gaps::Gap;
-use crate::input::rescales::Why;
-use crate::report::trouble::subject::{Subject, condition};
-use crate::report::trouble::{events, resets};
+use crate::report::changes::Changes;
+use crate::report::trouble::subject::Subject;
 use crate::statement::Id;
-use crate::words::{ago, in_prose, shortened};
+use crate::words::shortened;
 
 /// With its reason and its age, a message of this length fills two lines.
 const MESSAGE_MAX: usize = 120;
 
 /// A message that the `answer` quotes is not repeated.
 pub(super) fn facts(subject: &Subject<'_>, answer: &str) -> Vec<Fact> {
-    let mut facts = Vec::from_iter(Fact::of_parts("Last hour", last_hour(subject)));
-    facts.extend(Fact::of_parts("Writers", writers(subject)));
+    let mut changes = Changes::of(subject).entries();
+    if changes.is_empty() && subject.case.bundle.has_all_events() {
+        changes.push("none in the events of the last hour".to_owned());
+    }
+    let owner = subject.owner_of(&subject.target());
+    let owner = owner.map(|owner| Fact::new("Owner", format!("the target belongs to {owner}")));
+
+    let mut facts = Vec::from_iter(Fact::of_parts("Changes", changes));
+    facts.extend(owner);
     facts.extend(warnings(subject, answer));
     facts
 }
@@ -38,81 +44,6 @@ pub(super) fn timeline(subject: &Subject<'_>) -> Option<Next> {
         words.extend(["-n", subject.namespace()]);
     }
     Some(Next::new(Id::SeeTimeline, "").run(&words))
-}
-
-fn last_hour(subject: &Subject<'_>) -> Vec<String> {
-    let mut parts = counts::parts(subject);
-    if parts.is_empty() && subject.case.bundle.has_all_events() {
-        parts.push("no scaling event".to_owned());
-        let scaled = subject.age(&subject.raw["status"]["lastScaleTime"]);
-        parts.extend(scaled.map(|_| format!("the HPA last scaled {}", ago(scaled))));
-    }
-
-    parts.extend(causes_of_scale_ups(subject));
-
-    let rollout = resets::last_rollout(subject);
-    parts.extend(rollout.map(|step| format!("a rollout {}", ago(step.age()))));
-
-    let events = subject.own_events();
-    let asleep = events
-        .iter()
-        .find(|event| event.reason == "KEDAScaleTargetDeactivated");
-    parts.extend(asleep.map(|event| format!("KEDA deactivated it {}", event.when())));
-
-    let scaled = subject.scaled_object();
-    let active = subject.age(&scaled["status"]["lastActiveTime"]);
-    if active.is_some() && condition(scaled, "Active")["status"] == "False" {
-        parts.push(format!("a trigger was last active {}", ago(active)));
-    }
-    parts
-}
-
-/// `errors raised it to 30`, for each metric in the order of its highest count. A single metric needs no mention.
-fn causes_of_scale_ups(subject: &Subject<'_>) -> Vec<String> {
-    if subject.hpa.spec.metrics.len() < 2 {
-        return Vec::new();
-    }
-
-    let mut writes = events::writes(subject);
-    writes.retain(|write| write.error.is_none());
-    writes.sort_by_key(|write| std::cmp::Reverse(write.size));
-
-    let mut seen = BTreeSet::new();
-    let highest = writes.iter().filter_map(|write| {
-        let metric = write.metric.filter(|metric| seen.insert(*metric))?;
-        Some(format!("{} raised it to {}", in_prose(metric), write.size))
-    });
-    highest.collect()
-}
-
-fn writers(subject: &Subject<'_>) -> Vec<String> {
-    let foreign = resets::unexplained(subject).and_then(|event| {
-        Some(format!(
-            "the target went from {} to {} with no event of the autoscaler, {}",
-            event.replicas_after("from")?,
-            event.replicas_after("to")?,
-            event.when()
-        ))
-    });
-
-    let outside = events::writes(subject).into_iter().rev().find_map(|write| {
-        let side = match write.why {
-            _ if resets::follows_edit(subject, &write) == Some(true) => return None,
-            Why::BelowMinimum => "below its minimum",
-            Why::AboveMaximum => "above its maximum",
-            _ => return None,
-        };
-        let when = match write.count {
-            1 => ago(write.age),
-            _ => format!("{}, last {}", write.times(), ago(write.age)),
-        };
-        Some(format!("the HPA found the count {side} {when}"))
-    });
-
-    let owner = subject.owner_of(&subject.target());
-    let owner = owner.map(|owner| format!("the target belongs to {owner}"));
-
-    foreign.into_iter().chain(outside).chain(owner).collect()
 }
 
 /// The newest warning of each reason: first those of the autoscaler, then those of its target and its pods.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use flyball_api::metric_kind::kind::MetricKind;
 use flyball_api::selector::LabelSelector;
 
 use super::Fact;
@@ -17,6 +18,21 @@ const QUERY_MAX: usize = 140;
 pub(super) fn fact(subject: &Subject<'_>) -> Option<Fact> {
     let metrics = subject.present.metrics.iter();
     Fact::of_parts("Measures", metrics.map(|metric| meaning(subject, metric)))
+}
+
+/// Which of latency, errors and the duration of jobs can be bad while these metrics look fine.
+pub(super) fn unseen(subject: &Subject<'_>) -> &'static str {
+    let metrics = subject.present.metrics.iter();
+    let of_work = metrics.filter(|metric| metric.unit() == Unit::Plain);
+    let kinds: Vec<_> = of_work.map(|metric| subject.kind_of(metric)).collect();
+
+    if kinds.contains(&MetricKind::Backlog) {
+        "how long jobs take: a short queue can hide slow ones"
+    } else if kinds.contains(&MetricKind::Load) {
+        "errors: a request that fails counts like any other"
+    } else {
+        "latency: the metrics can miss time spent waiting"
+    }
 }
 
 fn meaning(subject: &Subject<'_>, metric: &MetricView<'_>) -> String {

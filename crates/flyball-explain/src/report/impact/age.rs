@@ -49,7 +49,7 @@ pub(super) fn of_restarts(subject: &Subject<'_>) -> Option<Span> {
     ages.min()?
 }
 
-fn unready_for(subject: &Subject<'_>, pod: &UnreadyPod<'_>) -> Option<Span> {
+pub(crate) fn unready_for(subject: &Subject<'_>, pod: &UnreadyPod<'_>) -> Option<Span> {
     match pod.why {
         Why::Container { .. } => {
             let ready = condition(subject.object("Pod", pod.name)?, "Ready");

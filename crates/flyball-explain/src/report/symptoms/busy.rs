@@ -15,6 +15,8 @@ const FAR: f64 = 1.5;
 /// A pod is idle below this fraction of its request, or without one below so many millicores.
 pub(crate) const IDLE_SHARE: f64 = 0.1;
 const IDLE_MILLICORES: i64 = 10;
+/// A leader uses at least this many times as much as each follower.
+const LEADER: i64 = 5;
 
 /// Amounts are in millicores.
 #[derive(Clone, Copy)]
@@ -57,6 +59,9 @@ impl<'a> BusyPods<'a> {
             Unseen::InAverage
         };
 
+        if why != Unseen::ReadsTooLow && PodUsage::has_leader(started) {
+            return None;
+        }
         let mut pods = started.to_vec();
 
         // Pods that have not started take no work, but can keep an average below its target.
@@ -106,6 +111,15 @@ impl<'a> PodUsage<'a> {
 
     pub(crate) fn are_most_idle(pods: &[Self]) -> bool {
         2 * pods.iter().filter(|pod| pod.is_idle()).count() > pods.len()
+    }
+
+    /// Whether one pod does the work within its limit, and the others stand by.
+    pub(crate) fn has_leader(pods: &[Self]) -> bool {
+        let Some(leader) = pods.iter().max_by_key(|pod| pod.used) else {
+            return false;
+        };
+        let follows = |pod: &&Self| pod.used <= leader.used / LEADER && !pod.has_work();
+        !leader.is_throttled && pods.iter().filter(follows).count() == pods.len().max(2) - 1
     }
 
     /// What the pods use together, as a fraction; `None` unless all have a request.

@@ -3,7 +3,7 @@
 use flyball_api::pod::Pod;
 use flyball_core::time::Span;
 
-use crate::evidence::symptom::RESTART_RECENT;
+use crate::evidence::symptom::{RESTART_RECENT, START_MAX};
 use crate::report::trouble::subject::{Subject, items, text};
 
 /// The kubelet waits this long before each restart of a container that keeps crashing.
@@ -31,6 +31,22 @@ impl<'a> Restart<'a> {
     /// How long the container ran before it ended.
     pub(crate) fn last_run(&self) -> Option<Span> {
         Some(Span(self.run_age?.0 - self.age.0))
+    }
+
+    /// Whether it was in the first minutes of its pod, when many programs crash until a dependency answers.
+    pub(crate) fn is_of_start(&self) -> bool {
+        self.pod_age
+            .is_some_and(|age| age.0 - self.age.0 < START_MAX.0)
+    }
+
+    /// The age of the container's earliest restart that is known, or a higher one if some are older than an hour.
+    pub(crate) fn first_known(&self) -> Span {
+        let earlier = match self.times {
+            ..=1 => None,
+            times if u64::from(times) > self.in_last_hour() => self.pod_age,
+            _ => self.run_age,
+        };
+        earlier.unwrap_or(self.age)
     }
 
     /// An estimate from the last run or the pod's whole life, whichever has the higher rate. Without those times, all restarts count.

@@ -9,6 +9,8 @@ use serde_json::Value;
 use super::unready::{UnreadyPod, Why, has_restarted};
 use crate::evidence::usage;
 use crate::input::REVISION;
+use crate::input::rescales::LATELY;
+use crate::report::trouble::resets;
 use crate::report::trouble::subject::{Subject, condition, text};
 
 const EXPIRED: &str = "ProgressDeadlineExceeded";
@@ -21,6 +23,14 @@ const UNFINISHED: [&str; 4] = [
 ];
 /// The default of `progressDeadlineSeconds`.
 const DEADLINE: i64 = 600;
+
+/// A rollout that began in the last hour.
+pub(crate) struct Rollout<'a> {
+    pub(crate) age: Span,
+    /// The name of its [`Revision`].
+    pub(crate) name: &'a str,
+    pub(crate) revision: Option<u64>,
+}
 
 /// A rollout whose new pods fail.
 pub(crate) struct StalledRollout<'a> {
@@ -40,6 +50,32 @@ pub(crate) struct Revision<'a> {
     pods: Vec<&'a Pod>,
     /// That of its first pod. A scale-up can add younger ones.
     age: Span,
+}
+
+impl<'a> Rollout<'a> {
+    /// The oldest first. Events show those of a Deployment, and pods one that is under way.
+    pub(crate) fn all(subject: &Subject<'a>) -> Vec<Self> {
+        let mut starts = resets::starts_of_rollouts(subject);
+        let revisions = Revision::all(subject).unwrap_or_default();
+        if let [_, .., newest] = &revisions[..]
+            && newest.age <= LATELY
+            && starts.iter().all(|(_, name)| *name != newest.name)
+        {
+            starts.push((newest.age, newest.name));
+        }
+
+        let rollout = |(age, name): (Span, &'a str)| {
+            let is_current = revisions.last().is_some_and(|newest| newest.name == name);
+            let current = subject.workload().filter(|_| is_current);
+            let object = subject.object("ReplicaSet", name).or(current);
+            Self {
+                age,
+                name,
+                revision: object.and_then(revision_number),
+            }
+        };
+        starts.into_iter().map(rollout).collect()
+    }
 }
 
 impl<'a> StalledRollout<'a> {
@@ -123,6 +159,10 @@ pub(crate) fn has_expired(workload: &Value) -> bool {
     progress(workload) == EXPIRED
 }
 
+pub(crate) fn is_paused(workload: &Value) -> bool {
+    workload["spec"]["paused"] == true || progress(workload) == "DeploymentPaused"
+}
+
 /// The number that `kubectl rollout` has for a ReplicaSet, or for the newest one of a Deployment.
 pub(crate) fn revision_number(object: &Value) -> Option<u64> {
     let annotations = &object["metadata"]["annotations"];
@@ -134,7 +174,7 @@ fn progress(workload: &Value) -> &str {
 }
 
 /// Empty for a pod without an owner.
-fn revision_name(pod: &Pod) -> &str {
+pub(crate) fn revision_name(pod: &Pod) -> &str {
     let metadata = &pod.metadata;
     let of_stateful_set = metadata.labels.get("controller-revision-hash");
     let revision = of_stateful_set.or_else(|| Some(&metadata.controller()?.name));

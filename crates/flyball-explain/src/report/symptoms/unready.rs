@@ -137,7 +137,7 @@ impl<'a> UnreadyPod<'a> {
 }
 
 /// How long the probes wait for a start.
-fn time_to_start(pod: &Value) -> Span {
+pub(super) fn time_to_start(pod: &Value) -> Span {
     let seconds = items(&pod["spec"]["containers"]).map(|container| {
         let field = |probe: &str, name: &str| container[probe][name].as_i64();
         let period = field("startupProbe", "periodSeconds").unwrap_or(10);
@@ -193,7 +193,7 @@ pub(super) fn just_recovered<'a>(subject: &Subject<'a>, pods: &[&'a Pod]) -> Vec
     late.map(|pod| pod.metadata.name.as_str()).collect()
 }
 
-fn ready_for(subject: &Subject<'_>, pod: &Pod) -> Option<Span> {
+pub(super) fn ready_for(subject: &Subject<'_>, pod: &Pod) -> Option<Span> {
     Some(subject.present.age(usage::readiness_changed(pod)?))
 }
 

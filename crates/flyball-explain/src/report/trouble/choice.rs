@@ -55,7 +55,7 @@ pub(super) enum Load {
     Overloaded,
 }
 
-/// Returns the steps that help: relief first, and then the causes in their order. `with_room` adds what a quota needs to a step.
+/// Returns the steps that help: those that only read, relief, and then the causes in their order. `with_room` adds what a quota needs to a step.
 pub(super) fn choose(
     mut offers: Vec<Offer>,
     circumstances: &Circumstances,
@@ -99,7 +99,19 @@ pub(super) fn choose(
         changed.extend(step.changed_objects());
         step
     });
-    safe.collect()
+    reading_first(safe.collect())
+}
+
+/// A change can delete the pod that a later command would read, or alter what it shows.
+fn reading_first(mut steps: Vec<Next>) -> Vec<Next> {
+    let changes = |step: &Next| {
+        let is_other = step.purpose == Purpose::UsualTarget || step.id == Id::SetSaferRule;
+        step.command.is_some() && !step.only_reads && !is_other
+    };
+    if let Some(first) = steps.iter().position(changes) {
+        steps[first..].sort_by_key(|step| !step.only_reads);
+    }
+    steps
 }
 
 /// Puts the steps of the sync behind the chosen ones, and each command only once.
@@ -116,12 +128,6 @@ pub(super) fn with_steps_of_sync(
     steps.append(&mut of_sync);
     steps.dedup_by(|one, other| one.command.is_some() && one.command == other.command);
     steps
-}
-
-/// Lets the step for the cause of a failure replace those for the failure itself.
-pub(super) fn put_first(steps: &mut Vec<Next>, cause: Next) {
-    steps.retain(|step| step.id != cause.id && step.id != Id::ScaleFailed);
-    steps.insert(0, cause);
 }
 
 const fn is_minimum(step: &Next) -> bool {
@@ -155,8 +161,9 @@ impl Circumstances {
     /// Why a step that is right in itself must wait. Earlier steps have `changed` these objects.
     fn danger(&self, step: &Next, changed: &[String]) -> Option<&'static str> {
         let removes_pods = step.replicas.is_some_and(|replicas| replicas < self.pods);
+        let replaces_pods = step.id == Id::MissingRequest && step.changed_object.is_some();
 
-        if self.adds_pods(step) && self.has(Obstacle::AddedPodsFail) {
+        if (self.adds_pods(step) || replaces_pods) && self.has(Obstacle::AddedPodsFail) {
             Some("Do that only when new pods start.")
         } else if removes_pods && self.load > Load::Unremarkable {
             Some("Do that only when the pods are no longer busy.")
@@ -270,6 +277,24 @@ mod tests {
             });
             assert_eq!(steps[0].command.is_some(), has_command, "{replicas}");
         }
+    }
+
+    #[test]
+    fn a_command_that_reads_comes_before_one_that_changes() {
+        let log = look().run(&["kubectl", "-n", "shop", "logs", "web"]);
+        let steps = vec![look(), log, step(Unblock, PODS)];
+
+        let steps = choose(offers(steps), &with(&[]), |step| step);
+
+        let commands: Vec<_> = steps.iter().map(|step| step.command.as_deref()).collect();
+        assert_eq!(
+            commands,
+            [
+                Some("kubectl -n shop logs web"),
+                Some("kubectl patch"),
+                None
+            ]
+        );
     }
 
     #[test]

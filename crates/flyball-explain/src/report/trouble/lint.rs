@@ -1,8 +1,8 @@
-//! Chooses among the findings of `flyball-lint`. That crate depends on this one, so they arrive after those of the other rules.
+//! Chooses among the findings of `flyball-lint`. That crate depends on this one, so they are an input.
 
+use super::subject::Subject;
 use super::{Finding, Place};
 use crate::change::Next;
-use crate::report::Report;
 use crate::report::routine::Routine;
 use crate::state::State;
 use crate::statement::{Id, Statement};
@@ -26,38 +26,48 @@ pub struct LintFinding {
     pub help: String,
 }
 
-/// The findings that the report doesn't state yet. They are warnings, unless one is the cause of a failure.
-pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place, Finding)> {
-    let explanation = &report.explanation;
-    let name = explanation
-        .autoscaler
-        .rsplit('/')
-        .next()
-        .unwrap_or_default();
-    let cause = cause(name, report, &all);
+/// Adds those that the sync and the other `findings` don't state. They are warnings, unless one is the cause of a failure.
+pub(super) fn add(subject: &Subject<'_>, findings: &mut Vec<(Place, Finding)>) {
+    if subject.case.lint.is_empty() {
+        return;
+    }
+    if let Some(cause) = cause(subject, findings) {
+        // Its step replaces those for the failure itself.
+        for (_, other) in findings.iter_mut() {
+            let is_replaced =
+                |next: &mut Next| Some(next.id) == cause.id() || next.id == Id::ScaleFailed;
+            other.next.take_if(is_replaced);
+        }
+        findings.insert(0, (Place::First, cause));
+    }
 
-    let statements = explanation
-        .statements()
-        .chain(cause.as_ref().and_then(|cause| cause.said.as_ref()));
+    let sync = &subject.sync.explanation;
+    let of_rules = findings.iter().filter_map(|(_, one)| one.said.as_ref());
+    let statements = sync.statements().chain(of_rules);
+    let steps = findings.iter().filter_map(|(_, one)| one.next.as_ref());
     let said: Vec<_> = statements
         .flat_map(|said| &said.ids)
-        .chain(report.next.iter().map(|next| &next.id))
+        .chain(steps.map(|next| &next.id))
         .collect();
 
     // A status that shows a working autoscaler outweighs a rule, which can't see everything in the cluster.
-    let is_failing = cause.is_some() || explanation.state == State::Failing;
-    let is_open = explanation.state == State::Unknown && !report.grounds.is_calm();
-    let may_fail = is_failing || report.is_manifest || is_open;
+    let has_sync = findings.iter().all(|(place, _)| *place != Place::Alone);
+    let states = findings.iter().map(|(_, one)| one.state);
+    let state = states.chain(has_sync.then_some(sync.state)).min();
+    let is_failing = state == Some(State::Failing);
+    let may_fail = is_failing || subject.sync.is_manifest || state == Some(State::Unknown);
+
+    let mut all: Vec<_> = subject.case.lint.iter().collect();
     all.retain(|one| (may_fail || !one.is_error) && !said.contains(&&one.rule));
     all.sort_by_key(|one| !one.is_error);
 
-    let has_error = all.iter().any(|one| one.is_error);
-    let first = match cause {
-        None if has_error && !is_failing => faulty_manifest(name, report),
-        cause => cause,
-    };
+    if !is_failing
+        && all.iter().any(|one| one.is_error)
+        && let Some(first) = faulty_manifest(subject)
+    {
+        findings.insert(0, (Place::First, first));
+    }
 
-    let mut findings = Vec::from_iter(first.map(|first| (Place::First, first)));
     for one in all.iter().take(FINDINGS_MAX) {
         let separator = if one.help.is_empty() { "" } else { "; " };
         let what = format!("({}): {}{separator}{}", one.rule, one.message, one.help);
@@ -79,11 +89,12 @@ pub(super) fn findings(report: &Report, mut all: Vec<LintFinding>) -> Vec<(Place
             },
         );
     }
-    findings
 }
 
 /// Takes the place of what a sync would do, because a server may refuse the manifest. With pods and metrics, that stays the answer.
-fn faulty_manifest(name: &str, report: &Report) -> Option<Finding> {
+fn faulty_manifest(subject: &Subject<'_>) -> Option<Finding> {
+    let name = subject.name;
+    let report = subject.sync;
     let lacks_values = report.last_sync.is_some() || !report.explanation.missing.is_empty();
     let text = format!("{name} has no status, and lint finds an error in its manifests.");
     let said = Statement::new(Id::ManifestHasError, text);
@@ -93,15 +104,19 @@ fn faulty_manifest(name: &str, report: &Report) -> Option<Finding> {
 }
 
 /// The error in the part of the spec that fails, if the answer has only the failure.
-fn cause(name: &str, report: &Report, all: &[LintFinding]) -> Option<Finding> {
-    let answer = &report.explanation.answer;
-    let is_invalid = report
-        .next
+fn cause(subject: &Subject<'_>, findings: &[(Place, Finding)]) -> Option<Finding> {
+    let name = subject.name;
+    let all = subject.case.lint;
+    let leading = findings
         .iter()
-        .any(|next| next.is_for_any(&[Id::MetricInvalid, Id::MetricError]));
+        .filter(|(place, _)| matches!(place, Place::Alone | Place::First));
+    let mut leading = leading.filter_map(|(_, one)| one.said.as_ref());
+    let answer = leading.next().unwrap_or(&subject.sync.explanation.answer);
+    let is_invalid =
+        (findings.iter()).any(|(_, one)| one.is_for_any(&[Id::MetricInvalid, Id::MetricError]));
     let (failure, part) = if answer.has(Id::TargetUnreadable) {
         (Id::TargetUnreadable, TARGET)
-    } else if answer.has(Id::MetricFailed) && is_invalid {
+    } else if is_invalid {
         (Id::MetricFailed, "spec.metrics")
     } else {
         return None;

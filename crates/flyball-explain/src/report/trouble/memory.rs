@@ -25,8 +25,7 @@ pub(super) fn keeps_pods(subject: &Subject<'_>) -> Option<Finding> {
     let has_only_values =
         || subject.status.end() == End::Unknown && subject.replicas_needed().is_some();
     let view = subject
-        .case
-        .view
+        .view()
         .or_else(|| has_only_values().then_some(subject.present))?;
     let metric = keeping_pods(view).filter(|metric| !lacks_unit(metric))?;
     let has_others = view.metrics.len() > 1;

@@ -388,16 +388,22 @@ fn step_for(subject: &Subject<'_>, unread: &Unread) -> Next {
             next("Correct apiVersion and kind in describedObject. This lists those of the cluster:")
                 .run(&["kubectl", "api-resources"])
         }
-        (Cause::Other, Some(_))
-            if !unread.is_from_keda() && subject.objects("APIService").next().is_none() =>
+        (Cause::Other | Cause::NoMetric, _)
+            if (keda.is_some() || unread.is_for_keda)
+                && !unread.is_from_keda()
+                && subject.objects("APIService").next().is_none() =>
         {
-            let advice = "The error doesn't have the form of KEDA's, so another adapter may have \
-                          answered: only one can serve external metrics.";
+            let advice = "The metric is KEDA's, but the error doesn't have the form of KEDA's. So \
+                          another adapter may have answered: only one can serve external metrics.";
             server::sender(next(advice), api)
         }
         (_, Some(owner)) => {
             let next = next("The events of the ScaledObject name the error of the trigger:");
             subject.kubectl(next, &["describe", &format!("scaledobject/{owner}")])
+        }
+        _ if unread.is_for_keda => {
+            let next = next("The events of its ScaledObject name the error of the trigger:");
+            subject.kubectl(next, &["describe", "scaledobjects"])
         }
         (Cause::NoValues, _) if api == "resource" => wait(subject),
         _ if unread.name.starts_with("datadogmetric@") => server::datadog(next, &unread.name),
@@ -580,7 +586,13 @@ fn request(
             "{advice} With the strategy Recreate, that stops all pods at once, so choose a quiet time."
         ));
     }
-    let next = next(if subject.target_kind() == "statefulset" {
+    let is_stateful = subject.target_kind() == "statefulset";
+    if is_stateful && subject.symptoms.ready() < 2 {
+        return next(format!(
+            "{advice} That restarts the only ready pod, so first add a replica."
+        ));
+    }
+    let next = next(if is_stateful {
         format!(
             "{advice} That restarts the pods in turn. If the others can't take the load of one, first add a replica:"
         )

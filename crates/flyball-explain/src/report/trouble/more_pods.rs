@@ -1,12 +1,14 @@
 //! Relief for ready pods that need more CPU than the autoscaler sees. It would undo `kubectl scale`, so only a higher minimum lasts.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
+use super::settings::{DEPENDENCIES, WARM_UP, may_be_warming_up};
 use super::subject::{Subject, condition};
 use crate::change::{Next, Purpose};
 use crate::evidence::symptom::START_MAX;
 use crate::evidence::usage;
 use crate::report::symptoms::busy::PodUsage;
+use crate::report::symptoms::lasting::Lasting;
 use crate::report::symptoms::mismatch::Mismatch;
 use crate::statement::Id;
 use crate::words::{Unit, count};
@@ -46,40 +48,52 @@ pub(super) fn higher_minimum(subject: &Subject<'_>) -> Option<Next> {
         return None;
     }
 
-    let mut patch = json!({});
     let scaled = subject.scaled_object();
+    let is_of_keda = crate::evidence::keda::owner(subject.hpa).is_some();
+    let mut patch = json!({});
+    // KEDA gives its HPA a minimum of 1 for one of 0.
+    let old_min = match scaled {
+        Value::Null => min.into(),
+        _ => scaled["spec"]["minReplicaCount"].as_i64().unwrap_or(0),
+    };
+    let mut old = format!("it back to {old_min}");
+
     // With this field, KEDA ignores the minimum while no trigger is active.
-    if !scaled["spec"]["idleReplicaCount"].is_null() {
-        patch["spec"]["idleReplicaCount"] = json!(null);
+    if let Some(idle) = scaled["spec"]["idleReplicaCount"].as_i64() {
+        patch["spec"]["idleReplicaCount"] = Value::Null;
+        old = format!("{old}, and idleReplicaCount to {idle}");
     }
-    if needs_maximum {
-        let is_of_keda = crate::evidence::keda::owner(subject.hpa).is_some();
+    let (purpose, also, warning) = if needs_maximum {
         let field = if is_of_keda {
             "maxReplicaCount"
         } else {
             "maxReplicas"
         };
         patch["spec"][field] = wanted.into();
-    }
-
-    let (purpose, also, warning) = if needs_maximum {
+        old = format!("{old}, and {field} to {max}");
         (
             Purpose::HigherBounds,
             ", with the same maximum,",
-            super::settings::DEPENDENCIES,
+            DEPENDENCIES,
         )
     } else {
         (Purpose::HigherMinimum, "", "")
     };
-    Some(
-        subject.set_unchecked(patch, "spec.minReplicas", wanted.into(), |field| {
-            let pods = count(wanted, "pod");
-            let text = format!("For now, a higher {field}{also} keeps {pods}; {reason}.{warning}");
-            Next::new(Id::RaiseMinReplicas, text)
-                .for_purpose(purpose)
-                .leading_to(wanted)
-        }),
-    )
+
+    let step = subject.set_unchecked(patch, "spec.minReplicas", wanted.into(), |field| {
+        let pods = count(wanted, "pod");
+        let text = format!(
+            "For now, a higher {field}{also} keeps {pods}; {reason}.{warning} After the repair, set {old}."
+        );
+        Next::new(Id::RaiseMinReplicas, text)
+            .for_purpose(purpose)
+            .leading_to(wanted)
+    });
+    Some(if wanted > current && may_be_warming_up(subject) {
+        step.instead(format!("{WARM_UP} Wait until they are warm. {}", step.text))
+    } else {
+        step
+    })
 }
 
 /// Whether most of the pods that should serve by now are throttled, or busy without a metric that shows it.
@@ -97,7 +111,12 @@ fn need(subject: &Subject<'_>) -> Option<Need> {
     let symptoms = &subject.symptoms;
     let current = subject.present.from();
 
-    if are_most_pods_busy(subject) {
+    // Idle pods fail their probes for another reason than their load.
+    let working = symptoms.usage.iter().filter(|pod| pod.has_work()).count();
+    let fail_in_turn =
+        matches!(symptoms.lasting, Some(Lasting::Unready(_))) && 2 * working > symptoms.usage.len();
+
+    if fail_in_turn || are_most_pods_busy(subject) {
         Some(Need::Guessed(current.saturating_mul(2)))
     } else if matches!(symptoms.mismatch, Some(Mismatch::Busy(_))) {
         // More pods don't help while the work is on a few, but those must not be removed.

@@ -16,7 +16,7 @@ use crate::change::Next;
 use crate::evidence::owner;
 use crate::evidence::symptom::START_MAX;
 use crate::evidence::usage;
-use crate::report::symptoms::rollout::StalledRollout;
+use crate::report::symptoms::rollout::{StalledRollout, is_paused};
 use crate::report::symptoms::shortage::with_commonest_reason;
 use crate::report::symptoms::unready::Why;
 use crate::report::symptoms::{MissingPods, added_pods};
@@ -54,15 +54,20 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
     let rollout = StalledRollout::of(subject);
     let of_rollout = rollout.as_ref().map_or(&[][..], |rollout| &rollout.pods);
     let are_of_rollout = names.iter().all(|name| of_rollout.contains(name));
+    let halted = if subject.workload().is_some_and(is_paused) {
+        "paused"
+    } else {
+        "stalled"
+    };
     let mut sentences = vec![format!(
         "{} has {}, and {}{} {what}.",
         subject.name,
         count(symptoms.pods.len() as i64, "pod"),
         all.len(),
         if are_of_rollout {
-            " of a stalled rollout"
+            format!(" of a {halted} rollout")
         } else {
-            ""
+            String::new()
         }
     )];
 
@@ -75,7 +80,7 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
             .push("With OrderedReady, a StatefulSet adds no pod until all are ready.".to_owned());
     }
     if rollout.is_some() && !are_of_rollout {
-        sentences.push(format!("A rollout has stalled with {}.", list(of_rollout)));
+        sentences.push(format!("A rollout has {halted} with {}.", list(of_rollout)));
     }
     if why == Why::Unschedulable {
         sentences.extend(scheduling::node_autoscaler(subject, &names));
@@ -87,7 +92,7 @@ pub(super) fn problem(subject: &Subject<'_>) -> Option<Finding> {
     said = said.also(rollout.is_some(), Id::StalledRollout);
 
     let short = match rollout {
-        Some(_) => "stalled rollout".to_owned(),
+        Some(_) => format!("{halted} rollout"),
         None => symptoms.shortage()?,
     };
     let finding = Finding::of(State::Failing, short, said, Some(next));

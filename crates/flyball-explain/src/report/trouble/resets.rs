@@ -1,5 +1,7 @@
 //! Finds single changes of the replica count that the autoscaler has not made. `writers` judges them.
 
+use std::collections::BTreeSet;
+
 use flyball_core::time::Span;
 
 use super::events;
@@ -18,19 +20,9 @@ const SAME_CHANGE: Span = Span::seconds(10);
 const EDIT_APPLIED: Span = Span::seconds(60);
 
 /// Two events in a row about different ReplicaSets.
-pub(crate) struct RolloutStep<'a> {
+struct RolloutStep<'a> {
     earlier: Event<'a>,
     later: Event<'a>,
-}
-
-impl RolloutStep<'_> {
-    /// How long ago the rollout was under way. If it has emptied the old ReplicaSet, the later event is no part of it.
-    pub(crate) fn age(&self) -> Option<Span> {
-        match self.earlier.replicas_after("to") {
-            Some(0) => self.earlier.age,
-            _ => self.later.age,
-        }
-    }
 }
 
 /// The events in which a Deployment has scaled a ReplicaSet, the newest first.
@@ -41,8 +33,34 @@ fn of_replica_sets<'a>(subject: &Subject<'a>) -> Vec<Event<'a>> {
     events
 }
 
+/// The ReplicaSets that those events name, each once.
+pub(crate) fn replica_sets<'a>(subject: &Subject<'a>) -> BTreeSet<&'a str> {
+    let events = of_replica_sets(subject).into_iter();
+    events.filter_map(|event| event.word_after("set")).collect()
+}
+
+/// When each rollout began, with the name of its ReplicaSet, the oldest first. A start from zero replicas is none.
+pub(crate) fn starts_of_rollouts<'a>(subject: &Subject<'a>) -> Vec<(Span, &'a str)> {
+    let mut events = of_replica_sets(subject);
+    events.reverse();
+    let is_up = |event: &Event<'_>| event.word_after("Scaled") == Some("up");
+
+    let starts = events.iter().enumerate().filter_map(|(index, event)| {
+        let name = event.word_after("set").filter(|_| is_up(event))?;
+        let (other, is_first) = match index {
+            // Earlier events may have expired.
+            0 => (events.get(1).filter(|next| !is_up(next))?, true),
+            _ => (&events[index - 1], has_first_pods(event)),
+        };
+        (is_first && other.word_after("set") != Some(name)).then_some((event.age?, name))
+    });
+    let mut starts: Vec<_> = starts.collect();
+    starts.dedup_by_key(|(_, name)| *name);
+    starts
+}
+
 /// The newest sign of a rollout in those events.
-pub(crate) fn last_rollout<'a>(subject: &Subject<'a>) -> Option<RolloutStep<'a>> {
+fn last_rollout<'a>(subject: &Subject<'a>) -> Option<RolloutStep<'a>> {
     let events = of_replica_sets(subject);
     let mut steps = events.windows(2).map(|pair| RolloutStep {
         later: pair[0],
@@ -119,8 +137,8 @@ pub(super) fn came_with_rollout(subject: &Subject<'_>, change: &Event<'_>) -> bo
     })
 }
 
-/// The newest of those changes for which the autoscaler has no event.
-pub(crate) fn unexplained<'a>(subject: &Subject<'a>) -> Option<Event<'a>> {
+/// Those changes for which the autoscaler has no event, the newest first.
+pub(crate) fn unexplained<'a>(subject: &Subject<'a>) -> Vec<Event<'a>> {
     let own = subject.own_events();
     let writes = events::writes(subject);
     let normal = own.iter().filter(|event| !event.is_warning);
@@ -133,7 +151,8 @@ pub(crate) fn unexplained<'a>(subject: &Subject<'a>) -> Option<Event<'a>> {
     let scaled = subject.scaled_object();
     let may_reach_zero = scaled.is_null() || super::keda::may_reach_zero(scaled);
 
-    of_deployment(subject).into_iter().find(|change| {
+    let mut changes = of_deployment(subject);
+    changes.retain(|change| {
         let to = change.replicas_after("to");
         // KEDA has no event for a pause, or for a return to the minimum.
         let may_be_keda = to == Some(0) && may_reach_zero
@@ -145,7 +164,8 @@ pub(crate) fn unexplained<'a>(subject: &Subject<'a>) -> Option<Event<'a>> {
             || may_be_keda && keda::owner(subject.hpa).is_some();
         let may_have_expired = is_same_change(change.age, Some(LATELY));
         to.is_some() && are_complete && !is_own && !may_have_expired
-    })
+    });
+    changes
 }
 
 pub(crate) fn is_same_change(one: Option<Span>, other: Option<Span>) -> bool {
@@ -168,7 +188,7 @@ pub(super) fn return_to_minimum<'a>(subject: &Subject<'a>) -> Option<Write<'a>> 
 }
 
 /// Whether the creation or an edit of the autoscaler can have caused the write; `None` if their time is not known.
-pub(crate) fn follows_edit(subject: &Subject<'_>, write: &Write<'_>) -> Option<bool> {
+fn follows_edit(subject: &Subject<'_>, write: &Write<'_>) -> Option<bool> {
     Some(subject.age_of_edit()?.0 - write.age?.0 <= EDIT_APPLIED.0)
 }
 

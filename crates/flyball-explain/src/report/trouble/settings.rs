@@ -1,18 +1,18 @@
 //! Next steps for a size that a setting holds: `maxReplicas`, or 0 replicas. The first line names these problems already.
 
-use flyball_core::groups::Class;
 use serde_json::json;
 
 use super::choice::Obstacle;
 use super::subject::Subject;
-use super::{Finding, memory, resets};
-use crate::change::{Next, Purpose, enough};
+use super::{Finding, memory};
+use crate::change::{NeededMaximum, Next, Purpose, enough, needed_maximum};
 use crate::evidence::keda::trigger_index;
 use crate::evidence::memory_metric::is_floor_above_target;
 use crate::evidence::usage;
 use crate::input::gaps::Gap;
 use crate::input::served::Answer;
 use crate::report::symptoms::mismatch::Mismatch;
+use crate::report::symptoms::rollout::Rollout;
 use crate::statement::Id;
 use crate::view::MetricView;
 use crate::words::{Unit, count, resource_amount};
@@ -20,6 +20,7 @@ use crate::words::{Unit, count, resource_amount};
 const MAXIMUM: &str = "spec.maxReplicas";
 /// Ends each advice for a higher maximum, with a space in front.
 pub(super) const DEPENDENCIES: &str = " Databases and other backends must bear that many.";
+pub(super) const WARM_UP: &str = "All pods have just started, and may still be warming up.";
 /// Many programs use so many millicores without any load.
 const TINY_CPU: i64 = 100;
 const AVERAGE: Id = Id::PreferAverageValue;
@@ -119,58 +120,89 @@ fn value_target(subject: &Subject<'_>) -> Option<Next> {
     })
 }
 
+fn needed(subject: &Subject<'_>) -> Option<NeededMaximum> {
+    match subject.case.view {
+        Some(view) => enough(view),
+        None => needed_maximum(subject.view()?),
+    }
+}
+
+/// Why the facts suggest that a higher maximum would only do harm.
+enum Doubt {
+    IdlePods,
+    WarmUp,
+    /// Each higher maximum would fill with more idle pods, and would lead to the next.
+    TinyUsage(String),
+}
+
+fn doubt(subject: &Subject<'_>) -> Option<Doubt> {
+    let winner = subject.view()?.winner()?;
+    if let Some(used) = tiny_cpu_usage(subject, winner) {
+        Some(Doubt::TinyUsage(used))
+    } else if matches!(subject.symptoms.mismatch, Some(Mismatch::Idle { .. })) {
+        Some(Doubt::IdlePods)
+    } else {
+        (winner.unit() == Unit::Cpu && may_be_warming_up(subject)).then_some(Doubt::WarmUp)
+    }
+}
+
+/// The short finding that goes with the step for a higher maximum.
+pub(crate) fn short_finding(subject: &Subject<'_>) -> Option<String> {
+    let replicas = count(needed(subject)?.replicas, "replica");
+    Some(match doubt(subject) {
+        Some(Doubt::IdlePods) => "most pods use almost no CPU".to_owned(),
+        Some(Doubt::WarmUp) => "new pods may be warming up".to_owned(),
+        Some(Doubt::TinyUsage(_)) | None => format!("needs at least {replicas}"),
+    })
+}
+
 fn maximum(subject: &Subject<'_>) -> Option<Next> {
-    let view = subject.case.view?;
+    let view = subject.view()?;
     if is_floor_above_target(view) || subject.lacks(Gap::Metrics) {
         return None;
     }
-    let needed = enough(view)?;
+    let needed = needed(subject)?;
+    let replicas = needed.replicas;
     let otherwise = if_idle(view.winner()?).unwrap_or_default();
 
-    let value = needed.replicas.into();
-    let trial = subject.trial_with(MAXIMUM, &value);
+    let trial = subject.trial_with(MAXIMUM, &replicas.into());
     let delay = trial.and_then(|trial| trial.with_policies().sentence());
     let delay = delay.map(|text| format!(" {text}")).unwrap_or_default();
 
-    let step = subject.set(MAXIMUM, value, |field| {
-        let advice = match subject.symptoms.mismatch {
-            Some(Mismatch::Idle { .. }) => format!(
-                "Only if nothing is stuck, and databases and other backends can bear more, raise {field} to {}.{delay}",
-                needed.replicas
+    let doubt = doubt(subject);
+    let step = subject.set(MAXIMUM, replicas.into(), |field| {
+        let raise = format!(
+            "and databases and other backends can bear more, raise {field} to at least {replicas}.{delay}"
+        );
+        let advice = match &doubt {
+            Some(Doubt::IdlePods) => format!("Only if nothing is stuck, {raise}"),
+            Some(Doubt::WarmUp) => format!("{WARM_UP} Only if their CPU stays this high, {raise}"),
+            Some(Doubt::TinyUsage(used)) => format!(
+                "Each pod uses only {used}. If it uses that even when idle, raise its request. Otherwise {}.{DEPENDENCIES}",
+                needed.advice(field)
             ),
-            _ if may_be_warming_up(subject) => format!(
-                "All pods have just started, and may still be warming up. Only if their CPU stays this high, \
-                 and databases and other backends can bear more, raise {field} to {}.{delay}",
-                needed.replicas
-            ),
-            _ => format!("{}.{delay}{otherwise}{DEPENDENCIES}", needed.advice(field)),
+            None => format!("{}.{delay}{otherwise}{DEPENDENCIES}", needed.advice(field)),
         };
         Next::new(Id::RaiseMaxReplicas, advice)
             .for_purpose(Purpose::HigherMaximum)
-            .leading_to(needed.replicas)
+            .leading_to(replicas)
     });
-
-    // Each higher maximum would fill with more idle pods, and would lead to the next.
-    Some(match tiny_cpu_usage(subject, view.winner()?) {
-        Some(used) => step.instead(format!(
-            "Each pod uses only {used}. If it uses that even when idle, raise its request. Otherwise {}.{DEPENDENCIES}",
-            needed.advice("a maximum of")
-        )),
+    Some(match doubt {
+        Some(_) => step.instead(&step.text),
         None => step,
     })
 }
 
-/// Whether CPU decides, there was a rollout, and no pod is old enough to show the usage after its warm-up.
-fn may_be_warming_up(subject: &Subject<'_>) -> bool {
+/// Whether there was a rollout, and no ready pod is old enough to show the usage after its warm-up.
+pub(super) fn may_be_warming_up(subject: &Subject<'_>) -> bool {
     let view = subject.present;
     let warm = view.inputs.policy.settings.cpu_initialization;
-    let is_young = |pod| usage::age(view, pod).is_some_and(|age| age < warm);
-    let Some(cpu) = view.winner().filter(|metric| metric.unit() == Unit::Cpu) else {
-        return false;
-    };
+    let symptoms = &subject.symptoms;
+    let mut ready = symptoms.pods.iter().filter(|pod| usage::is_ready(pod));
 
-    let pods = view.pods_of(cpu, Class::Counted);
-    !pods.is_empty() && pods.into_iter().all(is_young) && resets::last_rollout(subject).is_some()
+    symptoms.ready() > 0
+        && ready.all(|pod| usage::age(view, pod).is_some_and(|age| age < warm))
+        && !Rollout::all(subject).is_empty()
 }
 
 /// The CPU usage of a pod, if an idle one may use as much, and no limit holds it down.

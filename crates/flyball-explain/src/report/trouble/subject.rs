@@ -3,7 +3,9 @@
 use flyball_api::autoscaling::v2::{HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition};
 use flyball_api::autoscaling::zero::reports_scaling_disabled;
 pub(crate) use flyball_api::json::{items, text};
+use flyball_api::metric_kind::kind::MetricKind;
 use flyball_api::time;
+use flyball_core::behavior::bounds::Limit;
 use flyball_core::time::{Instant, Span};
 use flyball_hpa::reading::group_of;
 use flyball_manifest::change::owner::ControllingOwner;
@@ -19,8 +21,9 @@ use crate::evidence::status::Status;
 use crate::input::edit::last_edit;
 use crate::input::gaps::{Gap, Gaps};
 use crate::report::symptoms::Symptoms;
+use crate::report::symptoms::lasting::Lasting;
 use crate::report::{Case, Report};
-use crate::view::View;
+use crate::view::{MetricView, View};
 
 pub(crate) struct Subject<'a> {
     pub(crate) case: &'a Case<'a>,
@@ -55,6 +58,7 @@ impl<'a> Subject<'a> {
         let raw = subject.object("HorizontalPodAutoscaler", subject.name);
         subject.raw = raw.unwrap_or(&Value::Null);
         subject.symptoms = Symptoms::of(&subject);
+        subject.symptoms.lasting = Lasting::of(&subject);
         subject
     }
 
@@ -78,6 +82,25 @@ impl<'a> Subject<'a> {
     /// Whether a pasted text has left this out.
     pub(crate) fn lacks(&self, gap: Gap) -> bool {
         Gaps::of(self.hpa).has(gap)
+    }
+
+    /// The decision that steps rest on. At the maximum, it doesn't matter that a paste lacks the tolerance.
+    pub(crate) fn view(&self) -> Option<&'a View<'a>> {
+        let status = &self.status;
+        let is_certain = status.gaps.lacks_only_tolerance()
+            && status.has_all_figures()
+            && status.limit() == Some(Limit::Max);
+        self.case
+            .view
+            .or_else(|| is_certain.then_some(self.present))
+    }
+
+    pub(crate) fn kind_of(&self, metric: &MetricView<'_>) -> MetricKind {
+        let manifest = match self.scaled_object() {
+            Value::Null => self.raw,
+            scaled_object => scaled_object,
+        };
+        MetricKind::of(&json!(metric.spec), manifest)
     }
 
     /// The condition of this type, if it is False.
@@ -309,15 +332,20 @@ impl<'a> Subject<'a> {
         )
     }
 
-    /// Who controls an object that a step names, such as `hpa/web`.
+    /// An object that a step names, such as `hpa/web`.
+    pub(super) fn named(&self, object: &str) -> Option<&'a Value> {
+        match object.split_once('/')? {
+            _ if object == self.itself() => Some(self.raw),
+            _ if object == self.target() => self.workload(),
+            ("scaledobject", _) => Some(self.scaled_object()),
+            ("resourcequota", name) => self.object("ResourceQuota", name),
+            _ => None,
+        }
+    }
+
+    /// Who controls such an object.
     pub(crate) fn owner_of(&self, object: &str) -> Option<ControllingOwner<'a>> {
-        ControllingOwner::of(match object.split_once('/')? {
-            _ if object == self.itself() => self.raw,
-            _ if object == self.target() => self.workload()?,
-            ("scaledobject", _) => self.scaled_object(),
-            ("resourcequota", name) => self.object("ResourceQuota", name)?,
-            _ => return None,
-        })
+        ControllingOwner::of(self.named(object)?)
     }
 
     /// The step without its command, if an operator can undo that.
@@ -342,7 +370,10 @@ impl<'a> Subject<'a> {
 
 /// The step with a command of kubectl; without a namespace, that of the context counts.
 pub(crate) fn kubectl(mut next: Next, namespace: &str, words: &[&str]) -> Next {
-    if let ["patch" | "scale" | "edit", object, ..] | ["set" | "rollout", _, object, ..] = words {
+    if let ["patch" | "scale" | "edit", object, ..]
+    | ["set", _, object, ..]
+    | ["rollout", "undo", object, ..] = words
+    {
         next.changed_object = Some((*object).to_owned());
     }
 

@@ -4,12 +4,13 @@ use flyball_api::pod::Pod;
 use flyball_core::groups::Class;
 use flyball_core::time::Span;
 
-use super::Finding;
 use super::choice::Obstacle;
 use super::subject::Subject;
+use super::{Finding, Place};
 use crate::change::Next;
 use crate::evidence::owner::is_own;
 use crate::evidence::usage::{self, names, percent};
+use crate::report::symptoms::busy::PodUsage;
 use crate::state::State;
 use crate::statement::{Id, Statement};
 use crate::view::MetricView;
@@ -127,6 +128,9 @@ fn hot_by(subject: &Subject<'_>, metric: &MetricView<'_>) -> Option<Finding> {
     Some(if are_throttled && view.are_pods_steady() {
         Finding::of(State::Failing, "uneven load; pods at CPU limit", said, next)
             .with_obstacle(Obstacle::MorePodsDontHelp)
+    } else if is_cpu && PodUsage::has_leader(&subject.symptoms.usage) {
+        let text = |text: &str| format!("{text} That is normal for a leader.");
+        Finding::minor(Place::Note, said.reworded(text))
     } else if is_cpu && others < measure.target as f64 {
         Finding::risk("a few pods have most of the load", said, next)
             .with_obstacle(Obstacle::MorePodsDontHelp)

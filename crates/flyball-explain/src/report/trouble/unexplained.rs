@@ -1,4 +1,4 @@
-//! A symptom that no rule explains is a risk. Its sentence has the fact, and no cause.
+//! A symptom that no rule explains is a problem if it lasts, and else a risk. Its sentence has the fact, and no cause.
 
 use std::collections::BTreeSet;
 
@@ -14,10 +14,54 @@ use crate::report::group::Group;
 use crate::report::routine::Routine;
 use crate::report::symptoms::MissingPods;
 use crate::report::symptoms::busy::Unseen;
+use crate::report::symptoms::lasting::Lasting;
 use crate::report::symptoms::mismatch::{LowReading, Mismatch};
+use crate::report::symptoms::restart::Restart;
 use crate::state::State;
 use crate::statement::Id;
-use crate::words::{Unit, ago, count, in_prose, list, number, resource_amount};
+use crate::view::MetricView;
+use crate::words::{Unit, ago, count, in_prose, list, number, resource_amount, rounded};
+
+/// The problem that a lasting symptom is, unless the sync or one of these findings has a problem that covers it.
+pub(super) fn problem(subject: &Subject<'_>, findings: &[(Place, Finding)]) -> Option<Finding> {
+    let symptoms = &subject.symptoms;
+    let lasting = symptoms.lasting?;
+    let states = findings.iter().map(|(_, one)| one.state);
+    let worst = states.fold(subject.sync.explanation.state, State::min);
+
+    // Any problem keeps pods from coming, and so explains a high load. It doesn't explain pods that fail.
+    let is_of_load = matches!(lasting, Lasting::Throttled | Lasting::AboveTarget);
+    if worst == State::Failing || is_of_load && worst < State::Unknown {
+        return None;
+    }
+
+    let (risk, evidence) = match lasting {
+        Lasting::Unready(age) => (
+            unready_pods(subject).or_else(|| recovered_pods(subject))?,
+            format!(
+                " Pods have failed their probes for {}. If they are overloaded, the metric doesn't show that.",
+                rounded(age)
+            ),
+        ),
+        Lasting::Restarts => (restarts(subject)?, " The restarts go on.".to_owned()),
+        Lasting::Throttled => {
+            let is_unseen = matches!(symptoms.mismatch, Some(Mismatch::Busy(_)));
+            let busy = busy_pods(subject).filter(|_| is_unseen);
+            (
+                busy.or_else(|| at_limit(subject, &symptoms.at_cpu_limit, Unit::Cpu))?,
+                " The autoscaler adds no pod for that.".to_owned(),
+            )
+        }
+        Lasting::AboveTarget => (above_target(subject.present.winner()?)?, String::new()),
+    };
+
+    let mut said = risk
+        .said
+        .clone()?
+        .reworded(|text| format!("{text}{evidence}"));
+    said.ids.retain(|id| *id != Id::Doubtful);
+    Some(Finding::of(State::Failing, risk.short, said, risk.next))
+}
 
 /// The risks for the symptoms that are left after these findings.
 pub(super) fn risks(subject: &Subject<'_>, findings: &[(Place, Finding)]) -> Vec<Finding> {
@@ -50,15 +94,19 @@ pub(super) fn risks(subject: &Subject<'_>, findings: &[(Place, Finding)]) -> Vec
     if !is_found(OF_MISSING_PODS) {
         risks.extend(missing_pods(subject));
     }
-    if !is_found(&[Id::ContainerOutOfMemory, Id::PodsUnready]) {
+    let was_killed = symptoms.restarts.iter().any(Restart::is_out_of_memory);
+    if !is_found(&[Id::ContainerOutOfMemory, Id::SymptomRestarts])
+        && (was_killed || !is_found(&[Id::PodsUnready]))
+    {
         risks.extend(restarts(subject).map(|risk| risk.routine(Routine::RareRestarts)));
     }
-    if !is_found(&[Id::ContainerOutOfMemory]) {
+    if !was_killed {
         risks.extend(at_limit(subject, &symptoms.at_memory_limit, Unit::Memory));
     }
     // Whatever keeps pods from coming also keeps the value high.
     if worst > Group::Risk {
-        risks.extend(above_target(subject));
+        let metric = symptoms.above_target;
+        risks.extend(metric.and_then(above_target));
     }
     risks
 }
@@ -269,7 +317,8 @@ fn missing_pods(subject: &Subject<'_>) -> Option<Finding> {
 
 fn restarts(subject: &Subject<'_>) -> Option<Finding> {
     let all = &subject.symptoms.restarts;
-    let last = all.first()?;
+    let killed = all.iter().find(|restart| restart.is_out_of_memory());
+    let last = killed.or_else(|| all.first())?;
     let pods = distinct(all.iter().map(|one| one.pod));
     let symptom = subject.symptoms.of_restarts();
 
@@ -281,22 +330,32 @@ fn restarts(subject: &Subject<'_>) -> Option<Finding> {
         ago(Some(last.age)),
         last.reason
     );
-    let next = Next::new(symptom.id(), "This shows its log before the restart:");
-    let next = subject.kubectl(
-        next,
-        &["logs", last.pod, "-c", last.container, "--previous"],
-    );
-    Some(risk(&symptom, text, &pods, next))
+    let next = if killed.is_some() {
+        let advice = "It ran out of memory. Give it more, or find out why it needs so much. An HPA \
+                      sees only averages, so it can't prevent that. This shows the pod:";
+        let next = Next::new(Id::ContainerOutOfMemory, advice);
+        subject.kubectl(next, &["describe", &format!("pod/{}", last.pod)])
+    } else {
+        let next = Next::new(symptom.id(), "This shows its log before the restart:");
+        subject.kubectl(
+            next,
+            &["logs", last.pod, "-c", last.container, "--previous"],
+        )
+    };
+    let said = next
+        .statement(text)
+        .pods(&pods)
+        .containers(&[last.container]);
+    Some(Finding::risk(symptom.to_string(), said, Some(next)))
 }
 
-fn above_target(subject: &Subject<'_>) -> Option<Finding> {
-    let metric = subject.symptoms.above_target?;
+fn above_target(metric: &MetricView<'_>) -> Option<Finding> {
     let symptom = Symptom::AboveTarget {
         metric: metric.name(),
     };
 
     let text = format!(
-        "The value of {} stays above its target, now at {} times the target, and the last sync added no pod.",
+        "The value of {} stays above its target, now at {} times the target.",
         in_prose(&metric.name()),
         number(metric.ratio()?)
     );

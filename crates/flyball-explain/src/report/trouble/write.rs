@@ -2,14 +2,15 @@
 
 use super::choice::{self, Circumstances, Load, Offer, Origin};
 use super::subject::Subject;
-use super::{
-    Finding, Listed, Place, events, lint, metrics, more_pods, pasted, quota, settings, target,
-};
+use super::{Finding, Listed, Place, events, metrics, more_pods, pasted, quota, settings, target};
+use crate::change::Next;
 use crate::evidence::keda;
+use crate::evidence::writer::advice_for_helm;
+use crate::report::changes::Changes;
 use crate::report::facts::Fact;
 use crate::report::group::Group;
 use crate::report::symptoms::mismatch::Mismatch;
-use crate::report::verdict::{Claim, Grounds};
+use crate::report::verdict::Claim;
 use crate::report::{Report, short};
 use crate::sentences::steps::Step;
 use crate::state::State;
@@ -30,7 +31,8 @@ pub(super) fn report(subject: &Subject<'_>, findings: Vec<(Place, Finding)>) -> 
     report.revise(|grounds| grounds.sync = Some(sync));
 
     let circumstances = circumstances(subject, &findings);
-    let mut offered = add_statements(&mut report, findings, |grounds| &mut grounds.findings);
+    let mut offered = add_statements(&mut report, findings);
+    add_coincidence(subject, &mut report);
     for Offer { step, .. } in &mut offered {
         if let Some(lasting) = subject.through_owner(step) {
             *step = lasting;
@@ -40,7 +42,8 @@ pub(super) fn report(subject: &Subject<'_>, findings: Vec<(Place, Finding)>) -> 
     let chosen = choice::choose(offered, &circumstances, |next| {
         quota::with_room(subject, next)
     });
-    let steps = choice::with_steps_of_sync(chosen, report.next, report.explanation.state);
+    let chosen = chosen.into_iter().map(|next| with_helm(subject, next));
+    let steps = choice::with_steps_of_sync(chosen.collect(), report.next, report.explanation.state);
     report.next = pasted::without_repeated_commands(subject, steps);
     name_fields(subject, &mut report);
 
@@ -51,16 +54,29 @@ pub(super) fn report(subject: &Subject<'_>, findings: Vec<(Place, Finding)>) -> 
     report
 }
 
-impl Report {
-    /// Adds the findings that it doesn't state yet as notes. One that explains a failure becomes the answer.
-    pub fn add_findings(&mut self, findings: Vec<lint::LintFinding>) {
-        let findings = lint::findings(self, findings);
-
-        for offer in add_statements(self, findings, |grounds| &mut grounds.lint) {
-            choice::put_first(&mut self.next, offer.step);
-        }
+/// Says if a failure began soon after a change, unless the answer is about that rollout.
+fn add_coincidence(subject: &Subject<'_>, report: &mut Report) {
+    let answer = &mut report.explanation.answer;
+    if report.explanation.state < State::Unknown
+        && !answer.has(Id::StalledRollout)
+        && let Some(text) = Changes::of(subject).coincidence()
+    {
+        append(answer, Statement::new(Id::FailureAfterChange, text));
     }
+}
 
+/// The step with what Helm needs afterwards. A chart of an autoscaled workload has no replica count.
+fn with_helm(subject: &Subject<'_>, next: Next) -> Next {
+    let advice = next
+        .changed_objects()
+        .find_map(|name| advice_for_helm(subject.named(&name)?, &name));
+    match advice {
+        Some(advice) if next.id != Id::SetReplicasOnce => next.and(&advice),
+        _ => next,
+    }
+}
+
+impl Report {
     /// Makes a problem outside the formula the first line. The answer of the formula becomes the first step.
     fn lead_with(&mut self, said: Statement) {
         let explanation = &mut self.explanation;
@@ -100,18 +116,14 @@ impl Report {
     }
 }
 
-/// Puts each statement in its place and each claim into the list `claims`. Returns the offered steps.
-fn add_statements(
-    report: &mut Report,
-    findings: Vec<(Place, Finding)>,
-    claims: fn(&mut Grounds) -> &mut Vec<Claim>,
-) -> Vec<Offer> {
+/// Puts each statement in its place and each claim into the grounds. Returns the offered steps.
+fn add_statements(report: &mut Report, findings: Vec<(Place, Finding)>) -> Vec<Offer> {
     let mut leading = Vec::new();
     let mut openings = Vec::new();
     let mut listed_leader = None;
     let mut offers = Vec::new();
     for (place, finding) in findings {
-        let claim = finding.claim(place);
+        let mut claim = finding.claim(place);
         let id = finding.id().unwrap_or_default();
         let Finding {
             state,
@@ -141,8 +153,9 @@ fn add_statements(
             let is_in_answer = matches!(place, Place::Alone | Place::Before | Place::After)
                 || place == Place::Risk && is_calm;
 
+            claim.leads = may_lead && leading.is_empty();
             if (is_harm || is_risk) && !(place == Place::First && is_known) {
-                if may_lead && leading.is_empty() {
+                if claim.leads {
                     listed_leader = Some(report.findings.len());
                 }
                 let text = said.text.clone();
@@ -187,7 +200,10 @@ fn add_statements(
 
         offers.extend(next.map(|step| Offer { step, origin }));
         if is_stated {
-            report.revise(|grounds| claims(grounds).push(claim));
+            report.revise(|grounds| match place {
+                Place::Lint => grounds.lint.push(claim),
+                _ => grounds.findings.push(claim),
+            });
         }
     }
 

@@ -164,7 +164,7 @@ fn reset(subject: &Subject<'_>) -> Option<Reset> {
         });
     }
 
-    let change = resets::unexplained(subject)?;
+    let change = *resets::unexplained(subject).first()?;
     let from = change.replicas_after("from")?;
     let to = change.replicas_after("to")?;
     let how = if writers(subject)?.applied_replicas() == Some(to.into()) {
@@ -290,10 +290,11 @@ fn step(subject: &Subject<'_>, manager: Option<&str>) -> Next {
         None if writers(subject).is_some_and(|writers| writers.applying().is_some()) => {
             return Next::new(ID, STOP_APPLYING);
         }
-        None => format!(
-            "Look for spec.replicas in a manifest, for a deploy that replaces the target (such \
-             as `helm upgrade --force`), and for an operator or a second autoscaler. {LAST_FALL}"
-        ),
+        None => "If a deploy has just removed spec.replicas from the manifest, that has set 1 replica \
+                 once, and nothing is left to do. Otherwise look for spec.replicas in a manifest, for \
+                 a deploy that replaces the target (such as `helm upgrade --force`), and for an \
+                 operator or a second autoscaler."
+            .to_owned(),
     };
 
     let next = Next::new(ID, advice);

@@ -150,7 +150,7 @@ fn a_row_has_the_size_and_the_age_of_its_symptom() {
         (KILLED, "3 of 3 pods OOMKilled (27 restarts)"),
         (THROTTLED, "At maximum  8m "),
         (LONG_AT_MAX, "At maximum  30d "),
-        (LONG_AT_MAX, "needs 4 replicas; 1.2x target"),
+        (LONG_AT_MAX, "needs at least 4 replicas; 1.2x target"),
         (Workload { unready: 2, ..CALM }, "  2 of 3 pods not ready\n"),
     ] {
         let text = text_of(workload);

@@ -74,16 +74,13 @@ impl Workload {
     pub(crate) fn report(&self, name: &str) -> Report {
         let mut options = Options::new(Controller::default());
         options.at = Some(Instant(NOW_MS));
-        let mut report = Report::new(&Bundle::new(self.objects(name)), name, &options).unwrap();
 
-        if let Some(rule) = self.lint {
-            let finding = LintFinding {
-                rule,
-                ..LintFinding::default()
-            };
-            report.add_findings(vec![finding]);
-        }
-        report
+        let findings = self.lint.map(|rule| LintFinding {
+            rule,
+            ..LintFinding::default()
+        });
+        options.lint = [(format!("shop/{name}"), Vec::from_iter(findings))].into();
+        Report::new(&Bundle::new(self.objects(name)), name, &options).unwrap()
     }
 
     pub(crate) fn objects(&self, name: &str) -> Vec<Value> {

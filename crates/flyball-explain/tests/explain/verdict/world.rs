@@ -6,7 +6,7 @@ use flyball_core::time::Instant;
 use flyball_explain::input::bundle::Bundle;
 use flyball_explain::input::inputs::Inputs;
 use flyball_explain::input::situation::Memory;
-use flyball_explain::report::{Options, Report};
+use flyball_explain::report::{LintFinding, Options, Report};
 use flyball_hpa::raise;
 use flyball_hpa::settings::Controller;
 use serde_json::{Value, json};
@@ -133,7 +133,12 @@ impl World {
     }
 
     pub(crate) fn report(&self) -> Report {
+        self.report_with(Vec::new())
+    }
+
+    pub(crate) fn report_with(&self, findings: Vec<LintFinding>) -> Report {
         let mut options = Options::new(Controller::default());
+        options.lint = [("default/web".to_owned(), findings)].into();
         options.at = Some(instant(self.now));
         Report::new(&self.bundle(), "web", &options).unwrap()
     }

@@ -51,14 +51,13 @@ pub(super) async fn run(args: &Args) -> crate::Result<()> {
     let history = History::read(args, only.map(String::as_str)).await?;
     let mut options = args.options(release, args.at, args.lists_pods());
     add_activity_of_bundle(&mut options, &bundle);
+    flyball_lint::add_findings(&bundle, &mut options);
 
     let mut reports = Vec::new();
     for key in &wanted {
         options.record = history.newest(key);
         reports.push(Report::new(&bundle, key, &options)?);
     }
-    flyball_lint::add_findings(&bundle, &mut reports);
-
     reports.extend(stopped.into_iter().map(|(_, report)| report));
 
     let is_overview = args.all_namespaces && names.is_empty();

@@ -23,7 +23,6 @@ pub(super) fn notes(view: &View<'_>) -> Vec<Statement> {
         short_window(view),
         fewer_would_exceed(view),
         older_edge(view),
-        full_memory(view),
     ];
     notes.into_iter().flatten().collect()
 }
@@ -178,18 +177,4 @@ fn older_edge(view: &View<'_>) -> Option<Statement> {
         "the ratio is exactly at the edge of the tolerance: Kubernetes 1.32 and earlier would go to {size}"
     );
     Some(Statement::new(Id::BandEdgeMoved, text))
-}
-
-/// How many recommendations the controller keeps, if they are known.
-fn full_memory(view: &View<'_>) -> Option<Statement> {
-    let window = window::length(view, Held::Down);
-    let period = view.situation.sync_period();
-    let kept = view.inputs.history.recommendations().len() as i64;
-    let most = window.0 / period.0.max(1) + 2;
-    let text = format!(
-        "the controller remembers {kept} recommendations, and never more than {most}: one a sync ({}) for a window of {} s, and two",
-        span(period),
-        window.whole_seconds()
-    );
-    (view.knows_history() && kept + 1 >= most).then(|| Statement::new(Id::HistoryBounded, text))
 }

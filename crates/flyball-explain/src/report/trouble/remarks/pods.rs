@@ -11,13 +11,12 @@ use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::{count, list, number, quantity};
 
-/// Pods beyond or below the desired number.
+/// Pods beyond the desired number.
 pub(super) fn number_of_pods(view: &View<'_>) -> Vec<Statement> {
     if view.recommended.is_none() && view.metrics.iter().all(|metric| metric.failure.is_none()) {
         return Vec::new();
     }
 
-    let situation = view.situation;
     let (own, _) = owner::own_and_foreign(view);
     let mut notes = Vec::new();
 
@@ -32,14 +31,6 @@ pub(super) fn number_of_pods(view: &View<'_>) -> Vec<Statement> {
             list(&names(&newest))
         );
         notes.push(Statement::new(Id::SurgePodCounted, text).pods(&names(&newest)));
-    } else if exist < wanted_pods && !situation.pods.is_empty() {
-        let text = format!(
-            "only {} of the {} {}",
-            count(exist, "pod"),
-            count(wanted, "desired replica"),
-            if exist == 1 { "exists" } else { "exist" }
-        );
-        notes.push(Statement::new(Id::FewerPodsThanReplicas, text));
     }
     notes
 }

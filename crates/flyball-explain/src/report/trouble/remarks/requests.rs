@@ -17,13 +17,8 @@ pub(super) fn notes(view: &View<'_>) -> Vec<Statement> {
         .iter()
         .filter(|metric| metric.metric.resource().is_some() && metric.first.is_some())
     {
-        // A status has neither usage nor requests of containers.
-        if metric.samples().is_some() {
-            notes.extend(sidecar(metric, pod));
-        }
         notes.extend(pod_level(metric, pod));
         notes.extend(granted(view, metric));
-        notes.extend(only_one(metric, pod));
     }
     notes
 }
@@ -42,31 +37,6 @@ fn sum(containers: &[PodContainer], resource: &str) -> i64 {
         .iter()
         .filter_map(|container| request(container, resource))
         .fold(0, i64::saturating_add)
-}
-
-fn sidecar(metric: &MetricView<'_>, pod: &Pod) -> Option<Statement> {
-    let is_sidecar = |one: &&PodContainer| one.restart_policy.as_deref() == Some("Always");
-    let sidecars: Vec<_> = pod
-        .spec
-        .init_containers
-        .iter()
-        .filter(is_sidecar)
-        .map(|one| one.name.as_str())
-        .collect();
-    let measure = metric
-        .first
-        .filter(|measure| !sidecars.is_empty() && measure.entries > 0)?;
-    if !metric.is_utilization() || metric.metric.container().is_some() {
-        return None;
-    }
-    let unit = metric.unit();
-    let text = format!(
-        "the usage and the request of the sidecar {} are included: {} of {} per pod",
-        sidecars.join(", "),
-        quantity(measure.usage / measure.entries, unit),
-        quantity(measure.request / measure.entries, unit)
-    );
-    Some(Statement::new(Id::SidecarCounted, text).containers(&sidecars))
 }
 
 fn pod_level(metric: &MetricView<'_>, pod: &Pod) -> Option<Statement> {
@@ -136,23 +106,4 @@ fn granted(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
             .pods(&names)
             .containers(&containers),
     )
-}
-
-fn only_one(metric: &MetricView<'_>, pod: &Pod) -> Option<Statement> {
-    let container = metric.metric.container()?;
-    let others: Vec<_> = pod
-        .spec
-        .containers
-        .iter()
-        .map(|one| one.name.as_str())
-        .filter(|one| *one != &**container)
-        .collect();
-    if others.is_empty() {
-        return None;
-    }
-    let text = format!(
-        "only container {container} is measured; {} isn't",
-        others.join(", ")
-    );
-    Some(Statement::new(Id::ContainerOnly, text).containers(&[container]))
 }

@@ -1,11 +1,9 @@
-//! Traps around what metrics say: values of zero, totals, and percentages that are cut.
+//! Traps around what metrics say: totals, and percentages that are cut.
 
 use flyball_core::metric::Aim;
 use flyball_core::policy::Profile;
 use flyball_hpa::settings::Controller;
 
-use crate::evidence::keda;
-use crate::input::served::Answer;
 use crate::statement::{Id, Statement};
 use crate::view::{MetricView, View};
 use crate::words::{amount, number, span};
@@ -16,33 +14,11 @@ const SMALL_TARGET: i32 = 20;
 pub(super) fn notes(view: &View<'_>) -> Vec<Statement> {
     let mut notes = Vec::new();
     for metric in &view.metrics {
-        notes.extend(zero(view, metric));
         notes.extend(value_target(view, metric));
-        notes.extend(series(metric));
         notes.extend(cut_percent(view, metric));
         notes.extend(read_again(view, metric));
     }
     notes
-}
-
-fn zero(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
-    let total: i64 = match &metric.answer {
-        Answer::Object(value, _) => *value,
-        Answer::External(series) => series
-            .iter()
-            .fold(0, |sum, one| sum.wrapping_add(one.value)),
-        _ => return None,
-    };
-    let name = metric.name();
-    // With KEDA, 0 is the usual value while there is no work.
-    let at_minimum = view.verdict.to == Some(view.inputs.policy.min())
-        && keda::owner(&view.situation.hpa).is_none();
-    if total == 0 && at_minimum && view.winner.is_none_or(|winner| winner == metric.index) {
-        let text =
-            format!("{name} is served and is exactly 0; if that can't be, look at its query");
-        return Some(Statement::new(Id::MetricReadsZero, text));
-    }
-    None
 }
 
 /// A Value target is multiplied by the ready pods at every sync, so it only settles when the metric itself falls.
@@ -74,18 +50,6 @@ fn value_target(view: &View<'_>, metric: &MetricView<'_>) -> Option<Statement> {
         )
         .field(metric.target_path()),
     )
-}
-
-fn series(metric: &MetricView<'_>) -> Option<Statement> {
-    let Answer::External(series) = &metric.answer else {
-        return None;
-    };
-    let text = format!(
-        "the query of {} finds {} series, and their values are added",
-        metric.name(),
-        series.len()
-    );
-    (series.len() > 1).then(|| Statement::new(Id::SeveralSeriesSummed, text))
 }
 
 /// Utilization is a whole percent. That matters if the lost fraction changes the replica count.
