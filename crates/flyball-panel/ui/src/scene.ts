@@ -1,9 +1,11 @@
 // Everything that the page shows, and how an address contains it: the scenario by name or as text, the changes of the controls, the pinned run,
 // and the visible part.
 
+import { sha256 } from '@noble/hashes/sha2.js'
+import { bytesToHex } from '@noble/hashes/utils.js'
+
 import type { Changes, Json } from './api'
 import { isControl } from './controls'
-import { sha256 } from './sha256'
 
 export interface Scene {
   /** The name of a preset; null for another text. */
@@ -136,9 +138,12 @@ function whole(text: string): number {
   return Number(text)
 }
 
-/** Made of the decoded parts, because some programs encode an address in another way when it is copied. */
+/**
+ * Made of the decoded parts, because some programs encode an address in another way when it is copied. Browsers have SHA-256 too, but not on a
+ * page that comes over plain HTTP.
+ */
 function checksum(address: URLSearchParams): string {
-  return sha256(new TextEncoder().encode(address.toString())).slice(0, 8)
+  return bytesToHex(sha256(new TextEncoder().encode(address.toString()))).slice(0, 8)
 }
 
 /** Text is written as it is, everything else as JSON. */
