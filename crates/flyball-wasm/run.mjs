@@ -2,7 +2,7 @@
 // Each line in is a scenario's text as a JSON string; each line out is its result.
 import { readFileSync, writeSync } from "node:fs";
 
-const { instance } = await WebAssembly.instantiate(readFileSync(process.argv[2]));
+const { instance } = await WebAssembly.instantiate(readFileSync(process.argv[2]), { page: { progress() {} } });
 const { memory, reserve, simulate, result } = instance.exports;
 
 for (const line of readFileSync(0, "utf8").split("\n").filter(Boolean)) {

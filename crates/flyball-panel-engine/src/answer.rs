@@ -5,7 +5,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use flyball_manifest::yaml;
+use flyball_api::json::items;
+use flyball_manifest::{Problem, yaml};
 use flyball_sim::engine::figures::capacity::{Capacity, overload_words};
 use flyball_sim::engine::figures::usage::{Usage, stays_overloaded, waits};
 use flyball_sim::engine::figures::yardstick::Yardstick;
@@ -15,9 +16,12 @@ use flyball_sim::engine::world::World;
 use flyball_sim::output::pod_details;
 use flyball_sim::output::pod_details::Alike;
 use flyball_sim::output::report::{Report, SyncReport};
+use flyball_sim::scenario::assumptions::Assumption;
+use flyball_sim::scenario::read::Document;
 use flyball_sim::tune::study::backlog::FixedBacklog;
 use flyball_trace::text;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use crate::causes::Causes;
 use crate::control::{self, Changes, Setting};
@@ -25,8 +29,9 @@ use crate::difference::Difference;
 use crate::means::Means;
 use crate::otherwise::Otherwise;
 use crate::overload::Overload;
-use crate::prepared::{Prepared, Trouble};
+use crate::prepared::Prepared;
 use crate::table;
+use crate::target::Target;
 
 /// **Bound:** syncs of an autoscaler in a response, in addition to those that changed the replica
 /// count. It keeps responses below 300 KB, because moving a slider requests many of them.
@@ -44,6 +49,9 @@ pub(crate) struct Question {
     /// The changes of a second run, for a comparison.
     #[serde(default)]
     other: Option<Changes>,
+    /// The scenario of the second run, if it is another one.
+    #[serde(default)]
+    other_text: Option<String>,
     /// Whether the load is the recorded cpu of pods, which can't exceed their limits.
     #[serde(default)]
     recorded: bool,
@@ -65,13 +73,16 @@ pub(crate) struct DecisionQuestion {
 /// The response.
 #[derive(Debug, Serialize)]
 pub(crate) struct RunResponse {
-    /// The control for the first metric's average, and its value without the changes.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    average_target: Option<(&'static str, f64)>,
-    /// The scenario with the changes.
-    text: String,
+    /// The sliders for the targets of each workload, with their values without the changes.
+    targets: Vec<Vec<Target>>,
+    /// The text with the changes; `None` if it can't have them.
+    text: Option<String>,
+    /// What the scenario says about itself.
+    description: Value,
+    /// What the run assumes, with the changes.
+    assumed: Vec<String>,
     /// The values of the controls.
-    controls: BTreeMap<&'static str, Setting>,
+    controls: BTreeMap<String, Setting>,
     /// Problems of the scenario. If there are any, `run` is `None`.
     problems: Vec<Trouble>,
     /// The run.
@@ -86,9 +97,26 @@ pub(crate) struct RunResponse {
     outcomes: Vec<Outcome>,
 }
 
+/// A problem in the text.
+#[derive(Debug, Serialize)]
+struct Trouble {
+    /// The line, from 1; 0 if the problem belongs to the whole text.
+    line: usize,
+    /// The column in characters, from 1.
+    column: usize,
+    /// The path of the field.
+    field: String,
+    /// What is wrong.
+    message: String,
+    /// What to do.
+    advice: String,
+}
+
 /// The results of one autoscaler that the web UI shows first.
 #[derive(Debug, Serialize)]
 struct Outcome {
+    /// The index of the workload that has the autoscaler's manifest, for the names of its controls.
+    workload: usize,
     /// Of the time above the target.
     causes: Causes,
     #[serde(flatten)]
@@ -126,6 +154,8 @@ pub(crate) struct Figures {
 #[derive(Debug, Serialize)]
 pub struct Explained {
     line: String,
+    /// The time of the decision, in the unit of the times in its steps.
+    at_ms: i64,
     steps: Vec<String>,
     /// The pods of the target; empty if they are not known.
     pods: Vec<Alike>,
@@ -133,10 +163,10 @@ pub struct Explained {
 }
 
 impl Question {
-    /// The world of the second run. Its problems were already reported when it was the first.
-    pub(crate) fn pinned(&self) -> Option<World> {
-        let prepared = Prepared::of(&self.text, self.other.as_ref()?);
-        prepared.runnable.ok().map(|(_, world)| world)
+    /// The second run. Its problems were already reported when it was the first.
+    pub(crate) fn pinned(&self) -> Option<(Document, World)> {
+        let text = self.other_text.as_ref().unwrap_or(&self.text);
+        Prepared::of(text, self.other.as_ref()?).runnable.ok()
     }
 
     pub(crate) fn yardstick(&self, prepared: &Prepared) -> Yardstick {
@@ -169,14 +199,38 @@ pub(crate) fn capacity(
     Capacity::of(world, autoscaler, yardstick).ok()
 }
 
+/// Whether the autoscalers of two runs have the same metrics, so that those of one can judge both.
+pub(crate) fn is_comparable(one: &World, other: &World) -> bool {
+    let sources = |world: &World| {
+        let autoscalers = world.autoscalers.iter();
+        let sources = autoscalers.map(|it| {
+            let metrics = it.policy.metrics.iter();
+            (
+                it.target,
+                metrics.map(|it| it.source.clone()).collect::<Vec<_>>(),
+            )
+        });
+        sources.collect::<Vec<_>>()
+    };
+    sources(one) == sources(other)
+}
+
+/// The indices of the workloads that have an autoscaler.
+pub(crate) fn scaled_workloads(scenario: &Value) -> impl Iterator<Item = usize> {
+    let workloads = items(&scenario["workloads"]).enumerate();
+    workloads.filter_map(|(index, it)| (!it["hpa"].is_null()).then_some(index))
+}
+
 /// Responds to a request of the web UI.
 pub(crate) fn answer(question: &Question) -> RunResponse {
     let prepared = Prepared::of(&question.text, &question.changes);
     let yardstick = question.yardstick(&prepared);
     let mut answer = RunResponse {
         controls: control::settings(&prepared.value),
-        average_target: prepared.average_target,
+        targets: prepared.targets,
         text: prepared.text,
+        description: prepared.value["description"].clone(),
+        assumed: [prepared.pasted.notes, assumed(&prepared.value)].concat(),
         problems: Vec::new(),
         run: None,
         other: None,
@@ -185,64 +239,24 @@ pub(crate) fn answer(question: &Question) -> RunResponse {
         outcomes: Vec::new(),
     };
 
-    let other = question
-        .pinned()
-        .map(|world| (Recording::of(&world), world));
-    match prepared.runnable {
-        Ok((_, own)) => {
-            let mut world = own.clone();
-            if let Some((_, other)) = &other {
-                measure_by(&mut world, other);
-            }
-            let recording = Recording::of(&world);
-            let report = Report::of(&world, &recording);
-
-            let outcome = |index| {
-                let measure = other.as_ref().map_or(&own, |(_, world)| world);
-                let capacity = capacity(measure, index, &yardstick);
-                let figures = |recording: &Recording, world: &World| {
-                    let capacity = capacity.as_ref()?;
-                    let time = 0..world.end + 1;
-                    let replay = Replay::of_recording(world, recording, index);
-                    Some(Figures::of(replay.usage(world, capacity, time)))
-                };
-                let own_figures = figures(&recording, &own);
-                let usage = own_figures.as_ref().map(|it| &it.usage);
-                let pinned = other.as_ref().map(|(_, world)| world);
-                Outcome {
-                    overload: capacity.as_ref().zip(usage).map_or_else(
-                        Overload::default,
-                        |(capacity, usage)| {
-                            Overload::of(&own, &recording, &report, index, capacity, usage)
-                        },
-                    ),
-                    means: capacity
-                        .as_ref()
-                        .and_then(|it| Means::of(&own, pinned, index, it)),
-                    rollouts: own.workloads[own.autoscalers[index].target]
-                        .rollouts
-                        .clone(),
-                    backlog: FixedBacklog::of(&own, index).map(|it| it.reason()),
-                    causes: Causes::of(&own, &recording, &report, index),
-                    otherwise: otherwise(&report, &recording, index),
-                    figures: own_figures,
-                    other: other.as_ref().and_then(|(it, world)| figures(it, world)),
-                }
-            };
-            answer.outcomes = (0..own.autoscalers.len()).map(outcome).collect();
+    let pinned = question.pinned();
+    let pinned = pinned.as_ref().map(|run| (run, Recording::of(&run.1)));
+    match &prepared.runnable {
+        Ok(run) => {
+            let (report, outcomes) = outcomes(run, pinned.as_ref(), &yardstick);
             answer.run = Some(report);
+            answer.outcomes = outcomes;
         }
         Err(problems) => {
             // A problem of another workload may have the same field.
-            let workloads = prepared.value["workloads"].as_array();
-            if workloads.is_some_and(|workloads| workloads.len() == 1) {
-                mark(&mut answer.controls, &problems);
+            if items(&prepared.value["workloads"]).count() == 1 {
+                mark(&mut answer.controls, problems);
             }
-            answer.problems = problems;
+            answer.problems = problems.iter().cloned().map(Trouble::of).collect();
         }
     }
 
-    answer.other = other.map(|(recording, world)| Report::of(&world, &recording));
+    answer.other = pinned.map(|((_, world), recording)| Report::of(world, &recording));
     if let (Some(run), Some(other)) = (&answer.run, &answer.other) {
         answer.differences = Difference::between(run, other);
     }
@@ -255,8 +269,88 @@ pub(crate) fn answer(question: &Question) -> RunResponse {
     answer
 }
 
+fn assumed(scenario: &Value) -> Vec<String> {
+    let rise = Assumption::of_load(scenario).map(|it| it.text);
+    let startup = Assumption::of_startup(scenario);
+    let startup =
+        startup.map(|it| format!("{}; set the real start-up time if you know it", it.text));
+    rise.into_iter().chain(startup).collect()
+}
+
+/// The report of a run, and the results of each of its autoscalers.
+fn outcomes(
+    run: &(Document, World),
+    pinned: Option<&(&(Document, World), Recording)>,
+    yardstick: &Yardstick,
+) -> (Report, Vec<Outcome>) {
+    let (document, own) = run;
+    let pinned_world = pinned.map(|((_, world), _)| world);
+    let measure = pinned_world.filter(|it| is_comparable(own, it));
+
+    let mut world = own.clone();
+    if let Some(measure) = measure {
+        measure_by(&mut world, measure);
+    }
+    let recording = Recording::of(&world);
+    let report = Report::of(&world, &recording);
+
+    let outcome = |(index, workload)| {
+        let capacity_in = |world| capacity(measure.unwrap_or(world), index, yardstick);
+        let figures = |recording, world| {
+            let capacity = capacity_in(world)?;
+            let replay = Replay::of_recording(world, recording, index);
+            Some(Figures::of(replay.usage(
+                world,
+                &capacity,
+                0..world.end + 1,
+            )))
+        };
+
+        let capacity = capacity_in(own);
+        let own_figures = figures(&recording, own);
+        let usage = own_figures.as_ref().map(|it| &it.usage);
+        Outcome {
+            workload,
+            overload: capacity
+                .as_ref()
+                .zip(usage)
+                .map_or_else(Overload::default, |(capacity, usage)| {
+                    Overload::of(own, &recording, &report, index, capacity, usage)
+                }),
+            means: capacity
+                .as_ref()
+                .and_then(|it| Means::of(run, pinned.map(|(run, _)| *run), index, it)),
+            rollouts: own.workloads[own.autoscalers[index].target]
+                .rollouts
+                .clone(),
+            backlog: FixedBacklog::of(own, index).map(|it| it.reason()),
+            causes: Causes::of(own, &recording, &report, index),
+            otherwise: otherwise(&report, &recording, index),
+            figures: own_figures,
+            other: pinned.and_then(|((_, world), recording)| figures(recording, world)),
+        }
+    };
+    let outcomes = scaled_workloads(document.value())
+        .enumerate()
+        .map(outcome)
+        .collect();
+    (report, outcomes)
+}
+
+impl Trouble {
+    fn of(problem: Problem) -> Self {
+        Self {
+            line: problem.line,
+            column: problem.column,
+            field: problem.field,
+            message: problem.message,
+            advice: problem.advice,
+        }
+    }
+}
+
 /// Adds the problems to the controls whose values they are about.
-fn mark(controls: &mut BTreeMap<&'static str, Setting>, problems: &[Trouble]) {
+fn mark(controls: &mut BTreeMap<String, Setting>, problems: &[Problem]) {
     for problem in problems {
         let control = control::of_field(&problem.field).and_then(|name| controls.get_mut(name));
         if let Some(setting) = control {
@@ -319,7 +413,9 @@ pub(crate) fn explain(question: &DecisionQuestion) -> Option<Explained> {
     let recording = Recording::of(&world);
     let syncs = recording.syncs.get(question.autoscaler)?;
     let decided = syncs.iter().find(|decided| decided.at == question.at)?;
+    let minimum = world.autoscalers[question.autoscaler].policy.min();
     Some(Explained {
+        line: text::line_with_minimum(&decided.record, minimum),
         pods: pod_details::call(&world, &recording, question.autoscaler, question.at),
         ..Explained::of(&decided.record)
     })
@@ -349,6 +445,7 @@ impl Explained {
         let steps = text::steps(record).to_string();
         Self {
             line: text::line(record).to_string(),
+            at_ms: record.at_ms,
             steps: steps.lines().map(|step| step.trim().to_owned()).collect(),
             pods: Vec::new(),
             conditions: record.conditions.clone(),

@@ -77,7 +77,7 @@ struct Setting {
 }
 
 /// Searches for the autoscaler of the first workload, which the controls change as well.
-pub(crate) fn search(question: &Question) -> AdviceResponse {
+pub(crate) fn search(question: &Question, _go_on: &mut dyn FnMut(u8) -> bool) -> AdviceResponse {
     let found = found(question).map(Box::new);
     found.map_or_else(|why| AdviceResponse::Problem(why.0), AdviceResponse::Found)
 }
@@ -116,7 +116,7 @@ fn found(question: &Question) -> Result<Found, InputError> {
             new: flyball_manifest::change::patched(today, fields)?,
         };
         Ok::<_, InputError>(Setting {
-            changes: control::tuned(&question.changes, fields),
+            changes: control::tuned(&question.changes, 0, fields),
             fields: fields.clone(),
             figures: Figures::of(usage.clone()),
             patch: patch::text(&change),

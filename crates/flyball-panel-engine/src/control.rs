@@ -4,16 +4,18 @@
 use std::collections::BTreeMap;
 
 use flyball_api::InputError;
-use flyball_manifest::keda;
-use flyball_sim::scenario::read::Document;
+use flyball_manifest::{field, keda};
+use flyball_sim::scenario::read::{Document, FIELDS};
 use flyball_sim::scenario::scaled::{scaled, written};
 use flyball_sim::scenario::unit::Seconds;
 use flyball_workloads::load::curve::amount;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use crate::target::Target;
+
 /// New values by the names of controls; null removes the field. A field of the autoscaler without a
-/// control has its path as the name, such as `spec.metrics`.
+/// control has its path as the name, such as `spec.metrics`. For any workload but the first, its index comes before the name: `1.startup`.
 pub(crate) type Changes = BTreeMap<String, Value>;
 
 /// The name of the change that has the fields of a better setting. It is applied before the
@@ -234,53 +236,103 @@ pub(crate) struct Setting {
 /// # Errors
 /// A text that describes which change is not possible and why.
 pub(crate) fn apply(document: &mut Document, changes: &Changes) -> Result<(), InputError> {
+    let mut by_workload = BTreeMap::<usize, Changes>::new();
+    for (name, value) in changes {
+        let indexed = name.split_once('.');
+        let indexed = indexed.and_then(|(index, name)| Some((index.parse().ok()?, name)));
+        let (workload, name) = indexed.unwrap_or((0, name));
+        let own = by_workload.entry(workload).or_default();
+        own.insert(name.to_owned(), value.clone());
+    }
+
+    let mut all = by_workload.iter();
+    all.try_for_each(|(workload, changes)| apply_to(document, *workload, changes))
+}
+
+fn apply_to(document: &mut Document, workload: usize, changes: &Changes) -> Result<(), InputError> {
+    let full = |path: &str| full_path(workload, path);
     if let Some(fields) = changes.get(TUNED) {
         let fields = serde_json::from_value(fields.clone()).map_err(InputError::new)?;
-        let patched =
-            flyball_manifest::change::patched(&document.value()["workloads"][0]["hpa"], &fields)?;
-        document.try_set("hpa", patched)?;
+        let hpa = &document.value()["workloads"][workload]["hpa"];
+        let patched = flyball_manifest::change::patched(hpa, &fields)?;
+        document.try_set(&full("hpa"), patched)?;
     }
 
     for (name, value) in changes.iter().filter(|(name, _)| *name != TUNED) {
         if name.starts_with("spec.") {
-            document.try_set(&format!("hpa.{name}"), value.clone())?;
+            let is_amount = name.ends_with(".averageValue") && value.is_number();
+            let form = if is_amount { Form::Amount } else { Form::Plain };
+            document.try_set(&full(&format!("hpa.{name}")), form.written(value)?)?;
         } else if CONTROLS.iter().all(|control| control.name != name) {
             return Err(format!("there is no control {name}").into());
         }
     }
 
-    let own = document.value()["workloads"][0]["load"]["cpu"].clone();
     for control in &CONTROLS {
-        let Some(value) = changes.get(control.name) else {
+        let own = &document.value()["workloads"][workload];
+        // The user may have set it for other files, or for an earlier text.
+        let value = changes.get(control.name);
+        let Some(value) = value.filter(|_| control.lack(own).is_none()) else {
             continue;
         };
         let mut written = control.form.written(value)?;
         if control.form == Form::Traffic {
-            written = as_high_as(&written, &own);
+            written = as_high_as(&written, &own["load"]["cpu"]);
         }
 
         // The stabilization window of the manifest takes precedence over the controller's, so that
         // one is changed if it exists.
-        if control.name == "window" && !written.is_null() && has_window(document.value()) {
-            document.try_set(DOWN_WINDOW, value.clone())?;
+        if control.name == "window" && !written.is_null() && !own_window(own).is_null() {
+            document.try_set(&full(DOWN_WINDOW), value.clone())?;
         } else {
-            document.try_set(control.path, written)?;
+            document.try_set(&full(control.path), written)?;
         }
     }
 
     Ok(())
 }
 
-/// The changes with these fields of the autoscaler, and without the controls that would undo them.
-pub(crate) fn tuned(changes: &Changes, fields: &BTreeMap<String, Value>) -> Changes {
+/// The name of a control of the workload with this index.
+pub(crate) fn for_workload(workload: usize, name: &str) -> String {
+    match workload {
+        0 => name.to_owned(),
+        _ => format!("{workload}.{name}"),
+    }
+}
+
+/// Whether a field is one of the whole scenario.
+fn is_shared(path: &str) -> bool {
+    FIELDS.iter().any(|field| path.starts_with(field))
+}
+
+fn full_path(workload: usize, path: &str) -> String {
+    if is_shared(path) {
+        path.to_owned()
+    } else {
+        format!("workloads[{workload}].{path}")
+    }
+}
+
+/// A quantity or a number as a number.
+pub(crate) fn number(written: &Value) -> Option<f64> {
+    Some(amount(written).ok()? as f64 / 1e9)
+}
+
+/// The changes with these fields of a workload's autoscaler, and without the controls that would undo them.
+pub(crate) fn tuned(
+    changes: &Changes,
+    workload: usize,
+    fields: &BTreeMap<String, Value>,
+) -> Changes {
     let mut changes = changes.clone();
     for (field, value) in fields {
-        changes.retain(|name, _| name != field && Some(&**name) != of_field(field));
-        if name(field) == "downWindow" {
-            changes.remove("window");
+        let control = of_field(field);
+        let window = (control == Some("downWindow")).then_some("window");
+        for name in [Some(&**field), control, window].into_iter().flatten() {
+            changes.remove(&for_workload(workload, name));
         }
-        let all = changes.entry(TUNED.to_owned()).or_insert_with(|| json!({}));
-        if let Some(all) = all.as_object_mut() {
+        let all = changes.entry(for_workload(workload, TUNED));
+        if let Some(all) = all.or_insert_with(|| json!({})).as_object_mut() {
             all.insert(field.clone(), value.clone());
         }
     }
@@ -289,12 +341,8 @@ pub(crate) fn tuned(changes: &Changes, fields: &BTreeMap<String, Value>) -> Chan
 
 const DOWN_WINDOW: &str = "hpa.spec.behavior.scaleDown.stabilizationWindowSeconds";
 
-fn has_window(scenario: &Value) -> bool {
-    !own_window(scenario).is_null()
-}
-
-fn own_window(scenario: &Value) -> &Value {
-    &scenario["workloads"][0]["hpa"]["spec"]["behavior"]["scaleDown"]["stabilizationWindowSeconds"]
+fn own_window(workload: &Value) -> &Value {
+    &workload["hpa"]["spec"]["behavior"]["scaleDown"]["stabilizationWindowSeconds"]
 }
 
 /// A load of this shape that begins with the same amount as the scenario's own.
@@ -322,15 +370,6 @@ fn first_amount(curve: &Value) -> Option<f64> {
     Some(nano as f64)
 }
 
-/// The name under which [`Changes`] has a field of the autoscaler.
-pub(crate) fn name(field: &str) -> &str {
-    // The sliders for these only take numbers, and no quantities.
-    if field.ends_with("averageValue") {
-        return field;
-    }
-    of_field(field).unwrap_or(field)
-}
-
 /// The control of a field of the first workload, or of one of its manifests.
 pub(crate) fn of_field(field: &str) -> Option<&'static str> {
     let field = field.strip_prefix("workloads[0].").unwrap_or(field);
@@ -343,51 +382,59 @@ pub(crate) fn of_field(field: &str) -> Option<&'static str> {
     CONTROLS.iter().find(is_of).map(|control| control.name)
 }
 
-/// The control for the first metric's average, with its value. Before any change, that gives a slider its range.
-pub(crate) fn average_target(scenario: &Value) -> Option<(&'static str, f64)> {
-    let mut controls = CONTROLS.iter().filter(|it| it.form == Form::Amount);
-    controls.find_map(|it| {
-        Some((
-            it.name,
-            it.form.shown(scenario.pointer(&it.pointer())?).as_f64()?,
-        ))
-    })
-}
-
 /// The states of all controls for a scenario.
-pub(crate) fn settings(scenario: &Value) -> BTreeMap<&'static str, Setting> {
-    let shown = CONTROLS.iter().map(|control| {
-        let written = scenario.pointer(&control.pointer());
-        let value = match written {
-            _ if control.name == "window" && has_window(scenario) => own_window(scenario).clone(),
-            Some(written) => control.form.shown(written),
-            // This can't fail, because it is a constant in this file.
-            None => serde_json::from_str(control.unset).unwrap_or_default(),
-        };
-        let is_set = written.is_some();
-        let problem = None;
-        (
-            control.name,
-            Setting {
-                value,
-                is_set,
-                problem,
-                idle: control.idle(&scenario["workloads"][0]),
-            },
-        )
-    });
-    shown.collect()
+pub(crate) fn settings(scenario: &Value) -> BTreeMap<String, Setting> {
+    let mut settings = BTreeMap::new();
+    let workloads = scenario["workloads"].as_array().map_or(0, Vec::len);
+    for index in 0..workloads.clamp(1, crate::prepared::WORKLOADS_MAX) {
+        // Each autoscaler can have its own window.
+        let is_own = |it: &&Control| index == 0 || !is_shared(it.path) || it.name == "window";
+        for control in CONTROLS.iter().filter(is_own) {
+            settings.insert(
+                for_workload(index, control.name),
+                control.setting(scenario, index),
+            );
+        }
+    }
+
+    for target in Target::all(scenario).into_iter().flatten() {
+        settings.entry(target.control).or_insert(Setting {
+            value: target.value.into(),
+            is_set: true,
+            problem: None,
+            idle: None,
+        });
+    }
+    settings
 }
 
 impl Control {
-    fn idle(&self, workload: &Value) -> Option<&'static str> {
-        let spec = &workload["hpa"]["spec"];
-        let has_tolerance = |way: &str| !spec["behavior"][way]["tolerance"].is_null();
+    fn setting(&self, scenario: &Value, index: usize) -> Setting {
+        let workload = &scenario["workloads"][index];
+        let written = scenario.pointer(&field::pointer(&full_path(index, self.path)));
+        let value = match written {
+            _ if self.name == "window" && !own_window(workload).is_null() => {
+                own_window(workload).clone()
+            }
+            Some(written) => self.form.shown(written),
+            // This can't fail, because it is a constant in this file.
+            None => serde_json::from_str(self.unset).unwrap_or_default(),
+        };
+        Setting {
+            value,
+            is_set: written.is_some(),
+            problem: None,
+            idle: self.lack(workload).or_else(|| self.overridden(workload)),
+        }
+    }
 
+    /// Why the workload doesn't have the field.
+    fn lack(&self, workload: &Value) -> Option<&'static str> {
+        let spec = &workload["hpa"]["spec"];
         match self.name {
             _ if workload.is_null() => None,
             _ if self.path.starts_with("hpa.") && workload["hpa"].is_null() => {
-                Some("The first workload has no autoscaler.")
+                Some("The workload has no autoscaler.")
             }
             _ if self.path.starts_with("hpa.")
                 && workload["hpa"]["kind"] == keda::SCALED_OBJECT =>
@@ -400,6 +447,16 @@ impl Control {
             "traffic" if workload["load"]["cpu"].is_null() => {
                 Some("The load is not CPU: change it in the scenario's text.")
             }
+            _ => None,
+        }
+    }
+
+    /// Why a flag of the controller has no effect on the workload.
+    fn overridden(&self, workload: &Value) -> Option<&'static str> {
+        let spec = &workload["hpa"]["spec"];
+        let has_tolerance = |way: &str| !spec["behavior"][way]["tolerance"].is_null();
+
+        match self.name {
             "tolerance" if has_tolerance("scaleUp") && has_tolerance("scaleDown") => {
                 Some("behavior sets both tolerances, so the flag has no effect.")
             }
@@ -408,15 +465,6 @@ impl Control {
             }
             _ => None,
         }
-    }
-
-    fn pointer(&self) -> String {
-        let path = self.path.replace(['.', '['], "/").replace(']', "");
-        let is_own = ["controller/", "duration", "seed"]
-            .iter()
-            .any(|own| path.starts_with(own));
-        let parent = if is_own { "" } else { "/workloads/0" };
-        format!("{parent}/{path}")
     }
 }
 
@@ -451,10 +499,7 @@ impl Form {
             Self::Plain => written.clone(),
             Self::Time => serde_json::from_value::<Seconds>(written.clone())
                 .map_or(Value::Null, |seconds| json!(seconds.0)),
-            Self::Cores | Self::Amount => {
-                let nano = amount(written);
-                nano.map_or(Value::Null, |nano| json!(nano as f64 / 1e9))
-            }
+            Self::Cores | Self::Amount => json!(number(written)),
             Self::Traffic => TRAFFIC
                 .iter()
                 .find(|(_, load)| {

@@ -48,7 +48,8 @@ pub(crate) fn of(question: &Question) -> Option<BTreeMap<&str, Vec<Option<Point>
     }
 
     // As in the results beside the curves, a pinned run sets the capacity.
-    let pinned = run.pinned();
+    let pinned = run.pinned().map(|(_, pinned)| pinned);
+    let pinned = pinned.filter(|it| answer::is_comparable(&world, it));
     let capacity = answer::capacity(pinned.as_ref().unwrap_or(&world), autoscaler, &yardstick)?;
 
     let point = |name: &String, value: &Value| {

@@ -25,7 +25,10 @@ fn decoded<'d, D: Deserializer<'d>>(from: D) -> Result<Vec<u8>, D::Error> {
 
 /// A problem of a file in one line, with its place and what to do.
 pub(crate) fn sentence(file: &str, problem: &Problem) -> String {
-    let place = format!("{file}, line {}", problem.line);
+    let place = match problem.line {
+        0 => file.to_owned(),
+        line => format!("{file}, line {line}"),
+    };
     let parts = [&place, &problem.field, &problem.message];
     let parts = parts.into_iter().filter(|part| !part.is_empty());
     let said = parts.cloned().collect::<Vec<_>>().join(": ");

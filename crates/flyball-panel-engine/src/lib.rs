@@ -29,7 +29,8 @@ mod preset;
 mod route;
 mod service;
 mod table;
+mod target;
 
 pub use answer::Explained;
 pub use preset::{Preset, presets, scenario_data, scenarios};
-pub use route::{Refusal, respond};
+pub use route::{Refusal, respond, respond_with_progress};

@@ -2,18 +2,20 @@
 //! problems with their places. It refuses what is too large for a page.
 
 use flyball_api::InputError;
-use flyball_manifest::objects::Contents;
-use flyball_manifest::{Problem, yaml};
+use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::{Fault, Node, Problem, yaml};
 use flyball_sim::engine::figures::old_targets::OldTargets;
-use flyball_sim::engine::world::World;
-use flyball_sim::scenario::Scenario;
+use flyball_sim::engine::timing::without_means;
+use flyball_sim::engine::world::{Autoscaler, World};
 use flyball_sim::scenario::load_argument::Wish;
+use flyball_sim::scenario::of_manifests::problems::placed;
 use flyball_sim::scenario::of_manifests::{self, Missing};
 use flyball_sim::scenario::read::Document;
-use serde::Serialize;
+use flyball_sim::scenario::{BuildError, Scenario};
 use serde_json::Value;
 
 use crate::control::{self, Changes};
+use crate::target::Target;
 
 /// **Bound:** syncs of all autoscalers of a scenario together: a week with a sync each 15 s.
 /// `flyball simulate` has no such limit.
@@ -21,64 +23,69 @@ const SYNCS_MAX: i64 = 40_320;
 
 /// **Bound:** workloads of a scenario, and days of all their loads together. The panel can share
 /// its process with a cluster, so a request must not take much memory.
-const WORKLOADS_MAX: usize = 30;
+pub(crate) const WORKLOADS_MAX: usize = 30;
 const LOAD_DAYS_MAX: i64 = 200;
 
-/// A problem in the text.
-#[derive(Debug, PartialEq, Serialize)]
-pub(crate) struct Trouble {
-    /// The line, from 1; 1 if the problem belongs to the whole text.
-    line: usize,
-    /// The column in characters, from 1.
-    column: usize,
-    /// The path of the field.
-    pub(crate) field: String,
-    /// What is wrong.
-    pub(crate) message: String,
-    /// What to do.
-    advice: String,
-}
+/// Problems in the text that the user sees. One without a place has the line 0.
+type Problems = Vec<Problem>;
 
 /// A scenario with its changes.
 pub(crate) struct Prepared {
-    pub(crate) text: String,
+    /// The text with the changes; `None` if it can't have them, because it has manifests or can't be read.
+    pub(crate) text: Option<String>,
     /// Its content; null if it can't be read.
     pub(crate) value: Value,
-    /// See [`control::average_target`].
-    pub average_target: Option<(&'static str, f64)>,
+    /// The sliders for the targets of each workload, with their values before the changes.
+    pub(crate) targets: Vec<Vec<Target>>,
     /// The targets before the changes.
     pub(crate) old_targets: OldTargets,
-    pub(crate) runnable: Result<(Document, World), Vec<Trouble>>,
+    /// Empty if the text is a scenario.
+    pub(crate) pasted: Pasted,
+    pub(crate) runnable: Result<(Document, World), Problems>,
+}
+
+/// Manifests that a scenario was made of.
+#[derive(Default)]
+pub(crate) struct Pasted {
+    pub(crate) objects: Vec<Object>,
+    /// What was assumed for the scenario.
+    pub(crate) notes: Vec<String>,
 }
 
 impl Prepared {
     pub(crate) fn of(text: &str, changes: &Changes) -> Self {
-        let refused = |text: &str, problems| Self {
-            text: text.to_owned(),
+        Self::changed(text, changes).unwrap_or_else(|problems| Self {
+            text: None,
             value: Value::Null,
-            average_target: None,
+            targets: Vec::new(),
             old_targets: OldTargets::default(),
+            pasted: Pasted::default(),
             runnable: Err(problems),
-        };
-        let mut document = match scenario_or_manifests(text) {
-            Ok(document) => document,
-            Err(problems) => return refused(text, problems),
-        };
-        let average_target = control::average_target(document.value());
+        })
+    }
+
+    fn changed(text: &str, changes: &Changes) -> Result<Self, Problems> {
+        let (mut document, pasted) = scenario_or_manifests(text)?;
+        let targets = Target::all(document.value());
         let old_targets = OldTargets::of(&document);
-        if let Err(why) = control::apply(&mut document, changes) {
-            return refused(text, vec![Trouble::whole(why.0)]);
-        }
-        let text = document.text();
-        // The places of problems must match the text that the web UI will show.
-        let world = world(&document).or_else(|_| world(&read(&text)?));
-        Self {
-            value: document.value().clone(),
-            average_target,
-            old_targets,
-            runnable: world.map(|world| (document, world)),
+        control::apply(&mut document, changes).map_err(|why| problem("", why.0))?;
+
+        let text = pasted.objects.is_empty().then(|| document.text());
+        let world = world(&document).map_err(|problems| match &text {
+            Some(text) => in_scenario(text, problems),
+            None => {
+                let place = |it| placed(&pasted.objects, document.value(), it).1;
+                problems.iter().map(place).collect()
+            }
+        });
+        Ok(Self {
             text,
-        }
+            value: document.value().clone(),
+            targets,
+            old_targets,
+            pasted,
+            runnable: world.map(|world| (document, world)),
+        })
     }
 
     /// The scenario and its world, or the first problem.
@@ -88,97 +95,128 @@ impl Prepared {
 
     /// The scenario before the controls change it. It may have problems.
     pub(crate) fn unchanged(text: &str) -> Result<Document, InputError> {
-        scenario_or_manifests(text).map_err(first)
+        Ok(scenario_or_manifests(text).map_err(first)?.0)
     }
 }
 
-fn first(problems: Vec<Trouble>) -> InputError {
+fn first(problems: Problems) -> InputError {
     let first = problems.into_iter().next();
     first.map_or_else(String::new, |it| it.message).into()
 }
 
-fn scenario_or_manifests(text: &str) -> Result<Document, Vec<Trouble>> {
+fn scenario_or_manifests(text: &str) -> Result<(Document, Pasted), Problems> {
     // Scenarios come first, because each step of a slider reads one.
-    read(text).or_else(|problems| read(&pasted(text).unwrap_or(Err(problems))?))
-}
+    let problems = match read(text) {
+        Ok(document) => return Ok((document, Pasted::default())),
+        Err(problems) => problems,
+    };
 
-/// If the text has manifests, a scenario in which their traffic triples; `None` if the text is a
-/// scenario.
-fn pasted(text: &str) -> Option<Result<String, Vec<Trouble>>> {
     let contents = Contents::read("this text", text.as_bytes());
-    if !contents
-        .objects
-        .iter()
-        .any(|object| !object.kind.is_empty())
-    {
-        return None;
+    if contents.objects.iter().all(|it| it.kind.is_empty()) {
+        Err(problems)
+    } else if contents.problems.is_empty() {
+        tripled(contents.objects)
+    } else {
+        Err(contents.problems)
     }
-    let no_files = |_: &str| Err(String::new());
-    let threefold = Wish::parse("x3", &no_files).ok()?;
-    let made = of_manifests::scenario(&contents.objects, &[threefold]);
-    Some(match made {
-        Ok(made) => Ok(yaml::write(&made.scenario)),
-        Err(Missing::Refused(problems)) => Err(troubles(
-            problems.into_iter().map(|(_, problem)| problem).collect(),
-        )),
-        Err(missing) => Err(vec![Trouble::whole(missing.to_string())]),
-    })
 }
 
-fn read(text: &str) -> Result<Document, Vec<Trouble>> {
+/// A scenario in which the traffic of these manifests triples.
+fn tripled(objects: Vec<Object>) -> Result<(Document, Pasted), Problems> {
+    let no_files = |_: &str| Err(String::new());
+    let threefold = Wish::parse("x3", &no_files).map_err(|why| problem("", why.to_string()))?;
+    let made = of_manifests::scenario(&objects, &[threefold]).map_err(|missing| match missing {
+        Missing::Refused(problems) => problems.into_iter().map(|(_, problem)| problem).collect(),
+        missing => problem("", missing.to_string()),
+    })?;
+
+    let document = read(&yaml::write(&made.scenario))?;
+    let notes = [
+        vec!["there is no load yet: the traffic triples".to_owned()],
+        made.notes,
+    ]
+    .concat();
+    Ok((document, Pasted { objects, notes }))
+}
+
+fn read(text: &str) -> Result<Document, Problems> {
     let no_files =
         |_: &str| Err("the web UI can't open files: write the points into the scenario".to_owned());
-    Document::read(text.as_bytes(), &no_files).map_err(|refused| troubles(refused.0))
+    Document::read(text.as_bytes(), &no_files).map_err(|refused| refused.0)
 }
 
-/// The world of a scenario, unless it is too large for the panel.
-fn small_world(scenario: &Scenario) -> Result<World, InputError> {
-    if scenario.workloads.len() > WORKLOADS_MAX || scenario.load_days() > LOAD_DAYS_MAX {
-        return Err(format!(
-            "the web UI takes up to {WORKLOADS_MAX} workloads, and {LOAD_DAYS_MAX} days \
-             of all loads together: use flyball simulate"
-        )
-        .into());
+/// The problems with their places in the changed `text`, whose lines differ from those that were read.
+fn in_scenario(text: &str, problems: Problems) -> Problems {
+    let again = read(text).and_then(|document| world(&document)).err();
+    let mut problems = again.unwrap_or(problems);
+
+    if let Ok(root) = Node::of_file(text.as_bytes()) {
+        for problem in problems
+            .iter_mut()
+            .filter(|it| it.line == 0 && !it.field.is_empty())
+        {
+            let place = root.place_of(&problem.field);
+            problem.line = place.line;
+            problem.column = place.column;
+        }
     }
-    let world = scenario.world().map_err(InputError::new)?;
-    Ok(flyball_sim::engine::timing::without_means(world))
+    problems
 }
 
 /// The world of a scenario, or its problems.
-pub(crate) fn world(document: &Document) -> Result<World, Vec<Trouble>> {
-    let scenario = document.scenario().map_err(|refused| troubles(refused.0))?;
-    let world = small_world(&scenario).map_err(|why| vec![Trouble::whole(why.0)])?;
-    let syncs = |autoscaler: &flyball_sim::engine::world::Autoscaler| {
-        i64::from(world.end) / i64::from(autoscaler.period.max(1))
-    };
+pub(crate) fn world(document: &Document) -> Result<World, Problems> {
+    let scenario = document.scenario().map_err(|refused| refused.0)?;
+    if scenario.workloads.len() > WORKLOADS_MAX || scenario.load_days() > LOAD_DAYS_MAX {
+        let why = format!(
+            "the web UI takes up to {WORKLOADS_MAX} workloads, and {LOAD_DAYS_MAX} days \
+             of all loads together: use flyball simulate"
+        );
+        return Err(problem("workloads", why));
+    }
+    // The slider next to the text shows it in percent.
+    if let Some(tolerance) = scenario.controller.tolerance.filter(|it| *it > 1.0) {
+        let fraction = tolerance / 100.0;
+        let why = format!("the tolerance is a fraction: write {fraction} for {tolerance}%");
+        return Err(problem("controller.tolerance", why));
+    }
+
+    let world = scenario.world().map_err(|why| unbuilt(&scenario, &why))?;
+    let syncs = |it: &Autoscaler| i64::from(world.end) / i64::from(it.period.max(1));
     if world.autoscalers.iter().map(syncs).sum::<i64>() > SYNCS_MAX {
         let why = format!(
             "the run has more than {SYNCS_MAX} syncs: shorten duration, or use flyball simulate"
         );
-        return Err(vec![Trouble::whole(why)]);
+        return Err(problem("duration", why));
     }
-    Ok(world)
+    Ok(without_means(world))
 }
 
-fn troubles(problems: Vec<Problem>) -> Vec<Trouble> {
-    let trouble = |problem: Problem| Trouble {
-        line: problem.line,
-        column: problem.column,
-        field: problem.field,
-        message: problem.message,
-        advice: problem.advice,
-    };
-    problems.into_iter().map(trouble).collect()
-}
-
-impl Trouble {
-    fn whole(message: String) -> Self {
-        Self {
-            line: 1,
-            column: 1,
-            field: String::new(),
-            message,
-            advice: String::new(),
+fn unbuilt(scenario: &Scenario, why: &BuildError) -> Problems {
+    let field = match why {
+        BuildError::Target { autoscaler, .. } => {
+            let name = autoscaler.rsplit('/').next().unwrap_or_default();
+            let mut workloads = scenario.workloads.iter();
+            let index = workloads.position(|it| it.hpa["metadata"]["name"] == name);
+            format!(
+                "workloads[{}].hpa.spec.scaleTargetRef.name",
+                index.unwrap_or(0)
+            )
         }
-    }
+        BuildError::Manifest { index, .. } => format!("workloads[{index}]"),
+        BuildError::Load(_) => "workloads".to_owned(),
+    };
+    problem(&field, why.to_string())
+}
+
+/// A problem whose place is not known yet.
+fn problem(field: &str, message: String) -> Problems {
+    vec![Problem {
+        line: 0,
+        column: 1,
+        object: String::new(),
+        field: field.to_owned(),
+        fault: Fault::Unreadable,
+        message,
+        advice: String::new(),
+    }]
 }

@@ -29,6 +29,15 @@ pub enum Refusal {
 
 /// Answers a request. `route` is a name such as `simulate` or `export/csv`.
 pub fn respond(route: &str, request: Value) -> Result<Response, Refusal> {
+    respond_with_progress(route, request, &mut |_| true)
+}
+
+/// [`respond`], during which a search calls `go_on` with each new percentage of its progress. It ends early if that returns false.
+pub fn respond_with_progress(
+    route: &str,
+    request: Value,
+    go_on: &mut dyn FnMut(u8) -> bool,
+) -> Result<Response, Refusal> {
     const YAML: &str = "application/yaml";
     match route {
         "presets" => json(&preset::presets(None)),
@@ -37,7 +46,7 @@ pub fn respond(route: &str, request: Value) -> Result<Response, Refusal> {
         "curves" => json(&curves::of(&read(request)?).ok_or(Refusal::NotFound)?),
         "explain" => json(&paste::explain(&read(request)?)),
         "service" => json(&service::read(&read(request)?)),
-        "better" => json(&better::search(&read(request)?)),
+        "better" => json(&better::search(&read(request)?, go_on)),
         "export/csv" => text("text/csv; charset=utf-8", answer::csv(&read(request)?)),
         "export/hpa" => text(YAML, answer::autoscalers(&read(request)?)),
         "export/link" => text(YAML, link::scenario(&read(request)?)),

@@ -12,15 +12,15 @@ use flyball_explain::input::export::manifests::manifests_of_bundle;
 use flyball_manifest::change::owner::copy_owner;
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::read::FileOrigin;
-use flyball_manifest::resolve::{Resolved, read as reader};
+use flyball_manifest::resolve::{Resolved, Scaler, read as reader};
 use flyball_manifest::yaml;
 use flyball_sim::loads::Reading;
-use flyball_sim::scenario::assumptions::Assumption;
 use flyball_sim::scenario::fit::RecordingFit;
 use flyball_sim::scenario::load_argument::arrivals::QueueArgument;
 use flyball_sim::scenario::load_argument::doubts::LoadDoubts;
 use flyball_sim::scenario::load_argument::{Wish, Wishes};
 use flyball_sim::scenario::measured_cpu::MeasuredCpu;
+use flyball_sim::scenario::of_manifests::problems::{MADE, placed};
 use flyball_sim::scenario::of_manifests::{self, Missing};
 use flyball_sim::scenario::read::{Document, Refused};
 use flyball_sim::scenario::recorded::recorded_pods;
@@ -42,7 +42,10 @@ pub(crate) struct Question {
     files: Vec<File>,
     /// As `--load`, in addition to the exports among the files.
     load: Option<String>,
+    /// One of the response's `autoscalers`. Default: all
+    autoscaler: Option<String>,
     column: Option<String>,
+    replicas: Option<String>,
     unit: Option<String>,
     factor: Option<f64>,
     /// As the flags for a queue. With the time of a job, `load` or the export is its arrivals.
@@ -56,6 +59,8 @@ pub(crate) struct Question {
 pub(crate) struct ServiceResponse {
     /// What each file was taken for.
     roles: Vec<Role>,
+    /// The names of the autoscalers in the manifests.
+    autoscalers: Vec<String>,
     /// The scenario as YAML; `None` if there are problems.
     text: Option<String>,
     /// Whether its load is the recorded cpu of pods, which can't exceed their limits.
@@ -174,10 +179,11 @@ impl ServiceResponse {
             let read = Document::read(&file.bytes, &open);
             let document = read.map_err(|refused| sentences(&file.name, &refused))?;
             self.understood.extend_from_slice(document.notes());
-            return self.finish(&file.name, document);
+            return self.finish(document, |refused| sentences(&file.name, refused));
         }
 
-        let (objects, periods) = self.objects(question)?;
+        let (mut objects, periods) = self.objects(question)?;
+        self.choose(&mut objects, question.autoscaler.as_deref());
         let wishes = self.wishes(question, &objects)?;
         let mut made =
             of_manifests::scenario(&objects, &wishes).map_err(|missing| match missing {
@@ -191,16 +197,13 @@ impl ServiceResponse {
             })?;
         self.assumed.extend_from_slice(&made.notes);
 
-        // "Better settings" is about the first autoscaler.
-        if let Some(first) = Resolved::of_objects(&objects).scalers.first() {
-            copy_owner(
-                &objects[first.manifest].value,
-                &mut made.scenario["workloads"][0]["hpa"],
-            );
+        for (index, scaler) in Resolved::of_objects(&objects).scalers.iter().enumerate() {
+            let hpa = &mut made.scenario["workloads"][index]["hpa"];
+            copy_owner(&objects[scaler.manifest].value, hpa);
         }
 
         let document = made.document(&wishes);
-        let mut document = document.map_err(|refused| sentences("the scenario", &refused))?;
+        let mut document = document.map_err(|refused| sentences(MADE, &refused))?;
 
         for (path, value) in periods.changes(document.value(), &mut self.assumed) {
             document.set(&path, value).map_err(|why| vec![why])?;
@@ -213,12 +216,16 @@ impl ServiceResponse {
                 .map_err(|why| vec![why])?;
         }
 
-        let rise = Assumption::of_load(document.value());
-        self.assumed.extend(rise.map(|it| it.text));
         self.assumed
             .extend(LoadDoubts::of(document.value(), &wishes).warnings);
 
-        let document = self.finish("the scenario", document)?;
+        let scenario = document.value().clone();
+        let document = self.finish(document, |Refused(problems)| {
+            let problems = problems.iter().map(|it| placed(&objects, &scenario, it));
+            problems
+                .map(|(name, it)| file::sentence(&name, &it))
+                .collect()
+        })?;
         self.contradiction = contradiction(&document, &wishes);
         Ok(document)
     }
@@ -237,12 +244,37 @@ impl ServiceResponse {
         Ok((objects, periods))
     }
 
+    /// Lists the autoscalers, and removes all but the `wanted` one, if the objects have that.
+    fn choose(&mut self, objects: &mut Vec<Object>, wanted: Option<&str>) {
+        let scalers = Resolved::of_objects(objects).scalers;
+        let name = |scaler: &Scaler| {
+            let name = objects[scaler.manifest].name();
+            let namespace = scaler.namespace.as_ref();
+            namespace.map_or_else(|| name.to_owned(), |it| format!("{it}/{name}"))
+        };
+        self.autoscalers = scalers.iter().map(name).collect();
+
+        let named = scalers.iter().zip(&self.autoscalers);
+        let others: Vec<_> = named
+            .filter(|(_, name)| Some(name.as_str()) != wanted)
+            .collect();
+        if others.len() < scalers.len() {
+            let others = others
+                .iter()
+                .flat_map(|(it, _)| [Some(it.manifest), it.hpa]);
+            let others: Vec<_> = others.collect();
+            let mut indices = 0..;
+            objects.retain(|_| !others.contains(&indices.next()));
+        }
+    }
+
     fn wishes(&mut self, question: &Question, objects: &[Object]) -> Result<Vec<Wish>, Problems> {
         let exports = question.with(Role::Load).map(|file| file.name.clone());
         let mut texts: Vec<_> = exports.collect();
         let mut reading = Reading::default();
         if !texts.is_empty() {
             reading.columns.extend(question.column.clone());
+            reading.replicas.clone_from(&question.replicas);
             reading.unit.clone_from(&question.unit);
             reading.factor = question.factor.filter(|factor| *factor > 0.0);
         }
@@ -281,9 +313,12 @@ impl ServiceResponse {
     }
 
     /// Checks the scenario, shortens it to what the web UI can run, and describes its workloads.
-    fn finish(&mut self, name: &str, mut document: Document) -> Result<Document, Problems> {
-        let scenario = document.scenario();
-        let scenario = scenario.map_err(|refused| sentences(name, &refused))?;
+    fn finish(
+        &mut self,
+        mut document: Document,
+        in_words: impl Fn(&Refused) -> Problems,
+    ) -> Result<Document, Problems> {
+        let scenario = document.scenario().map_err(|refused| in_words(&refused))?;
         if scenario.duration.0 > SECONDS_MAX {
             let week = Seconds(SECONDS_MAX).to_string().into();
             document.set("duration", week).map_err(|why| vec![why])?;
@@ -294,11 +329,6 @@ impl ServiceResponse {
         let scaled = scenario.workloads.iter().filter(|it| !it.hpa.is_null());
         let described = scaled.map(|workload| describe(&workload.deployment, &workload.hpa));
         self.understood.splice(0..0, described);
-
-        let startup = Assumption::of_startup(document.value());
-        let advice = "set the real start-up time if you know it";
-        self.assumed
-            .extend(startup.map(|it| format!("{}; {advice}", it.text)));
         Ok(document)
     }
 }

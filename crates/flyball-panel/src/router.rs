@@ -1,8 +1,10 @@
 //! The routes, and the limits for simultaneous simulations.
 
+use std::convert::Infallible;
 use std::io;
 use std::sync::Arc;
 
+use axum::body::Body;
 use axum::extract::{DefaultBodyLimit, FromRequestParts, Query, State};
 use axum::http::header::CONTENT_TYPE;
 use axum::http::request::Parts;
@@ -15,16 +17,13 @@ use flyball_panel_engine::{Preset, Refusal};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, mpsc};
 
 use crate::live::{self, Live};
 use crate::{guard, page};
 
-/// **Bound:** the size of a request. Scenarios with a week of measured load have about 100 KB.
-const BODY_MAX: usize = 1 << 20;
-
-/// **Bound:** the size of a request with dropped files.
-const FILES_MAX: usize = 24 << 20;
+/// **Bound:** the size of a request. The page takes files of 16 MiB, and a request can have their scenario twice, for a pinned run.
+const BODY_MAX: usize = 48 << 20;
 
 /// **Bound:** simultaneous simulations. With one, there is a processor left for a controller in the
 /// same process. Requests that the page has cancelled are not started.
@@ -100,12 +99,10 @@ fn router(sights: Sights, options: &Options) -> Router {
         curves: Turns::new(SEARCHES_MAX),
     };
 
-    let with_files = || post(ask).layer(DefaultBodyLimit::max(FILES_MAX));
     Router::new()
         .route("/api/presets", get(presets))
         .route("/api/about", get(about))
-        .route("/api/explain", with_files())
-        .route("/api/service", with_files())
+        .route("/api/better", post(search))
         .route("/api/{*route}", post(ask))
         .route("/api/live", get(look))
         .route("/api/live/decision", get(live_decision))
@@ -155,7 +152,6 @@ impl Offer {
 async fn ask(State(panel): State<Panel>, uri: Uri, Json(request): Json<Value>) -> Response {
     let route = uri.path().trim_start_matches("/api/").to_owned();
     let turns = match route.as_str() {
-        "better" => &panel.searches,
         "curves" => &panel.curves,
         _ => &panel.runs,
     };
@@ -165,6 +161,33 @@ async fn ask(State(panel): State<Panel>, uri: Uri, Json(request): Json<Value>) -
         Err(why) => (StatusCode::UNPROCESSABLE_ENTITY, why.to_string()).into_response(),
     };
     turns.run(respond).await
+}
+
+/// Passes a search to the engine. The response has a line for each percent of its progress, and then one with `+` and the result, or with
+/// `-` and why there is none. The search ends if the page closes the response.
+async fn search(State(panel): State<Panel>, Json(request): Json<Value>) -> Response {
+    // It has at most 102 lines.
+    let (lines, mut received) = mpsc::unbounded_channel();
+    let work = move || {
+        let mut go_on = |percent: u8| lines.send(format!("{percent}\n")).is_ok();
+        let last = match flyball_panel_engine::respond_with_progress("better", request, &mut go_on)
+        {
+            Ok(response) => format!("+{}", response.text),
+            Err(why) => format!("-{why}"),
+        };
+        // Nobody may be waiting any more.
+        let _ = lines.send(last);
+        Response::default()
+    };
+    tokio::spawn(async move { panel.searches.run(work).await });
+
+    let next = move |context: &mut std::task::Context<'_>| {
+        received
+            .poll_recv(context)
+            .map(|line| line.map(Ok::<_, Infallible>))
+    };
+    let body = Body::from_stream(futures::stream::poll_fn(next));
+    ([(CONTENT_TYPE, "text/plain; charset=utf-8")], body).into_response()
 }
 
 /// Live decisions are only available with the token.

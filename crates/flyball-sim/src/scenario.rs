@@ -165,13 +165,26 @@ pub struct Workload {
 }
 
 /// The time that a new pod takes to become ready.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 #[serde(untagged)]
 pub enum Startup {
     /// From its creation until it is ready. Its containers start immediately.
     Ready(Wait),
     /// The time of each stage.
     Stages(Stages),
+}
+
+/// By hand, because the error of an untagged enum doesn't say what is wrong.
+impl<'de> Deserialize<'de> for Startup {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let written = Value::deserialize(deserializer)?;
+        let startup = if written.is_object() || written.is_array() {
+            Stages::deserialize(written).map(Self::Stages)
+        } else {
+            Wait::deserialize(written).map(Self::Ready)
+        };
+        startup.map_err(serde::de::Error::custom)
+    }
 }
 
 /// The stages of a new pod.

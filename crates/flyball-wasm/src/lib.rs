@@ -5,6 +5,7 @@
 use std::cell::RefCell;
 
 use flyball_api::InputError;
+use flyball_panel_engine::respond_with_progress;
 use flyball_sim::engine::recording::Recording;
 use flyball_sim::output::report::Report;
 use flyball_sim::scenario::read::Document;
@@ -14,6 +15,16 @@ thread_local! {
     /// The scenario's text, then the result.
     static TEXT: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
 }
+
+#[cfg(target_arch = "wasm32")]
+#[link(wasm_import_module = "page")]
+unsafe extern "C" {
+    /// Tells the page how many percent of a search are done.
+    safe fn progress(percent: u32);
+}
+
+#[cfg(not(target_arch = "wasm32"))]
+const fn progress(_percent: u32) {}
 
 /// Makes room for the text of a scenario and returns where it has to be written.
 #[unsafe(no_mangle)]
@@ -46,7 +57,12 @@ pub extern "C" fn respond() -> usize {
 fn response(text: &str) -> String {
     let (route, request) = text.split_once('\n').unwrap_or((text, "null"));
     let request = serde_json::from_str(request).map_err(Into::into);
-    match request.and_then(|request| flyball_panel_engine::respond(route, request)) {
+    // The page stops a search by ending its worker.
+    let mut go_on = |percent: u8| {
+        progress(percent.into());
+        true
+    };
+    match request.and_then(|request| respond_with_progress(route, request, &mut go_on)) {
         Ok(response) => format!("+{}", response.text),
         Err(why) => format!("-{why}"),
     }

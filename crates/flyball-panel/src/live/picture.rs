@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 /// Seconds that are shown after the latest decision. Without them it would have no width.
 const TAIL_SECONDS: i32 = 1;
 
-/// The values of one sync for the metric that determined the replica count.
+/// The values of one sync for the metric in the chart.
 #[derive(Clone, Copy, Default)]
 struct Measured<'r> {
     metric: &'r str,
@@ -33,9 +33,12 @@ pub(super) fn of(records: &[DecisionRecord]) -> Option<Value> {
     let second = |record: &DecisionRecord| ((record.at_ms - start.0) / 1000) as i32;
     let end = second(last) + TAIL_SECONDS;
 
+    // A line has one metric: the last one that determined the replica count.
+    let mut latest = records.iter().rev();
+    let leading = latest.find_map(|it| it.recommendation?.metric).unwrap_or(0);
     let measured: Vec<_> = records
         .iter()
-        .map(|record| (second(record), Measured::of(record)))
+        .map(|record| (second(record), Measured::of(record, leading)))
         .collect();
     let decided = |(record, (at, measured)): (&DecisionRecord, &(i32, Measured<'_>))| Decided {
         at: *at,
@@ -143,11 +146,7 @@ fn autoscaler(
 }
 
 impl<'r> Measured<'r> {
-    fn of(record: &'r DecisionRecord) -> Self {
-        let leading = record
-            .recommendation
-            .and_then(|found| found.metric)
-            .unwrap_or(0);
+    fn of(record: &'r DecisionRecord, leading: usize) -> Self {
         let mut measured = Self {
             metric: record
                 .metrics

@@ -1,11 +1,14 @@
 //! Makes a scenario from a running autoscaler: its manifests, and the replica count, the load and
 //! the flags in its decisions. The start-up time of pods is not known.
 
+use std::collections::BTreeMap;
+
 use flyball_api::InputError;
 use flyball_core::policy::Settings;
 use flyball_manifest::change::owner::copy_owner;
+use flyball_sim::scenario::of_manifests::measured::{MeasuredLoad, Readings};
 use flyball_trace::record::DecisionRecord;
-use flyball_trace::step::{Band, Step};
+use flyball_trace::step::{Band, Measure, Step};
 use serde_json::{Map, Value, json};
 
 use super::picture;
@@ -36,28 +39,33 @@ pub(super) fn of(
         return Err("only autoscalers of a Deployment can be simulated".into());
     }
 
-    let loads = seen
+    let mut measuring = seen
         .iter()
-        .filter_map(|record| Some((record, Load::of(record)?)));
-    let loads: Vec<_> = loads.collect();
-    let (Some((first, _)), Some((last, Load { metric, band, .. }))) = (loads.first(), loads.last())
-    else {
-        return Err(
-            "no decision has measured CPU or memory yet, so there is no load to simulate".into(),
-        );
+        .filter_map(|record| Some((record, measures(record).next()?.2)));
+    let Some((first, band)) = measuring.next() else {
+        return Err("no sync has measured a metric yet, so there is no load to simulate".into());
     };
+    let last = measuring.next_back().map_or(first, |(record, _)| record);
 
     let second = |record: &DecisionRecord| (record.at_ms - first.at_ms) / 1000;
-    let steps = loads
-        .iter()
-        .map(|(record, load)| json!([second(record), format!("{}m", load.usage_milli)]));
-    let steps: Vec<_> = steps.collect();
+    let mut readings = BTreeMap::<usize, Readings>::new();
+    // After an edit of the autoscaler, an index can mean another metric.
+    for record in seen {
+        let is_current = |index: usize| name(record, index) == name(last, index);
+        for (index, measure, _) in measures(record).filter(|it| is_current(it.0)) {
+            let reading = (second(record), measure.usage_milli);
+            readings.entry(index).or_default().push(reading);
+        }
+    }
+    let MeasuredLoad { load, left_out } = MeasuredLoad::of(&hpa, &target, &readings);
+    let subject = format!("The load that Live has seen for {}.", super::name(last));
+    let description = [vec![subject], left_out].concat().join(" ");
 
     // The manifest has the present replica count, but the load begins with the first decision.
     target["spec"]["replicas"] = json!(first.from);
 
     let mut scenario = json!({
-        "description": "The recent load of a running autoscaler.",
+        "description": description,
         // Ten more minutes show the end of a stabilization window.
         "duration": format!("{}s", second(last) + 600),
         "controller": {
@@ -66,7 +74,7 @@ pub(super) fn of(
             "profile": last.profile,
         },
         "workloads": [{
-            "load": {(*metric): {"steps": steps}},
+            "load": load,
             "deployment": as_applied(target),
             "hpa": as_applied(hpa),
         }],
@@ -79,32 +87,23 @@ pub(super) fn of(
     Ok(flyball_manifest::yaml::write(&scenario))
 }
 
-/// The usage of the first resource metric in a decision.
-struct Load<'r> {
-    metric: &'r str,
-    usage_milli: i64,
-    band: &'r Band,
+/// What each metric of a decision has read, with the metric's index.
+fn measures(record: &DecisionRecord) -> impl Iterator<Item = (usize, &Measure, &Band)> {
+    record.steps.iter().filter_map(|step| match step {
+        Step::Ratio {
+            metric,
+            measure,
+            band,
+            ..
+        } => Some((*metric, measure, band)),
+        _ => None,
+    })
 }
 
-impl<'r> Load<'r> {
-    fn of(record: &'r DecisionRecord) -> Option<Self> {
-        record.steps.iter().find_map(|step| match step {
-            Step::Ratio {
-                metric,
-                measure,
-                band,
-                ..
-            } => {
-                let metric = record.metrics.get(*metric)?;
-                (metric.kind == "Resource").then_some(Self {
-                    metric: &metric.name,
-                    usage_milli: measure.usage_milli,
-                    band,
-                })
-            }
-            _ => None,
-        })
-    }
+/// What tells a metric from the others, whatever its target is.
+fn name(record: &DecisionRecord, index: usize) -> Option<(&str, &str, Option<&str>)> {
+    let metric = record.metrics.get(index)?;
+    Some((&metric.kind, &metric.name, metric.container.as_deref()))
 }
 
 /// The object without fields that a server or a controller has added.

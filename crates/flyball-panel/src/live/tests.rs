@@ -245,3 +245,83 @@ async fn the_table_of_a_reader_ignores_decisions_and_outlasts_a_failure() {
     live.show_reports(&reports, 40);
     assert_eq!(seen().await["error"], Value::Null);
 }
+
+/// The most replicas of the spike with these metrics, and of the scenario that is made of its decisions, and that scenario.
+fn simulated_again(metrics: &Value, load: Value) -> (Value, Value, String) {
+    let mut document = scenario(SPIKE);
+    document.set("hpa.spec.metrics", metrics.clone()).unwrap();
+    document.set("load", load).unwrap();
+    let requests = json!({"requests": {"cpu": "500m", "memory": "1Gi"}});
+    let container = |name| json!({"name": name, "image": name, "resources": requests});
+    let containers = json!([container("app"), container("proxy")]);
+    document
+        .set("deployment.spec.template.spec.containers", containers)
+        .unwrap();
+
+    let (records, before) = decided(&document.text());
+    let workload = &document.value()["workloads"][0];
+    let text = scenario::of(
+        workload["hpa"].clone(),
+        workload["deployment"].clone(),
+        &records,
+        None,
+    )
+    .unwrap();
+    let most = |report: &Value| report["autoscalers"][0]["figures"]["max_replicas"].clone();
+    (most(&before), most(&decided(&text).1), text)
+}
+
+#[test]
+fn a_scenario_from_live_decisions_has_the_load_of_each_metric_or_names_what_it_lacks() {
+    let target = json!({"type": "Utilization", "averageUtilization": 80});
+    let average = json!({"type": "AverageValue", "averageValue": "10"});
+    let resource = |name| json!({"type": "Resource", "resource": {"name": name, "target": target}});
+    let of_app = json!({"type": "ContainerResource", "containerResource": {"name": "cpu", "container": "app", "target": target}});
+    let pods = json!({"type": "Pods", "pods": {"metric": {"name": "requests"}, "target": average}});
+    let external =
+        json!({"type": "External", "external": {"metric": {"name": "orders"}, "target": average}});
+    let rise = |from: &str, to: &str| json!({"steps": [[0, from], [60, to]]});
+    let cpu = json!({"cpu": rise("2", "6400m"), "memory": "1Gi"});
+
+    for (metrics, load, left_out) in [
+        (
+            json!([resource("memory"), resource("cpu")]),
+            cpu.clone(),
+            None,
+        ),
+        (json!([of_app]), cpu.clone(), None),
+        (
+            json!([resource("memory"), pods]),
+            json!({"memory": "1Gi", "pods": {"requests": rise("20", "80")}}),
+            None,
+        ),
+        (
+            json!([external]),
+            json!({"external": {"orders": rise("20", "80")}}),
+            None,
+        ),
+        (
+            json!([resource("cpu"), external]),
+            cpu.clone(),
+            Some("orders"),
+        ),
+        (
+            json!([of_app, resource("cpu")]),
+            cpu,
+            Some("cpu of container app"),
+        ),
+    ] {
+        let (before, after, text) = simulated_again(&metrics, load);
+        assert_eq!((before, after), (json!(8), json!(8)), "{metrics}");
+        let description = scenario(&text).value()["description"].to_string();
+        assert_eq!(
+            description.contains("left out"),
+            left_out.is_some(),
+            "{description}"
+        );
+        assert!(
+            description.contains(left_out.unwrap_or_default()),
+            "{description}"
+        );
+    }
+}

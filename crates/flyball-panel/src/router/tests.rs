@@ -110,12 +110,11 @@ async fn the_page_may_only_load_its_own_files() {
 }
 
 #[tokio::test]
-async fn a_request_may_have_a_mebibyte() {
-    let text = "#".repeat(BODY_MAX);
+async fn a_request_above_the_limit_is_refused() {
     let request = Request::post("/api/simulate")
         .header(HOST, "localhost")
         .header(CONTENT_TYPE, "application/json")
-        .body(json!({"text": text}).to_string().into());
+        .body(" ".repeat(BODY_MAX + 1).into());
     assert_eq!(
         send(request.unwrap()).await.0,
         StatusCode::PAYLOAD_TOO_LARGE

@@ -9,6 +9,7 @@ import { Live } from './views/Live'
 import { Service } from './views/Service'
 import { Understand } from './views/Understand'
 import { Why } from './views/Why'
+import { unstored } from './work'
 
 const PARTS = { understand: Understand, why: Why, service: Service, live: Live, experiment: Experiment }
 
@@ -23,7 +24,10 @@ export function App() {
       <Head />
       <main aria-busy={busy} data-view={view.value}>
         <div role="alert">
-          {unopened.value !== null && <p class="notice">{unopened.value} An example is shown instead.</p>}
+          {unopened.value !== null && <p class="notice">{unopened.value}</p>}
+          {(unstored.value.scenes || unstored.value.pasted) && (
+            <p class="notice mild">The browser can’t store your text and settings, so a reload loses them.</p>
+          )}
         </div>
         <Part />
       </main>

@@ -1,12 +1,12 @@
-// Keeps the address of the page and its state in step, and makes the links that people send. A link never has more of a manifest than the
-// engine says that a simulation needs.
+// Opens what an address has, and derives the address and the links that people send from the user's work. A link never has more of a manifest
+// than the engine says that a simulation needs. So an entry of the browser's history also names its scene, and is never read as a link.
 
 import { effect } from '@preact/signals'
 
 import { send } from './engine'
-import { STEPS, sceneOf } from './lesson/steps'
+import { STEPS } from './lesson/steps'
 import { choose, keepToken } from './live'
-import { LENGTH_MAX, type Scene, Unreadable, fromAddress, toAddress } from './scene'
+import { BYTES_MAX, LENGTH_MAX, type Scene, Unreadable, fromAddress, isSame, toAddress } from './scene'
 import {
   VIEWS,
   type View,
@@ -16,10 +16,11 @@ import {
   enter,
   firstScene,
   hosting,
-  presets,
+  isKnown,
+  place,
+  receive,
   scene,
   sceneIn,
-  setScene,
   unopened,
   view,
 } from './state'
@@ -31,79 +32,77 @@ function home(): View {
   return isService ? 'service' : 'experiment'
 }
 
-/** Whether “My service” wrote the address, and still has its files. Anywhere else, the same address opens “Experiment”. */
-function isOfService(): boolean {
-  return history.state === 'service' && baseText(sceneIn('service')) !== ''
-}
-
 /** Shows what the address has, now and whenever it changes. */
 export async function followAddress(): Promise<void> {
-  // After a reload, the service has its files again, but only the address has its settings.
-  if (isOfService()) {
-    const { preset, text, recorded } = sceneIn('service')
-    const settings = await fromAddress(location.hash).catch(() => null)
-    if (settings) setScene('service', { ...settings, preset, text, recorded })
-  }
-
-  addEventListener('hashchange', () => void follow(location.hash))
-  await follow(location.hash)
+  addEventListener('popstate', () => void follow())
+  await follow()
 }
 
-/** Shows what an address has; if that is not possible, the first view and the reason. */
-async function follow(hash: string): Promise<void> {
-  if (isOfService()) return enter('service')
+/** Shows what the address has; if that is not possible, the first view and the reason. */
+async function follow(): Promise<void> {
+  try {
+    await open(keepToken(location.hash))
+    history.replaceState(place.value, '')
+  } catch (error) {
+    enter(home())
+    history.replaceState(null, '')
+    unopened.value = (error as Unreadable).message
+  }
+}
 
-  const name = keepToken(hash).slice(1) || home()
-  if (Object.hasOwn(VIEWS, name)) return enter(name as View)
-
+async function open(hash: string): Promise<void> {
+  const name = hash.slice(1) || home()
   if (name.startsWith('live/')) {
     enter('live')
     return choose(name.slice('live/'.length))
   }
 
-  const number = Number(/^step=(\d+)$/.exec(name)?.[1])
-  if (STEPS[number - 1]) return enter('understand', sceneOf(number))
+  const own = history.state as typeof place.value | null
+  if (own?.view && baseText(sceneIn(own.view, own.name)) !== '') return enter(own.view, own.name)
+  if (Object.hasOwn(VIEWS, name)) return enter(name as View)
 
-  try {
-    const found = known(await fromAddress(hash))
-    enter(found.step === null ? 'experiment' : 'understand', found)
-  } catch (error) {
-    // The scene of “My service” belongs to its files, so it is never replaced.
-    const instead = hosting.value.own === null ? 'understand' : 'experiment'
-    enter(instead, firstScene(instead))
-    unopened.value = (error as Unreadable).message
+  const step = Number(/^step=(\d+)$/.exec(name)?.[1])
+  if (STEPS[step - 1]) return enter('understand', String(step))
+
+  openLink(await fromAddress(hash))
+}
+
+function openLink(found: Scene): void {
+  if (!isKnown(found)) {
+    throw new Unreadable(`There is no scenario ${found.preset} here. If it is a file, open it under “My service”.`)
   }
-}
-
-function known(found: Scene): Scene {
   // In a link of an earlier version, the step may have another scenario. Its run is shown without the lesson.
-  const step = STEPS[(found.step ?? 0) - 1]?.scene.preset === found.preset ? found.step : null
-  if (found.preset === null || presets.value.some(({ name }) => name === found.preset)) return { ...found, step }
-  throw new Unreadable(`There is no scenario ${found.preset} here. If it is a file, open it under “My service”.`)
+  if (STEPS[(found.step ?? 0) - 1]?.scene.preset === found.preset) enter('understand', String(found.step), found)
+  else receive('From a link', { ...found, step: null })
 }
 
-const INVALID = 'A scenario with problems can’t be put into a link. Correct them first.'
+const TOO_LARGE = 'This load is too large for a link. Send the scenario file instead; “My service” opens it.'
 
-/** The last scenario that was cut down for a link. */
-let reduced: { of: string; text: Promise<string> } | undefined
+/** The last scenarios that were cut down for a link: a scene has up to two. */
+let reductions: { of: string; text: string }[] = []
+
+async function reduced(of: string): Promise<string> {
+  if (of.length > BYTES_MAX) throw new Error(TOO_LARGE)
+  const text = reductions.find((one) => one.of === of)?.text ?? (await send('export/link', { text: of }))
+  reductions = [{ of, text }, ...reductions.filter((one) => one.of !== of)].slice(0, 2)
+  return text
+}
 
 /** The part after `#` of a link to what is shown. An error says why there is none. */
 export async function fragment(): Promise<string> {
   let now = scene.value
-  const of = baseText(now)
-  if (of === '') return `#${view.value}`
-  if (answer.value?.problems.length) throw new Error(INVALID)
-  if (now.preset === null || now.preset === hosting.value.own) {
-    if (reduced?.of !== of) reduced = { of, text: send('export/link', { text: of }) }
-    const text = await reduced.text.catch(() => {
-      reduced = undefined
-      throw new Error(INVALID)
-    })
-    now = { ...now, preset: null, text }
+  if (baseText(now) === '') return `#${view.value}`
+  if (answer.value?.problems.length) {
+    throw new Error('A scenario with problems can’t be put into a link. Correct them first.')
   }
+
+  if (now.preset === null || now.preset === hosting.value.own) {
+    now = { ...now, preset: null, text: await reduced(baseText(now)) }
+  }
+  if (now.otherText !== null) now = { ...now, otherText: await reduced(now.otherText) }
   const address = await toAddress(now)
-  if (address.length <= LENGTH_MAX) return address
-  throw new Error('This load is too large for a link. Send the scenario file instead; “My service” opens it.')
+  if (address.length > LENGTH_MAX) throw new Error(TOO_LARGE)
+  return address
 }
 
 /** The page that links lead to, and whether it is only on this machine. */
@@ -113,20 +112,30 @@ export function destination(): { page: string; isLocal: boolean } {
   return { page: address ?? location.href.replace(/#.*/, ''), isLocal: address === null && isLocal }
 }
 
+/** The address of a scene that needs no link. */
+function shortAddress(now: Scene, of: View): string | null {
+  if (isSame(now, firstScene(of))) return `#${of}`
+  return now.step !== null && isSame(now, firstScene(of, String(now.step))) ? `#step=${now.step}` : null
+}
+
 /** From now on, the scene is written into the address, but not at each step of a slider, because browsers limit such changes. */
 export function rememberChanges(): void {
   effect(() => {
-    const [now, place, before] = [scene.value, view.value, location.hash]
+    const { view, name } = place.value
+    const isNamed = history.state?.view === view && history.state.name === name
+    // A damaged address stays until something else is set, so that it can be corrected.
+    if (unopened.value === null && !isNamed) history.replaceState(place.value, '')
+  })
+
+  effect(() => {
+    const [now, of, before] = [scene.value, view.value, location.hash]
     // The live view keeps the chosen autoscaler in the address.
-    if (busy.value || (place === 'live' && before.startsWith('#live'))) return
+    if (busy.value || unopened.value !== null || (of === 'live' && before.startsWith('#live'))) return
     const timer = setTimeout(async () => {
-      const isUntouched = JSON.stringify(now) === JSON.stringify(firstScene(place))
-      const address = isUntouched ? `#${place}` : await fragment().catch(() => `#${place}`)
+      const address = shortAddress(now, of) ?? (await fragment().catch(() => `#${of}`))
       // A link that was just opened is in the address before the browser reports it.
       if (now !== scene.value || before !== location.hash) return
-      // A damaged address stays until something else is set, so that it can be corrected.
-      const stays = unopened.value !== null || (isUntouched && location.hash === '')
-      if (!stays) history.replaceState(place, '', address)
+      if (before !== '' || address !== `#${of}`) history.replaceState(place.value, '', address)
     }, 200)
     return () => clearTimeout(timer)
   })

@@ -1,6 +1,7 @@
-// The answer to the question in the title of each scenario. Its numbers are from the run, so that it stays true while sliders move.
+// The answer to the question in the title of each scenario. Its numbers are from the run, and it is left out if the run doesn't bear it out.
 
 import type { Autoscaler, Sync, Workload } from './api'
+import { entryAt } from './paths'
 import { overloadOf } from './reasons'
 import { compared, other, result, scene, shown, workload } from './state'
 import { clock, counted, percent, span } from './words'
@@ -11,6 +12,7 @@ interface Facts {
   load: Workload
   seconds: number
   rollouts: number[]
+  overload: number
   /** The replicas at the start, at the most, and at the end. */
   first: number
   most: number
@@ -23,65 +25,109 @@ const pods = (count: number) => counted(count, 'pod')
 const figure = ({ scaler }: Facts, name: string) => scaler.figures[name] ?? 0
 const highest = ({ load }: Facts, state: 'existing' | 'pending') => Math.max(...load.pods.map((one) => one[state]))
 
-/** How long it takes from the first scale-up to the last. */
+/** How long it takes from the first scale-up to the most pods. */
 function growth({ ups, first, most }: Facts): string | undefined {
-  const [begin, end] = [ups[0], ups.at(-1)]
-  return begin && end && `It grows from ${first} to ${pods(most)} in ${span(end.at - begin.at)}`
+  const begin = ups[0]
+  const peak = ups.find((sync) => sync.to === most)
+  return begin && peak && begin !== peak
+    ? `It grows from ${first} to ${pods(most)} in ${span(peak.at - begin.at)}`
+    : undefined
 }
 
-/** An answer is left out if the run doesn't have what it speaks of. */
+/** Whether no scale-up has more than doubled the pods, or added four, within so many seconds. */
+function atMostDoubles({ scaler: { syncs }, ups, first }: Facts, seconds: number): boolean {
+  return ups.every(({ at, to }) => {
+    const before = entryAt(syncs, at - seconds)?.to ?? first
+    return to <= Math.max(2 * before, before + 4)
+  })
+}
+
+/** The second at which the load of the article's scenarios, and of the orders, begins to rise. */
+const RISE = 60
+const followsRise = ({ ups }: Facts) => ups[0] && ups[0].at >= RISE && ups[0]
+
 const ANSWERS: Record<string, (facts: Facts) => string | false | undefined> = {
-  'article-ramp': ({ first, most, ups }) =>
-    ups[0] && `It follows from ${first} to ${pods(most)}, but late: the first scale-up is at ${clock(ups[0].at)}.`,
-  'article-spike': ({ most, ups, downs }) =>
-    ups[0] &&
-    `The spike takes it to ${pods(most)}. You pay for those until ${downs[0] ? clock(downs[0].at) : 'the end'}.`,
+  'article-ramp': ({ first, most, ups: [up] }) =>
+    up &&
+    up.at > RISE + 15 &&
+    `It follows from ${first} to ${pods(most)}, but late: the first scale-up is at ${clock(up.at)}.`,
+  'article-spike': (facts) => {
+    const down = facts.downs.find((sync) => sync.from === facts.most)
+    const end = down ? clock(down.at) : 'the end'
+    return followsRise(facts) && `The spike takes it to ${pods(facts.most)}. You pay for those until ${end}.`
+  },
   'diurnal-week': (facts) => {
-    const saved = 1 - figure(facts, 'pod_seconds') / (facts.most * facts.seconds)
-    return `It costs ${percent(Math.round(saved * 100))} less than running its peak of ${pods(facts.most)} all week.`
+    const saved = Math.round(100 * (1 - figure(facts, 'pod_seconds') / (facts.most * facts.seconds)))
+    const isWeek = facts.seconds >= 6 * 86400
+    return (
+      saved > 0 && isWeek && `It costs ${percent(saved)} less than running its peak of ${pods(facts.most)} all week.`
+    )
   },
   flapping: (facts) =>
-    `It follows each rise and fall of the load, and reverses ${figure(facts, 'flaps')} of ` +
-    `${figure(facts, 'scaling_actions')} scaling actions. A longer scale-down window calms it.`,
-  'retry-storm': ({ most }) =>
+    figure(facts, 'flaps') > 1 &&
+    `It follows the rises and falls of the load, and reverses ${figure(facts, 'flaps')} of ` +
+      `${figure(facts, 'scaling_actions')} scaling actions. A longer scale-down window calms it.`,
+  'retry-storm': ({ first, most, overload }) =>
+    overload > 20 &&
+    most > first &&
     `The spike lasts 20 s, but retries keep the load high until there are enough pods. It scales up to ${most}.`,
-  'slow-jvm': ({ scaler: { budget } }) =>
+  'slow-jvm': ({ scaler: { budget }, ups }) =>
     !!budget?.startup_seconds &&
+    ups[0] &&
     `A new pod helps only after about ${span(budget.startup_seconds)}. Until then, the old pods carry the rise.`,
-  'failing-probes': ({ first, most }) =>
+  'failing-probes': ({ first, most, load }) =>
+    first > 2 &&
+    load.pods.some((one) => one.existing - one.ready >= 2) &&
     'Two pods are not ready for 90 s, and the others take their load. ' +
-    (most > first ? `It scales up to ${pods(most)}.` : 'It adds no pod.'),
-  'rollout-under-load': ({ rollouts: [at], downs }) =>
-    at !== undefined &&
-    `The rollout begins at ${clock(at)}. New pods without metrics count as busy, which delays a scale-down` +
-      (downs[0] ? `: the first is at ${clock(downs[0].at)}.` : '.'),
+      (most > first ? `It scales up to ${pods(most)}.` : 'It adds no pod.'),
+  'rollout-under-load': ({ rollouts: [at], scaler: { syncs }, downs }) => {
+    const isDelayed = (sync: Sync) => Number(sync.ratio_refilled) > Number(sync.ratio) && Number(sync.ratio) < 1
+    const down = downs.find((sync) => sync.at >= (at ?? 0))
+    return (
+      at !== undefined &&
+      syncs.some((sync) => sync.at >= at && isDelayed(sync)) &&
+      `The rollout begins at ${clock(at)}. New pods without metrics count as busy, which delays a scale-down` +
+        (down ? `: the first is at ${clock(down.at)}.` : '.')
+    )
+  },
   'canary-shared-labels': ({ first, last }) =>
     `It also counts the pods of the canary, which it can’t scale. Its own pods go from ${first} to ${last}.`,
-  'nodes-full': (facts) => `Up to ${pods(highest(facts, 'pending'))} are Pending until a new node is there.`,
+  'nodes-full': (facts) =>
+    highest(facts, 'pending') > 1 && `Up to ${pods(highest(facts, 'pending'))} are Pending until a new node is there.`,
   'quota-bound': (facts) =>
     facts.most > highest(facts, 'existing') &&
     `It scales to ${facts.most} replicas, but only ${pods(highest(facts, 'existing'))} can be created.`,
-  'metric-outage': ({ scaler: { syncs } }) =>
-    `Without metrics it keeps its pods: ${counted(syncs.filter((sync) => sync.recommendation === null).length, 'sync')} can’t decide.`,
-  'memory-never-shrinks': ({ first, last }) =>
+  'metric-outage': ({ scaler: { syncs } }) => {
+    const blind = syncs.filter((sync) => sync.hold === 'metrics-failed').length
+    return blind > 0 && `Without metrics it keeps its pods: ${counted(blind, 'sync')} can’t decide.`
+  },
+  'memory-never-shrinks': ({ first, last, downs }) =>
+    last > first &&
+    downs.length === 0 &&
     `More pods don’t lower the memory of each. It goes from ${first} to ${pods(last)}, and stays there.`,
-  'queue-from-zero': ({ ups, downs }) => {
-    const zero = downs.find((sync) => sync.to === 0 && sync.at > (ups[0]?.at ?? 0))
-    const end = zero ? `, and is back at zero at ${clock(zero.at)}` : ''
-    return ups[0] && `It reads the queue even without pods. It starts the first at ${clock(ups[0].at)}${end}.`
+  'queue-from-zero': ({ ups, downs, last }) => {
+    const [up, down] = [ups.find((sync) => sync.from === 0), downs.at(-1)]
+    const end = last === 0 && down ? `, and is back at zero at ${clock(down.at)}` : ''
+    return up && `It reads the queue even without pods. It starts the first at ${clock(up.at)}${end}.`
   },
   'metric-kinds': ({ first, most }) =>
-    `Choose a type in the menu above. When this metric rises by half, ${pods(first)} become ${most}.`,
-  'external-every-3-seconds': ({ scaler, ups }) =>
-    ups[0] &&
-    `The orders jump at 1:00. With a sync every ${span(scaler.period_seconds)}, the first scale-up is at ${clock(ups[0].at)}.`,
+    most > first && `Choose a type in the menu above. When this metric rises by half, ${pods(first)} become ${most}.`,
+  'external-every-3-seconds': (facts) => {
+    const up = followsRise(facts)
+    const period = span(facts.scaler.period_seconds)
+    return up && `The orders jump at 1:00. With a sync every ${period}, the first scale-up is at ${clock(up.at)}.`
+  },
   'short-period-flags': (facts) =>
-    growth(facts) && `Without behavior, each sync may double the pods. ${growth(facts)}.`,
+    !facts.scaler.has_behavior && growth(facts) && `Without behavior, each sync may double the pods. ${growth(facts)}.`,
   'short-period-behavior': (facts) =>
-    growth(facts) && `Yes: by default, the pods may only double in 15 s. ${growth(facts)}.`,
+    facts.scaler.has_behavior &&
+    facts.scaler.period_seconds < 15 &&
+    atMostDoubles(facts, 15) &&
+    growth(facts) &&
+    `Yes: by default, the pods may only double or grow by four in 15 s. ${growth(facts)}.`,
 }
 
-/** What two sync periods give on average, if the autoscaler is compared with another one. */
+/** What two sync periods give on average, if nothing else differs between the compared runs. */
 function comparedPeriods(): string | undefined {
   const [own, theirs] = [result.value?.outcome.means, compared.value?.means]
   const [period, otherPeriod] = [result.value?.scaler.period_seconds, other.value?.period_seconds]
@@ -105,6 +151,7 @@ function ofScenario(): string | undefined {
     load,
     seconds: run.seconds,
     rollouts: outcome.rollouts,
+    overload: outcome.figures?.overload_seconds ?? 0,
     first: scaler.syncs[0]?.from ?? 0,
     most: scaler.figures['max_replicas'] ?? 0,
     last: scaler.figures['final_replicas'] ?? 0,

@@ -8,14 +8,20 @@ export interface Question {
   text: string
   changes: Changes
   other: Changes | null
+  /** The scenario of the pinned run, if it is another one. */
+  otherText: string | null
   /** Whether the load is the recorded cpu of pods. */
   recorded: boolean
 }
 
 export interface Answer {
-  text: string
-  /** The control for the first metric's average, and its value without the changes. */
-  average_target?: [string, number]
+  /** The text with the changes; null if it can't have them, because it has manifests or can't be read. */
+  text: string | null
+  description: string | null
+  /** What the run assumes. */
+  assumed: string[]
+  /** For each workload. */
+  targets: Target[][]
   controls: Record<string, Setting>
   problems: Problem[]
   run: Run | null
@@ -27,6 +33,14 @@ export interface Answer {
   outcomes: Outcome[]
 }
 
+/** The target of a metric, with its value before any change. */
+export interface Target {
+  control: string
+  metric: string
+  is_percent: boolean
+  value: number
+}
+
 /** The seconds of each cause, which add up, and when each applied. */
 export interface Causes {
   seconds: number
@@ -35,6 +49,8 @@ export interface Causes {
 }
 
 export interface Outcome {
+  /** The index of the workload whose controls change this autoscaler. */
+  workload: number
   /** Of the time above target. */
   causes: Causes
   /** Of the overload in the headline. */
@@ -107,6 +123,7 @@ export interface Setting {
 }
 
 export interface Problem {
+  /** 0 if it belongs to the whole text. */
   line: number
   column: number
   field: string
@@ -146,6 +163,8 @@ export interface Autoscaler {
   workload: number
   /** The name of the load that its first metric measures. */
   load: string | null
+  /** Only for a simulation. */
+  metrics?: { name: string }[]
   period_seconds: number
   replicas_min?: number
   replicas_max?: number
@@ -196,6 +215,8 @@ export interface Difference {
 
 export interface Explained {
   line: string
+  /** The time of the decision, in the unit of the times in its steps. */
+  at_ms: number
   steps: string[]
   pods: Alike[]
 }
@@ -268,8 +289,24 @@ export interface Upload {
   base64: string
 }
 
+/** The files of “My service”, and what flags would say about them on the command line. */
+export interface Given {
+  files: Upload[]
+  autoscaler?: string | undefined
+  load?: string | undefined
+  column?: string | undefined
+  replicas?: string | undefined
+  unit?: string | undefined
+  factor?: number | undefined
+  job_time?: string | undefined
+  jobs_per_pod?: string | undefined
+  wait?: string | undefined
+}
+
 /** What was made of dropped files. */
 export interface Reading {
+  /** The names of all autoscalers in the manifests. */
+  autoscalers: string[]
   roles: ('scenario' | 'manifests' | 'load')[]
   text: string | null
   is_recorded: boolean
@@ -294,7 +331,6 @@ export interface Finding {
   help: string
 }
 
-/** The answers of `flyball explain` for a pasted text. */
 /** One line below an answer. */
 export interface Fact {
   about: string
@@ -306,6 +342,7 @@ export interface NextStep {
   command?: string
 }
 
+/** The answers of `flyball explain` for a pasted text. */
 export interface Answers {
   reports: {
     facts: Fact[]

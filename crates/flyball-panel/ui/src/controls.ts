@@ -1,6 +1,6 @@
 // The controls in the order of the page: the names of the engine's controls, with their labels and limits.
 
-import type { Changes } from './api'
+import type { Answer, Changes, Target } from './api'
 
 export type Unit = 's' | '%' | '' | 'cores'
 
@@ -122,10 +122,18 @@ export const SLIDERS = {
 
 const AVERAGE_TARGETS = ['externalTarget', 'podsTarget', 'objectTarget']
 
-/** The slider for a target that is an amount, such as the length of a queue. It goes up to four times the scenario's `own`. */
-export function averageTarget([name, own]: [string, number]): Range {
-  const step = Math.max(0.001, 10 ** Math.floor(Math.log10(own / 5)))
-  return range(name, 'Target', 'The load to keep for each pod', '', [step, 4 * own, step])
+/** The slider for the target of a metric. For an amount, such as the length of a queue, it goes up to four times the scenario's own. */
+export function targetSlider({ control: name, metric, is_percent: isPercent, value }: Target): Range {
+  const label = `Target for ${metric}`
+  if (isPercent) return { ...SLIDERS.target, name, label }
+  const step = Math.max(0.001, 10 ** Math.floor(Math.log10(value / 5)))
+  return range(name, label, 'The load to keep for each pod', '', [step, 4 * value, step])
+}
+
+/** The name under which a control changes the workload of an autoscaler. Those of the whole scenario have only one. */
+export function keyIn(answer: Answer | null, autoscaler: number, name: string): string {
+  const key = `${answer?.outcomes[autoscaler]?.workload}.${name}`
+  return answer?.controls[key] ? key : name
 }
 
 export const REPLICAS = range('replicas', 'Replicas', 'The number of pods that share the traffic', '', [1, 4, 1])
@@ -262,7 +270,8 @@ export const GROUPS: Group[] = [
 ]
 
 /** Whether the engine has a control with this name. A field of the autoscaler without a control has its path as the name. */
-export function isControl(name: string): boolean {
+export function isControl(key: string): boolean {
+  const name = key.replace(/^\d+\./, '')
   const shown = GROUPS.flatMap(({ controls }) => controls.map((of) => of.name))
   return (
     [...shown, ...Object.keys(SLIDERS), ...AVERAGE_TARGETS, 'traffic', 'behavior', 'seed', 'tuned'].includes(name) ||

@@ -1,11 +1,11 @@
 // The YAML editor, which is loaded when it is first opened. It is in a shadow root, because there it uses style sheets; the page's policy forbids
 // inline styles.
 
-import { defaultKeymap, history, historyKeymap } from '@codemirror/commands'
+import { defaultKeymap, history, historyField, historyKeymap } from '@codemirror/commands'
 import { yaml } from '@codemirror/lang-yaml'
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language'
 import { type Diagnostic, lintGutter, setDiagnostics } from '@codemirror/lint'
-import { Annotation, EditorState } from '@codemirror/state'
+import { Annotation, EditorState, type Extension } from '@codemirror/state'
 import { EditorView, highlightActiveLine, keymap, lineNumbers } from '@codemirror/view'
 import { tags } from '@lezer/highlight'
 
@@ -31,16 +31,21 @@ const theme = EditorView.theme({
   '.cm-tooltip': { backgroundColor: 'var(--card)', color: 'var(--ink)', border: '1px solid var(--line)' },
 })
 
+/** The parts of the state that are stored. */
+const STORED = { history: historyField }
+
 export class Editor {
   private readonly view: EditorView
+  private readonly extensions: Extension
 
-  constructor(host: HTMLElement, text: string, changed: (text: string) => void) {
+  /** `changed` gets each text that the user makes, and what `open` needs to continue with it. */
+  constructor(host: HTMLElement, changed: (text: string, history: unknown) => void) {
     const root = host.shadowRoot ?? host.attachShadow({ mode: 'open' })
     const listener = EditorView.updateListener.of((update) => {
       const isGiven = update.transactions.some((transaction) => transaction.annotation(given))
-      if (update.docChanged && !isGiven) changed(update.state.doc.toString())
+      if (update.docChanged && !isGiven) changed(update.state.doc.toString(), update.state.toJSON(STORED))
     })
-    const extensions = [
+    this.extensions = [
       lineNumbers(),
       lintGutter(),
       history(),
@@ -52,11 +57,20 @@ export class Editor {
       theme,
       listener,
     ]
-    this.view = new EditorView({ state: EditorState.create({ doc: text, extensions }), parent: root, root })
+    this.view = new EditorView({ parent: root, root })
+  }
+
+  /** Begins with a text, and with the edits that have led to it. */
+  open(text: string, history: unknown): void {
+    const { extensions } = this
+    const restored = history ? EditorState.fromJSON(history, { extensions }, STORED) : null
+    this.view.setState(restored ?? EditorState.create({ doc: text, extensions }))
+    this.show(text)
   }
 
   /** Shows a text that the controls have changed, without scrolling. */
-  show(text: string): void {
+  show(changed: string): void {
+    const text = this.view.state.toText(changed).toString()
     const before = this.view.state.doc.toString()
     if (text === before) return
     let [start, end] = [0, 0]
@@ -69,11 +83,13 @@ export class Editor {
 
   mark(problems: Problem[]): void {
     const { doc } = this.view.state
-    const marks = problems.map((problem): Diagnostic => {
-      const line = doc.line(Math.min(Math.max(1, problem.line), doc.lines))
-      const from = Math.min(line.to, line.from + problem.column - 1)
-      return { from, to: line.to, severity: 'error', message: [problem.message, problem.advice].join('\n') }
-    })
+    const marks = problems
+      .filter(({ line }) => line > 0)
+      .map((problem): Diagnostic => {
+        const line = doc.line(Math.min(Math.max(1, problem.line), doc.lines))
+        const from = Math.min(line.to, line.from + problem.column - 1)
+        return { from, to: line.to, severity: 'error', message: [problem.message, problem.advice].join('\n') }
+      })
     this.view.dispatch(setDiagnostics(this.view.state, marks))
   }
 

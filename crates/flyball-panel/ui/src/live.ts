@@ -4,7 +4,7 @@ import { batch, signal } from '@preact/signals'
 
 import type { Fact, NextStep, Run } from './api'
 import { IS_STATIC, ask, send } from './engine'
-import { NOTHING, enter, move, scene, shown } from './state'
+import { NOTHING, move, receive, scene, shown } from './state'
 import { origin } from './words'
 
 export interface Row {
@@ -119,7 +119,7 @@ export function leave(): void {
 
 export function choose(autoscaler: string): void {
   wanted.value = autoscaler
-  history.replaceState('live', '', addressOf(autoscaler))
+  history.replaceState(null, '', addressOf(autoscaler))
   move({ at: null, zoom: null })
   if (canWatch()) void watch()
 }
@@ -129,7 +129,7 @@ export async function simulate(): Promise<void> {
   const text = await ofWanted('scenario')
   leave()
   history.pushState(null, '', '#experiment')
-  enter('experiment', { ...NOTHING, text })
+  receive(`From Live: ${wanted.value}`, { ...NOTHING, text })
 }
 
 /** The steps of the decision at a second of the chart. */
@@ -158,7 +158,8 @@ function show(seen: Sight): void {
     }
     sight.value = seen
     origin.value = seen.run && { ms: seen.origin_ms }
-    const nothing = { text: '', controls: {}, problems: [], other: null, differences: [], outcomes: [], every: 1 }
+    const lists = { assumed: [], targets: [], problems: [], differences: [], outcomes: [] }
+    const nothing = { ...lists, text: null, description: null, controls: {}, other: null, every: 1 }
     shown.value = seen.run && { ...nothing, run: seen.run }
   })
 }

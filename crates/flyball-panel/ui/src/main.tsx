@@ -7,7 +7,7 @@ import { followAddress, rememberChanges } from './address'
 import type { Preset } from './api'
 import { about, ask } from './engine'
 import { LESSON_PRESETS } from './lesson/scenarios'
-import { restoreFiles } from './service'
+import { readFiles } from './service'
 import { busy, hosting, presets, simulateChanges, trouble } from './state'
 import { takeToken } from './token'
 import './style/base.css'
@@ -24,7 +24,7 @@ async function start(panel: HTMLElement): Promise<void> {
     const [known, host] = await Promise.all([ask<Preset[]>('presets', undefined, { token }), about({ token })])
     presets.value = [...known, ...LESSON_PRESETS]
     hosting.value = host
-    await restoreFiles()
+    await readFiles()
     await followAddress()
     simulateChanges()
     rememberChanges()

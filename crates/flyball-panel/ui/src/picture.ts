@@ -108,6 +108,8 @@ function chart(drawn: SVGSVGElement): string {
     for (const name of PAINT) copies[index]?.setAttribute(name, style.getPropertyValue(name))
   })
   copy.querySelectorAll('.pointer, .ring').forEach((element) => element.remove())
+  // A run that plays is faded where it has not been yet.
+  copy.querySelectorAll('[mask]').forEach((element) => element.removeAttribute('mask'))
   return new XMLSerializer().serializeToString(copy)
 }
 

@@ -1,7 +1,7 @@
 // Words for the overload and its causes, and for one sync. Every number in them comes from the engine.
 
 import type { Autoscaler, Causes, NarrowerTolerance, Option, Otherwise, Sync, Usage } from './api'
-import { capital, counted, hold, percent, podHours, roughly, short } from './words'
+import { capital, counted, hold, isHold, percent, podHours, roughly, short, span } from './words'
 
 /** A piece of the sentence on top. One with a cause has its colour. */
 export interface Piece {
@@ -41,8 +41,8 @@ export function summary(usage: Usage, start: string): Piece[] {
 }
 
 /** The waits and the cost of a queue, as one sentence. */
-export function waits({ wait_words, pod_seconds }: Usage): Piece[] {
-  return [{ text: `${wait_words?.[0]}, and your service costs ${podHours(pod_seconds)}\u00a0pod-hours.` }]
+export function waits({ wait_words, pod_seconds }: Usage, subject: string): Piece[] {
+  return [{ text: `${wait_words?.[0]}, and ${subject} costs ${podHours(pod_seconds)}\u00a0pod-hours.` }]
 }
 
 function because(cause: string, { syncs }: Autoscaler): string {
@@ -122,6 +122,18 @@ export function verdict(sync: Sync): string {
   if (sync.hold === undefined) return `Stays at ${replicas}`
   if (WITHOUT_REPLICAS.includes(sync.hold)) return `No decision: ${outcome(sync)}`
   return `Stays at ${replicas}: ${dot(sync) === 'starting' ? DOTS.starting : outcome(sync)}`
+}
+
+/** A step of a decision at `atMs`. The engine has every digit, times since 1970, and the reasons' names in records. */
+export function stepInWords(step: string, atMs: number, sync: Sync): string {
+  // The sync's own reason also considers minReplicas.
+  const reason = (id: string) => (step.startsWith('decision') ? outcome(sync) : hold(id).label)
+  return step
+    .replace(/ at (\d+) ms$/, (_, then) => `, ${span(Math.round((atMs - Number(then)) / 1000))} earlier`)
+    .replace(/rounded up from (\d+)\.000\d+/, 'rounded up from just over $1')
+    .replace(/\d+\.\d{4,}/g, (number) => short(Number(number)))
+    .replace(/ \(([a-z-]+)\)$/, (whole, id) => (isHold(id) ? `: ${reason(id)}` : whole))
+    .replaceAll('->', '→')
 }
 
 /** The measured value for a ratio, in the unit of the metric. */

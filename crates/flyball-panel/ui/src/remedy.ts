@@ -3,7 +3,7 @@
 import { signal } from '@preact/signals'
 
 import type { Answer, Autoscaler, Point, Question } from './api'
-import { type Range, SLIDERS, range } from './controls'
+import { type Range, SLIDERS, keyIn, range } from './controls'
 import { ask } from './engine'
 
 /** A slider must remove this part of the overload. */
@@ -30,7 +30,7 @@ async function best(run: Question, answer: Answer): Promise<Range | null> {
   if (!today?.overload_seconds || answer.outcomes[0]?.backlog) return null
 
   const all = trials(answer)
-  const sliders = Object.fromEntries(all.map(({ slider, value }) => [slider.name, [value]]))
+  const sliders = Object.fromEntries(all.map(({ slider, value }) => [keyIn(answer, 0, slider.name), [value]]))
   const points = await ask<Record<string, (Point | null)[]>>('curves', { run, autoscaler: 0, sliders }).catch(
     () => null,
   )
@@ -38,7 +38,7 @@ async function best(run: Question, answer: Answer): Promise<Range | null> {
   // A few more flaps can be chance.
   const flapsAllowed = 1.25 * today.flaps + 5
   const overload = ({ slider }: Trial) => {
-    const point = points?.[slider.name]?.[0]
+    const point = points?.[keyIn(answer, 0, slider.name)]?.[0]
     return point && point.flaps <= flapsAllowed ? point.missing_pod_seconds : Infinity
   }
   const helpful = all.filter((trial) => overload(trial) <= (1 - WORTH) * today.missing_pod_seconds)
@@ -50,15 +50,16 @@ function highestReplicas({ syncs, replicas_max: maximum = 1 }: Autoscaler): numb
   return syncs.reduce((most, sync) => Math.max(most, Math.min(sync.recommendation ?? 0, RECOMMENDED_MAX)), maximum)
 }
 
-/** The controls change the first autoscaler. The target is left out, because a lower one adds cost at all times. */
-function trials({ run, controls }: Answer): Trial[] {
-  const scaler = run?.autoscalers[0]
+/** These are for the first autoscaler. The target is left out, because a lower one adds cost at all times. */
+function trials(answer: Answer): Trial[] {
+  const setting = (name: string) => answer.controls[keyIn(answer, 0, name)]
+  const scaler = answer.run?.autoscalers[0]
   const most = 2 * (scaler ? highestReplicas(scaler) : 1)
   const maximum = range('max', 'maxReplicas', 'The highest replica count', '', [scaler?.replicas_min || 1, most, 1])
   const upWindow = range('upWindow', 'Scale-up window', 'How long it waits before it adds pods', 's', [0, 900, 15])
   const interval = range('scrapeInterval', 'Metrics interval', 'How often the pods are measured', 's', [0, 120, 1])
 
-  const hasWindow = Number(controls['upWindow']?.value) > 0
+  const hasWindow = Number(setting('upWindow')?.value) > 0
   const all = [
     { slider: maximum, value: most },
     ...(hasWindow ? [{ slider: upWindow, value: 0 }] : []),
@@ -67,5 +68,5 @@ function trials({ run, controls }: Answer): Trial[] {
     { slider: SLIDERS.period, value: 3 },
     { slider: interval, value: 3 },
   ]
-  return all.filter(({ slider }) => !controls[slider.name]?.idle)
+  return all.filter(({ slider }) => !setting(slider.name)?.idle)
 }

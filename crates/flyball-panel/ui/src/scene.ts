@@ -15,6 +15,8 @@ export interface Scene {
   changes: Changes
   /** Changes of the pinned run. */
   other: Changes | null
+  /** The scenario of the pinned run, if the text has changed since. */
+  otherText: string | null
   /** The first and last second that is shown; null for all of them. */
   zoom: [number, number] | null
   /** The second of the opened sync. */
@@ -32,6 +34,7 @@ export const FIRST: Scene = {
   text: '',
   changes: {},
   other: null,
+  otherText: null,
   zoom: null,
   at: null,
   autoscaler: 0,
@@ -39,12 +42,12 @@ export const FIRST: Scene = {
   recorded: false,
 }
 
-export function isSame(one: Changes, other: Changes): boolean {
+export function isSame<T extends Changes | Scene>(one: T, other: T): boolean {
   return canonical(one) === canonical(other)
 }
 
 /** A text that is the same for equal changes, whatever the order of their fields. */
-function canonical(changes: Changes): string {
+function canonical(changes: Changes | Scene): string {
   const isObject = (part: Json) => part !== null && typeof part === 'object' && !Array.isArray(part)
   return JSON.stringify(changes, (_, part: Json) =>
     isObject(part) ? Object.fromEntries(Object.entries(part as Changes).sort()) : part,
@@ -54,14 +57,14 @@ function canonical(changes: Changes): string {
 /** The prefix of changes in the pinned run. */
 const OTHER = 'other.'
 /** Names that are no controls. */
-const OWN = ['scenario', 'text', 'pinned', 'zoom', 'at', 'autoscaler', 'step', 'recorded']
+const OWN = ['scenario', 'text', 'pinned', 'pinned-text', 'zoom', 'at', 'autoscaler', 'step', 'recorded']
 /** The first name in an address: a checksum of the rest, so that an address that was cut off is not read as a shorter one. */
 const CHECK = 'check'
 
 /** **Bound:** characters of an address. Chats and mail programs cut longer ones. */
 export const LENGTH_MAX = 32_000
 /** **Bound:** bytes of a scenario in an address, once it is unpacked. */
-const BYTES_MAX = 1 << 20
+export const BYTES_MAX = 1 << 20
 
 /** An address that can't be opened. The message says why, and what to do. */
 export class Unreadable extends Error {}
@@ -78,6 +81,7 @@ export async function toAddress(scene: Scene): Promise<string> {
   put('', scene.changes)
   if (scene.other) {
     address.set('pinned', '1')
+    if (scene.otherText !== null) address.set('pinned-text', await pack(scene.otherText))
     put(OTHER, scene.other)
   }
   if (scene.zoom) address.set('zoom', scene.zoom.join('-'))
@@ -104,12 +108,14 @@ async function read(text: string): Promise<Scene> {
   const isWhole = check === null ? text.split('&').every((part) => /^[^=]+=./.test(part)) : check === checksum(address)
   if (!isWhole) throw new Error('a part is missing')
   const packed = address.get('text')
+  const pinned = address.get('pinned-text')
   const scene: Scene = {
     ...FIRST,
     preset: packed === null ? (address.get('scenario') ?? FIRST.preset) : null,
     text: packed === null ? '' : await unpack(packed),
     changes: {},
     other: address.has('pinned') ? {} : null,
+    otherText: pinned === null ? null : await unpack(pinned),
     autoscaler: whole(address.get('autoscaler') ?? '0'),
     step: address.has('step') ? whole(address.get('step') ?? '') : null,
     recorded: address.has('recorded'),

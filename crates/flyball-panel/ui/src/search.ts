@@ -1,38 +1,43 @@
-// The search for better settings. It can be stopped, and its result is marked as old once something else is set.
+// The search for better settings. It can be stopped, and its result only stands while the settings are those that it had.
 
 import { computed, signal } from '@preact/signals'
 
-import type { Candidate, Found, Searched } from './api'
-import { ask } from './engine'
-import { isSame } from './scene'
-import { baseText, move, question, scene } from './state'
+import type { Candidate, Searched } from './api'
+import { ask, reconnections } from './engine'
+import { ownQuestion, ownScene, preview, question, showPreview } from './state'
 
 const running = signal<AbortController | null>(null)
 export const isSearching = computed(() => running.value !== null)
-/** The result or why there is none, and the text of its scenario. */
-const result = signal<{ text: string; searched: Searched } | null>(null)
+/** How many percent of the search are done. */
+export const progress = signal(0)
+/** The result or why there is none, and what it was asked. */
+const result = signal<{ of: string; searched: Searched } | null>(null)
+reconnections.subscribe(() => result.peek()?.searched.problem && (result.value = null))
 
-const searched = computed(() => (result.value?.text === baseText(scene.value) ? result.value.searched : undefined))
+export const isOutdated = computed(() => !!result.value && result.value.of !== ownQuestion.value)
+const searched = computed(() => (isOutdated.value ? undefined : result.value?.searched))
 export const found = computed(() => searched.value?.found)
 export const refusal = computed(() => searched.value?.problem)
 
-export function candidates({ today, advised, minimum, others }: Found): Candidate[] {
-  return [today, advised, minimum?.[0], ...others].filter((one) => !!one)
-}
-
-/** The setting that is applied now, if it is one of those that were found. */
+/** The setting that is shown. */
 export const loaded = computed(() => {
-  const now = scene.value.changes
-  return found.value && candidates(found.value).find((one) => isSame(one.changes, now))
+  if (!found.value) return undefined
+  const { today, advised, minimum, others } = found.value
+  return [advised, minimum?.[0], ...others].find((one) => one?.changes === preview.value) ?? today
 })
 
+/** Searches from the user's own settings, also during a preview. */
 export async function search(): Promise<void> {
   const own = (running.value = new AbortController())
-  const asked = { ...question(), other: null }
-  const answered = ask<Searched>('better', asked, { signal: own.signal })
+  const of = ownQuestion.value
+  showPreview(null)
+  progress.value = 0
+
+  const asked = question({ ...ownScene.value, other: null, otherText: null })
+  const answered = ask<Searched>('better', asked, { signal: own.signal, progress: (done) => (progress.value = done) })
   const searched = await answered.catch((error: Error): Searched => ({ problem: error.message }))
   if (own.signal.aborted) return
-  result.value = { text: asked.text, searched }
+  result.value = { of, searched }
   running.value = null
 }
 
@@ -41,8 +46,7 @@ export function stop(): void {
   running.value = null
 }
 
-/** Applies a setting, and pins today's for comparison. */
+/** Shows a setting next to today's. */
 export function load(one: Candidate): void {
-  const today = found.value?.today
-  move({ changes: one.changes, other: one === today ? null : (today?.changes ?? null), autoscaler: 0 })
+  showPreview(one === found.value?.today ? null : one.changes)
 }

@@ -1,55 +1,40 @@
-// The files of “My service”, and what the engine has made of them. The browser keeps them for this tab, so that they survive a reload.
+// The files of “My service”, and what the engine has made of them. Other files change the scenario, and leave the user's settings.
 
-import { batch, signal } from '@preact/signals'
+import { batch, computed, signal } from '@preact/signals'
 
-import { Latest, type Reading, type Upload } from './api'
-import { ask } from './engine'
-import { upload } from './files'
-import type { Scene } from './scene'
-import { NOTHING, answer, baseText, busy, firstScene, sceneIn, setScene, shown, view } from './state'
+import { type Given, Latest, type Reading } from './api'
+import { ask, reconnections } from './engine'
+import { checkSize, upload } from './files'
+import { answer, baseText, busy, ofFiles, pinnedText, sceneIn, setScene, shown, view } from './state'
+import { keep, work } from './work'
 
-/** The files, and what the flags for loads would say on the command line. */
-interface Given {
-  files: Upload[]
-  load?: string | undefined
-  column?: string | undefined
-  unit?: string | undefined
-  factor?: number | undefined
-  job_time?: string | undefined
-  jobs_per_pod?: string | undefined
-  wait?: string | undefined
-}
-
-export const given = signal<Given>({ files: [] })
+export const given = computed(() => work.value.service)
 export const reading = signal<Reading | null>(null)
 export const failure = signal<string | null>(null)
-/** Whether the files will survive a reload. */
-export const isStored = signal(true)
-
-const STORAGE_KEY = 'flyball-service'
 
 export const hasOnlyManifests = (found: Reading | null) => !!found?.roles.every((role) => role === 'manifests')
 
-function sceneOf(found: Reading): Scene {
-  return {
-    ...NOTHING,
-    text: found.text ?? '',
-    recorded: found.is_recorded,
+function take(found: Reading | null): void {
+  const before = sceneIn('service')
+  const hasNewLoad = hasOnlyManifests(reading.value) && found?.roles.includes('load')
+  reading.value = found
+  ofFiles.value = found && { preset: null, text: found.text ?? '', recorded: found.is_recorded }
+  const text = baseText(sceneIn('service'))
+
+  if (baseText(before) !== '' && baseText(before) !== text) {
+    // The user's export replaces a shape that they had chosen for the traffic.
+    const { traffic: _, ...others } = before.changes
+    setScene('service', { ...before, changes: hasNewLoad ? others : before.changes, otherText: pinnedText(before) })
   }
+  if (view.value !== 'service') return
+
+  if (text === '') shown.value = answer.value = null
+  busy.value = false
 }
 
 const requests = new Latest<Given, Reading | null>(
   async (question) => (question.files.length === 0 ? null : ask('service', question)),
-  (found) =>
-    batch(() => {
-      reading.value = found
-      const next = found ? sceneOf(found) : firstScene('service')
-      if (baseText(next) !== baseText(sceneIn('service'))) setScene('service', next)
-      if (view.value !== 'service') return
-
-      if (baseText(next) === '') shown.value = answer.value = null
-      busy.value = false
-    }),
+  (found) => batch(() => take(found)),
   (error) => {
     failure.value = (error as Error).message
     busy.value = false
@@ -58,11 +43,9 @@ const requests = new Latest<Given, Reading | null>(
 )
 
 export function give(part: Partial<Given>): void {
-  given.value = part.files?.length === 0 ? { files: [] } : { ...given.value, ...part }
-  isStored.value = store(given.value)
-  failure.value = null
+  keep({ service: part.files?.length === 0 ? { files: [] } : { ...given.value, ...part } })
   busy.value = true
-  void requests.ask(given.value)
+  void readFiles()
 }
 
 /** Adds files. One with the name of an earlier one replaces it. */
@@ -70,34 +53,15 @@ export async function add(contents: [string, Blob | string][]): Promise<void> {
   try {
     const added = await Promise.all(contents.map(([name, content]) => upload(name, content)))
     const others = given.value.files.filter((old) => added.every(({ name }) => name !== old.name))
-    give({ files: [...others, ...added] })
+    give({ files: checkSize([...others, ...added]) })
   } catch (error) {
     failure.value = (error as Error).message
   }
 }
 
-/** Returns whether the browser has stored the files. It refuses if they have more than a few MB, or if its storage is turned off. */
-function store(files: Given): boolean {
-  try {
-    // If the new files don't fit, the old ones must not come back.
-    sessionStorage.removeItem(STORAGE_KEY)
-    sessionStorage.setItem(STORAGE_KEY, JSON.stringify(files))
-    return true
-  } catch {
-    return false
-  }
-}
-
-function stored(): Given | null {
-  try {
-    return JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? 'null') as Given | null
-  } catch {
-    return null
-  }
-}
-
-/** Reads the files that this tab had before a reload. */
-export async function restoreFiles(): Promise<void> {
-  given.value = stored() ?? given.value
+export async function readFiles(): Promise<void> {
+  failure.value = null
   await requests.ask(given.value)
 }
+
+reconnections.subscribe(() => failure.peek() !== null && void readFiles())

@@ -30,7 +30,11 @@ const usualEnd = computed(() => {
   return Math.min(run.seconds, Math.max(LENGTH_MIN, end))
 })
 
-export const shownTime = computed<[number, number]>(() => scene.value.zoom ?? [0, usualEnd.value])
+/** The run may have become shorter than the zoom. */
+export const shownTime = computed<[number, number]>(() => {
+  const [from, to] = scene.value.zoom ?? [Infinity, 0]
+  return from < wholeRun.value ? [from, Math.min(to, wholeRun.value)] : [0, usualEnd.value]
+})
 
 export const showsWholeRun = computed(() => shownTime.value[0] <= 0 && shownTime.value[1] === wholeRun.value)
 

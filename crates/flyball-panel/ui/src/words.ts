@@ -50,6 +50,9 @@ export function podHours(podSeconds: number): string {
   return hours.toLocaleString('en', { maximumFractionDigits: hours < 10 ? 2 : hours < 100 ? 1 : 0 })
 }
 
+/** The name of a metric as people write it. */
+export const metricName = (name: string) => name.replace(/^cpu\b/, 'CPU')
+
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`
 }
@@ -134,6 +137,8 @@ const HOLDS: Record<string, Hold> = {
   },
   'option-busy-pods': { label: 'waits for busy pods', why: 'A scale-down would remove pods that are busy.' },
 }
+
+export const isHold = (id: string) => Object.hasOwn(HOLDS, id)
 
 export function hold(id: string): Hold {
   return HOLDS[id] ?? { label: id, why: '' }

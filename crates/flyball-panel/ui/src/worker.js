@@ -5,13 +5,15 @@ let compiled
 /** @type {Promise<WebAssembly.Instance> | null} */
 let instance = null
 
+const page = { progress: (/** @type {number} */ percent) => postMessage(percent) }
+
 onmessage = async ({ data }) => {
   if (data instanceof ArrayBuffer) {
     compiled = WebAssembly.compile(data)
     return
   }
   try {
-    instance ??= compiled.then((module) => WebAssembly.instantiate(module))
+    instance ??= compiled.then((module) => WebAssembly.instantiate(module, { page }))
     const { memory, reserve, respond, result } = /** @type {any} */ ((await instance).exports)
     const request = new TextEncoder().encode(data.text)
     // Memory that grows gets a new buffer, so the calls come first.

@@ -1,6 +1,7 @@
 // The engine of the static page: a WebAssembly module inside the page, run by workers. A page from disk may neither fetch nor import, so the
 // workers are made from a text.
 
+import type { Options } from './engine'
 import source from './worker.js?raw'
 
 /** Slow requests have workers of their own, so that sliders don't wait for them. */
@@ -9,17 +10,22 @@ const SLOW = ['curves', 'better']
 interface Lane {
   worker: Worker
   waiting: Map<number, (text: string) => void>
+  /** Of the latest request. */
+  progress?: Options['progress']
 }
 
 const lanes = new Map<string, Lane>()
 let module: Promise<ArrayBuffer> | undefined
 let requests = 0
 
-export async function inWorker(route: string, question: unknown, signal?: AbortSignal): Promise<string> {
+/** The response with `+` before it, or `-` and why there is none. */
+export async function inWorker(route: string, question: unknown, { signal, progress }: Options): Promise<string> {
   const name = SLOW.includes(route) ? route : ''
   const bytes = await (module ??= unpack())
   signal?.throwIfAborted()
-  const { worker, waiting } = lanes.get(name) ?? start(name, bytes)
+  const lane = lanes.get(name) ?? start(name, bytes)
+  const { worker, waiting } = lane
+  lane.progress = progress
   const id = requests++
   const stop = () => {
     worker.terminate()
@@ -33,14 +39,14 @@ export async function inWorker(route: string, question: unknown, signal?: AbortS
   })
   waiting.delete(id)
   signal?.removeEventListener('abort', stop)
-  if (text.startsWith('-')) throw new Error(text.slice(1))
-  return text.slice(1)
+  return text
 }
 
 function start(name: string, bytes: ArrayBuffer): Lane {
   const worker = new Worker(URL.createObjectURL(new Blob([source], { type: 'text/javascript' })))
   const lane: Lane = { worker, waiting: new Map() }
-  worker.onmessage = ({ data }) => lane.waiting.get(data.id)?.(data.text)
+  worker.onmessage = ({ data }) =>
+    typeof data === 'number' ? lane.progress?.(data) : lane.waiting.get(data.id)?.(data.text)
   worker.onerror = () => lane.waiting.forEach((answer) => answer('-this browser does not run the simulator'))
   worker.postMessage(bytes)
   lanes.set(name, lane)

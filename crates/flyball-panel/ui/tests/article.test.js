@@ -35,8 +35,9 @@ for (const [place, profile] of /** @type {const} */ ([
     const look = async (/** @type {import('playwright-core').Page} */ page) => {
       await more(page)
       await page.getByText('Controller rules').click()
+      await set(page, 'profile', profile)
       for (const [name, { parameters, expected }] of Object.entries(published)) {
-        await page.locator('#scenario').selectOption('article-ramp')
+        await page.getByRole('button', { name: 'Reset all controls' }).click()
         await set(page, 'profile', profile)
         for (const [parameter, value] of Object.entries(parameters)) {
           if (parameter === 'count_missing') await set(page, 'missing', value ? 'count' : 'ignore')
@@ -81,7 +82,7 @@ test('an experiment of the menu differs from the same slider only by a control t
     await exact.click()
     await answered(page)
     assert.equal(await aboveTarget(), '249')
-    assert.equal(await menu.inputValue(), 'article-ramp')
+    assert.match(await words(page, '#scenario option:checked'), /\(changed\)$/)
   })
 })
 

@@ -199,6 +199,44 @@ export async function give(page, contents) {
   await answered(page)
 }
 
+/** Opens the text of “Experiment”, and returns its editor. @param {import('playwright-core').Page} page */
+export async function editor(page) {
+  await page.getByRole('button', { name: /^Text/ }).click()
+  const text = page.getByRole('textbox', { name: 'Scenario in YAML' })
+  await text.waitFor()
+  return text
+}
+
+/** Pastes over the text of “Experiment”. @param {import('playwright-core').Page} page @param {string} text */
+export async function write(page, text) {
+  const box = await editor(page)
+  await box.press('Control+A')
+  await box.evaluate((element, pasted) => {
+    const clipboardData = new DataTransfer()
+    clipboardData.setData('text/plain', pasted)
+    element.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }))
+  }, text)
+  await answered(page)
+}
+
+/** The whole text of “Experiment”. The editor only draws the lines in view, but copies all. @param {import('playwright-core').Page} page */
+export async function written(page) {
+  const text = await editor(page)
+  await answered(page)
+  await text.press('Control+A')
+  return text.evaluate((element) => {
+    const clipboardData = new DataTransfer()
+    element.dispatchEvent(new ClipboardEvent('copy', { clipboardData, bubbles: true, cancelable: true }))
+    return clipboardData.getData('text/plain')
+  })
+}
+
+/** @param {import('playwright-core').Page} page */
+export async function reload(page) {
+  await page.reload()
+  await answered(page)
+}
+
 /** @param {import('playwright-core').Page} page @param {string} name */
 export function photograph(page, name, fullPage = false) {
   return page.screenshot({ path: path.join(root, 'target/screenshots', `${name}.png`), fullPage })

@@ -52,13 +52,17 @@ test('each line is the decision of its sync, and a restart is reported', async (
       assert.equal(await page.locator('.steps .line').textContent(), decision)
       await button.click()
     }
+    await page.locator('.log tbody td', { hasText: '%' }).first().waitFor()
     isDown = true
     await end(running)
     await page.getByText('Connection lost at').waitFor()
+    await page.getByRole('button', { name: 'Try other settings' }).click()
+    await page.locator('.refused', { hasText: 'does not answer' }).waitFor()
     assert.equal((await start()).address.href, address.href)
     await page.getByText('The controller has restarted at').waitFor()
     isDown = false
     await page.getByText('Live. Last decision at').waitFor()
+    await page.getByText('does not answer').waitFor({ state: 'detached' })
 
     // A scenario can be made once a decision has seen a load.
     await page.locator('.log tbody td', { hasText: '%' }).first().waitFor()

@@ -104,7 +104,7 @@ pub(crate) fn timings(world: &World) -> Vec<World> {
 }
 
 /// Whether the field with this path sets a sync period or a polling interval.
-pub(crate) fn is_period(path: &str) -> bool {
+pub fn is_period(path: &str) -> bool {
     PERIOD_FIELDS.iter().any(|field| path.ends_with(field))
 }
 

@@ -4,6 +4,8 @@
 pub mod age;
 mod document;
 mod load;
+pub mod measured;
+pub mod problems;
 mod queue;
 mod quota;
 mod shares;

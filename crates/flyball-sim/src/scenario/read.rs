@@ -196,8 +196,8 @@ impl Document {
         let mut scenario: Scenario =
             serde_path_to_error::deserialize(&self.value).map_err(|error| {
                 let path = error.path().to_string();
-                let why = error.into_inner().to_string();
-                let advice = suggestion(&why);
+                let why = without_rust_types(error.into_inner().to_string());
+                let advice = suggestion(&path, &why);
                 Refused(vec![problem(&self.written, &path, why, advice)])
             })?;
         let mut problems = self.manifest_problems();
@@ -334,12 +334,35 @@ pub(super) fn problem(written: &Node, path: &str, message: String, advice: Strin
     }
 }
 
-/// The most similar known name, if serde reports an unknown one.
-fn suggestion(why: &str) -> String {
+/// A message of serde, with plain words for the type that it expected.
+fn without_rust_types(why: String) -> String {
+    let Some((found, expected)) = why.rsplit_once(", expected ") else {
+        return why;
+    };
+    let expected = match expected {
+        "f64" => "a number",
+        "i32" | "i64" => "a whole number",
+        "u32" | "u64" | "usize" => "a whole number that is not negative",
+        "a sequence" => "a list",
+        _ if expected.starts_with("struct ") => "fields with their values",
+        _ if expected.starts_with("a tuple") || expected.starts_with("an array") => "a pair",
+        _ => return why,
+    };
+    format!("{found}, expected {expected}")
+}
+
+/// What to do about a field that can't be read: the most similar known name, if serde reports an unknown one.
+fn suggestion(path: &str, why: &str) -> String {
     let mut names = why.split('`').skip(1).step_by(2);
     let Some(wrong) = names.next().filter(|_| why.starts_with("unknown")) else {
-        return "a scenario has a duration, and workloads with a load, a deployment and an hpa"
-            .to_owned();
+        return match path {
+            "controller.tolerance" => "write a fraction, such as 0.2 for 20%",
+            _ if why.starts_with("missing field") => {
+                "a scenario has a duration, and workloads with a load, a deployment and an hpa"
+            }
+            _ => "correct this value",
+        }
+        .to_owned();
     };
     let near = names.min_by_key(|name| strsim::damerau_levenshtein(wrong, name));
     let near = near.filter(|name| strsim::normalized_damerau_levenshtein(wrong, name) > 0.5);

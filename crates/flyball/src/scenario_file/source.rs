@@ -10,6 +10,7 @@ use flyball_sim::engine::figures::old_targets::OldTargets;
 use flyball_sim::scenario::Scenario;
 use flyball_sim::scenario::assumptions::Assumption;
 use flyball_sim::scenario::load_argument::Wish;
+use flyball_sim::scenario::of_manifests::problems::placed;
 use flyball_sim::scenario::read::{Document, Refused};
 use flyball_sim::sweep::variants::Variants;
 use flyball_sim::tune::error::TuneError;
@@ -194,7 +195,7 @@ impl Source {
             Origin::File(file) => output::problem(&file.display().to_string(), problem),
             Origin::BuiltIn(name) => output::problem(name, problem),
             Origin::Manifests(objects) => {
-                let (file, problem) = manifests::placed(objects, self.document.value(), problem);
+                let (file, problem) = placed(objects, self.document.value(), problem);
                 output::problem(&file, &problem)
             }
         }

@@ -56,7 +56,7 @@ pub(super) fn number(path: &str, value: &Value) -> Option<Value> {
 
 /// The problem of a flag's value without the types of Go or Rust, which decoders name.
 pub(super) fn in_plain_words(mut problem: Problem) -> Problem {
-    let is_of_decoder = ["cannot unmarshal", "expected f64"]
+    let is_of_decoder = ["cannot unmarshal", "expected a number"]
         .iter()
         .any(|words| problem.message.contains(words));
 

@@ -71,7 +71,11 @@ fn both_commands_and_the_web_ui_state_the_rise_and_the_start_up_time() {
     let request = json!({"files": [{"name": "web.yaml", "base64": STANDARD.encode(CHECKOUT)}], "load": "1..x3"});
     let answer = flyball_panel_engine::respond("service", request).unwrap();
     let answer: Value = serde_json::from_str(&answer.text).unwrap();
-    let shown = answer["assumed"].as_array().unwrap().iter();
+    let run = flyball_panel_engine::respond("simulate", json!({"text": answer["text"]})).unwrap();
+    let run: Value = serde_json::from_str(&run.text).unwrap();
+    let shown = [&answer, &run]
+        .into_iter()
+        .flat_map(|it| it["assumed"].as_array().unwrap());
     let shown = shown.map(|it| it.as_str().unwrap().split(';').next().unwrap());
     assert_eq!(shown.collect::<Vec<_>>(), stated);
 }

@@ -1,7 +1,7 @@
 // Better settings: the advice, what it gains and costs, and the patch for the user's manifest.
 
 import type { Candidate, Found, Usage } from '../api'
-import { found, isSearching, load, loaded, refusal, search, stop } from '../search'
+import { found, isOutdated, isSearching, load, loaded, progress, refusal, search, stop } from '../search'
 import { answer, autoscaler } from '../state'
 import { capital } from '../words'
 import { Copy } from './Copy'
@@ -15,11 +15,13 @@ export function Better({ warning }: { warning?: string | undefined }) {
   const result = isSearching.value ? undefined : found.value
   const hasProblems = !!answer.value?.problems.length
   const status = () => {
-    if (isSearching.value) return 'Trying settings on this load. You can go on using the web UI.'
+    if (isSearching.value)
+      return `Trying settings on this load: ${progress.value}% done. You can go on using the web UI.`
     if (hasProblems) return 'A search needs a scenario without problems.'
     if (refusal.value) return `${capital(refusal.value)}.`
+    if (isOutdated.value) return 'The settings have changed since the last search.'
     if (!result) return 'Tries other bounds, targets and scale-down windows on this load, as flyball tune does.'
-    return loaded.value ? `${result.tried} settings were tried.` : 'The settings have changed since this search.'
+    return `${result.tried} settings were tried.`
   }
   return (
     <section class="better card" aria-labelledby="better-title">

@@ -5,7 +5,8 @@ import type { ComponentChildren } from 'preact'
 
 import type { Json } from '../api'
 import { type Choice, type Control, type Count, GROUPS, type Group, type Policies } from '../controls'
-import { answer, autoscaler, change, move, scene, value } from '../state'
+import { isSame } from '../scene'
+import { autoscaler, change, firstScene, isChanged, keyOf, move, ownScene, place, setting, value } from '../state'
 import { text } from '../words'
 import { Icon } from './Icon'
 import { NumberField } from './NumberField'
@@ -38,7 +39,7 @@ function control(of: Control) {
 /** Open if somebody has opened it, or if one of its controls is changed. */
 function Section({ group }: { group: Group }) {
   const isOpen = useSignal(false)
-  const changed = group.controls.filter((of) => of.name in scene.value.changes).length
+  const changed = group.controls.filter((of) => isChanged(of.name)).length
   return (
     <details open={isOpen.value || changed > 0} onToggle={(event) => (isOpen.value = event.currentTarget.open)}>
       <summary>
@@ -74,20 +75,20 @@ function InForce() {
 }
 
 function withoutBehavior() {
-  const names = GROUPS.find((group) => group.name === 'behavior')?.controls.map((of) => of.name) ?? []
-  const rest = Object.entries(scene.value.changes).filter(([name]) => !names.includes(name))
-  move({ changes: { ...Object.fromEntries(rest), behavior: null } })
+  const names = GROUPS.find((group) => group.name === 'behavior')?.controls.map((of) => keyOf(of.name)) ?? []
+  const rest = Object.entries(ownScene.value.changes).filter(([name]) => !names.includes(name))
+  move({ changes: { ...Object.fromEntries(rest), [keyOf('behavior')]: null } })
 }
 
 function Row({ of, children }: { of: Control; children: ComponentChildren }) {
-  const setting = answer.value?.controls[of.name]
-  const why = setting?.idle ?? of.why
+  const { idle, problem } = setting(of.name) ?? {}
+  const why = idle ?? of.why
   return (
-    <fieldset class={`control ${of.kind}`} disabled={setting?.idle !== undefined}>
+    <fieldset class={`control ${of.kind}`} disabled={idle !== undefined}>
       <label for={of.name}>{of.label}</label>
       <Reset of={of} />
       {children}
-      {setting?.problem && <small class="refused">{setting.problem}</small>}
+      {problem && <small class="refused">{problem}</small>}
       {why && <small class="why">{why}</small>}
     </fieldset>
   )
@@ -95,7 +96,7 @@ function Row({ of, children }: { of: Control; children: ComponentChildren }) {
 
 /** Sets a changed control back. */
 export function Reset({ of }: { of: { name: string; label: string } }) {
-  if (!(of.name in scene.value.changes)) return null
+  if (!isChanged(of.name)) return null
   return (
     <button
       type="button"
@@ -106,6 +107,20 @@ export function Reset({ of }: { of: { name: string; label: string } }) {
     >
       <Icon name="undo" />
     </button>
+  )
+}
+
+/** Sets all controls back. `children` come before the button. */
+export function ResetAll({ children }: { children?: ComponentChildren }) {
+  const { changes } = firstScene(place.value.view, place.value.name)
+  if (isSame(changes, ownScene.value.changes)) return null
+  return (
+    <p class="why">
+      {children}{' '}
+      <button type="button" class="link" onClick={() => move({ changes })}>
+        Reset all controls
+      </button>
+    </p>
   )
 }
 
@@ -156,7 +171,7 @@ const POLICY: Policy = { type: 'Pods', value: 4, periodSeconds: 60 }
 
 function PoliciesControl({ of }: { of: Policies }) {
   const listed = value(of.name)
-  const idle = answer.value?.controls[of.name]?.idle
+  const idle = setting(of.name)?.idle
   const policies = (Array.isArray(listed) ? listed : []) as unknown as Policy[]
   const put = (changed: Policy[]) => change(of.name, changed.length > 0 ? (changed as unknown as Json) : undefined)
   const set = (index: number, part: Partial<Policy>) =>

@@ -55,6 +55,7 @@ export function Figures() {
     <dl class="figures">
       {headlines(isOwn.value && figures.waits).map((one) => {
         const more = other ? one.of(figures) - one.of(other) : 0
+        const isEqual = other && figure(one, figures) === figure(one, other)
         return (
           <div key={one.name} data-headline={one.name} title={one.name === 'overload' ? figures.basis?.[1] : undefined}>
             <dt>{one.label}</dt>
@@ -62,8 +63,12 @@ export function Figures() {
               <b>{figure(one, figures)}</b> <span class="unit">{one.unit(figures)}</span>
             </dd>
             {other && (
-              <dd class={`delta ${more > 0 ? 'worse' : more < 0 ? 'better' : ''}`}>
-                {more === 0 ? 'unchanged' : `${more > 0 ? '+' : '−'}${one.write(Math.abs(more))}`}
+              <dd class={`delta ${isEqual ? '' : more > 0 ? 'worse' : 'better'}`}>
+                {isEqual
+                  ? more === 0
+                    ? 'unchanged'
+                    : 'about the same'
+                  : `${more > 0 ? '+' : '−'}${one.write(Math.abs(more))}`}
               </dd>
             )}
           </div>

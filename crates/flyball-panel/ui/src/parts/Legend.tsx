@@ -3,7 +3,7 @@
 import type { Autoscaler } from '../api'
 import { SLIDERS } from '../controls'
 import { DOTS } from '../reasons'
-import { isLive, isPhone, other, scene, shows, workload } from '../state'
+import { isLive, isPhone, keyOf, other, preview, scene, shows, workload } from '../state'
 import { percent } from '../words'
 import { capacityOf, drawnSyncs, shownDot } from './Plots'
 import { written } from './Slider'
@@ -11,16 +11,19 @@ import { written } from './Slider'
 export function Legend({ scaler }: { scaler: Autoscaler }) {
   const kinds = new Set<string>(drawnSyncs(scaler).map((sync) => shownDot(sync)))
   const pods = workload.value?.pods ?? []
-  const { changes, other: pinned, step } = scene.value
+  const { changes, other: pinned, otherText, step } = scene.value
   const differing = Object.values(SLIDERS).flatMap((of) => {
-    const value = pinned?.[of.name]
-    return typeof value === 'number' && value !== changes[of.name]
+    const value = pinned?.[keyOf(of.name)]
+    return typeof value === 'number' && value !== changes[keyOf(of.name)]
       ? `${of.label.toLowerCase()} ${written(of, value)}`
       : []
   })
   const target = scaler.target_percent
   const capacity = capacityOf()
-  const second = pinned ? ['pinned run', ...differing].join(', ') : `a sync every ${other.value?.period_seconds} s`
+  const ofPin = preview.value
+    ? 'today'
+    : ['pinned run', ...(otherText === null ? differing : ['before your edit'])].join(', ')
+  const second = pinned ? ofPin : `${other.value?.name}, with a sync every ${other.value?.period_seconds} s`
   const marks: [string, string, unknown][] = [
     // A wide chart has these two labels next to the lines.
     ['target', `target ${percent(target ?? 0)}`, isPhone.value && target !== null && shows('syncs')],

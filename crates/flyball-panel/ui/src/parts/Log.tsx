@@ -1,14 +1,14 @@
 // A line for each sync. An opened line has the steps of its decision.
 
-import { signal, useSignal, useSignalEffect } from '@preact/signals'
+import { computed, signal, useSignal, useSignalEffect } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 
 import { type Alike, type Autoscaler, type Explained, type Sync } from '../api'
-import { ask } from '../engine'
+import { ask, reconnections } from '../engine'
 import { autoscaler, cursor, difference, isLive, move, other, question, scene, shown } from '../state'
 import { explain } from '../live'
 import { clock, cores, duration, hold, measured, short } from '../words'
-import { dot, outcome } from '../reasons'
+import { dot, outcome, stepInWords } from '../reasons'
 import { entryAt } from '../paths'
 
 /** Lines that are shown at first. A week has 40,000 syncs. */
@@ -18,7 +18,13 @@ const LINES_MAX = 300
 const SQUARES_MAX = 24
 
 /** Which syncs are shown: `all`, `changes`, `differences`, or those with one hold. */
-const filter = signal('all')
+const chosenFilter = signal('all')
+/** One without a button doesn't apply. */
+const filter = computed(() => {
+  const id = chosenFilter.value
+  if (id === 'differences') return difference.value ? id : 'all'
+  return id === 'changes' || autoscaler.value?.syncs.some((sync) => sync.hold === id) ? id : 'all'
+})
 
 export function Log() {
   const found = autoscaler.value
@@ -102,7 +108,7 @@ function Filters({ scaler }: { scaler: Autoscaler }) {
           data-hold={id}
           title={why}
           aria-pressed={filter.value === id}
-          onClick={() => (filter.value = filter.value === id ? 'all' : id)}
+          onClick={() => (chosenFilter.value = filter.value === id ? 'all' : id)}
         >
           {label} <b>{count}</b>
         </button>
@@ -164,7 +170,7 @@ function Line({ sync, isUnder, differs }: { sync: Sync; isUnder: boolean; differ
       {isOpen && (
         <tr class="steps">
           <td colSpan={7}>
-            <Steps at={sync.at} />
+            <Steps sync={sync} />
           </td>
         </tr>
       )}
@@ -210,9 +216,11 @@ function reveal(row: HTMLElement) {
   }
 }
 
-function Steps({ at }: { at: number }) {
+function Steps({ sync }: { sync: Sync }) {
+  const { at } = sync
   const explained = useSignal<Explained | string>('')
   useSignalEffect(() => {
+    void reconnections.value
     const { text, changes } = question()
     const asked = { text, changes, autoscaler: scene.value.autoscaler, at }
     const answered = isLive.value ? explain<Explained>(at) : ask<Explained>('decision', asked)
@@ -222,13 +230,14 @@ function Steps({ at }: { at: number }) {
     )
   })
   if (typeof explained.value === 'string') return <p>{explained.value || ' '}</p>
+  const { line, pods, steps, at_ms: atMs } = explained.value
   return (
     <>
-      <p class="line">{explained.value.line}</p>
-      <Pods groups={explained.value.pods} />
+      <p class="line">{line}</p>
+      <Pods groups={pods} />
       <ol>
-        {explained.value.steps.map((step, index) => (
-          <li key={index}>{step}</li>
+        {steps.map((step, index) => (
+          <li key={index}>{stepInWords(step, atMs, sync)}</li>
         ))}
       </ol>
     </>

@@ -5,7 +5,8 @@ import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 
 import { takeaway } from '../answers'
-import type { Autoscaler } from '../api'
+import type { Autoscaler, Usage } from '../api'
+import { forPage } from '../flags'
 import { PodRow } from '../lesson/PodRow'
 import { lost } from '../live'
 import { type Piece, numbers, otherwise, sentence, summary, verdict, waits } from '../reasons'
@@ -18,8 +19,10 @@ import {
   isPhone,
   move,
   outcome,
+  preview,
   result,
   scene,
+  showPreview,
   shown,
   shows,
   step,
@@ -27,13 +30,14 @@ import {
   workload,
 } from '../state'
 import { showWholeRun, showsWholeRun } from '../shown-time'
-import { capital, clock } from '../words'
+import { capital, clock, metricName } from '../words'
 import { Chart, pointed } from './Chart'
 import { Figures } from './Figures'
 import { Icon } from './Icon'
 import { Legend } from './Legend'
 import { More } from './More'
 import { shownDot, stressed } from './Plots'
+import { typeset } from './Prose'
 
 interface Stage {
   /** What comes before everything else on a phone, and before the controls otherwise. */
@@ -46,11 +50,13 @@ interface Stage {
   premise?: string | undefined
   /** In place of the button that pins a run. */
   action?: ComponentChildren
+  /** Whether the controls need the whole screen of a phone, so that the chart scrolls away. */
+  isSideLarge?: boolean
   /** What comes below the picture. */
   children?: ComponentChildren
 }
 
-export function Picture({ lead, side, headline, premise, action = <Pin />, children }: Stage) {
+export function Picture({ lead, side, headline, premise, action = <Pin />, isSideLarge, children }: Stage) {
   const [run, scaler, load] = [shown.value?.run, autoscaler.value, workload.value]
   const isStale = isLive.value ? lost.value !== null : !!answer.value?.problems.length || trouble.value !== null
   const tone = isStale ? 'stale' : ''
@@ -83,10 +89,11 @@ export function Picture({ lead, side, headline, premise, action = <Pin />, child
         {lead}
         <Stale />
         {top}
-        <div class={step.value ? '' : 'held'}>
+        <div class={step.value || isSideLarge ? '' : 'held'}>
           <div class={`sticky ${tone}`}>
             {chart}
-            {isWhole && <Figures />}
+            {/* The reason takes the place of the figures, so that it covers no control. */}
+            {isWhole && !(scaler && pointed(scaler)) && <Figures />}
             {scaler && <Moment scaler={scaler} />}
           </div>
           {controls}
@@ -121,28 +128,39 @@ export function Picture({ lead, side, headline, premise, action = <Pin />, child
 function Stale() {
   const problem = answer.value?.problems[0]
   const isEmpty = answer.value?.run?.autoscalers.length === 0
-  const why = isEmpty ? 'The scenario has no autoscaler' : problem && `The scenario has a problem: ${problem.message}`
+  const where = problem?.line ? ` in line ${problem.line}` : ''
+  const why = isEmpty
+    ? 'The scenario has no autoscaler'
+    : problem && `The scenario has a problem${where}: ${problem.message}`
   const said = isLive.value ? null : (trouble.value ?? why)
   return (
     <div role="alert">
       {said && (
         <p class="notice">
-          {said}.{autoscaler.value && ' The chart shows the last valid run.'}
+          {typeset(capital(forPage(said)))}.{autoscaler.value && ' The chart shows the last valid run.'}
         </p>
       )}
     </div>
   )
 }
 
+/** If the autoscaler has several metrics, the words for the overload name the one that it is of. */
+function withMetric(usage: Usage | null | undefined, { metrics = [] }: Autoscaler): Usage | null | undefined {
+  if (!usage?.basis || !usage.line || metrics.length < 2) return usage
+  return { ...usage, basis: [`${usage.basis[0]} on ${metricName(usage.line.metric)}`, usage.basis[1]] }
+}
+
 function Sentence({ scaler, headline, premise, action }: { scaler: Autoscaler } & Omit<Stage, 'side'>) {
   const causes = scaler.target_percent === null ? undefined : outcome.value?.overload_causes
-  const figures = !step.value?.headline && (isOwn.value || causes) ? outcome.value?.figures : undefined
+  const figures =
+    !step.value?.headline && (isOwn.value || causes) ? withMetric(outcome.value?.figures, scaler) : undefined
   const backlog = isOwn.value && outcome.value?.backlog
   const said = takeaway()
-  const subject = isOwn.value ? 'your service' : 'the service'
+  const isOneOfMany = (shown.value?.run?.autoscalers.length ?? 0) > 1
+  const subject = isOneOfMany ? `“${scaler.name}”` : isOwn.value ? 'your service' : 'the service'
   const pieces = (): Piece[] => {
     if (step.value?.headline) return result.value ? step.value.headline(result.value) : []
-    if (isOwn.value && figures?.wait_words) return waits(figures)
+    if (isOwn.value && figures?.wait_words) return waits(figures, subject)
     return figures
       ? summary(figures, premise ? `${premise}, ${subject}` : capital(subject))
       : [{ text: headline ?? scaler.summary ?? '' }]
@@ -168,7 +186,7 @@ function Sentence({ scaler, headline, premise, action }: { scaler: Autoscaler } 
         <p class="causes">{marked(sentence(causes, figures, scaler))}</p>
       )}
       {said && <p class="takeaway">{said}</p>}
-      {backlog && <p class="notice">Don’t compare settings with this load: {backlog}.</p>}
+      {backlog && <p class="notice">Don’t compare settings with this load: {forPage(backlog)}.</p>}
     </div>
   )
 }
@@ -217,8 +235,16 @@ function Which({ scaler, summary }: { scaler: Autoscaler; summary: string | unde
 
 function Pin() {
   const { other, changes } = scene.value
+  if (preview.value) {
+    return (
+      <button type="button" class="small" onClick={() => showPreview(null)}>
+        <Icon name="close" />
+        End the preview
+      </button>
+    )
+  }
   return (
-    <button type="button" class="small" onClick={() => move({ other: other ? null : { ...changes } })}>
+    <button type="button" class="small" onClick={() => move({ other: other ? null : { ...changes }, otherText: null })}>
       <Icon name={other ? 'close' : 'pin'} />
       {other ? 'Unpin' : 'Pin to compare'}
     </button>

@@ -8,7 +8,7 @@ import { DETAIL_SECONDS_MAX, type Frame, above, between, circles, curve, diamond
 import { DOTS, dot } from '../reasons'
 import { compared, isPhone, other, outcome, shows, step as lessonStep } from '../state'
 import { shownTime } from '../shown-time'
-import { percent, signed } from '../words'
+import { metricName, percent, signed } from '../words'
 import { type Plot, fading, pointed } from './Chart'
 
 /** The cause that is pointed at in the sentence. */
@@ -73,7 +73,7 @@ export function Load({ x, top, floor, run, scaler }: Plot) {
       <text class="title" x={0} y={top + 12}>
         Load on each pod
         <tspan class="note" dx={6}>
-          {scaler.load === 'cpu' ? 'CPU' : (scaler.load ?? 'metric')}, in percent of{' '}
+          {metricName(scaler.load ?? scaler.metrics?.[0]?.name ?? 'metric')}, in percent of{' '}
           {isOfRequest(scaler) ? 'its request' : 'the target'}
         </tspan>
       </text>

@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 
 import { destination, fragment } from '../address'
-import { IS_STATIC, send } from '../engine'
+import { IS_STATIC, reconnections, send } from '../engine'
 import { download, toPng, toSvg } from '../picture'
 import { autoscaler, hosting, isLive, question, scene } from '../state'
 import { capital } from '../words'
@@ -33,12 +33,12 @@ function Link() {
       (found) => (link.value = page + found),
       (error: Error) => (link.value = error),
     )
-  }, [])
+  }, [reconnections.value])
   if (link.value === null) return <p class="why working">Making the link</p>
   if (link.value instanceof Error)
     return (
       <p class="notice" role="alert">
-        {link.value.message}
+        {capital(link.value.message.replace(/\.?$/, '.'))}
       </p>
     )
   const { preset, text } = scene.value
@@ -80,7 +80,10 @@ function Files() {
   ]
   const save = (name: string, made: Promise<Blob | string>) =>
     made.then(
-      (content) => download(content, name),
+      (content) => {
+        failure.value = ''
+        download(content, name)
+      },
       (error: Error) => (failure.value = `${capital(error.message)}.`),
     )
   return (

@@ -6,7 +6,20 @@ import { useEffect } from 'preact/hooks'
 import { Latest, type Point, type Question } from '../api'
 import type { Range } from '../controls'
 import { ask } from '../engine'
-import { answer, asked, busy, change, outcome, question, scene, shown, value } from '../state'
+import {
+  answer,
+  asked,
+  autoscaler,
+  busy,
+  change,
+  keyOf,
+  outcome,
+  question,
+  scene,
+  setting,
+  shown,
+  value,
+} from '../state'
 import { short } from '../words'
 import { Reset } from './Controls'
 
@@ -19,7 +32,7 @@ const MEANS_BELOW_SECONDS = 3600
 const curves = signal<{ of: string; text: string; found: Curves }>({ of: '', text: '', found: {} })
 
 /** Until new curves come, those of other settings stay, but not those of another scenario. */
-const curveOf = (name: string) => (curves.value.text === question().text && curves.value.found[name]) || []
+const curveOf = (name: string) => (curves.value.text === question().text && curves.value.found[keyOf(name)]) || []
 
 interface Wanted {
   run: Question
@@ -62,8 +75,8 @@ interface Props {
 
 export function Sliders({ all, hasCurves = true, remedy }: Props) {
   const { controls = {}, run } = shown.value ?? {}
-  const usable = all.filter(({ name }) => hasCurves && controls[name] && !controls[name].idle)
-  const sliders = Object.fromEntries(usable.map((of) => [of.name, samples(of, run?.seconds ?? 0)]))
+  const usable = all.filter(({ name }) => hasCurves && controls[keyOf(name)] && !controls[keyOf(name)]?.idle)
+  const sliders = Object.fromEntries(usable.map((of) => [keyOf(of.name), samples(of, run?.seconds ?? 0)]))
   const wanted: Wanted = { run: question(), autoscaler: scene.value.autoscaler, sliders }
   const key = JSON.stringify(wanted)
   const isAskable = usable.length > 0 && !busy.value && asked.value !== null && answer.value?.problems.length === 0
@@ -112,11 +125,11 @@ const NO_SCALE: Scale = { overload: Infinity, cost: [0, Infinity] }
 
 /** Without a scale, it has no curve. */
 function Slider({ of, scale, isRemedy }: { of: Range; scale: Scale | null; isRemedy: boolean }) {
-  const { idle, problem } = answer.value?.controls[of.name] ?? {}
+  const { idle, problem } = setting(of.name) ?? {}
   // A start-up that comes from probes, or has stages, is no number in the scenario.
-  const derived = of.name === 'startup' ? shown.value?.run?.autoscalers[0]?.budget?.startup_seconds : null
+  const derived = of.name === 'startup' ? autoscaler.value?.budget?.startup_seconds : null
   const now = value(of.name) ?? derived
-  const isHalf = of.name === 'tolerance' && answer.value?.controls['upTolerance']?.is_set
+  const isHalf = of.name === 'tolerance' && setting('upTolerance')?.is_set
   const text = typeof now === 'number' && !idle ? written(of, now) : '–'
   return (
     <div class="slider">

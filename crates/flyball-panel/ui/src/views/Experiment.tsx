@@ -1,31 +1,51 @@
 // Any scenario with all controls, or as text.
 
-import { computed, signal } from '@preact/signals'
+import { computed } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
 
-import { EXPERIMENTS, SLIDERS, TRAFFIC, averageTarget } from '../controls'
+import { EXPERIMENTS, SLIDERS, TRAFFIC, targetSlider } from '../controls'
+import { Assumed } from '../parts/Assumed'
 import { Better } from '../parts/Better'
-import { ChoiceControl, Controls } from '../parts/Controls'
+import { ChoiceControl, Controls, ResetAll } from '../parts/Controls'
 import { Manifest } from '../parts/Manifest'
 import { Picture } from '../parts/Picture'
 import { Sliders } from '../parts/Slider'
 import { LESSON_PRESETS } from '../lesson/scenarios'
 import { remedy } from '../remedy'
 import { isSame } from '../scene'
-import { answer, change, isOwn, isPhone, open, presets, scene, shown, shownText, value } from '../state'
+import {
+  answer,
+  autoscaler,
+  change,
+  enter,
+  isKnown,
+  isOwn,
+  isPhone,
+  outcome,
+  place,
+  presets,
+  scene,
+  sceneIn,
+  sceneNames,
+  shown,
+  shownText,
+  value,
+} from '../state'
 import { TITLES } from '../titles'
+import { keep, work } from '../work'
 
-const isText = signal(false)
+const isText = computed(() => work.value.isText)
 
 export function Experiment() {
   const problems = answer.value?.problems.length ?? 0
+  const description = shown.value?.description
   const side = (
     <>
       <div class="tabs" role="group" aria-label="Change settings with">
-        <button type="button" aria-pressed={!isText.value} onClick={() => (isText.value = false)}>
+        <button type="button" aria-pressed={!isText.value} onClick={() => keep({ isText: false })}>
           Controls
         </button>
-        <button type="button" aria-pressed={isText.value} onClick={() => (isText.value = true)}>
+        <button type="button" aria-pressed={isText.value} onClick={() => keep({ isText: true })}>
           Text
           {problems > 0 && <span class="count bad">{problems}</span>}
         </button>
@@ -42,28 +62,40 @@ export function Experiment() {
   )
   return (
     <div class={isText.value && !isPhone.value ? 'wide-side' : ''}>
-      <Picture lead={lead} side={side}>
+      <Picture lead={lead} side={side} isSideLarge={isText.value}>
+        {isOwn.value && <Assumed understood={description ? [description] : []} />}
         <Better />
       </Picture>
     </div>
   )
 }
 
-const firstSlider = computed(() => (isOwn.value && remedy.value?.text === shownText.value ? remedy.value.slider : null))
+const firstSlider = computed(() =>
+  isOwn.value && scene.value.autoscaler === 0 && remedy.value?.text === shownText.value ? remedy.value.slider : null,
+)
 
 /** `children` come right after the sliders. */
 export function AllControls({ children }: { children?: ComponentChildren }) {
   const first = firstSlider.value
-  const average = answer.value?.average_target
-  const target = average ? averageTarget(average) : SLIDERS.target
-  const others = Object.values({ ...SLIDERS, target }).filter((of) => of !== first)
+  const { targets = [] } = answer.value?.targets.length ? answer.value : (shown.value ?? {})
+  const own = targets[outcome.value?.workload ?? 0] ?? []
+  const { target, ...rest } = SLIDERS
+  const others = [...(own.length > 0 ? own.map(targetSlider) : [target]), ...Object.values(rest)].filter(
+    (of) => of !== first,
+  )
   return (
     <>
-      {(shown.value?.run?.workloads.length ?? 0) > 1 && <p class="why">The controls change the first workload.</p>}
+      {targets.length > 1 && (
+        <p class="why">
+          The controls change <b>{autoscaler.value?.name}</b>. The controller’s flags, such as its sync period, apply to
+          all autoscalers.
+        </p>
+      )}
       <Sliders all={first ? [first, ...others] : others} remedy={first} />
       {children}
       <ChoiceControl of={TRAFFIC} />
       <Controls without={first?.name} />
+      <ResetAll />
     </>
   )
 }
@@ -84,28 +116,26 @@ function Arithmetic() {
   )
 }
 
-/** Opens an entry of the menu: an experiment or a scenario. */
-function choose(name: string): void {
-  const experiment = EXPERIMENTS.find((one) => one.name === name)
-  open(experiment?.scenario ?? name, experiment?.changes)
-}
-
+/** Each entry is a scene of its own, which stays as the user left it. */
 function Scenarios() {
-  const { preset, changes } = scene.value
-  const experiment = EXPERIMENTS.find((one) => one.scenario === preset && isSame(one.changes, changes))
   const hasTitle = (name: string) => Object.values(TITLES).some((titles) => name in titles)
   const isOfLesson = (name: string) => LESSON_PRESETS.some((one) => one.name === name)
-  const untitled = presets.value.filter(({ name }) => !hasTitle(name) && (name === preset || !isOfLesson(name)))
+  const isOffered = (name: string) => hasTitle(name) || EXPERIMENTS.some((one) => one.name === name)
+  const ofCommand = presets.value.map(({ name }) => name).filter((name) => !isOfLesson(name))
+  const own = sceneNames.value.filter((name) => isKnown(sceneIn('experiment', name)))
+  const untitled = [...new Set([...ofCommand, ...own])].filter((name) => !isOffered(name))
+  // An experiment's title names its settings.
+  const title = ({ name, changes }: (typeof EXPERIMENTS)[number]) =>
+    isSame(sceneIn('experiment', name).changes, changes) ? name : `${name} (changed)`
   return (
     <div class="scenario">
       <label for="scenario">Scenario</label>
       <select
         id="scenario"
-        value={experiment?.name ?? preset ?? ''}
-        onChange={(event) => choose(event.currentTarget.value)}
+        value={place.value.name}
+        onChange={(event) => enter('experiment', event.currentTarget.value)}
       >
-        {preset === null && <option value="">Your own</option>}
-        {untitled.map(({ name }) => (
+        {untitled.map((name) => (
           <option key={name}>{name}</option>
         ))}
         {Object.entries(TITLES).map(([topic, titles]) => (
@@ -118,8 +148,10 @@ function Scenarios() {
           </optgroup>
         ))}
         <optgroup label="One setting at a time, with exact fractions">
-          {EXPERIMENTS.map(({ name }) => (
-            <option key={name}>{name}</option>
+          {EXPERIMENTS.map((one) => (
+            <option key={one.name} value={one.name}>
+              {title(one)}
+            </option>
           ))}
         </optgroup>
       </select>

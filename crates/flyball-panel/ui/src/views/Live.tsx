@@ -134,6 +134,8 @@ function Chosen() {
 
 function TryOthers() {
   const refusal = useSignal<string | null>(null)
+  // Its cause may be gone with the next decision, or when the server is back.
+  useEffect(() => void (refusal.value = null), [sight.value?.last_ms, lost.value === null])
   const hasLoad = autoscaler.value?.target_percent !== null
   const ask = () => simulate().catch((error: Error) => (refusal.value = `${capital(error.message)}.`))
   return (

@@ -4,15 +4,18 @@ import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 
 import { SERVICE } from '../examples'
+import { ARRIVALS, FIELDS, forPage } from '../flags'
+import { Assumed } from '../parts/Assumed'
 import { Better } from '../parts/Better'
 import { Icon } from '../parts/Icon'
 import { Picture } from '../parts/Picture'
 import { Private } from '../parts/Private'
-import { add, failure, give, given, hasOnlyManifests, isStored, reading } from '../service'
+import { add, failure, give, given, hasOnlyManifests, reading } from '../service'
 import { baseText, scene } from '../state'
 import { capital, counted, origin } from '../words'
+import { keep, unstored, work } from '../work'
 import { AllControls } from './Experiment'
-import { List, typeset } from '../parts/Prose'
+import { typeset } from '../parts/Prose'
 
 const addFiles = (files: FileList | null | undefined) => add(Array.from(files ?? [], (file) => [file.name, file]))
 
@@ -50,7 +53,13 @@ export function Service() {
           side={<AllControls />}
           premise={isAssumed ? 'If the traffic triples' : undefined}
         >
-          <Read />
+          <Assumed understood={reading.value?.understood ?? []} assumed={reading.value?.assumed ?? []} />
+          {!reading.value && (
+            <p class="card why">
+              The terminal shows what else was assumed. To check the manifests, run <code>flyball lint</code> or drop
+              them here.
+            </p>
+          )}
           <Better warning={reading.value?.contradiction} />
           <Findings />
         </Picture>
@@ -68,6 +77,7 @@ export function Service() {
             </p>
             <p class="why">
               An HPA or ScaledObject with its workload; CSV or JSON from Grafana or Prometheus. The export is optional.
+              Up to 16 MiB in all.
             </p>
             <div class="buttons">
               <Choose label="Choose files" isPrimary />
@@ -101,25 +111,25 @@ function Choose({ label, isPrimary = false }: { label: string; isPrimary?: boole
 }
 
 function Paste() {
-  const text = useSignal('')
+  const text = work.value.unadded
   const use = () => {
     let number = 1
     while (given.value.files.some(({ name }) => name === `pasted text ${number}`)) number++
-    void add([[`pasted text ${number}`, text.value]])
-    text.value = ''
+    void add([[`pasted text ${number}`, text]])
+    keep({ unadded: '' })
   }
   return (
-    <details class="paste">
+    <details class="paste" open={text !== '' || undefined}>
       <summary>Paste a text instead</summary>
       <textarea
         aria-label="Manifests, or a load export"
         placeholder="$ kubectl get deployment,hpa NAME -o yaml"
         spellcheck={false}
         wrap="off"
-        value={text.value}
-        onInput={(event) => (text.value = event.currentTarget.value)}
+        value={text}
+        onInput={(event) => keep({ unadded: event.currentTarget.value })}
       />
-      {text.value.trim() !== '' && (
+      {text.trim() !== '' && (
         <button type="button" onClick={use}>
           Add this text
         </button>
@@ -134,7 +144,7 @@ function Failure() {
     <div role="alert">
       {problems.map((problem) => (
         <p key={problem} class="notice">
-          {typeset(problem)}
+          {typeset(forPage(problem))}
         </p>
       ))}
     </div>
@@ -158,25 +168,13 @@ function FromCommandLine() {
   )
 }
 
-const FLAGS = {
-  load: 'load',
-  column: 'load-column',
-  unit: 'load-unit',
-  factor: 'load-factor',
-  job_time: 'job-time',
-  jobs_per_pod: 'jobs-per-pod',
-  wait: 'wait',
-}
-
 /** The files, and how the load is read. */
 function Files() {
   const { files } = given.value
-  const { roles = [], problems = [], has_backlog: isQueue } = reading.value ?? {}
-  const field = (name: keyof typeof FLAGS, label: string, example: string, flag = FLAGS[name]) => (
+  const { roles = [], problems = [], autoscalers = [], has_backlog: isQueue } = reading.value ?? {}
+  const field = (name: keyof typeof FIELDS, example: string, label = FIELDS[name].label) => (
     <label key={name}>
-      <span>
-        {label} <code>--{flag}</code>
-      </span>
+      <span>{label}</span>
       <input
         type={name === 'factor' ? 'number' : 'text'}
         step="any"
@@ -210,52 +208,43 @@ function Files() {
         ))}
       </ul>
       <Failure />
-      {!isStored.value && <p class="why">The browser can’t store these files. Add them again after a reload.</p>}
+      {unstored.value.service && <p class="why">The browser can’t store these files. Add them again after a reload.</p>}
       {reading.value?.text && <Choose label="Add files" />}
+      {autoscalers.length > 1 && (
+        <label class="scenario">
+          {FIELDS.autoscaler.label}
+          <select
+            value={given.value.autoscaler ?? ''}
+            onChange={(event) => give({ autoscaler: event.currentTarget.value || undefined })}
+          >
+            <option value="">All</option>
+            {autoscalers.map((name) => (
+              <option key={name}>{name}</option>
+            ))}
+          </select>
+        </label>
+      )}
       {isQueue && (
         <details open>
           <summary>The jobs of your queue</summary>
-          {!hasExport && field('load', 'Jobs per second', '2..10, or 300/h', 'arrivals')}
-          {field('job_time', 'Time of a job', hasExport ? '20s, if the export has the arrivals' : '20s')}
-          {field('jobs_per_pod', 'Jobs that a pod runs at once', '1')}
-          {field('wait', 'Acceptable wait', '60s')}
+          {!hasExport && field('load', '2..10, or 300/h', ARRIVALS)}
+          {field('job_time', hasExport ? '20s, if the export has the arrivals' : '20s')}
+          {field('jobs_per_pod', '1')}
+          {field('wait', '60s')}
         </details>
       )}
       {!roles.includes('scenario') && (hasExport || !isQueue) && (
         <details open={problems.some((problem) => problem.includes('--load'))}>
           <summary>{hasExport ? 'How the export is read' : 'Try another load'}</summary>
-          {field('load', hasExport ? 'Growth' : 'Load', hasExport ? 'x1.5' : 'x3, or 900m..2700m')}
-          {hasExport && field('column', 'Column', 'by its name')}
-          {hasExport && field('unit', 'Unit', 'from its heading')}
-          {hasExport && field('factor', 'Factor', '1')}
+          {field('load', hasExport ? 'x1.5 for growth' : 'x3, or 900m..2700m')}
+          {hasExport && field('column', 'by its name')}
+          {hasExport && field('replicas', 'their column, if the values are per pod')}
+          {hasExport && field('unit', 'from its heading')}
+          {hasExport && field('factor', '1')}
         </details>
       )}
     </div>
   )
-}
-
-function Read() {
-  if (!reading.value) {
-    return (
-      <p class="card why">
-        The terminal shows what was assumed. To check the manifests, run <code>flyball lint</code> or drop them here.
-      </p>
-    )
-  }
-
-  const { understood, assumed } = reading.value
-  return (
-    <section class="read card" aria-label="What was read">
-      <List title="Understood" items={understood} />
-      <List title="Assumed" items={assumed.map(forPage)} />
-    </section>
-  )
-}
-
-/** A note of the command line, without what only makes sense there. */
-function forPage(note: string) {
-  const plain = note.replace(/; --(no-delays|load) .*/, '').replace(/^(assuming (that )?|note: )/, '')
-  return typeset(capital(plain))
 }
 
 function Findings() {

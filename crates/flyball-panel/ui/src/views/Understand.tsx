@@ -2,15 +2,18 @@
 
 import { useEffect, useRef } from 'preact/hooks'
 
-import { STEPS, type Step, sceneOf } from '../lesson/steps'
+import { STEPS, type Step } from '../lesson/steps'
 import { Icon } from '../parts/Icon'
 import { Picture } from '../parts/Picture'
 import { Sliders } from '../parts/Slider'
-import { cursor, move, result, scene, shows, step } from '../state'
+import { cursor, enter, result, scene, shows, step } from '../state'
 
+/** Each step is an entry of the browser's history, and keeps its sliders. */
 function go(number: number): void {
+  if (number === scene.value.step) return
   cursor.value = null
-  move(sceneOf(number))
+  history.pushState(null, '', `#step=${number}`)
+  enter('understand', String(number))
 }
 
 export function Understand() {

@@ -1,19 +1,22 @@
 // What kubectl printed, and the answer of `flyball explain` for it. The text is in no address and in no link.
 
-import { signal } from '@preact/signals'
+import { computed, signal } from '@preact/signals'
+import { useEffect } from 'preact/hooks'
 
 import { type Answers, Latest, type Statement } from '../api'
-import { ask } from '../engine'
+import { ask, reconnections } from '../engine'
 import { PASTES } from '../examples'
 import { upload } from '../files'
+import { forPage } from '../flags'
 import { Copy } from '../parts/Copy'
 import { Diagnosis } from '../parts/Diagnosis'
 import { List, typeset } from '../parts/Prose'
 import { Private } from '../parts/Private'
 import { busy } from '../state'
 import { capital, isWarning } from '../words'
+import { keep, work } from '../work'
 
-const pasted = signal('')
+const pasted = computed(() => work.value.pasted)
 const answers = signal<Answers | null>(null)
 
 const requests = new Latest<string, Answers | null>(
@@ -24,12 +27,13 @@ const requests = new Latest<string, Answers | null>(
 )
 
 function paste(text: string): void {
-  pasted.value = text
+  keep({ pasted: text })
   busy.value = true
   void requests.ask(text)
 }
 
 export function Why() {
+  useEffect(() => void requests.ask(pasted.value), [reconnections.value])
   const found = answers.value
   return (
     <div class="desk">
@@ -53,7 +57,7 @@ export function Why() {
         <div role="alert">
           {found?.problems.map((problem) => (
             <p key={problem} class="notice">
-              {typeset(capital(problem))}
+              {typeset(capital(forPage(problem)))}
             </p>
           ))}
         </div>
@@ -91,13 +95,7 @@ function Answer({ one: { report, facts, text, state } }: { one: Answers['reports
       {typeset(capital(text))} {field && !text.includes(field) && <code>{field}</code>}
     </>
   )
-  const next = report.next.map((step) => ({
-    ...step,
-    text: step.text.replace(
-      'Give the output of this command to `flyball explain -f -`',
-      'Paste the output of this command here',
-    ),
-  }))
+  const next = report.next.map((step) => ({ ...step, text: forPage(step.text) }))
   const hasDetails = [report.changes, report.steps, report.notes, report.safer, report.missing, report.assumed].some(
     (all) => all.length > 0,
   )

@@ -258,7 +258,7 @@ pub(super) fn is_meant(metric: &Metric<'_>, wish: &Wish) -> bool {
 }
 
 /// Writes a curve into the part of the load that the metric reads.
-fn put(load: &mut Value, metric: &Metric<'_>, curve: Value) {
+pub(super) fn put(load: &mut Value, metric: &Metric<'_>, curve: Value) {
     let source = metric.source;
     let name = metric.name;
     let labels = &source["metric"]["selector"]["matchLabels"];
