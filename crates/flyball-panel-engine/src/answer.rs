@@ -54,7 +54,7 @@ pub(crate) struct Question {
     other_text: Option<String>,
     /// Whether the load is the recorded cpu of pods, which can't exceed their limits.
     #[serde(default)]
-    recorded: bool,
+    pub(crate) recorded: bool,
 }
 
 /// A request for one decision of a run.

@@ -1,23 +1,56 @@
-//! Searches for better settings as `flyball tune` does, and returns them as changes that the web UI
-//! can apply, with a patch for the user's manifest.
-
-use std::collections::BTreeMap;
+//! Gives the inputs of `flyball tune` to its search, and returns the result as changes that the web UI can show, with patches for the user's
+//! manifests. It decides nothing itself.
 
 use flyball_api::InputError;
-use flyball_manifest::change::Change;
+use flyball_api::json::items;
+use flyball_manifest::change::{Change, patched};
+use flyball_manifest::objects::Object;
+use flyball_manifest::resolve::Resolved;
+use flyball_sim::engine::figures::cost::UnitPrices;
+use flyball_sim::engine::figures::measured_cpu::was_at_limit;
+use flyball_sim::engine::figures::old_targets::OldTargets;
 use flyball_sim::engine::figures::usage::Usage;
+use flyball_sim::engine::figures::yardstick::Yardstick;
+use flyball_sim::engine::world::World;
+use flyball_sim::scenario::Scenario;
+use flyball_sim::scenario::fit::RecordingFit;
+use flyball_sim::scenario::measured_cpu::MeasuredCpu;
+use flyball_sim::scenario::read::Document;
 use flyball_sim::tune::selection::full_name;
-use flyball_sim::tune::study::backlog::FixedBacklog;
-use flyball_sim::tune::study::sizes::ALL_RESOURCES;
+use flyball_sim::tune::study::levers::note_on_levers;
 use flyball_sim::tune::study::sizes::service::Service;
-use flyball_sim::tune::study::{Goal, Rule, Study, Surge};
-use serde::Serialize;
+use flyball_sim::tune::study::sizes::{Sizes, UNSEEN};
+use flyball_sim::tune::study::verdict::Verdict;
+use flyball_sim::tune::study::{Fields, Goal, SEEDS, Study};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::answer::{Figures, Question};
+use crate::answer::{self, Figures};
+use crate::background::Background;
 use crate::control::{self, Changes};
-use crate::patch;
-use crate::prepared::Prepared;
+use crate::{patch, prepared, service};
+
+/// The percentage of a search that is done when all settings have been tried. The sizes and the levers follow.
+const TRIED_PERCENT: usize = 90;
+
+/// A run with the user's own settings.
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub(crate) struct Question {
+    run: answer::Question,
+    /// The index of the autoscaler.
+    #[serde(default)]
+    autoscaler: usize,
+    /// The files that the scenario was made of.
+    #[serde(default)]
+    service: Option<service::Question>,
+    /// Whether the scenario is the one that was given to `flyball panel`.
+    #[serde(default)]
+    is_of_command: bool,
+    /// The prices of a core and of a GiB for an hour.
+    #[serde(default)]
+    prices: Option<[f64; 2]>,
+}
 
 /// The response.
 #[derive(Debug, Serialize)]
@@ -31,35 +64,28 @@ pub(crate) enum AdviceResponse {
 
 #[derive(Debug, Serialize)]
 pub(crate) struct Found {
+    /// As `advice` of `flyball tune -o json`.
+    verdict: Verdict,
     /// The advice, as `flyball tune` words it.
     sentence: String,
     /// Each changed field in a few words, with what it gains.
     gains: Vec<(String, String)>,
     /// Why today's settings should be kept, or far better ones are not advised.
     held_back: Option<String>,
-    /// What today's settings and the advice do if the peak load doubles within a minute.
-    surge: Option<Surge>,
-    notes: Vec<String>,
-    /// The backlog because of which there is no advice.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    backlog: Option<FixedBacklog>,
-    /// The load that the search has not seen, with the results of today's settings and of the
-    /// advice on it.
-    judged: (String, Figures, Figures),
-    /// The number of settings that were tried.
-    tried: usize,
+    /// The results of today's settings and of the advice on the load that the search has not seen.
+    judged: [Figures; 2],
     today: Setting,
-    /// `None` if today's settings should be kept.
+    /// `None` if the autoscaler's settings should be kept.
     advised: Option<Setting>,
-    /// The advice with a lower minimum, and the sentences that suggest it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    minimum: Option<(Setting, Vec<String>)>,
+    /// The advice together with new sizes.
+    sized: Option<Setting>,
+    /// Why sizes stay, and what no load shows about new ones.
+    size_reasons: Vec<String>,
     /// Other trade-offs between overload and cost, the cheapest first.
     others: Vec<Setting>,
     /// What changes outside the autoscaler would gain.
     levers: Vec<(String, Figures)>,
     /// What their results are, if they are means.
-    #[serde(skip_serializing_if = "Option::is_none")]
     levers_note: Option<String>,
 }
 
@@ -68,113 +94,268 @@ struct Setting {
     /// The changes with which the web UI can request it.
     changes: Changes,
     /// The fields that differ from today's.
-    fields: BTreeMap<String, Value>,
+    fields: Fields,
     figures: Figures,
-    /// A merge patch for the manifest as it was given, in YAML.
+    /// A merge patch for the autoscaler as it was given, in YAML.
     patch: String,
+    /// A strategic merge patch for the workload, if its resources change.
+    workload_patch: Option<String>,
     /// Why it is not advised, in a few words.
     drawback: Option<String>,
 }
 
-/// Searches for the autoscaler of the first workload, which the controls change as well.
-pub(crate) fn search(question: &Question, _go_on: &mut dyn FnMut(u8) -> bool) -> AdviceResponse {
-    let found = found(question).map(Box::new);
+/// What a search starts from.
+struct Today<'q> {
+    question: &'q Question,
+    background: &'q Background,
+    /// The scenario before the controls change it.
+    written: Document,
+    document: Document,
+    scenario: Scenario,
+    world: World,
+    /// The index of the autoscaler's workload.
+    workload: usize,
+}
+
+/// Searches for better settings. `go_on` gets each new percentage, and can end the search.
+pub(crate) fn search(
+    question: &Question,
+    of_command: &Background,
+    go_on: &mut dyn FnMut(u8) -> bool,
+) -> AdviceResponse {
+    let found = found(question, of_command, go_on).map(Box::new);
     found.map_or_else(|why| AdviceResponse::Problem(why.0), AdviceResponse::Found)
 }
 
-fn found(question: &Question) -> Result<Found, InputError> {
-    let manifest = |changes: &Changes| -> Result<Value, InputError> {
-        let mut document = Prepared::unchanged(&question.text)?;
-        control::apply(&mut document, changes)?;
-        Ok(document.value()["workloads"][0]["hpa"].clone())
+fn found(
+    question: &Question,
+    of_command: &Background,
+    go_on: &mut dyn FnMut(u8) -> bool,
+) -> Result<Found, InputError> {
+    let (written, pasted) = prepared::unchanged(&question.run.text)?;
+    let background = match &question.service {
+        Some(service) => service.background()?,
+        None if question.is_of_command => of_command.clone(),
+        None => pasted.background,
     };
+    let today = Today::new(question, &background, written)?;
 
-    let prepared = Prepared::of(&question.text, &question.changes);
-    let yardstick = question.yardstick(&prepared);
-    let (document, world) = prepared.checked()?;
-    let written = manifest(&Changes::new())?;
-    let today = &document.value()["workloads"][0]["hpa"];
-    if today.is_null() {
-        return Err("the first workload has no autoscaler: add one".into());
-    }
+    let scenarios = std::slice::from_ref(&today.scenario);
+    let study = Study::of_scenarios(scenarios, &today.goal()).map_err(InputError::new)?;
+    let mut verdict = tried(&study, go_on).ok_or("the search was stopped")?;
+    verdict.levers = study.levers();
 
-    let mut goal = Goal::default();
-    goal.autoscaler = Some(full_name(&world.autoscalers[0]));
-    goal.yardstick = yardstick;
-    goal.set_manifest(today);
-    goal.fixed.push(ALL_RESOURCES.to_owned());
-    let study = Study::new(world, &goal).map_err(InputError::new)?;
-    let mut verdict = study.search(study.usual_candidates(), &mut |_| true);
-    if let Some(service) = Service::of_scenario(&document.value()["workloads"][0], &[], None) {
+    let others: Vec<_> = background.objects.iter().map(Object::whole).collect();
+    if let Some(service) =
+        Service::of_scenario(today.manifests(), &others, background.pods.as_deref())
+    {
         study.size(&mut verdict, &service);
     }
-    let suggestion = verdict.new_sizes().cloned();
+    let fit = background
+        .pods
+        .as_ref()
+        .and_then(|pods| RecordingFit::of(pods, &today.world));
+    verdict.contradiction = fit.and_then(RecordingFit::contradiction);
 
-    let setting = |fields: &BTreeMap<String, Value>, usage: &Usage| {
+    today.described(verdict)
+}
+
+/// The verdict on the autoscaler's settings; `None` if `go_on` has ended the search.
+fn tried(study: &Study, go_on: &mut dyn FnMut(u8) -> bool) -> Option<Verdict> {
+    let candidates = study.usual_candidates();
+    let mut reported = 0;
+    let mut goes_on = go_on(0);
+
+    let verdict = goes_on.then(|| {
+        study.search(candidates, &mut |count| {
+            let percent = (count.min(candidates) * TRIED_PERCENT / candidates.max(1)) as u8;
+            if goes_on && percent > reported {
+                reported = percent;
+                goes_on = go_on(percent);
+            }
+            goes_on
+        })
+    });
+    verdict.filter(|_| goes_on && go_on(TRIED_PERCENT as u8))
+}
+
+impl<'q> Today<'q> {
+    fn new(
+        question: &'q Question,
+        background: &'q Background,
+        mut written: Document,
+    ) -> Result<Self, InputError> {
+        // What is too large for a chart is too large for a search, too.
+        let mut document = written.clone();
+        control::apply(&mut document, &question.run.changes)?;
+        prepared::world(&document).map_err(prepared::first)?;
+
+        if let Some(duration) = background
+            .duration
+            .filter(|_| !question.run.changes.contains_key("duration"))
+        {
+            for it in [&mut written, &mut document] {
+                it.try_set("duration", duration.to_string().into())?;
+            }
+        }
+        let scenario = document
+            .scenario()
+            .map_err(|refused| prepared::first(refused.0))?;
+        let workload = answer::scaled_workloads(document.value()).nth(question.autoscaler);
+        Ok(Self {
+            question,
+            background,
+            workload: workload.ok_or("the scenario has no autoscaler: add one")?,
+            world: scenario.world().map_err(InputError::new)?,
+            written,
+            document,
+            scenario,
+        })
+    }
+
+    fn manifests(&self) -> &Value {
+        &self.document.value()["workloads"][self.workload]
+    }
+
+    /// That of `flyball tune` without flags. The controls are like `--set`.
+    fn goal(&self) -> Goal {
+        let Background { objects, start, .. } = self.background;
+        let scalers = Resolved::of_objects(objects).scalers;
+        let manifest = scalers
+            .get(self.workload)
+            .map(|it| &objects[it.manifest].value);
+
+        let mut goal = Goal::default();
+        goal.autoscaler = Some(full_name(&self.world.autoscalers[self.question.autoscaler]));
+        goal.yardstick = self.yardstick();
+        goal.seeds = SEEDS;
+        goal.start = *start;
+        goal.set_manifest(manifest.unwrap_or(&self.manifests()["hpa"]));
+        goal
+    }
+
+    fn yardstick(&self) -> Yardstick {
+        let Background {
+            measured_cpu, pods, ..
+        } = self.background;
+        let mut yardstick = Yardstick::default();
+        yardstick.is_recorded = self.question.run.recorded;
+        yardstick.old_targets = OldTargets::of(&self.written);
+        yardstick.unit_prices = self
+            .question
+            .prices
+            .map(|[core, gib]| UnitPrices { core, gib });
+        if let Some(measured) = measured_cpu {
+            measured.apply_to(&mut yardstick);
+        }
+
+        // The recorded pods didn't have the changes of the controls.
+        let has_changes = !self.question.run.changes.is_empty();
+        if *measured_cpu == Some(MeasuredCpu::Recording) && (pods.is_some() || has_changes) {
+            let recorded = self.written.scenario().ok().and_then(|it| it.world().ok());
+            yardstick.was_at_limit = recorded.map(|it| was_at_limit(&it, 0, pods.as_deref()));
+        }
+        yardstick
+    }
+
+    fn described(&self, verdict: Verdict) -> Result<Found, InputError> {
+        let advised =
+            (!verdict.set.is_empty()).then(|| self.setting(&verdict.set, None, &verdict.advised));
+        let sized = verdict.new_sizes().map(|sizes| {
+            let mut fields = verdict.set.clone();
+            fields.extend(sizes.fields());
+            self.setting(&fields, Some(sizes), &sizes.usage)
+        });
+        let others = verdict.points.iter();
+        let others = others.filter(|point| !point.set.is_empty() && point.set != verdict.set);
+        let others = others.map(|point| {
+            let drawback = point.drawback();
+            self.setting(&point.set, None, &point.usage)
+                .map(|it| Setting { drawback, ..it })
+        });
+
+        let saves = verdict.new_sizes().is_some_and(|it| it.cpu_limit.is_none());
+        let reasons = verdict.sizes.iter().flat_map(Sizes::reasons);
+        let levers = verdict.levers.iter();
+        Ok(Found {
+            sentence: verdict.sentence(),
+            gains: verdict
+                .changes
+                .iter()
+                .map(|it| (it.brief(), it.gain.clone()))
+                .collect(),
+            held_back: verdict.held_back(),
+            judged: [&verdict.judged.today, &verdict.judged.advised]
+                .map(|it| Figures::of(it.clone())),
+            today: self.setting(&Fields::new(), None, &verdict.today)?,
+            advised: advised.transpose()?,
+            sized: sized.transpose()?,
+            size_reasons: reasons.chain(saves.then(|| UNSEEN.to_owned())).collect(),
+            others: others.collect::<Result<_, _>>()?,
+            levers_note: note_on_levers(&verdict.levers),
+            levers: levers
+                .map(|it| (it.what.clone(), Figures::of(it.usage.clone())))
+                .collect(),
+            verdict,
+        })
+    }
+
+    fn setting(
+        &self,
+        fields: &Fields,
+        sizes: Option<&Sizes>,
+        usage: &Usage,
+    ) -> Result<Setting, InputError> {
         let change = Change {
-            old: written.clone(),
-            new: flyball_manifest::change::patched(today, fields)?,
+            old: self.written.value()["workloads"][self.workload]["hpa"].clone(),
+            new: patched(&self.manifests()["hpa"], fields)?,
         };
-        Ok::<_, InputError>(Setting {
-            changes: control::tuned(&question.changes, 0, fields),
+        let workload_patch = sizes.and_then(Sizes::workload_patch);
+
+        Ok(Setting {
+            changes: self.changes(fields, sizes)?,
             fields: fields.clone(),
             figures: Figures::of(usage.clone()),
             patch: patch::text(&change),
+            workload_patch: workload_patch.as_ref().map(flyball_manifest::yaml::write),
             drawback: None,
         })
-    };
+    }
 
-    let advised = (!verdict.set.is_empty()).then(|| setting(&verdict.set, &verdict.advised));
-    let minimum = suggestion.map(|suggestion| {
-        let mut fields = verdict.set.clone();
-        fields.extend(suggestion.fields());
-        let usage = study.usage_of(&study.with(&fields));
-        setting(&fields, &usage).map(|it| (it, suggestion.notes))
-    });
-    let others = verdict.points.iter();
-    let others = others.filter(|point| !point.set.is_empty() && point.set != verdict.set);
-    let others = others.map(|point| {
-        let drawback = point.drawback();
-        setting(&point.set, &point.usage).map(|it| Setting { drawback, ..it })
-    });
+    /// The changes that give the chart the run that the search has judged.
+    fn changes(&self, fields: &Fields, sizes: Option<&Sizes>) -> Result<Changes, InputError> {
+        let mut changes = control::tuned(&self.question.run.changes, self.workload, fields);
+        let containers = &self.manifests()["deployment"]["spec"]["template"]["spec"]["containers"];
+        if let Some(sizes) = sizes
+            && let Some(index) = items(containers).position(|it| it["name"] == *sizes.container)
+        {
+            for (resource, amount) in sizes.resources() {
+                let path = format!(
+                    "deployment.spec.template.spec.containers[{index}].resources.{resource}"
+                );
+                control::set_in_workload(&mut changes, self.workload, &path, amount.into());
+            }
+        }
 
-    let remedy = verdict.alternative.as_ref().map(|it| match it.rule {
-        Rule::UnknownCapacity => format!(
-            " You can select it below, or run flyball tune with {}.",
-            it.flag
-        ),
-        Rule::Peak | Rule::OneCore => format!(
-            " If they can, select it below, or run flyball tune with {}.",
-            it.flag
-        ),
-        _ => " You can select it below.".to_owned(),
-    });
+        // Only the first second counts here.
+        let mut document = self.written.clone();
+        control::apply(&mut document, &changes)?;
+        document.try_set("duration", "1m".into())?;
+        let world = prepared::world(&document).map_err(prepared::first)?;
 
-    let gains = verdict.changes.iter();
-    let levers = study.levers();
-    Ok(Found {
-        sentence: verdict.sentence(),
-        gains: gains.map(|it| (it.brief(), it.gain.clone())).collect(),
-        held_back: verdict
-            .held_back()
-            .map(|why| why + &remedy.unwrap_or_default()),
-        surge: verdict.surge.clone(),
-        notes: verdict.notes.clone(),
-        backlog: FixedBacklog::of_verdict(&verdict).cloned(),
-        judged: (
-            verdict.judged.on.clone(),
-            Figures::of(verdict.judged.today.clone()),
-            Figures::of(verdict.judged.advised.clone()),
-        ),
-        tried: verdict.tried,
-        today: setting(&BTreeMap::new(), &verdict.today)?,
-        advised: advised.transpose()?,
-        minimum: minimum.transpose()?,
-        others: others.collect::<Result<_, _>>()?,
-        levers_note: flyball_sim::tune::study::levers::note_on_levers(&levers),
-        levers: levers
-            .into_iter()
-            .map(|it| (it.what, Figures::of(it.usage)))
-            .collect(),
-    })
+        let index = self.question.autoscaler;
+        let replicas = self
+            .background
+            .start
+            .replicas_in(&self.world, &world, index);
+        if replicas != self.world.workloads[self.world.autoscalers[index].target].replicas {
+            control::set_in_workload(
+                &mut changes,
+                self.workload,
+                "deployment.spec.replicas",
+                replicas.into(),
+            );
+        }
+        Ok(changes)
+    }
 }

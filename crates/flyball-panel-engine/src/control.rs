@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use crate::target::Target;
 
 /// New values by the names of controls; null removes the field. A field of the autoscaler without a
-/// control has its path as the name, such as `spec.metrics`. For any workload but the first, its index comes before the name: `1.startup`.
+/// control has its path as the name, such as `spec.metrics`, and one of the workload `deployment.` before its path. For any workload but the first, its index comes before the name: `1.startup`.
 pub(crate) type Changes = BTreeMap<String, Value>;
 
 /// The name of the change that has the fields of a better setting. It is applied before the
@@ -263,6 +263,8 @@ fn apply_to(document: &mut Document, workload: usize, changes: &Changes) -> Resu
             let is_amount = name.ends_with(".averageValue") && value.is_number();
             let form = if is_amount { Form::Amount } else { Form::Plain };
             document.try_set(&full(&format!("hpa.{name}")), form.written(value)?)?;
+        } else if name.starts_with("deployment.spec.") {
+            document.try_set(&full(name), value.clone())?;
         } else if CONTROLS.iter().all(|control| control.name != name) {
             return Err(format!("there is no control {name}").into());
         }
@@ -337,6 +339,14 @@ pub(crate) fn tuned(
         }
     }
     changes
+}
+
+/// Sets a field of a workload's manifest, such as `deployment.spec.replicas`, and removes the control that would undo that.
+pub(crate) fn set_in_workload(changes: &mut Changes, workload: usize, path: &str, value: Value) {
+    if let Some(control) = of_field(path) {
+        changes.remove(&for_workload(workload, control));
+    }
+    changes.insert(for_workload(workload, path), value);
 }
 
 const DOWN_WINDOW: &str = "hpa.spec.behavior.scaleDown.stabilizationWindowSeconds";

@@ -12,6 +12,7 @@
 //! are in the web UI's `controls.ts`, and the words for `causes.rs` in its `reasons.ts`.
 
 mod answer;
+mod background;
 mod better;
 mod causes;
 mod control;
@@ -32,5 +33,6 @@ mod table;
 mod target;
 
 pub use answer::Explained;
+pub use background::Background;
 pub use preset::{Preset, presets, scenario_data, scenarios};
-pub use route::{Refusal, respond, respond_with_progress};
+pub use route::{Refusal, respond, respond_with};

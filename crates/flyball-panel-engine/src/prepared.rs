@@ -14,6 +14,7 @@ use flyball_sim::scenario::read::Document;
 use flyball_sim::scenario::{BuildError, Scenario};
 use serde_json::Value;
 
+use crate::background::Background;
 use crate::control::{self, Changes};
 use crate::target::Target;
 
@@ -47,7 +48,7 @@ pub(crate) struct Prepared {
 /// Manifests that a scenario was made of.
 #[derive(Default)]
 pub(crate) struct Pasted {
-    pub(crate) objects: Vec<Object>,
+    pub(crate) background: Background,
     /// What was assumed for the scenario.
     pub(crate) notes: Vec<String>,
 }
@@ -70,11 +71,15 @@ impl Prepared {
         let old_targets = OldTargets::of(&document);
         control::apply(&mut document, changes).map_err(|why| problem("", why.0))?;
 
-        let text = pasted.objects.is_empty().then(|| document.text());
+        let text = pasted
+            .background
+            .objects
+            .is_empty()
+            .then(|| document.text());
         let world = world(&document).map_err(|problems| match &text {
             Some(text) => in_scenario(text, problems),
             None => {
-                let place = |it| placed(&pasted.objects, document.value(), it).1;
+                let place = |it| placed(&pasted.background.objects, document.value(), it).1;
                 problems.iter().map(place).collect()
             }
         });
@@ -87,19 +92,15 @@ impl Prepared {
             runnable: world.map(|world| (document, world)),
         })
     }
-
-    /// The scenario and its world, or the first problem.
-    pub(crate) fn checked(self) -> Result<(Document, World), InputError> {
-        self.runnable.map_err(first)
-    }
-
-    /// The scenario before the controls change it. It may have problems.
-    pub(crate) fn unchanged(text: &str) -> Result<Document, InputError> {
-        Ok(scenario_or_manifests(text).map_err(first)?.0)
-    }
 }
 
-fn first(problems: Problems) -> InputError {
+/// The scenario before the controls change it. It may have problems.
+pub(crate) fn unchanged(text: &str) -> Result<(Document, Pasted), InputError> {
+    scenario_or_manifests(text).map_err(first)
+}
+
+/// The first problem.
+pub(crate) fn first(problems: Problems) -> InputError {
     let first = problems.into_iter().next();
     first.map_or_else(String::new, |it| it.message).into()
 }
@@ -125,7 +126,8 @@ fn scenario_or_manifests(text: &str) -> Result<(Document, Pasted), Problems> {
 fn tripled(objects: Vec<Object>) -> Result<(Document, Pasted), Problems> {
     let no_files = |_: &str| Err(String::new());
     let threefold = Wish::parse("x3", &no_files).map_err(|why| problem("", why.to_string()))?;
-    let made = of_manifests::scenario(&objects, &[threefold]).map_err(|missing| match missing {
+    let wishes = [threefold];
+    let made = of_manifests::scenario(&objects, &wishes).map_err(|missing| match missing {
         Missing::Refused(problems) => problems.into_iter().map(|(_, problem)| problem).collect(),
         missing => problem("", missing.to_string()),
     })?;
@@ -136,7 +138,8 @@ fn tripled(objects: Vec<Object>) -> Result<(Document, Pasted), Problems> {
         made.notes,
     ]
     .concat();
-    Ok((document, Pasted { objects, notes }))
+    let background = Background::of(objects, &wishes, false);
+    Ok((document, Pasted { background, notes }))
 }
 
 fn read(text: &str) -> Result<Document, Problems> {

@@ -5,6 +5,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use thiserror::Error;
 
+use crate::background::Background;
 use crate::{answer, better, curves, link, paste, preset, service};
 
 /// The answer to a request.
@@ -29,13 +30,15 @@ pub enum Refusal {
 
 /// Answers a request. `route` is a name such as `simulate` or `export/csv`.
 pub fn respond(route: &str, request: Value) -> Result<Response, Refusal> {
-    respond_with_progress(route, request, &mut |_| true)
+    respond_with(route, request, &Background::default(), &mut |_| true)
 }
 
 /// [`respond`], during which a search calls `go_on` with each new percentage of its progress. It ends early if that returns false.
-pub fn respond_with_progress(
+/// `of_command` belongs to the scenario that was given to `flyball panel`.
+pub fn respond_with(
     route: &str,
     request: Value,
+    of_command: &Background,
     go_on: &mut dyn FnMut(u8) -> bool,
 ) -> Result<Response, Refusal> {
     const YAML: &str = "application/yaml";
@@ -46,7 +49,7 @@ pub fn respond_with_progress(
         "curves" => json(&curves::of(&read(request)?).ok_or(Refusal::NotFound)?),
         "explain" => json(&paste::explain(&read(request)?)),
         "service" => json(&service::read(&read(request)?)),
-        "better" => json(&better::search(&read(request)?, go_on)),
+        "better" => json(&better::search(&read(request)?, of_command, go_on)),
         "export/csv" => text("text/csv; charset=utf-8", answer::csv(&read(request)?)),
         "export/hpa" => text(YAML, answer::autoscalers(&read(request)?)),
         "export/link" => text(YAML, link::scenario(&read(request)?)),

@@ -19,21 +19,16 @@ use flyball_sim::scenario::fit::RecordingFit;
 use flyball_sim::scenario::load_argument::arrivals::QueueArgument;
 use flyball_sim::scenario::load_argument::doubts::LoadDoubts;
 use flyball_sim::scenario::load_argument::{Wish, Wishes};
-use flyball_sim::scenario::measured_cpu::MeasuredCpu;
 use flyball_sim::scenario::of_manifests::problems::{MADE, placed};
 use flyball_sim::scenario::of_manifests::{self, Missing};
 use flyball_sim::scenario::read::{Document, Refused};
-use flyball_sim::scenario::recorded::recorded_pods;
-use flyball_sim::scenario::unit::Seconds;
 use flyball_sim::scenario::workers::GivenWorkers;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::background::Background;
 use crate::file::{self, File};
 use crate::prepared;
-
-/// The longest part of an export that is simulated: a week, in seconds.
-const SECONDS_MAX: i32 = 604_800;
 
 /// The files, and the flags of `flyball simulate` for loads.
 #[derive(Debug, Default, Deserialize)]
@@ -78,6 +73,8 @@ pub(crate) struct ServiceResponse {
     problems: Vec<String>,
     /// As `flyball lint -o json` prints it; null without manifests.
     lint: Value,
+    #[serde(skip)]
+    background: Background,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -120,6 +117,15 @@ pub(crate) fn read(question: &Question) -> ServiceResponse {
 }
 
 impl Question {
+    /// What the files show besides their scenario.
+    pub(crate) fn background(&self) -> Result<Background, InputError> {
+        let mut answer = ServiceResponse::default();
+        answer
+            .document(self)
+            .map_err(|problems| problems.join("; "))?;
+        Ok(answer.background)
+    }
+
     fn with(&self, role: Role) -> impl Iterator<Item = &File> {
         self.files.iter().filter(move |file| Role::of(file) == role)
     }
@@ -220,13 +226,16 @@ impl ServiceResponse {
             .extend(LoadDoubts::of(document.value(), &wishes).warnings);
 
         let scenario = document.value().clone();
+        let is_converted = question.factor.is_some_and(|factor| factor > 0.0);
+        self.background = Background::of(objects.clone(), &wishes, is_converted);
+        self.is_recorded = self.background.measured_cpu.is_some();
         let document = self.finish(document, |Refused(problems)| {
             let problems = problems.iter().map(|it| placed(&objects, &scenario, it));
             problems
                 .map(|(name, it)| file::sentence(&name, &it))
                 .collect()
         })?;
-        self.contradiction = contradiction(&document, &wishes);
+        self.contradiction = contradiction(&document, &self.background);
         Ok(document)
     }
 
@@ -307,7 +316,6 @@ impl ServiceResponse {
             self.assumed.extend(notes);
         }
 
-        self.is_recorded = MeasuredCpu::of(objects, &wishes, reading.factor.is_some()).is_some();
         self.start_ms = wishes.iter().find_map(Wish::start_ms);
         Ok(wishes)
     }
@@ -319,12 +327,13 @@ impl ServiceResponse {
         in_words: impl Fn(&Refused) -> Problems,
     ) -> Result<Document, Problems> {
         let scenario = document.scenario().map_err(|refused| in_words(&refused))?;
-        if scenario.duration.0 > SECONDS_MAX {
-            let week = Seconds(SECONDS_MAX).to_string().into();
-            document.set("duration", week).map_err(|why| vec![why])?;
-            self.assumed.push(
-                "only the first seven days are simulated; flyball simulate takes all".to_owned(),
-            );
+        self.background
+            .shorten(&mut document)
+            .map_err(|why| vec![why.0])?;
+        if self.background.duration.is_some() {
+            let note =
+                "the chart shows the first seven days; the search for better settings takes all";
+            self.assumed.push(note.to_owned());
         }
         let scaled = scenario.workloads.iter().filter(|it| !it.hpa.is_null());
         let described = scaled.map(|workload| describe(&workload.deployment, &workload.hpa));
@@ -344,9 +353,8 @@ fn parsed<T>(
         .map_err(|why| vec![format!("{what}: {why}")])
 }
 
-fn contradiction(document: &Document, wishes: &[Wish]) -> Option<String> {
-    let pods = wishes.iter().find_map(recorded_pods)?;
-    RecordingFit::of(&pods, &prepared::world(document).ok()?)?.contradiction()
+fn contradiction(document: &Document, background: &Background) -> Option<String> {
+    RecordingFit::of(background.pods.as_ref()?, &prepared::world(document).ok()?)?.contradiction()
 }
 
 fn sentences(file: &str, Refused(problems): &Refused) -> Problems {

@@ -3,7 +3,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use flyball_panel_engine::{presets, respond};
+use flyball_panel_engine::{Background, presets, respond, respond_with};
 use serde_json::{Value, json};
 
 const RAMP: &str = include_str!("../../../scenarios/article-ramp.yaml");
@@ -126,7 +126,7 @@ fn too_many_points_of_curves_are_refused() {
 #[test]
 fn each_setting_of_a_search_gives_its_figures_also_after_controls_were_moved() {
     let changes = json!({"target": 95, "window": 600, "traffic": "spike"});
-    let found = &ask("better", json!({"text": RAMP, "changes": changes}))["found"];
+    let found = &ask("better", json!({"run": {"text": RAMP, "changes": changes}}))["found"];
     let others = found["others"].as_array().unwrap();
     assert!(!others.is_empty());
     let named = [&found["today"], &found["advised"]];
@@ -218,8 +218,11 @@ fn a_backlog_gets_no_advice_also_from_a_link_without_its_query() {
     let link = linked(&scenario_of(&backlog, 9000));
     assert!(!link.contains("secret"), "{link}");
 
-    let found = &ask("better", json!({"text": link}))["found"];
-    assert_eq!(found["backlog"]["metric"], "s0-prometheus", "{found}");
+    let found = &ask("better", json!({"run": {"text": link}}))["found"];
+    assert_eq!(
+        found["verdict"]["backlog"]["metric"], "s0-prometheus",
+        "{found}"
+    );
     assert!(found["advised"].is_null());
 }
 
@@ -229,7 +232,7 @@ fn patch_of(text: &str) -> String {
         json!({"spec.metrics[0].external.target.averageValue": "80", "spec.minReplicas": 3});
     let changes = json!({"tuned": tuned, "duration": 300});
 
-    let response = ask("better", json!({"text": text, "changes": changes}));
+    let response = ask("better", json!({"run": {"text": text, "changes": changes}}));
     let patch = &response["found"]["today"]["patch"];
     assert!(patch.is_string(), "{response}");
 
@@ -306,4 +309,19 @@ fn an_export_whose_replicas_contradict_the_run_is_named() {
         let made = service(&[("worker.yaml", WORKER), ("load.csv", &export)]);
         assert_eq!(made["contradiction"].is_string(), is_contradicted, "{made}");
     }
+}
+
+#[test]
+fn a_search_reports_its_progress_and_ends_when_it_is_told_to() {
+    let mut reported = Vec::new();
+    let mut go_on = |percent| {
+        reported.push(percent);
+        percent == 0
+    };
+    let request = json!({"run": {"text": RAMP}});
+
+    let response = respond_with("better", request, &Background::default(), &mut go_on).unwrap();
+
+    assert_eq!(response.text, r#"{"problem":"the search was stopped"}"#);
+    assert!(matches!(reported[..], [0, 1..90]), "{reported:?}");
 }

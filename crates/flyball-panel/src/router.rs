@@ -13,7 +13,7 @@ use axum::response::{IntoResponse as _, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router, middleware};
 use flyball_apiserver::Token;
-use flyball_panel_engine::{Preset, Refusal};
+use flyball_panel_engine::{Background, Preset, Refusal};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
@@ -47,10 +47,8 @@ pub struct Sights {
 pub struct Options {
     /// Where the static page is hosted. Links that the page makes lead there.
     pub page_url: Option<String>,
-    /// Whether the load of [`Sights::own`] is the recorded cpu of pods, which can't exceed their limits.
-    pub is_recorded: bool,
-    /// Whether [`Sights::own`] was made of the user's manifests.
-    pub is_service: bool,
+    /// What belongs to [`Sights::own`].
+    pub background: Background,
     /// With it, only requests that show it get [`Sights::own`].
     pub token: Option<Token>,
 }
@@ -74,6 +72,7 @@ struct Offer {
     presets: Vec<Preset>,
     /// The options.
     about: Value,
+    background: Background,
 }
 
 /// Limits how many requests of a type run at once; others wait.
@@ -126,7 +125,7 @@ async fn about(State(panel): State<Panel>, headers: HeaderMap) -> Response {
 }
 
 impl Panel {
-    fn offer(&self, headers: &HeaderMap) -> &Offer {
+    fn offer(&self, headers: &HeaderMap) -> &Arc<Offer> {
         match &self.token {
             Some(token) if !token.is_shown_in(headers) => &self.public,
             _ => &self.whole,
@@ -136,15 +135,23 @@ impl Panel {
 
 impl Offer {
     fn new(own: Option<Preset>, options: &Options) -> Arc<Self> {
+        let background = own
+            .as_ref()
+            .map(|_| options.background.clone())
+            .unwrap_or_default();
         let about = json!({
             "address": options.page_url,
             "own": own.as_ref().map(|own| &own.name),
-            "recorded": own.is_some() && options.is_recorded,
-            "is_service": own.is_some() && options.is_service,
+            "recorded": background.measured_cpu.is_some(),
+            "is_service": !background.objects.is_empty(),
         });
         let presets = flyball_panel_engine::presets(own);
 
-        Arc::new(Self { presets, about })
+        Arc::new(Self {
+            presets,
+            about,
+            background,
+        })
     }
 }
 
@@ -165,13 +172,22 @@ async fn ask(State(panel): State<Panel>, uri: Uri, Json(request): Json<Value>) -
 
 /// Passes a search to the engine. The response has a line for each percent of its progress, and then one with `+` and the result, or with
 /// `-` and why there is none. The search ends if the page closes the response.
-async fn search(State(panel): State<Panel>, Json(request): Json<Value>) -> Response {
+async fn search(
+    State(panel): State<Panel>,
+    headers: HeaderMap,
+    Json(request): Json<Value>,
+) -> Response {
+    let offer = Arc::clone(panel.offer(&headers));
     // It has at most 102 lines.
     let (lines, mut received) = mpsc::unbounded_channel();
     let work = move || {
         let mut go_on = |percent: u8| lines.send(format!("{percent}\n")).is_ok();
-        let last = match flyball_panel_engine::respond_with_progress("better", request, &mut go_on)
-        {
+        let last = match flyball_panel_engine::respond_with(
+            "better",
+            request,
+            &offer.background,
+            &mut go_on,
+        ) {
             Ok(response) => format!("+{}", response.text),
             Err(why) => format!("-{why}"),
         };

@@ -5,7 +5,7 @@
 use std::cell::RefCell;
 
 use flyball_api::InputError;
-use flyball_panel_engine::respond_with_progress;
+use flyball_panel_engine::{Background, respond_with};
 use flyball_sim::engine::recording::Recording;
 use flyball_sim::output::report::Report;
 use flyball_sim::scenario::read::Document;
@@ -62,7 +62,9 @@ fn response(text: &str) -> String {
         progress(percent.into());
         true
     };
-    match request.and_then(|request| respond_with_progress(route, request, &mut go_on)) {
+    match request
+        .and_then(|request| respond_with(route, request, &Background::default(), &mut go_on))
+    {
         Ok(response) => format!("+{}", response.text),
         Err(why) => format!("-{why}"),
     }

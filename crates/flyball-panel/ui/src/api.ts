@@ -234,30 +234,44 @@ export interface Alike {
 /** Better settings, or why a search is not possible. */
 export type Searched = { found: Found; problem?: never } | { found?: never; problem: string }
 
-export interface Found {
-  sentence: string
-  /** Each changed field in a few words, with what it gains. */
-  gains: [string, string][]
-  /** Why today's settings should be kept, or far better ones are not advised. */
-  held_back: string | null
+/** The parts of `advice` in `flyball tune -o json` that the page shows as they are. */
+export interface Verdict {
+  autoscaler: string
   /** What both do if the peak load doubles within a minute; null if that can't be simulated. */
   surge: Record<'today' | 'advised', { summary: string }> | null
   notes: string[]
   /** If there is no advice because of a backlog, the outline of a scenario with its queue. */
   backlog?: { scenario: string | null }
-  /** The load that the search has not seen, with the figures of today's settings and of the advice on it. */
-  judged: [string, Usage, Usage]
+  /** The load that the search has not seen. */
+  judged: { on: string }
   tried: number
+  /** The sentences about requests, minimum and maximum: the result, and what was not checked. */
+  sizes?: { notes: string[]; checks: string[] }
+  /** Why the replicas of the export speak against the advice. */
+  contradiction?: string
+}
+
+export interface Found {
+  verdict: Verdict
+  sentence: string
+  /** Each changed field in a few words, with what it gains. */
+  gains: [string, string][]
+  /** Why today's settings should be kept, or far better ones are not advised. */
+  held_back: string | null
+  /** The figures of today's settings and of the advice on the load that the search has not seen. */
+  judged: [Usage, Usage]
   today: Candidate
-  /** Null if today's settings should be kept. */
+  /** Null if the autoscaler's settings should be kept. */
   advised: Candidate | null
-  /** The advice with a lower minimum, and the sentences that suggest it. */
-  minimum?: [Candidate, string[]]
+  /** The advice together with new sizes. */
+  sized: Candidate | null
+  /** Why sizes stay, and what no load shows about new ones. */
+  size_reasons: string[]
   others: Candidate[]
   /** What changes outside the autoscaler would gain. */
   levers: [string, Usage][]
   /** What their results are, if they are means. */
-  levers_note?: string
+  levers_note: string | null
 }
 
 export interface Candidate {
@@ -265,6 +279,8 @@ export interface Candidate {
   fields: Changes
   figures: Usage
   patch: string
+  /** Null unless the resources of the pods change. */
+  workload_patch: string | null
   /** Why it is not advised, in a few words. */
   drawback: string | null
 }

@@ -275,7 +275,7 @@ export function isControl(key: string): boolean {
   const shown = GROUPS.flatMap(({ controls }) => controls.map((of) => of.name))
   return (
     [...shown, ...Object.keys(SLIDERS), ...AVERAGE_TARGETS, 'traffic', 'behavior', 'seed', 'tuned'].includes(name) ||
-    name.startsWith('spec.')
+    /^(deployment\.)?spec\./.test(name)
   )
 }
 

@@ -9,6 +9,8 @@ import { answer, baseText, busy, ofFiles, pinnedText, sceneIn, setScene, shown, 
 import { keep, work } from './work'
 
 export const given = computed(() => work.value.service)
+/** How often the files have changed. */
+export const fileChanges = signal(0)
 export const reading = signal<Reading | null>(null)
 export const failure = signal<string | null>(null)
 
@@ -44,6 +46,7 @@ const requests = new Latest<Given, Reading | null>(
 
 export function give(part: Partial<Given>): void {
   keep({ service: part.files?.length === 0 ? { files: [] } : { ...given.value, ...part } })
+  fileChanges.value++
   busy.value = true
   void readFiles()
 }

@@ -158,7 +158,11 @@ export function edit(text: string, written: Changes, history: unknown): void {
   const unwritten = Object.entries(own.changes).filter(([name, value]) => written[name] !== value)
   const name = own.preset === null ? nameIn('experiment') : freeName('Your scenario')
   batch(() => {
-    setScene('experiment', { ...own, preset: null, text, changes: Object.fromEntries(unwritten), otherText: pinnedText(own) }, name)
+    setScene(
+      'experiment',
+      { ...own, preset: null, text, changes: Object.fromEntries(unwritten), otherText: pinnedText(own) },
+      name,
+    )
     keep({ opened: { ...opened.value, experiment: name }, edits: { ...work.value.edits, [name]: history } })
     unopened.value = null
   })

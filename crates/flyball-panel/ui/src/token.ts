@@ -6,6 +6,8 @@ import { keep } from './work'
 const START = '#token='
 const KEPT = 'flyball-manifests'
 
+export const serverToken = () => (IS_STATIC ? null : sessionStorage.getItem(KEPT))
+
 /** Moves the token from the address into the session storage, and returns it. */
 export function takeToken(): string | null {
   if (IS_STATIC) return null
@@ -19,5 +21,5 @@ export function takeToken(): string | null {
   // After a restart on the same port, the new address differs only after the `#`, so the browser doesn't load it.
   addEventListener('hashchange', () => location.hash.startsWith(START) && location.reload())
 
-  return sessionStorage.getItem(KEPT)
+  return serverToken()
 }

@@ -19,11 +19,22 @@ export interface Work {
   service: Given
   /** A text that has not been added to them yet. */
   unadded: string
+  /** What a core and a GiB cost for an hour, as typed. */
+  prices: [string, string]
   /** What kubectl printed. */
   pasted: string
 }
 
-const NONE: Work = { scenes: {}, opened: {}, edits: {}, isText: false, service: { files: [] }, unadded: '', pasted: '' }
+const NONE: Work = {
+  scenes: {},
+  opened: {},
+  edits: {},
+  isText: false,
+  service: { files: [] },
+  unadded: '',
+  prices: ['', ''],
+  pasted: '',
+}
 
 /** Each part has its own entry, so that a slider doesn't write the files again, and large files don't take the rest with them. */
 const keyOf = (part: string) => `flyball-${part}`

@@ -18,9 +18,9 @@ test('a mistake is reported at its line, without the names of types', async () =
     for (const [text, wrong, why] of /** @type {const} */ ([
       [RAMP.replace(/(scaleTargetRef.*)web/, '$1wbe'), 'wbe', /correct its kind, name/],
       [RAMP.replace('startup: 45s', 'startup: 2 minuts'), 'minuts', /is not a time/],
-      [RAMP.replace("controller: {}", "controller: {tolerance: 20%}"), '20%}', /expected a number.*0.2 for 20%/],
-      [RAMP.replace("controller: {}", "controller: {tolerance: 20}"), '20}', /write 0.2 for 20%/],
-      [RAMP.replace("controller: {}", "controller: fast"), 'fast', /expected fields/],
+      [RAMP.replace('controller: {}', 'controller: {tolerance: 20%}'), '20%}', /expected a number.*0.2 for 20%/],
+      [RAMP.replace('controller: {}', 'controller: {tolerance: 20}'), '20}', /write 0.2 for 20%/],
+      [RAMP.replace('controller: {}', 'controller: fast'), 'fast', /expected fields/],
       [SHOP.replace(/cpu: "1"/, 'cpu: lots'), 'lots', /quantit/],
     ])) {
       await write(page, text)
@@ -44,7 +44,7 @@ test('messages name the fields of the page, and no flags', async () => {
     assert.doesNotMatch(await words(page, 'main'), /--\w/)
 
     await page.getByRole('link', { name: /^Why/ }).click()
-    await page.getByRole('textbox').fill(SHOP)
+    await page.getByRole('textbox').fill('NAME REFERENCE TARGETS MINPODS MAXPODS REPLICAS AGE\nweb Deployment/web cpu: 20%/70% 2 12 8 3h\n')
     await shows(page, '.next', /aste .* here/)
     assert.doesNotMatch(await words(page, '.answers'), /explain -f/)
   })
@@ -95,7 +95,7 @@ const isUncovered = (locator) =>
 test('on a phone, nothing covers the line of an error, or the controls', async () => {
   const look = async (/** @type {Page} */ page) => {
     await page.locator('.moment').waitFor()
-    const tabs = page.getByRole('button', { name: 'Controls' })
+    const tabs = page.getByRole('button', { name: 'Controls', exact: true })
     await tabs.evaluate((element) => element.scrollIntoView({ block: 'end' }))
     assert(await isUncovered(tabs))
     await set(page, 'startup', 5)

@@ -71,7 +71,7 @@ test('the manifest and the controls keep in step, and errors are shown in place'
     await page.keyboard.press('Backspace')
     await page.keyboard.insertText('}}')
     await problem.waitFor({ state: 'detached' })
-    await page.getByRole('button', { name: 'Controls' }).click()
+    await page.getByRole('button', { name: 'Controls', exact: true }).click()
     await page.getByText('behavior', { exact: true }).first().click()
     await page.getByText('behavior of the manifest applies').waitFor()
     assert.equal(await page.locator('#downWindow').inputValue(), '900')

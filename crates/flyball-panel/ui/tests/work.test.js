@@ -24,7 +24,7 @@ async function go(page, view) {
 }
 
 /** @param {Page} page */
-const controls = (page) => page.getByRole('button', { name: 'Controls' }).click()
+const controls = (page) => page.getByRole('button', { name: 'Controls', exact: true }).click()
 /** @param {Page} page @param {string} name */
 const valueOf = (page, name) => page.locator(`#${name}`).inputValue()
 

@@ -76,6 +76,9 @@ const MAXIMUM: &str = "spec.maxReplicas";
 /// Fields of an autoscaler with new values, by their paths.
 pub type Fields = BTreeMap<String, Value>;
 
+/// The seeds with which `flyball tune` and the web UI search, unless the user gives a number.
+pub const SEEDS: u64 = 5;
+
 /// What a study is about.
 #[derive(Clone, Debug)]
 pub struct Goal {

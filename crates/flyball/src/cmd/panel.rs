@@ -14,16 +14,17 @@ use flyball_controller::run::{Controller, Surroundings};
 use flyball_controller::sync::report::{Observer, SyncReport};
 use flyball_core::release::Release;
 use flyball_panel::{Live, Options, Sights};
-use flyball_panel_engine::Preset;
+use flyball_panel_engine::{Background, Preset};
 use prometheus::Registry;
 use tokio::net::TcpListener;
 use tokio::sync::Notify;
 
 use crate::cmd::controller::AutoscalerArgs;
 use crate::connection::ClusterArgs;
+use crate::exit::UsageError;
 use crate::flags::{self, Arguments, FileArgs, TimeoutArgs};
 use crate::live_panel::{LivePanel, PageArgs};
-use crate::scenario_file::{self, LoadArgs, Origin, Source};
+use crate::scenario_file::{self, LoadArgs, Source};
 use crate::socket::listen;
 use crate::{output, signal};
 
@@ -110,12 +111,10 @@ async fn simulate(
         page_url,
         ..Options::default()
     };
-    let own = own.and_then(|(place, sources)| {
-        let source = sources.first();
-        options.is_recorded = source.is_some_and(|it| it.export.measured_cpu.is_some());
-        options.is_service = source.is_some_and(|it| matches!(it.origin, Origin::Manifests(_)));
-        read(place, source)
-    });
+    let own = own.and_then(|(place, sources)| Some((place, sources.into_iter().next()?)));
+    let own = own
+        .map(|(place, source)| read(place, source, &mut options.background))
+        .transpose()?;
 
     let mut address = format!("http://{}", listener.local_addr()?);
     if own.is_some() {
@@ -220,11 +219,27 @@ impl Observer for Shown {
     }
 }
 
-/// The first scenario, with the points of its CSV files. If it has problems, the page shows them.
-fn read(path: &Path, source: Option<&Source>) -> Option<Preset> {
+/// A scenario with the points of its CSV files. If it has problems, the page shows them.
+fn read(path: &Path, mut source: Source, background: &mut Background) -> crate::Result<Preset> {
+    *background = Background {
+        objects: source.objects().to_vec(),
+        start: source.export.start,
+        measured_cpu: source.export.measured_cpu,
+        pods: source.export.pods.take(),
+        duration: None,
+    };
+    background
+        .shorten(&mut source.document)
+        .map_err(|why| UsageError(why.0))?;
+    if background.duration.is_some() {
+        output::to_stderr(
+            "note: the chart shows the first seven days; the search for better settings takes all",
+        );
+    }
+
     let name = path.file_stem().unwrap_or(path.as_os_str());
-    Some(Preset {
+    Ok(Preset {
         name: name.to_string_lossy().into_owned(),
-        text: source?.document.text(),
+        text: source.document.text(),
     })
 }

@@ -26,7 +26,7 @@ use flyball_sim::tune::study::queue::QueueSummary;
 use flyball_sim::tune::study::sizes::{ALL_RESOURCES, Sizes, UNSEEN, keeps_a_resource};
 use flyball_sim::tune::study::text::{DetailedVerdict, FirstScreen, use_names_of};
 use flyball_sim::tune::study::verdict::Verdict;
-use flyball_sim::tune::study::{Fields, Goal, Study};
+use flyball_sim::tune::study::{Fields, Goal, SEEDS, Study};
 use serde_json::Value;
 
 use self::delivery::Delivery;
@@ -70,7 +70,7 @@ pub(crate) struct Args {
     peak: Option<i64>,
 
     /// Number of random seeds for each scenario that has noise or random start-up times
-    #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u64).range(1..=1000))]
+    #[arg(long, value_name = "N", default_value_t = SEEDS, value_parser = clap::value_parser!(u64).range(1..=1000))]
     seeds: u64,
 
     /// Maximum number of settings to try [default: from 100 to 1500, by the length of the load]

@@ -13,7 +13,7 @@ use flyball_sim::scenario::load_argument::doubts::{LoadDoubts, UnitDoubt};
 use flyball_sim::scenario::load_argument::{self, Wish, WishError, Wishes};
 use flyball_sim::scenario::measured_cpu::MeasuredCpu;
 use flyball_sim::scenario::read::Document;
-use flyball_sim::scenario::recorded::recorded_pods;
+use flyball_sim::scenario::recorded::{main_recorded_pods, recorded_pods};
 use flyball_sim::scenario::resolution::set_metric_resolution;
 use flyball_sim::scenario::unit::Seconds;
 use flyball_sim::scenario::workers::GivenWorkers;
@@ -218,10 +218,8 @@ impl<'a> Loads<'a> {
             set_metric_resolution(document, every).map_err(|why| UsageError(why.0))?;
         }
 
-        let files = wishes.iter().filter(|wish| wish.note.is_some());
-        let main_file = files.min_by_key(|wish| wish.metric.as_deref() != Some("cpu"));
         Ok(Export {
-            pods: main_file.and_then(recorded_pods),
+            pods: main_recorded_pods(wishes),
             is_multiplied: self.args.load_factor.is_some(),
             was_at_limit: None,
             unit_doubt: None,

@@ -274,7 +274,7 @@ impl Scene {
         for (what, text, expected) in [
             ("link", ask("export/link", question.clone()), "shop"),
             ("syncs", ask("export/csv", question.clone()), ",10,"),
-            ("patch", ask("better", question), "patch"),
+            ("patch", ask("better", json!({"run": question})), "patch"),
             ("picture", run, "syncs"),
             ("answer", ask("explain", json!({"file": file})), "shop"),
         ] {

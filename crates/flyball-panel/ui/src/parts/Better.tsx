@@ -1,16 +1,17 @@
 // Better settings: the advice, what it gains and costs, and the patch for the user's manifest.
 
 import type { Candidate, Found, Usage } from '../api'
+import { forPage } from '../flags'
 import { found, isOutdated, isSearching, load, loaded, progress, refusal, search, stop } from '../search'
 import { answer, autoscaler } from '../state'
 import { capital } from '../words'
+import { keep, work } from '../work'
 import { Copy } from './Copy'
 import { figure, headlines } from './Figures'
 
 const columns = () => headlines(found.value?.today.figures.waits)
 
-/** A `warning` comes before the advice. */
-export function Better({ warning }: { warning?: string | undefined }) {
+export function Better() {
   if (!autoscaler.value) return null
   const result = isSearching.value ? undefined : found.value
   const hasProblems = !!answer.value?.problems.length
@@ -18,16 +19,16 @@ export function Better({ warning }: { warning?: string | undefined }) {
     if (isSearching.value)
       return `Trying settings on this load: ${progress.value}% done. You can go on using the web UI.`
     if (hasProblems) return 'A search needs a scenario without problems.'
-    if (refusal.value) return `${capital(refusal.value)}.`
+    if (refusal.value) return `${capital(forPage(refusal.value))}.`
     if (isOutdated.value) return 'The settings have changed since the last search.'
-    if (!result) return 'Tries other bounds, targets and scale-down windows on this load, as flyball tune does.'
-    return `${result.tried} settings were tried.`
+    if (!result) return 'Tries other bounds, targets, windows and requests on this load, as flyball tune does.'
+    return `${result.verdict.tried} settings were tried.`
   }
   return (
     <section class="better card" aria-labelledby="better-title">
       <div class="heading">
         <div>
-          <h2 id="better-title">Better settings</h2>
+          <h2 id="better-title">Better settings for {autoscaler.value.name}</h2>
           <p role="status" class={isSearching.value ? 'why working' : 'why'}>
             {status()}
           </p>
@@ -41,67 +42,99 @@ export function Better({ warning }: { warning?: string | undefined }) {
           {isSearching.value ? 'Stop' : result ? 'Search again' : 'Find better settings'}
         </button>
       </div>
-      {result && warning && <p class="notice">{warning}</p>}
-      {result && (result.backlog ? <Backlog result={result} /> : <Result result={result} />)}
+      <Prices />
+      {result?.verdict.contradiction && <p class="notice">{forPage(result.verdict.contradiction)}</p>}
+      {result && (result.verdict.backlog ? <Backlog result={result} /> : <Result result={result} />)}
     </section>
   )
 }
 
-function Backlog({ result: { sentence, notes } }: { result: Found }) {
+function Prices() {
+  const { prices } = work.value
+  const field = (index: number, label: string, example: string) => (
+    <label>
+      {label}
+      <input
+        type="number"
+        min="0"
+        step="any"
+        placeholder={example}
+        value={prices[index]}
+        onInput={(event) => keep({ prices: prices.with(index, event.currentTarget.value) as typeof prices })}
+      />
+    </label>
+  )
+  return (
+    <details class="prices" open={prices.some(Boolean) || undefined}>
+      <summary>Prices, for the cost of a month</summary>
+      {field(0, 'A core for an hour', '0.03')}
+      {field(1, 'A GiB for an hour', '0.004')}
+    </details>
+  )
+}
+
+function Backlog({ result: { sentence, verdict } }: { result: Found }) {
   return (
     <>
-      <p class="advice">{capital(sentence)}.</p>
-      {notes.map((note) => (
-        <p key={note}>{note}</p>
+      <p class="advice">{capital(forPage(sentence))}.</p>
+      {verdict.notes.map((note) => (
+        <p key={note}>{forPage(note)}</p>
       ))}
     </>
   )
 }
 
+const inWords = (sentences: string[]) => sentences.map(forPage).join(' ').replaceAll('->', '→')
+
 function Result({ result }: { result: Found }) {
-  const { sentence, gains, held_back, surge, notes, today, advised, minimum, others, levers, judged } = result
-  const chosen = loaded.value && loaded.value !== today ? loaded.value : (advised ?? minimum?.[0])
+  const { verdict, sentence, gains, held_back, today, advised, sized, others, levers, judged } = result
+  const { surge, notes, sizes } = verdict
+  const chosen = loaded.value && loaded.value !== today ? loaded.value : (advised ?? sized)
   return (
     <>
-      <p class="advice">{capital(sentence)}.</p>
+      <p class="advice">{capital(inWords([sentence]))}.</p>
       {gains.map(([change, gain]) => (
         <p key={change}>
-          {capital(change.replace('->', '→'))}: {gain}.
+          {capital(inWords([change]))}: {gain}.
         </p>
       ))}
-      {minimum && <p>{minimum[1].join(' ')}</p>}
-      {held_back && <p>{held_back}</p>}
-      <Table label="Apply to the chart above">
+      {held_back && <p>{forPage(held_back)}</p>}
+      {sized && <p class="sizes">{inWords(sizes?.notes ?? [])}</p>}
+      <Table label="Preview in the chart above">
         <Row name="Today" one={today} />
         {advised && <Row name="Advised" one={advised} />}
-        {minimum && <Row name="Lower minimum" one={minimum[0]} />}
+        {sized && <Row name="With new sizes" one={sized} />}
       </Table>
+      {sizes && <p class="why">{inWords([...sizes.checks, ...result.size_reasons])}</p>}
       {advised && !today.figures.waits && (
         <p class="why">
-          Checked on {judged[0]}:{' '}
+          The advice was checked on {verdict.judged.on}:{' '}
           {columns()
-            .map((one) => `${one.label.toLowerCase()} ${figure(one, judged[2])} instead of ${figure(one, judged[1])}`)
+            .map((one) => `${one.label.toLowerCase()} ${figure(one, judged[1])} instead of ${figure(one, judged[0])}`)
             .join(', ')}
           .
         </p>
       )}
       {surge && (
         <p class="why">
-          If the peak load doubles within a minute, {surge.today.summary}.
-          {advised && ` With the advice, ${surge.advised.summary}.`}
+          With today’s settings, if the peak load doubles within a minute, {surge.today.summary}.
+          {advised && ` With the advice${sized ? ' and today’s sizes' : ''}, ${surge.advised.summary}.`}
         </p>
       )}
       {others.length > 0 && (
-        <details open={!advised && !minimum}>
+        <details open={!advised && !sized}>
           <summary>Other trade-offs between overload and cost</summary>
-          <Table label="Apply to the chart above">
+          <Table label="Preview in the chart above">
             {others.map((one, index) => (
               <Row key={index} name={`No. ${index + 1}`} one={one} />
             ))}
           </Table>
         </details>
       )}
-      {chosen && <Patch text={chosen.patch} />}
+      {chosen && (Object.keys(chosen.fields).length > 0 || !chosen.workload_patch) && (
+        <Patch text={chosen.patch} of="autoscaler" />
+      )}
+      {chosen?.workload_patch && <Patch text={chosen.workload_patch} of="workload" />}
       {levers.length > 0 && (
         <Table label="Beyond the autoscaler’s settings">
           {levers.map(([what, usage]) => (
@@ -115,7 +148,7 @@ function Result({ result }: { result: Found }) {
       {result.levers_note && <p class="why">In this table, {result.levers_note}.</p>}
       {notes.map((note) => (
         <p key={note} class="why">
-          {capital(note)}
+          {capital(forPage(note))}
         </p>
       ))}
     </>
@@ -123,7 +156,7 @@ function Result({ result }: { result: Found }) {
 }
 
 /** If a patch would do harm, the text has only comments, which say what to set by hand. */
-function Patch({ text }: { text: string }) {
+function Patch({ text, of }: { text: string; of: 'autoscaler' | 'workload' }) {
   if (text.startsWith('#')) {
     return (
       <div class="patch">
@@ -136,9 +169,11 @@ function Patch({ text }: { text: string }) {
     <div class="patch">
       <div class="heading">
         <p class="why">
-          Merge this into your manifest, or give it to <code>kubectl patch --type merge --patch-file</code>.
+          Merge this into your {of}, or give it to{' '}
+          <code>kubectl patch {of === 'autoscaler' && '--type merge '}--patch-file</code>.
+          {of === 'workload' && ' It replaces the pods. Change the autoscaler first.'}
         </p>
-        <Copy text={text} label="Copy the patch" />
+        <Copy text={text} label={`Copy the ${of}’s patch`} />
       </div>
       <pre>{text}</pre>
     </div>
@@ -175,7 +210,7 @@ function Row({ name, one }: { name: string; one: Candidate }) {
           <input type="radio" name="better" checked={one === loaded.value} onChange={() => load(one)} /> {name}
         </label>
         <small class="why">
-          {fields.join(', ')}
+          {[...fields, ...(one.workload_patch ? ['other resources, so other pod-hours'] : [])].join(', ')}
           {one.drawback && ` (${one.drawback})`}
         </small>
       </th>

@@ -60,7 +60,8 @@ export function Service() {
               them here.
             </p>
           )}
-          <Better warning={reading.value?.contradiction} />
+          {reading.value?.contradiction && <p class="notice">{forPage(reading.value.contradiction)}</p>}
+          <Better />
           <Findings />
         </Picture>
       ) : (

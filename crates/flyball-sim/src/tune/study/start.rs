@@ -2,7 +2,7 @@
 //! printed results would differ from its own.
 
 use crate::engine::start::at_target;
-use crate::engine::world::{Autoscaler, Workload};
+use crate::engine::world::{Autoscaler, Workload, World};
 use crate::scenario::load_argument::Wish;
 
 /// What decides the replicas at second 0.
@@ -27,6 +27,19 @@ impl Start {
             Self::AtTarget
         } else {
             Self::AtLeastMinimum
+        }
+    }
+
+    /// The replicas of the autoscaler with this index, if its settings and its pods are those of `new`.
+    pub fn replicas_in(self, old: &World, new: &World, index: usize) -> i32 {
+        let [(old_pods, old), (new_pods, new)] = [old, new].map(|world| {
+            let autoscaler = &world.autoscalers[index];
+            (&world.workloads[autoscaler.target], autoscaler)
+        });
+        if self == Self::AtTarget && at_target(old_pods, old) == old_pods.replicas {
+            at_target(new_pods, new)
+        } else {
+            self.replicas(old_pods, old, new)
         }
     }
 

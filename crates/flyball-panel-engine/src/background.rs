@@ -1,0 +1,58 @@
+//! What `flyball tune` knows about a service besides its scenario. The search needs it to give the same advice.
+
+use std::sync::Arc;
+
+use flyball_api::InputError;
+use flyball_manifest::objects::Object;
+use flyball_sim::loads::replicas::RecordedPods;
+use flyball_sim::scenario::load_argument::Wish;
+use flyball_sim::scenario::measured_cpu::MeasuredCpu;
+use flyball_sim::scenario::read::Document;
+use flyball_sim::scenario::recorded::main_recorded_pods;
+use flyball_sim::scenario::unit::Seconds;
+use flyball_sim::tune::study::start::Start;
+use serde::Deserialize as _;
+
+/// The longest run in a chart.
+const WEEK: Seconds = Seconds(604_800);
+
+/// The default is that of a scenario file.
+#[derive(Clone, Debug, Default)]
+pub struct Background {
+    /// All manifests, also budgets, quotas and pods.
+    pub objects: Vec<Object>,
+    /// What decides the replicas at second 0.
+    pub start: Start,
+    /// `None` unless the CPU load is the measured usage of pods.
+    pub measured_cpu: Option<MeasuredCpu>,
+    /// What the file with the load shows about the pods.
+    pub pods: Option<Arc<RecordedPods>>,
+    /// The length of the load, if the scenario has been shortened.
+    pub duration: Option<Seconds>,
+}
+
+impl Background {
+    /// That of manifests with these loads. With `is_converted`, a factor has made CPU of another metric.
+    pub(crate) fn of(objects: Vec<Object>, wishes: &[Wish], is_converted: bool) -> Self {
+        Self {
+            start: Start::of_manifests(wishes),
+            measured_cpu: MeasuredCpu::of(&objects, wishes, is_converted),
+            pods: main_recorded_pods(wishes),
+            duration: None,
+            objects,
+        }
+    }
+
+    /// Shortens a scenario to what a chart can show. A search still takes all of it.
+    ///
+    /// # Errors
+    /// The scenario has no fields.
+    pub fn shorten(&mut self, document: &mut Document) -> Result<(), InputError> {
+        let duration = Seconds::deserialize(&document.value()["duration"]).ok();
+        self.duration = duration.filter(|it| *it > WEEK);
+        if self.duration.is_some() {
+            document.try_set("duration", WEEK.to_string().into())?;
+        }
+        Ok(())
+    }
+}

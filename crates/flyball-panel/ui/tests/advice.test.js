@@ -1,0 +1,118 @@
+// The page gives the advice of `flyball tune`, with the CLI's server and with WebAssembly.
+
+import assert from 'node:assert/strict'
+import fs from 'node:fs'
+import os from 'node:os'
+import path from 'node:path'
+import { after, test } from 'node:test'
+
+import { PLACES, answered, give, shows, visit, words } from './browser.js'
+import { end, panel, printed } from './program.js'
+
+/** @typedef {import('playwright-core').Page} Page */
+
+const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'flyball-'))
+after(() => fs.rmSync(folder, { recursive: true }))
+
+const SHOP = fs.readFileSync(new URL('files/shop.yaml', import.meta.url), 'utf8')
+const IDLE = SHOP.replace('replicas: 4', 'replicas: 14').replace('minReplicas: 2', 'minReplicas: 14')
+const BUDGET = `apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: shop}
+spec: {minAvailable: 13, selector: {matchLabels: {app: shop}}}
+`
+
+/** A load that needs few pods, with a sample each hour. @param {number} hours @param {(hour: number) => number} [replicas] */
+function load(hours, replicas) {
+  const rows = Array.from({ length: hours + 1 }, (_, hour) =>
+    [1_772_409_600 + 3600 * hour, (2 + Math.sin(hour / 4)).toFixed(2), ...(replicas ? [replicas(hour)] : [])].join(),
+  )
+  return `time,cpu (cores)${replicas ? ',replicas' : ''}\n${rows.join('\n')}\n`
+}
+
+/** Each has something that only the files show, and not their scenario. @type {Record<string, Record<string, string>>} */
+const CASES = {
+  'idle pods': { 'shop.yaml': IDLE, 'load.csv': load(25) },
+  'a budget': { 'shop.yaml': IDLE, 'budget.yaml': BUDGET, 'load.csv': load(25) },
+  'recorded replicas': { 'shop.yaml': IDLE, 'load.csv': load(25, (hour) => (hour < 5 ? 28 : 14)) },
+}
+
+/** Writes the files, and returns the arguments for them. @param {Record<string, string>} files */
+function argumentsFor(files) {
+  return Object.entries(files).flatMap(([name, text]) => {
+    fs.writeFileSync(path.join(folder, name), text)
+    return [...(name.endsWith('.csv') ? ['--load'] : []), path.join(folder, name)]
+  })
+}
+
+/** @param {string[]} words */
+const tuned = (...words) => JSON.parse(printed('tune', ...words, '-o', 'json').split('\n')[0] ?? '').advice
+
+/** Searches, and returns the verdict that the page has got. @param {Page} page */
+async function searched(page) {
+  await page.evaluate(() => {
+    const parse = JSON.parse
+    JSON.parse = (text) => {
+      const value = parse(text)
+      if (value?.found) Object.assign(window, { verdict: value.found.verdict })
+      return value
+    }
+  })
+  await page.getByRole('button', { name: /Find better settings|Search again/ }).click()
+  await page.getByText('settings were tried').waitFor()
+  return page.evaluate(() => Reflect.get(window, 'verdict'))
+}
+
+for (const [name, files] of Object.entries(CASES)) {
+  test(`the advice for ${name} is that of tune`, async () => {
+    const advice = tuned(...argumentsFor(files))
+    for (const at of [PLACES.panel, PLACES.disk]) {
+      const look = async (/** @type {Page} */ page) => {
+        await give(page, files)
+        assert.deepEqual(await searched(page), advice)
+      }
+      await visit('#service', look, { at })
+    }
+  })
+}
+
+test('files from the command line get the sizes and the money of tune, and a preview never becomes today', async (context) => {
+  const given = argumentsFor(CASES['a budget'] ?? {})
+  const advice = tuned(...given, '--price', 'core=0.03,gib=0.004')
+  const { child, address } = await panel(...given)
+  context.after(() => end(child))
+
+  const look = async (/** @type {Page} */ page) => {
+    await page.getByText('Prices, for the cost of a month').click()
+    await page.getByLabel('A core for an hour').fill('0.03')
+    await page.getByLabel('A GiB for an hour').fill('0.004')
+    assert.deepEqual(await searched(page), advice)
+    await shows(page, '.sizes', /A month costs/)
+    await shows(page, '.better', /Better settings for shop.*With today’s settings, if the peak load doubles/)
+
+    const today = await words(page, '.sentence')
+    await page.getByRole('radio', { name: 'With new sizes' }).check()
+    await answered(page)
+    const promised = await page.locator('.better tr.under td span').allTextContents()
+    assert.deepEqual(await page.locator('.figures b').allTextContents(), promised)
+
+    assert.deepEqual(await searched(page), advice)
+    await shows(page, '.sentence', today)
+  }
+  await visit('', look, { at: address.href })
+})
+
+test('a search shows its progress, and Stop ends it on the server', async () => {
+  await visit('#scenario=diurnal-week', async (page) => {
+    await page.getByRole('button', { name: 'Find better settings' }).click()
+    await shows(page, '.better [role=status]', /: [1-9]\d*% done/)
+    const closed = page.waitForEvent('requestfailed', (request) => request.url().endsWith('/better'))
+    await page.getByRole('button', { name: 'Stop' }).click()
+    await closed
+
+    // The server runs one search at a time.
+    await page.locator('#scenario').selectOption('article-ramp')
+    await answered(page)
+    assert.equal((await searched(page)).autoscaler, 'web')
+  })
+})
