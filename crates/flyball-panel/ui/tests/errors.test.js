@@ -44,7 +44,9 @@ test('messages name the fields of the page, and no flags', async () => {
     assert.doesNotMatch(await words(page, 'main'), /--\w/)
 
     await page.getByRole('link', { name: /^Why/ }).click()
-    await page.getByRole('textbox').fill('NAME REFERENCE TARGETS MINPODS MAXPODS REPLICAS AGE\nweb Deployment/web cpu: 20%/70% 2 12 8 3h\n')
+    await page
+      .getByRole('textbox')
+      .fill('NAME REFERENCE TARGETS MINPODS MAXPODS REPLICAS AGE\nweb Deployment/web cpu: 20%/70% 2 12 8 3h\n')
     await shows(page, '.next', /aste .* here/)
     assert.doesNotMatch(await words(page, '.answers'), /explain -f/)
   })

@@ -65,7 +65,7 @@ function Prices() {
     </label>
   )
   return (
-    <details class="prices" open={prices.some(Boolean) || undefined}>
+    <details class="prices">
       <summary>Prices, for the cost of a month</summary>
       {field(0, 'A core for an hour', '0.03')}
       {field(1, 'A GiB for an hour', '0.004')}
@@ -173,7 +173,7 @@ function Patch({ text, of }: { text: string; of: 'autoscaler' | 'workload' }) {
           <code>kubectl patch {of === 'autoscaler' && '--type merge '}--patch-file</code>.
           {of === 'workload' && ' It replaces the pods. Change the autoscaler first.'}
         </p>
-        <Copy text={text} label={`Copy the ${of}’s patch`} />
+        <Copy text={text} label="Copy the patch" />
       </div>
       <pre>{text}</pre>
     </div>
@@ -210,7 +210,7 @@ function Row({ name, one }: { name: string; one: Candidate }) {
           <input type="radio" name="better" checked={one === loaded.value} onChange={() => load(one)} /> {name}
         </label>
         <small class="why">
-          {[...fields, ...(one.workload_patch ? ['other resources, so other pod-hours'] : [])].join(', ')}
+          {[...fields, ...(one.workload_patch ? ['pods of another size'] : [])].join(', ')}
           {one.drawback && ` (${one.drawback})`}
         </small>
       </th>

@@ -1,7 +1,7 @@
 // The user's own manifests and load: what was understood and assumed, the run, the findings of lint, and better settings.
 
 import { useSignal } from '@preact/signals'
-import { useEffect } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 
 import { SERVICE } from '../examples'
 import { ARRIVALS, FIELDS, forPage } from '../flags'
@@ -113,6 +113,7 @@ function Choose({ label, isPrimary = false }: { label: string; isPrimary?: boole
 
 function Paste() {
   const text = work.value.unadded
+  const [wasBegun] = useState(text !== '')
   const use = () => {
     let number = 1
     while (given.value.files.some(({ name }) => name === `pasted text ${number}`)) number++
@@ -120,7 +121,7 @@ function Paste() {
     keep({ unadded: '' })
   }
   return (
-    <details class="paste" open={text !== '' || undefined}>
+    <details class="paste" open={wasBegun}>
       <summary>Paste a text instead</summary>
       <textarea
         aria-label="Manifests, or a load export"
