@@ -116,7 +116,7 @@ fn the_cost_of_a_proposal_follows_its_requests() {
 /// The new pod is first ready at a multiple of five minutes, where the query looks whether it has ever been.
 #[test]
 fn what_a_pod_uses_until_it_is_ready_is_no_load() {
-    let report = record(8.0).report("-f today.json --since 24h");
+    let report = record().report("-f today.json --since 24h");
     let web = row(&report, "web");
 
     assert!(number(web, "/today/pod_hours") < 48.05, "{web:#}");
