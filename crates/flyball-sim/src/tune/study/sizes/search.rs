@@ -284,7 +284,8 @@ impl<'s> Search<'s> {
     /// They rely on new pods coming in time, so only a record of starts allows them.
     fn lower_targets(&self, set: &Fields) -> Vec<LowerTarget> {
         let knob = self.study.knobs.iter().find(|knob| {
-            let is_of_cpu = matches!(knob.part, Part::Target(it) if reads(self.metrics[it], "cpu"));
+            let reads_cpu = |at: usize| self.metrics.get(at).is_some_and(|it| reads(it, "cpu"));
+            let is_of_cpu = matches!(knob.part, Part::Target(at) if reads_cpu(at));
             let is_free = !set.contains_key(&knob.field) && !self.study.goal.keeps(&knob.field);
             is_of_cpu && is_free && knob.is_utilization() && !knob.values.is_empty()
         });
