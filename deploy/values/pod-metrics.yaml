@@ -1,3 +1,3 @@
-# Flyball reads MetricSources: docs/pod-metrics.md. This sets no mode, so add it to the file of another goal.
+# Flyball reads MetricSources: docs/pod-metrics.md. This sets no mode, so add it to the file of a mode.
 podMetrics:
   enabled: true

@@ -51,7 +51,7 @@ Benchmarks and costs:
   bench large --flyball FILE  measure both with 10,000 autoscalers
   bench assist --flyball FILE  measure assist mode with 1,000 ScaledObjects, of which 200 are above zero
   bench pod-metrics     measure how fast workloads scale up on metrics straight from their pods, and through Prometheus
-  bench page            write the result into docs/benchmarks.md
+  bench page            write the result into xtask/BENCHMARKS.md
   recorder              check that an unused recorder costs no instructions
   sync-cost             check that the feature of separate sync periods costs almost no instructions
   sim-cost              check the instruction counts of simulated runs

@@ -23,7 +23,7 @@ def run() -> None:
 
 
 def check_report() -> None:
-    forward_port = documented("Compare", "kubectl port-forward", "shadow.md")
+    forward_port = documented("Read the shadow's report", "kubectl port-forward")
     with subprocess.Popen(forward_port.split(), stdout=subprocess.PIPE) as forward:
         try:
             assert forward.stdout and forward.stdout.readline(), "kubectl port-forward has ended"

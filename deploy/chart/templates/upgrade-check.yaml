@@ -32,7 +32,7 @@ Helm renders templates in reverse alphabetical order, so this refusal comes befo
 {{- $running := include "flyball.runningMode" . }}
 {{- if ne $running "shadow" }}
 {{- $now := ternary "Helm can't see the running one" (print "the release has the mode " $running) (empty $running) }}
-{{- fail (printf "this upgrade names no mode, and %s. Repeat this command with `--values` for the file of your goal in deploy/values, or with `--set mode=%s`. To see the values that the release has now, run `helm get values %s --namespace %s`" $now ($running | default "MODE") .Release.Name .Release.Namespace) }}
+{{- fail (printf "this upgrade names no mode, and %s. Repeat this command with `--values` for the file of your mode in deploy/values, or with `--set mode=%s`. To see the values that the release has now, run `helm get values %s --namespace %s`" $now ($running | default "MODE") .Release.Name .Release.Namespace) }}
 {{- end }}
 {{- end }}
 

@@ -1,4 +1,4 @@
-//! The result as a table, for the terminal and for `docs/benchmarks.md`.
+//! The result as a table, for the terminal and for `xtask/BENCHMARKS.md`.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -10,7 +10,7 @@ use super::statistics::median;
 use super::{CONFIGURATIONS, NO_CONTROLLER, UPSTREAM};
 use crate::project;
 
-const PAGE: &str = "docs/benchmarks.md";
+const PAGE: &str = "xtask/BENCHMARKS.md";
 /// The table is between these lines of the page.
 const BEGIN: &str = "<!-- Written by `cargo xtask bench page`. -->\n";
 const END: &str = "<!-- End -->\n";

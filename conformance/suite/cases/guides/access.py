@@ -147,7 +147,6 @@ def timeline_sends_the_token(cluster: Cluster) -> None:
         return block(page, heading).replace("https://prometheus.example.com", url)
 
     with_flags = commands("prometheus.md", "Use a URL and a token")
-    assert with_flags == commands("timeline.md", "If Prometheus needs a token")
     until("the samples", lambda: "stays at 7" in cluster.run("bash", "-c", with_flags, code=None))
 
     with_variables = commands("prometheus.md", "Set them once for all commands")

@@ -123,7 +123,7 @@ def the_minimum_keeps_the_value_of_a_config_map_and_can_be_applied_again(cluster
     assert cluster.api("GET", binding)["spec"]["validationActions"] == ["Warn"]
     assert cluster.api("GET", config_map)["data"] == {"seconds": "7"}
 
-    cluster.shell(block("minimum-sync-period.md", "A minimum in a ConfigMap"))
+    cluster.shell(block("older-versions.md", "Move from `minimum.yaml` to `fixed-minimum.yaml`"))
     too_short = ("kubectl", "annotate", "hpa/on-cpu", "--overwrite", f"{SYNC_PERIOD}=6", "--dry-run=server")
     until("the new policy", lambda: "hpa-fixed-minimum" in cluster.run(*too_short, code=None))
     until("the old value", lambda: allows_period(cluster, "hpa/on-cpu", 7))

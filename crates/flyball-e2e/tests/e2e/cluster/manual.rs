@@ -49,7 +49,7 @@ fn the_readme_works_without_a_cluster() {
 
 #[test]
 fn the_pages_about_the_controller_work_on_a_plane() {
-    for page in ["operations", "options", "shadow", "reference/chart", "twin"] {
+    for page in ["operations", "options", "reference/chart", "twin"] {
         on_a_plane().follow(&format!("docs/{page}.md"));
     }
 }
@@ -58,14 +58,18 @@ fn the_pages_about_the_controller_work_on_a_plane() {
 fn the_page_about_sync_periods_works_on_a_plane() {
     let mut reader = on_a_plane();
     reader.enter(&format!("{WEB} && {AUTOSCALE}").replace("web", "slow"), "");
+    reader.enter(
+        "flyball controller --feature-gates=HPAConfigurableSyncPeriod=true",
+        "",
+    );
     reader.follow("docs/sync-period.md");
 }
 
-/// The suite's `operations/policies` runs the last two blocks, which update an older policy.
+/// The suite's `operations/policies` runs the last block, which updates an older policy.
 #[test]
 fn the_page_about_a_minimum_period_refuses_short_periods() {
     let page = blocks("docs/minimum-sync-period.md");
-    on_a_plane().enter_all(&page[..page.len() - 2].concat());
+    on_a_plane().enter_all(&page[..page.len() - 1].concat());
 }
 
 #[test]
@@ -109,6 +113,14 @@ fn the_workflow_for_lint_passes_a_valid_chart_and_fails_without_a_request() {
     let values = format!("{autoscaled}\nresources: {{requests: {{cpu: 500m}}}}");
     reader.write("values-prod.yaml", &values);
     reader.enter(step, "");
+}
+
+#[test]
+fn a_shadow_without_a_pod_has_a_report() {
+    let mut page = blocks("docs/install.md");
+    page.retain(|block| block[0].0.contains("shadow"));
+    assert_eq!(page.len(), 3, "{page:?}");
+    on_a_plane().enter_all(&page.concat());
 }
 
 /// The other commands of the page need Helm and a node: the suite's `chart/goals` runs them.
@@ -162,7 +174,7 @@ fn the_reference_of_tuning_works_in_parts() {
 #[test]
 fn the_page_about_permissions_allows_what_it_says() {
     let mut reader = on_the_genuine_servers();
-    for namespace in ["scaling", "shop", "office", "monitoring"] {
+    for namespace in ["shop", "office", "monitoring"] {
         reader.cluster.ok(&format!("create namespace {namespace}"));
     }
     reader.cluster.ok("apply -f rollout-definition.yaml");
