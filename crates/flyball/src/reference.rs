@@ -30,7 +30,7 @@ const OWN_REASONS: &str = "\
 | reason | event | when |
 |---|---|---|
 | `Assisted` | Normal | [`--assist`](../assist.md) has made a workload scale up earlier |
-| `AssistLimited` | Warning | it [gains nothing](../assist.md#where-it-gains-nothing) for this autoscaler, or [holds back](../assist.md#when-flyball-holds-back) |
+| `AssistLimited` | Warning | it [gains nothing](../assist.md#where-it-gains-nothing) for this autoscaler, or [pauses](../assist.md#when-flyball-pauses) |
 | `FailedAssist` | Warning | one of its requests has failed; the built-in controller goes on alone |
 | `SyncPeriodApplied` | Normal | Flyball syncs an HPA with the [period of its field or annotation](../sync-period.md#check-that-it-works) |
 | `SyncPeriodIgnored` | Warning | why it doesn't, and what to change |
