@@ -3,16 +3,13 @@
 use flyball_api::json::{annotate, items};
 use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
 use flyball_api::simulation::annotations::METRIC_NAMES;
-use flyball_explain::input::export::share_scenario;
+use flyball_explain::input::export::{OMITTED, share_scenario};
 use flyball_manifest::{keda, yaml};
 use flyball_sim::scenario::read::Document;
 use serde_json::{Value, json};
 
 use crate::answer::Question;
 use crate::prepared::Prepared;
-
-/// Stands for a text that must be there, and that no simulation reads.
-const OMITTED: &str = "omitted";
 
 /// `None` if the scenario has problems.
 pub(crate) fn scenario(question: &Question) -> Option<String> {
@@ -28,6 +25,11 @@ pub(crate) fn scenario(question: &Question) -> Option<String> {
         }
     }
     Some(yaml::write(&value))
+}
+
+/// Whether an entry of a scenario's `workloads` has been through [`scenario`].
+pub(crate) fn is_reduced(workload: &Value) -> bool {
+    workload["deployment"]["spec"]["template"]["spec"]["containers"][0]["image"] == OMITTED
 }
 
 fn retain(value: &mut Value, pointer: &str, is_kept: impl Fn(&str) -> bool) {

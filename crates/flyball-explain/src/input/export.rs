@@ -19,6 +19,10 @@ use serde_json::Value;
 /// The kind of the object that names the autoscaler that a file was made for, and when.
 pub const COLLECTED: &str = "CollectedAutoscaler";
 
+/// Stands for a text that a valid manifest needs, and that was left out. Advice knows an incomplete workload by this image, also in
+/// the links of earlier releases.
+pub const OMITTED: &str = "omitted";
+
 /// Stores the version of the cluster in the object of the kind [`COLLECTED`]. Only numbers are kept, because the rest of a version
 /// names the provider.
 pub fn set_minor_version(collected: &mut Value, minor: u8) {

@@ -5,7 +5,7 @@ use flyball_api::simulation::kinds::is_simulated_with;
 use flyball_manifest::objects::{AUTOSCALER, Object};
 use serde_json::{Value, json};
 
-use super::{COLLECTED, scaled_object};
+use super::{COLLECTED, OMITTED, scaled_object};
 
 /// If the objects are a bundle, only its autoscaler and what a simulation reads around it, as manifests. Otherwise all of them.
 /// `notes` gets a warning if the bundle lacks something that changes the simulation.
@@ -65,7 +65,7 @@ fn complete(container: &mut Value) {
     let Some(fields) = container.as_object_mut() else {
         return;
     };
-    fields.entry("image").or_insert_with(|| "unknown".into());
+    fields.entry("image").or_insert_with(|| OMITTED.into());
     for probe in ["readinessProbe", "startupProbe"] {
         if let Some(Value::Object(probe)) = fields.get_mut(probe) {
             probe.insert("tcpSocket".to_owned(), json!({"port": 80}));
