@@ -1,16 +1,11 @@
 //! What `flyball tune` knows about a service besides its scenario. The search needs it to give the same advice.
 
-use std::sync::Arc;
-
 use flyball_api::InputError;
 use flyball_manifest::objects::Object;
-use flyball_sim::loads::replicas::RecordedPods;
 use flyball_sim::scenario::load_argument::Wish;
-use flyball_sim::scenario::measured_cpu::MeasuredCpu;
+use flyball_sim::scenario::load_facts::LoadFacts;
 use flyball_sim::scenario::read::Document;
-use flyball_sim::scenario::recorded::main_recorded_pods;
 use flyball_sim::scenario::unit::Seconds;
-use flyball_sim::tune::study::start::Start;
 use serde::Deserialize as _;
 
 /// The longest run in a chart.
@@ -21,23 +16,17 @@ const WEEK: Seconds = Seconds(604_800);
 pub struct Background {
     /// All manifests, also budgets, quotas and pods.
     pub objects: Vec<Object>,
-    /// What decides the replicas at second 0.
-    pub start: Start,
-    /// `None` unless the CPU load is the measured usage of pods.
-    pub measured_cpu: Option<MeasuredCpu>,
-    /// What the file with the load shows about the pods.
-    pub pods: Option<Arc<RecordedPods>>,
+    /// What is known about its loads.
+    pub loads: LoadFacts,
     /// The length of the load, if the scenario has been shortened.
     pub duration: Option<Seconds>,
 }
 
 impl Background {
-    /// That of manifests with these loads. With `is_converted`, a factor has made CPU of another metric.
-    pub(crate) fn of(objects: Vec<Object>, wishes: &[Wish], is_converted: bool) -> Self {
+    /// That of manifests with these loads. With `is_multiplied`, a factor has changed the values of a file.
+    pub(crate) fn of(objects: Vec<Object>, wishes: &[Wish], is_multiplied: bool) -> Self {
         Self {
-            start: Start::of_manifests(wishes),
-            measured_cpu: MeasuredCpu::of(&objects, wishes, is_converted),
-            pods: main_recorded_pods(wishes),
+            loads: LoadFacts::of(&objects, wishes, is_multiplied),
             duration: None,
             objects,
         }

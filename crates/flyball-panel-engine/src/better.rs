@@ -6,20 +6,20 @@ use flyball_api::json::items;
 use flyball_manifest::change::{Change, patched};
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::Resolved;
-use flyball_sim::engine::figures::cost::UnitPrices;
-use flyball_sim::engine::figures::measured_cpu::was_at_limit;
+use flyball_sim::engine::figures::cost::{MONTH_HOURS, PodSize, UnitPrices};
 use flyball_sim::engine::figures::old_targets::OldTargets;
 use flyball_sim::engine::figures::usage::Usage;
 use flyball_sim::engine::figures::yardstick::Yardstick;
 use flyball_sim::engine::world::World;
 use flyball_sim::scenario::Scenario;
-use flyball_sim::scenario::fit::RecordingFit;
-use flyball_sim::scenario::measured_cpu::MeasuredCpu;
+use flyball_sim::scenario::load_argument::doubts::UnitDoubt;
+use flyball_sim::scenario::load_facts::LoadFacts;
 use flyball_sim::scenario::read::Document;
 use flyball_sim::tune::selection::full_name;
 use flyball_sim::tune::study::levers::note_on_levers;
 use flyball_sim::tune::study::sizes::service::Service;
 use flyball_sim::tune::study::sizes::{Sizes, UNSEEN};
+use flyball_sim::tune::study::start::Start;
 use flyball_sim::tune::study::verdict::Verdict;
 use flyball_sim::tune::study::{Fields, Goal, SEEDS, Study};
 use serde::{Deserialize, Serialize};
@@ -28,10 +28,13 @@ use serde_json::Value;
 use crate::answer::{self, Figures};
 use crate::background::Background;
 use crate::control::{self, Changes};
-use crate::{patch, prepared, service};
+use crate::{link, patch, prepared, service};
 
 /// The percentage of a search that is done when all settings have been tried. The sizes and the levers follow.
 const TRIED_PERCENT: usize = 90;
+
+const ABSURD_UNIT: &str = "nothing was tried, because the unit of the load is in doubt: set “Unit”, or set “Factor” to 1 if the \
+    values of the file are right as they are";
 
 /// A run with the user's own settings.
 #[derive(Debug, Deserialize)]
@@ -81,6 +84,8 @@ pub(crate) struct Found {
     sized: Option<Setting>,
     /// Why sizes stay, and what no load shows about new ones.
     size_reasons: Vec<String>,
+    /// Whether the scenario is from a link, and so gets no sizes.
+    is_from_link: bool,
     /// Other trade-offs between overload and cost, the cheapest first.
     others: Vec<Setting>,
     /// What changes outside the autoscaler would gain.
@@ -96,6 +101,8 @@ struct Setting {
     /// The fields that differ from today's.
     fields: Fields,
     figures: Figures,
+    /// What a month with this load costs, if the user has given prices.
+    monthly: Option<f64>,
     /// A merge patch for the autoscaler as it was given, in YAML.
     patch: String,
     /// A strategic merge patch for the workload, if its resources change.
@@ -107,7 +114,9 @@ struct Setting {
 /// What a search starts from.
 struct Today<'q> {
     question: &'q Question,
-    background: &'q Background,
+    objects: &'q [Object],
+    /// Those of the load with the changes of the controls.
+    loads: LoadFacts,
     /// The scenario before the controls change it.
     written: Document,
     document: Document,
@@ -138,6 +147,10 @@ fn found(
         None if question.is_of_command => of_command.clone(),
         None => pasted.background,
     };
+    // So many pods would also take minutes to simulate.
+    if background.loads.unit_doubt == Some(UnitDoubt::Absurd) {
+        return Err(ABSURD_UNIT.into());
+    }
     let today = Today::new(question, &background, written)?;
 
     let scenarios = std::slice::from_ref(&today.scenario);
@@ -146,16 +159,15 @@ fn found(
     verdict.levers = study.levers();
 
     let others: Vec<_> = background.objects.iter().map(Object::whole).collect();
-    if let Some(service) =
-        Service::of_scenario(today.manifests(), &others, background.pods.as_deref())
-    {
+    let pods = today.loads.pods.as_deref();
+    if let Some(service) = Service::of_scenario(today.manifests(), &others, pods) {
         study.size(&mut verdict, &service);
     }
-    let fit = background
-        .pods
-        .as_ref()
-        .and_then(|pods| RecordingFit::of(pods, &today.world));
-    verdict.contradiction = fit.and_then(RecordingFit::contradiction);
+    // A link lacks what can forbid them, such as the recorded replicas or a VerticalPodAutoscaler.
+    if today.is_from_link() {
+        verdict.sizes = None;
+    }
+    verdict.contradiction.clone_from(&today.loads.contradiction);
 
     today.described(verdict)
 }
@@ -202,10 +214,25 @@ impl<'q> Today<'q> {
             .scenario()
             .map_err(|refused| prepared::first(refused.0))?;
         let workload = answer::scaled_workloads(document.value()).nth(question.autoscaler);
+        let workload = workload.ok_or("the scenario has no autoscaler: add one")?;
+
+        let changes = &question.run.changes;
+        let is_changed = |name| changes.contains_key(&control::for_workload(workload, name));
+        let mut loads = if is_changed("traffic") {
+            LoadFacts::default()
+        } else {
+            background.loads.clone()
+        };
+        if is_changed("replicas") {
+            loads.start = Start::Fixed;
+        }
+        loads.compare(&document, (!changes.is_empty()).then_some(&written));
+
         Ok(Self {
             question,
-            background,
-            workload: workload.ok_or("the scenario has no autoscaler: add one")?,
+            objects: &background.objects,
+            loads,
+            workload,
             world: scenario.world().map_err(InputError::new)?,
             written,
             document,
@@ -217,27 +244,27 @@ impl<'q> Today<'q> {
         &self.document.value()["workloads"][self.workload]
     }
 
+    fn is_from_link(&self) -> bool {
+        self.objects.is_empty() && link::is_reduced(self.manifests())
+    }
+
     /// That of `flyball tune` without flags. The controls are like `--set`.
     fn goal(&self) -> Goal {
-        let Background { objects, start, .. } = self.background;
-        let scalers = Resolved::of_objects(objects).scalers;
+        let scalers = Resolved::of_objects(self.objects).scalers;
         let manifest = scalers
             .get(self.workload)
-            .map(|it| &objects[it.manifest].value);
+            .map(|it| &self.objects[it.manifest].value);
 
         let mut goal = Goal::default();
         goal.autoscaler = Some(full_name(&self.world.autoscalers[self.question.autoscaler]));
         goal.yardstick = self.yardstick();
         goal.seeds = SEEDS;
-        goal.start = *start;
+        goal.start = self.loads.start;
         goal.set_manifest(manifest.unwrap_or(&self.manifests()["hpa"]));
         goal
     }
 
     fn yardstick(&self) -> Yardstick {
-        let Background {
-            measured_cpu, pods, ..
-        } = self.background;
         let mut yardstick = Yardstick::default();
         yardstick.is_recorded = self.question.run.recorded;
         yardstick.old_targets = OldTargets::of(&self.written);
@@ -245,16 +272,7 @@ impl<'q> Today<'q> {
             .question
             .prices
             .map(|[core, gib]| UnitPrices { core, gib });
-        if let Some(measured) = measured_cpu {
-            measured.apply_to(&mut yardstick);
-        }
-
-        // The recorded pods didn't have the changes of the controls.
-        let has_changes = !self.question.run.changes.is_empty();
-        if *measured_cpu == Some(MeasuredCpu::Recording) && (pods.is_some() || has_changes) {
-            let recorded = self.written.scenario().ok().and_then(|it| it.world().ok());
-            yardstick.was_at_limit = recorded.map(|it| was_at_limit(&it, 0, pods.as_deref()));
-        }
+        self.loads.apply_to(&mut yardstick);
         yardstick
     }
 
@@ -291,6 +309,7 @@ impl<'q> Today<'q> {
             advised: advised.transpose()?,
             sized: sized.transpose()?,
             size_reasons: reasons.chain(saves.then(|| UNSEEN.to_owned())).collect(),
+            is_from_link: self.is_from_link(),
             others: others.collect::<Result<_, _>>()?,
             levers_note: note_on_levers(&verdict.levers),
             levers: levers
@@ -316,10 +335,18 @@ impl<'q> Today<'q> {
             changes: self.changes(fields, sizes)?,
             fields: fields.clone(),
             figures: Figures::of(usage.clone()),
+            monthly: sizes.map_or_else(|| self.monthly(usage), |it| Some(it.monthly?.to)),
             patch: patch::text(&change),
             workload_patch: workload_patch.as_ref().map(flyball_manifest::yaml::write),
             drawback: None,
         })
+    }
+
+    /// The cost of a month with today's requests.
+    fn monthly(&self, usage: &Usage) -> Option<f64> {
+        let pod = PodSize::of_manifest(&self.manifests()["deployment"]);
+        let pods = usage.pod_seconds as f64 / usage.seconds.max(1) as f64;
+        Some(self.yardstick().price_of(pod)? * pods * MONTH_HOURS)
     }
 
     /// The changes that give the chart the run that the search has judged.
@@ -344,10 +371,7 @@ impl<'q> Today<'q> {
         let world = prepared::world(&document).map_err(prepared::first)?;
 
         let index = self.question.autoscaler;
-        let replicas = self
-            .background
-            .start
-            .replicas_in(&self.world, &world, index);
+        let replicas = self.loads.start.replicas_in(&self.world, &world, index);
         if replicas != self.world.workloads[self.world.autoscalers[index].target].replicas {
             control::set_in_workload(
                 &mut changes,

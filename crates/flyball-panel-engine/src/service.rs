@@ -7,15 +7,16 @@ use flyball_api::InputError;
 use flyball_api::metric_kind::kind::MetricKind;
 use flyball_api::simulation::annotations::ACCEPTABLE_WAIT;
 use flyball_api::simulation::values::{parse_job_time, parse_jobs_per_pod, parse_wait};
+use flyball_core::release::{self, Release};
 use flyball_explain::evidence::period::unused::UnusedPeriods;
 use flyball_explain::input::export::manifests::manifests_of_bundle;
+use flyball_explain::input::export::minor_version;
 use flyball_manifest::change::owner::copy_owner;
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::read::FileOrigin;
 use flyball_manifest::resolve::{Resolved, Scaler, read as reader};
 use flyball_manifest::yaml;
-use flyball_sim::loads::Reading;
-use flyball_sim::scenario::fit::RecordingFit;
+use flyball_sim::loads::{Meaning, Reading};
 use flyball_sim::scenario::load_argument::arrivals::QueueArgument;
 use flyball_sim::scenario::load_argument::doubts::LoadDoubts;
 use flyball_sim::scenario::load_argument::{Wish, Wishes};
@@ -28,7 +29,6 @@ use serde_json::Value;
 
 use crate::background::Background;
 use crate::file::{self, File};
-use crate::prepared;
 
 /// The files, and the flags of `flyball simulate` for loads.
 #[derive(Debug, Default, Deserialize)]
@@ -43,6 +43,8 @@ pub(crate) struct Question {
     replicas: Option<String>,
     unit: Option<String>,
     factor: Option<f64>,
+    /// As `--load-as`.
+    meanings: Vec<String>,
     /// As the flags for a queue. With the time of a job, `load` or the export is its arrivals.
     job_time: Option<String>,
     jobs_per_pod: Option<String>,
@@ -99,6 +101,14 @@ impl Role {
 
 type Problems = Vec<String>;
 
+/// The objects of all files, and what a bundle among them shows about its cluster.
+#[derive(Default)]
+struct Manifests {
+    objects: Vec<Object>,
+    periods: UnusedPeriods,
+    minor_version: Option<u8>,
+}
+
 /// Reads the files.
 pub(crate) fn read(question: &Question) -> ServiceResponse {
     let mut answer = ServiceResponse {
@@ -135,6 +145,22 @@ impl Question {
         let file = found.ok_or("it is not among the files; add it")?;
         let text = flyball_manifest::text::of_export(file.bytes.clone());
         text.ok_or_else(|| "it is not text; save it as CSV, or unpack it first".to_owned())
+    }
+
+    /// How the exports are read.
+    fn reading(&self) -> Result<Reading, Problems> {
+        let mut reading = Reading::default();
+        if self.with(Role::Load).next().is_some() {
+            let meanings = self.meanings.iter().map(|it| it.parse::<Meaning>());
+            reading.meanings = meanings
+                .collect::<Result<_, _>>()
+                .map_err(|why| vec![why])?;
+            reading.columns.extend(self.column.clone());
+            reading.replicas.clone_from(&self.replicas);
+            reading.unit.clone_from(&self.unit);
+            reading.factor = self.factor.filter(|factor| *factor > 0.0);
+        }
+        Ok(reading)
     }
 
     /// The queue whose arrivals are the only one of these `loads`; `None` without the time of a job.
@@ -188,9 +214,14 @@ impl ServiceResponse {
             return self.finish(document, |refused| sentences(&file.name, refused));
         }
 
-        let (mut objects, periods) = self.objects(question)?;
+        let Manifests {
+            mut objects,
+            periods,
+            minor_version,
+        } = self.manifests(question)?;
         self.choose(&mut objects, question.autoscaler.as_deref());
-        let wishes = self.wishes(question, &objects)?;
+        let reading = question.reading()?;
+        let wishes = self.wishes(question, &reading, &objects)?;
         let mut made =
             of_manifests::scenario(&objects, &wishes).map_err(|missing| match missing {
                 Missing::Refused(problems) => {
@@ -215,6 +246,14 @@ impl ServiceResponse {
             document.set(&path, value).map_err(|why| vec![why])?;
         }
 
+        self.assumed.extend(minor_version.and_then(release::caveat));
+        let release = minor_version.map(Release::nearest);
+        if let Some(release) = release.filter(|it| *it != Release::DEFAULT) {
+            document
+                .set("controller.profile", release.name().into())
+                .map_err(|why| vec![why])?;
+        }
+
         if let Some(wait) = parsed("the acceptable wait", question.wait.as_deref(), parse_wait)? {
             let path = format!("workloads[0].hpa.metadata.annotations.{ACCEPTABLE_WAIT}");
             document
@@ -222,35 +261,46 @@ impl ServiceResponse {
                 .map_err(|why| vec![why])?;
         }
 
-        self.assumed
-            .extend(LoadDoubts::of(document.value(), &wishes).warnings);
+        let doubts = LoadDoubts::of(document.value(), &wishes);
+        self.assumed.extend(doubts.warnings);
+        self.background = Background::of(objects.clone(), &wishes, reading.factor.is_some());
+        self.background.loads.unit_doubt = doubts.unit;
+        self.is_recorded = self.background.loads.measured_cpu.is_some();
+        self.start_ms = self.background.loads.start_ms;
 
         let scenario = document.value().clone();
-        let is_converted = question.factor.is_some_and(|factor| factor > 0.0);
-        self.background = Background::of(objects.clone(), &wishes, is_converted);
-        self.is_recorded = self.background.measured_cpu.is_some();
         let document = self.finish(document, |Refused(problems)| {
             let problems = problems.iter().map(|it| placed(&objects, &scenario, it));
             problems
                 .map(|(name, it)| file::sentence(&name, &it))
                 .collect()
         })?;
-        self.contradiction = contradiction(&document, &self.background);
+
+        let mut loads = self.background.loads.clone();
+        let fit = loads.compare(&document, None);
+        self.assumed.extend(fit.map(|it| it.to_string()));
+        self.contradiction = loads.contradiction;
         Ok(document)
     }
 
-    fn objects(&mut self, question: &Question) -> Result<(Vec<Object>, UnusedPeriods), Problems> {
-        let mut objects = Vec::new();
-        let mut periods = UnusedPeriods::default();
+    fn manifests(&mut self, question: &Question) -> Result<Manifests, Problems> {
+        let mut all = Manifests::default();
         for File { name, bytes } in question.with(Role::Manifests) {
             // People drop whole folders, too.
             let read = reader::objects(name, bytes, FileOrigin::Found);
             let read = read.map_err(|problems| sentences(name, &Refused(problems)))?;
             self.assumed.extend([read.templates, read.notes].concat());
-            periods.extend(UnusedPeriods::of_objects(&read.objects));
-            objects.extend(manifests_of_bundle(read.objects, &mut self.assumed));
+
+            let version = read.objects.iter().find_map(|it| minor_version(&it.value));
+            all.minor_version = all.minor_version.or(version);
+            all.periods.extend(UnusedPeriods::of_objects(&read.objects));
+            all.objects
+                .extend(manifests_of_bundle(read.objects, &mut self.assumed));
         }
-        Ok((objects, periods))
+
+        let copies = Resolved::of_objects(&all.objects).remove_copies(&mut all.objects);
+        self.assumed.extend(copies);
+        Ok(all)
     }
 
     /// Lists the autoscalers, and removes all but the `wanted` one, if the objects have that.
@@ -277,18 +327,16 @@ impl ServiceResponse {
         }
     }
 
-    fn wishes(&mut self, question: &Question, objects: &[Object]) -> Result<Vec<Wish>, Problems> {
+    fn wishes(
+        &mut self,
+        question: &Question,
+        reading: &Reading,
+        objects: &[Object],
+    ) -> Result<Vec<Wish>, Problems> {
         let exports = question.with(Role::Load).map(|file| file.name.clone());
         let mut texts: Vec<_> = exports.collect();
-        let mut reading = Reading::default();
-        if !texts.is_empty() {
-            reading.columns.extend(question.column.clone());
-            reading.replicas.clone_from(&question.replicas);
-            reading.unit.clone_from(&question.unit);
-            reading.factor = question.factor.filter(|factor| *factor > 0.0);
-        }
-
         texts.extend(question.load.clone());
+
         let today = of_manifests::today(objects);
         let hpa = &today["workloads"][0]["hpa"];
         let mut metrics = hpa["spec"]["metrics"].as_array().into_iter().flatten();
@@ -303,8 +351,8 @@ impl ServiceResponse {
 
         let open = |name: &str| question.open(name);
         let wishes = match queue {
-            Some(queue) => queue.wish(&today, &reading, &open).map(|it| vec![it]),
-            None => Wishes::new(&texts, &reading, &open)
+            Some(queue) => queue.wish(&today, reading, &open).map(|it| vec![it]),
+            None => Wishes::new(&texts, reading, &open)
                 .for_manifests(&today)
                 .map_err(InputError::new),
         };
@@ -316,7 +364,6 @@ impl ServiceResponse {
             self.assumed.extend(notes);
         }
 
-        self.start_ms = wishes.iter().find_map(Wish::start_ms);
         Ok(wishes)
     }
 
@@ -351,10 +398,6 @@ fn parsed<T>(
     text.map(parse)
         .transpose()
         .map_err(|why| vec![format!("{what}: {why}")])
-}
-
-fn contradiction(document: &Document, background: &Background) -> Option<String> {
-    RecordingFit::of(background.pods.as_ref()?, &prepared::world(document).ok()?)?.contradiction()
 }
 
 fn sentences(file: &str, Refused(problems): &Refused) -> Problems {

@@ -28,7 +28,7 @@ pub(crate) async fn guard(request: Request, next: Next) -> Response {
     } else {
         (
             StatusCode::FORBIDDEN,
-            "the panel only accepts requests to a loopback address, such as http://127.0.0.1",
+            "the web UI only accepts requests to a loopback address, such as http://127.0.0.1",
         )
             .into_response()
     };

@@ -142,7 +142,7 @@ impl Offer {
         let about = json!({
             "address": options.page_url,
             "own": own.as_ref().map(|own| &own.name),
-            "recorded": background.measured_cpu.is_some(),
+            "recorded": background.loads.measured_cpu.is_some(),
             "is_service": !background.objects.is_empty(),
         });
         let presets = flyball_panel_engine::presets(own);
@@ -214,7 +214,7 @@ impl FromRequestParts<Panel> for Live {
         let live = panel.live.clone();
         let live = live.ok_or((
             StatusCode::NOT_FOUND,
-            "this panel is not connected to a controller",
+            "the web UI is not connected to a controller",
         ))?;
         if live.lets_in(&parts.headers) {
             Ok(live)

@@ -16,7 +16,6 @@ mod names;
 mod notes;
 mod period;
 mod queue;
-mod recording;
 mod source;
 mod units;
 

@@ -63,6 +63,9 @@ const ANSWERS: Record<string, (facts: Facts) => string | false | undefined> = {
       saved > 0 && isWeek && `It costs ${percent(saved)} less than running its peak of ${pods(facts.most)} all week.`
     )
   },
+  'oversized-week': ({ scaler: { target_percent: target } }) =>
+    !!target &&
+    `The target is ${percent(target)}. Pin this run and raise it, or let “Find better settings” choose one.`,
   flapping: (facts) =>
     figure(facts, 'flaps') > 1 &&
     `It follows the rises and falls of the load, and reverses ${figure(facts, 'flaps')} of ` +

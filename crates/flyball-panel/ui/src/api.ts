@@ -246,7 +246,7 @@ export interface Verdict {
   judged: { on: string }
   tried: number
   /** The sentences about requests, minimum and maximum: the result, and what was not checked. */
-  sizes?: { notes: string[]; checks: string[] }
+  sizes?: { notes: string[]; checks: string[]; after: { weighted_pod_hours: number } }
   /** Why the replicas of the export speak against the advice. */
   contradiction?: string
 }
@@ -267,6 +267,8 @@ export interface Found {
   sized: Candidate | null
   /** Why sizes stay, and what no load shows about new ones. */
   size_reasons: string[]
+  /** Whether the scenario is from a link, and so gets no sizes. */
+  is_from_link: boolean
   others: Candidate[]
   /** What changes outside the autoscaler would gain. */
   levers: [string, Usage][]
@@ -278,6 +280,8 @@ export interface Candidate {
   changes: Changes
   fields: Changes
   figures: Usage
+  /** What a month costs, if the user has given prices. */
+  monthly: number | null
   patch: string
   /** Null unless the resources of the pods change. */
   workload_patch: string | null
@@ -314,6 +318,8 @@ export interface Given {
   replicas?: string | undefined
   unit?: string | undefined
   factor?: number | undefined
+  /** The answers to what an export leaves open. */
+  meanings?: string[]
   job_time?: string | undefined
   jobs_per_pod?: string | undefined
   wait?: string | undefined

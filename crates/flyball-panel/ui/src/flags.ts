@@ -24,12 +24,21 @@ const LABELS = new Map([
 /** A flag that is no part of a command between backticks. */
 const FLAG = /(?<![\w-])--([a-z]+(?:-[a-z]+)*)(?=[^`]*(?:`[^`]*`[^`]*)*$)/g
 
+const MEANING = /--load-as ([\w/:-]+)/g
+
+/** The readings of an export between which a message asks to choose. */
+export const meaningsIn = (text: string) => Array.from(text.matchAll(MEANING), ([, name = '']) => name)
+
 /** A clause or a sentence about a flag that the page doesn't have is left out, unless it is the first. */
 export function forPage(text: string): string {
   const named = text
     .replace(/^--(?:load|arrivals)(?:: | (?=[^:]+: ))/, '')
     .replace(/\b([Gg])ive (.+?) to `flyball explain -f -`/, (_, g, what) => `${g === 'G' ? 'P' : 'p'}aste ${what} here`)
     .replace('`flyball explain -f` explains', 'this page explains')
+    .replace(/\badd (?=--load-as )/g, 'choose ')
+    .replace(MEANING, '“$1”')
+    .replace(/--set startup=\w+/, '“Start-up of a pod”')
+    .replace('Without --peak, no', 'No')
     .replace(FLAG, (flag, name) => (LABELS.has(name) ? `“${LABELS.get(name)}”` : flag))
 
   const parts = named.split(/(?=; )|(?<=\.)(?= [A-Z-])/)

@@ -8,6 +8,7 @@ export const TITLES: Record<string, Record<string, string>> = {
     'article-ramp': 'What if the traffic triples?',
     'article-spike': 'What does a short spike cost?',
     'diurnal-week': 'What does it save in a week?',
+    'oversized-week': 'What would a higher target save?',
     flapping: 'Why does it scale up and down?',
     'retry-storm': 'What if clients retry?',
   },

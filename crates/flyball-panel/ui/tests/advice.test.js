@@ -6,7 +6,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { after, test } from 'node:test'
 
-import { PLACES, answered, give, shows, visit, words } from './browser.js'
+import { PLACES, answered, give, link, shows, visit, words } from './browser.js'
 import { end, panel, printed } from './program.js'
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -88,6 +88,9 @@ test('files from the command line get the sizes and the money of tune, and a pre
     await page.getByLabel('A GiB for an hour').fill('0.004')
     assert.deepEqual(await searched(page), advice)
     await shows(page, '.sizes', /A month costs/)
+    const months = await page.locator('.better > table:has(input) td:last-child').allTextContents()
+    const amounts = [months.at(0), months.at(-1)].map((text) => Math.round(Number(text?.replace(',', ''))))
+    assert.deepEqual(amounts, [advice.sizes.monthly.from, advice.sizes.monthly.to].map(Math.round))
     await shows(page, '.better', /Better settings for shop.*With today’s settings, if the peak load doubles/)
 
     const today = await words(page, '.sentence')
@@ -100,6 +103,30 @@ test('files from the command line get the sizes and the money of tune, and a pre
     await shows(page, '.sentence', today)
   }
   await visit('', look, { at: address.href })
+})
+
+test('a link gets no sizes, and says why', async () => {
+  let address = ''
+  await visit('#service', async (page) => {
+    await give(page, CASES['idle pods'] ?? {})
+    assert((await searched(page)).request)
+    assert.doesNotMatch(await words(page, '.better'), /from a link/)
+    address = await link(page)
+  })
+  await visit(new URL(address).hash, async (page) => {
+    assert.equal((await searched(page)).request ?? null, null)
+    await shows(page, '.better .notice', /from a link.*no new requests/)
+  })
+})
+
+test('a load whose unit can’t be right gets no advice, as in tune', async () => {
+  const files = { 'shop.yaml': SHOP, 'load.csv': 'seconds,cpu\n0,90000\n600,270000\n' }
+  assert.throws(() => tuned(...argumentsFor(files)))
+  await visit('#service', async (page) => {
+    await give(page, files)
+    await page.getByRole('button', { name: 'Find better settings' }).click()
+    await shows(page, '.better [role=status]', /unit of the load is in doubt: set “Unit”/)
+  })
 })
 
 test('a search shows its progress, and Stop ends it on the server', async () => {

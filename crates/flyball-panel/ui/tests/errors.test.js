@@ -5,7 +5,7 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { test } from 'node:test'
 
-import { PHONE, PLACES, answered, give, set, shows, visit, words, write } from './browser.js'
+import { PHONE, PLACES, answered, give, reload, set, shows, visit, words, write } from './browser.js'
 import { end, panel, quietPort, root } from './program.js'
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -49,6 +49,21 @@ test('messages name the fields of the page, and no flags', async () => {
       .fill('NAME REFERENCE TARGETS MINPODS MAXPODS REPLICAS AGE\nweb Deployment/web cpu: 20%/70% 2 12 8 3h\n')
     await shows(page, '.next', /aste .* here/)
     assert.doesNotMatch(await words(page, '.answers'), /explain -f/)
+  })
+})
+
+test('an export with two readings asks for one, and the answer stays', async () => {
+  await visit('#service', async (page) => {
+    await give(page, { 'shop.yaml': SHOP, 'load.csv': 'time,cpu (cores)\n00:00,1\n00:30,3\n01:00,3\n01:30,2\n' })
+    await shows(page, '.files .notice', /can mean .* or .*; choose “hh:mm” or “mm:ss”/)
+    assert.doesNotMatch(await words(page, 'main'), /--\w/)
+
+    await page.getByLabel('mm:ss').check()
+    await shows(page, '.read', /load.csv.*90 s/)
+    await reload(page)
+    await page.getByLabel('mm:ss').click()
+    await page.getByLabel('hh:mm').check()
+    await shows(page, '.read', /load.csv.*90 min/)
   })
 })
 

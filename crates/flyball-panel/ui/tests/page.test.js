@@ -270,8 +270,8 @@ test('each scenario answers the question in its title, and that of the KEP shows
       .locator('#scenario optgroup:not(:last-child) option')
       .evaluateAll((all) => all.map((one) => one.getAttribute('value') ?? ''))
     assert(names.length > 15)
-    // The week takes long to simulate.
-    for (const name of names.filter((name) => name !== 'diurnal-week')) {
+    // A week takes long to simulate.
+    for (const name of names.filter((name) => !name.endsWith('-week'))) {
       await page.locator('#scenario').selectOption(name)
       await answered(page)
       assert.match(await words(page, '.takeaway'), /\d/, name)

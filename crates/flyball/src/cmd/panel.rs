@@ -223,9 +223,7 @@ impl Observer for Shown {
 fn read(path: &Path, mut source: Source, background: &mut Background) -> crate::Result<Preset> {
     *background = Background {
         objects: source.objects().to_vec(),
-        start: source.export.start,
-        measured_cpu: source.export.measured_cpu,
-        pods: source.export.pods.take(),
+        loads: source.export.clone(),
         duration: None,
     };
     background

@@ -5,7 +5,7 @@ use std::path::Path;
 use flyball_hpa::assist::Way;
 use flyball_sim::engine::figures::yardstick::Yardstick;
 use flyball_sim::scenario::Scenario;
-use flyball_sim::scenario::fit::RecordingFit;
+use flyball_sim::scenario::read::Document;
 use flyball_sim::scenario::same_load::{is_note_on_load, share_load};
 use flyball_sim::sweep::Axis;
 use flyball_sim::sweep::variants::Variants;
@@ -14,8 +14,7 @@ use super::annotations::AnnotationPath;
 use super::load::Loads;
 use super::source::reviewed;
 use super::{
-    LoadArgs, MeasureArgs, Origin, Source, changes, cluster, files, period, recording,
-    with_assumptions,
+    LoadArgs, MeasureArgs, Origin, Source, changes, cluster, files, period, with_assumptions,
 };
 use crate::cmd::lint::Linter;
 use crate::connection::ClusterArgs;
@@ -136,34 +135,31 @@ impl ScenarioArgs {
             assumed.push("the notes above are about your manifests, not about --set".to_owned());
         }
 
-        let mut fits_before_set = Vec::new();
+        let mut unchanged = Vec::new();
         for (source, _) in &mut read {
-            fits_before_set.push(self.check_recording(source, &loads));
+            unchanged.push(self.without_set(source, &loads));
             source.variants = self.variants(source, &loads, &set, swept)?;
             self.change(source, swept)?;
             assumed.extend(changes::warning_on_quota(source, set.iter().chain(&*swept)));
         }
         let mut sources = reviewed(read, &loads, assumed);
 
-        for (source, before_set) in sources.iter_mut().zip(fits_before_set) {
-            if let Some(fit) = recording::fit(source) {
-                assumed.push(fit.to_string());
-                source.export.contradiction = recording::contradiction(fit, before_set);
-            }
+        for (source, unchanged) in sources.iter_mut().zip(unchanged) {
+            let fit = source.export.compare(&source.document, unchanged.as_ref());
+            assumed.extend(fit.map(|it| it.to_string()));
         }
         Ok(sources)
     }
 
-    /// Compares a recording with the scenario without `--set`. Returns how well they fit, if there is such a flag.
-    fn check_recording(&self, source: &mut Source, loads: &Loads<'_>) -> Option<RecordingFit> {
-        let has_changes = !self.set.is_empty();
+    /// The scenario without `--set`, if there is such a flag.
+    fn without_set(&self, source: &Source, loads: &Loads<'_>) -> Option<Document> {
+        if self.set.is_empty() {
+            return None;
+        }
+
         let annotated = source.annotated.as_ref();
         let unannotated = annotated.and_then(|_| source.with_annotations(loads, &[]).ok());
-        let recorded = unannotated.as_ref().unwrap_or(source);
-
-        let fit = has_changes.then(|| recording::fit(recorded)).flatten();
-        source.export.was_at_limit = recording::reached_limit(recorded, has_changes);
-        fit
+        Some(unannotated.map_or_else(|| source.document.clone(), |it| it.document))
     }
 
     /// Applies `--set` and `--profile`. The paths of `swept` become those of the scenario.
@@ -229,9 +225,8 @@ impl ScenarioArgs {
 
     /// What overload is, and what pods cost.
     pub(crate) fn yardstick(&self, source: &Source) -> Yardstick {
-        let mut yardstick = self.measure.yardstick(source.export.measured_cpu);
-        yardstick.is_multiplied = source.export.is_multiplied;
-        yardstick.was_at_limit = source.export.was_at_limit;
+        let mut yardstick = self.measure.yardstick(None);
+        source.export.apply_to(&mut yardstick);
         yardstick.old_targets.clone_from(&source.old_targets);
         yardstick
     }

@@ -3,21 +3,18 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::sync::Arc;
 
 use flyball_manifest::objects::Object;
-use flyball_sim::loads::replicas::RecordedPods;
 use flyball_sim::loads::{FORMATS, Meaning, Reading};
 use flyball_sim::scenario::load_argument::arrivals::QueueArgument;
 use flyball_sim::scenario::load_argument::doubts::{LoadDoubts, UnitDoubt};
 use flyball_sim::scenario::load_argument::{self, Wish, WishError, Wishes};
-use flyball_sim::scenario::measured_cpu::MeasuredCpu;
+use flyball_sim::scenario::load_facts::LoadFacts;
 use flyball_sim::scenario::read::Document;
-use flyball_sim::scenario::recorded::{main_recorded_pods, recorded_pods};
+use flyball_sim::scenario::recorded::recorded_pods;
 use flyball_sim::scenario::resolution::set_metric_resolution;
 use flyball_sim::scenario::unit::Seconds;
 use flyball_sim::scenario::workers::GivenWorkers;
-use flyball_sim::tune::study::start::Start;
 use serde_json::Value;
 
 use super::JobArgs;
@@ -119,27 +116,6 @@ pub(super) fn factor(text: &str) -> Result<f64, &'static str> {
     number.ok_or("write a number above 0, such as 0.02")
 }
 
-/// What is known about the files with the loads of a scenario.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Export {
-    /// The time of second 0 in milliseconds since 1970, if they have dates.
-    pub(crate) start_ms: Option<i64>,
-    /// `None` unless the CPU load is the measured usage of pods.
-    pub(crate) measured_cpu: Option<MeasuredCpu>,
-    /// Whether `--load-factor` has changed the values.
-    pub(super) is_multiplied: bool,
-    /// Whether a warning has said that a load may be in another unit.
-    pub(crate) unit_doubt: Option<UnitDoubt>,
-    /// Why their replicas speak against the simulation.
-    pub(crate) contradiction: Option<String>,
-    /// What decides the replicas at second 0.
-    pub(crate) start: Start,
-    /// What they show about the pods. If CPU was measured, it is from that file.
-    pub(crate) pods: Option<Arc<RecordedPods>>,
-    /// Whether those pods were at their CPU limit; `None` if the simulation itself shows that.
-    pub(super) was_at_limit: Option<bool>,
-}
-
 /// The loads of a command line. Each file is read once, and each line about it is printed once.
 pub(super) struct Loads<'a> {
     pub(super) args: &'a LoadArgs,
@@ -205,7 +181,7 @@ impl<'a> Loads<'a> {
         document: &mut Document,
         objects: &[Object],
         wishes: &[Wish],
-    ) -> crate::Result<Export> {
+    ) -> crate::Result<LoadFacts> {
         let workloads = document.value()["workloads"].as_array().map_or(0, Vec::len);
         for index in (0..workloads).filter(|_| self.args.no_delays) {
             for field in ["interval", "window", "lag"] {
@@ -218,16 +194,8 @@ impl<'a> Loads<'a> {
             set_metric_resolution(document, every).map_err(|why| UsageError(why.0))?;
         }
 
-        Ok(Export {
-            pods: main_recorded_pods(wishes),
-            is_multiplied: self.args.load_factor.is_some(),
-            was_at_limit: None,
-            unit_doubt: None,
-            contradiction: None,
-            start: Start::Fixed,
-            start_ms: wishes.iter().find_map(Wish::start_ms),
-            measured_cpu: MeasuredCpu::of(objects, wishes, self.args.load_factor.is_some()),
-        })
+        let is_multiplied = self.args.load_factor.is_some();
+        Ok(LoadFacts::of(objects, wishes, is_multiplied))
     }
 
     /// Warns if a load from a flag or a file does not fit its workload. Returns whether its unit is in doubt.

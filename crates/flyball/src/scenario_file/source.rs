@@ -10,15 +10,15 @@ use flyball_sim::engine::figures::old_targets::OldTargets;
 use flyball_sim::scenario::Scenario;
 use flyball_sim::scenario::assumptions::Assumption;
 use flyball_sim::scenario::load_argument::Wish;
+use flyball_sim::scenario::load_facts::LoadFacts;
 use flyball_sim::scenario::of_manifests::problems::placed;
 use flyball_sim::scenario::read::{Document, Refused};
 use flyball_sim::sweep::variants::Variants;
 use flyball_sim::tune::error::TuneError;
-use flyball_sim::tune::study::start::Start;
 use serde_json::Value;
 
 use super::annotations::{self, Tried};
-use super::load::{Export, Loads};
+use super::load::Loads;
 use super::{manifests, names};
 use crate::exit::ManifestsRefused;
 use crate::output;
@@ -28,7 +28,7 @@ use crate::output;
 pub(crate) struct Source {
     pub(crate) document: Document,
     pub(crate) origin: Origin,
-    pub(crate) export: Export,
+    pub(crate) export: LoadFacts,
     /// That of the cluster, if the scenario is made of its objects or of a bundle.
     pub(super) minor_version: Option<u8>,
     /// The sync periods that this cluster doesn't use.
@@ -76,10 +76,7 @@ impl Source {
         let annotated = annotations::added(&objects, tried)?;
         let simulated = annotated.as_ref().unwrap_or(&objects);
         let (mut document, wishes) = manifests::document(simulated, loads, assumed)?;
-        let export = Export {
-            start: Start::of_manifests(&wishes),
-            ..loads.finish(&mut document, simulated, &wishes)?
-        };
+        let export = loads.finish(&mut document, simulated, &wishes)?;
 
         let source = Self {
             old_targets: OldTargets::of(&document),

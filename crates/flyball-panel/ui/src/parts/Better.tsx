@@ -1,10 +1,12 @@
 // Better settings: the advice, what it gains and costs, and the patch for the user's manifest.
 
+import type { ComponentChildren } from 'preact'
+
 import type { Candidate, Found, Usage } from '../api'
 import { forPage } from '../flags'
 import { found, isOutdated, isSearching, load, loaded, progress, refusal, search, stop } from '../search'
 import { answer, autoscaler } from '../state'
-import { capital } from '../words'
+import { capital, podHours } from '../words'
 import { keep, work } from '../work'
 import { Copy } from './Copy'
 import { figure, headlines } from './Figures'
@@ -43,6 +45,13 @@ export function Better() {
         </button>
       </div>
       <Prices />
+      {result?.is_from_link && (
+        <p class="notice mild">
+          This scenario is from a link, which has only a part of the manifests. So it gets no new requests and no lower
+          minimum, and the patch doesn’t know who owns the autoscaler. For the whole advice, drop the files under “My
+          service”.
+        </p>
+      )}
       {result?.verdict.contradiction && <p class="notice">{forPage(result.verdict.contradiction)}</p>}
       {result && (result.verdict.backlog ? <Backlog result={result} /> : <Result result={result} />)}
     </section>
@@ -89,6 +98,7 @@ const inWords = (sentences: string[]) => sentences.map(forPage).join(' ').replac
 function Result({ result }: { result: Found }) {
   const { verdict, sentence, gains, held_back, today, advised, sized, others, levers, judged } = result
   const { surge, notes, sizes } = verdict
+  const hasMoney = today.monthly !== null
   const chosen = loaded.value && loaded.value !== today ? loaded.value : (advised ?? sized)
   return (
     <>
@@ -100,7 +110,7 @@ function Result({ result }: { result: Found }) {
       ))}
       {held_back && <p>{forPage(held_back)}</p>}
       {sized && <p class="sizes">{inWords(sizes?.notes ?? [])}</p>}
-      <Table label="Preview in the chart above">
+      <Table label="Preview in the chart above" hasMoney={hasMoney}>
         <Row name="Today" one={today} />
         {advised && <Row name="Advised" one={advised} />}
         {sized && <Row name="With new sizes" one={sized} />}
@@ -124,7 +134,7 @@ function Result({ result }: { result: Found }) {
       {others.length > 0 && (
         <details open={!advised && !sized}>
           <summary>Other trade-offs between overload and cost</summary>
-          <Table label="Preview in the chart above">
+          <Table label="Preview in the chart above" hasMoney={hasMoney}>
             {others.map((one, index) => (
               <Row key={index} name={`No. ${index + 1}`} one={one} />
             ))}
@@ -180,7 +190,7 @@ function Patch({ text, of }: { text: string; of: 'autoscaler' | 'workload' }) {
   )
 }
 
-function Table({ label, children }: { label: string; children: preact.ComponentChildren }) {
+function Table({ label, hasMoney, children }: { label: string; hasMoney?: boolean; children: ComponentChildren }) {
   return (
     <table class="settings">
       <thead>
@@ -191,6 +201,7 @@ function Table({ label, children }: { label: string; children: preact.ComponentC
               {name === 'cost' ? 'Pod-hours' : label}
             </th>
           ))}
+          {hasMoney && <th scope="col">A month</th>}
         </tr>
       </thead>
       <tbody>{children}</tbody>
@@ -198,7 +209,10 @@ function Table({ label, children }: { label: string; children: preact.ComponentC
   )
 }
 
+const money = (amount: number) => amount.toLocaleString('en', { maximumFractionDigits: amount < 100 ? 2 : 0 })
+
 function Row({ name, one }: { name: string; one: Candidate }) {
+  const sizes = found.value?.verdict.sizes
   const fields = Object.entries(one.fields).map(([field, value]) => {
     const brief = field.replace(/^spec\.(behavior\.|metrics.*\.)?/, '')
     return typeof value === 'object' ? brief : `${brief} ${value}`
@@ -214,18 +228,23 @@ function Row({ name, one }: { name: string; one: Candidate }) {
           {one.drawback && ` (${one.drawback})`}
         </small>
       </th>
-      <Cells usage={one.figures} />
+      <Cells usage={one.figures} costsLike={one.workload_patch ? sizes?.after.weighted_pod_hours : undefined} />
+      {one.monthly !== null && <td>{money(one.monthly)}</td>}
     </tr>
   )
 }
 
-function Cells({ usage }: { usage: Usage }) {
+/** Pods of another size cost like so many hours of today's pods. */
+function Cells({ usage, costsLike }: { usage: Usage; costsLike?: number | undefined }) {
   return (
     <>
       {columns().map((one) => (
         <td key={one.name}>
           <span>{figure(one, usage)}</span>
           {one.name === 'late' && usage.waits && <small class="why">{one.unit(usage)}</small>}
+          {one.name === 'cost' && costsLike !== undefined && (
+            <small class="why">cost like {podHours(costsLike * 3600)} of today’s</small>
+          )}
           {/* The percentages of the advice compare this amount, and not the time. */}
           {one.name === 'overload' && usage.overload_seconds > 0 && (
             <small class="why">{Number(usage.overload_percent.toPrecision(3))}% of the load</small>

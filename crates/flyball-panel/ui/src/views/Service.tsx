@@ -8,6 +8,7 @@ import { ARRIVALS, FIELDS, forPage } from '../flags'
 import { Assumed } from '../parts/Assumed'
 import { Better } from '../parts/Better'
 import { Icon } from '../parts/Icon'
+import { Meanings } from '../parts/Meanings'
 import { Picture } from '../parts/Picture'
 import { Private } from '../parts/Private'
 import { add, failure, give, given, hasOnlyManifests, reading } from '../service'
@@ -210,6 +211,7 @@ function Files() {
         ))}
       </ul>
       <Failure />
+      <Meanings />
       {unstored.value.service && <p class="why">The browser can’t store these files. Add them again after a reload.</p>}
       {reading.value?.text && <Choose label="Add files" />}
       {autoscalers.length > 1 && (
@@ -236,7 +238,7 @@ function Files() {
         </details>
       )}
       {!roles.includes('scenario') && (hasExport || !isQueue) && (
-        <details open={problems.some((problem) => problem.includes('--load'))}>
+        <details open={problems.some((problem) => /--load(?!-as)/.test(problem))}>
           <summary>{hasExport ? 'How the export is read' : 'Try another load'}</summary>
           {field('load', hasExport ? 'x1.5 for growth' : 'x3, or 900m..2700m')}
           {hasExport && field('column', 'by its name')}
