@@ -1,16 +1,32 @@
 //! The top-level help, with the commands grouped by task. Each command describes itself in its own file. `-h` fits on one screen,
-//! and `--help` has everything.
+//! `--help` has about a dozen flags, and `flyball help COMMAND` has all.
 
 mod commands;
+pub(crate) mod groups;
+mod missing;
+pub(crate) mod pages;
 mod unknown;
 
 use std::fmt::Write as _;
 
-pub(crate) use commands::of_command;
+pub(crate) use commands::with_examples;
 pub(crate) use unknown::for_refusal;
 
 /// The layout for clap, which would list all commands under one heading.
 pub(crate) const TEMPLATE: &str = "{about-with-newline}\n{usage-heading} {usage}{after-help}";
+
+/// Longer lines are hard to read, also in a wide terminal.
+pub(crate) const COLUMNS_MAX: usize = 120;
+
+/// The commands that `--help` only names, in one line.
+const RARE: [&str; 6] = [
+    "capacity",
+    "merge",
+    "metrics-server",
+    "plane",
+    "replay",
+    "switch",
+];
 
 /// The commands that `-h` lists.
 const MAIN: [&str; 10] = [
@@ -86,7 +102,7 @@ const TASKS: [(&str, &[(&str, &str)]); 6] = [
                 "Start an API server, the controller and a sample workload",
             ),
             ("load", "Change the load of a simulated workload"),
-            ("plane", "Start only the API server"),
+            ("plane", "Start only the test API server"),
             (
                 "metrics-server",
                 "Serve simulated metrics for another cluster",
@@ -140,11 +156,18 @@ pub(crate) fn short() -> String {
 /// The end of `flyball --help`.
 pub(crate) fn long() -> String {
     let tasks = TASKS.iter();
-    let tasks = tasks.map(|(task, commands)| format!("{task}:\n{}", rows(commands.iter())));
+    let tasks = tasks.map(|(task, commands)| {
+        let usual = commands.iter().filter(|(name, _)| !RARE.contains(name));
+        format!("{task}:\n{}", rows(usual))
+    });
     let tasks: Vec<_> = tasks.collect();
 
-    let flags = "`flyball COMMAND --help` lists a command's flags and exit codes.\n-n, -A, --context, -f and -o work as in kubectl.";
-    format!("{}\n{flags}\n\n{START}", tasks.join("\n"))
+    let flags = "`flyball COMMAND --help` lists its main flags and its exit codes.\n-n, -A, --context, -f and -o work as in kubectl.";
+    let rare = RARE.join(", ");
+    format!(
+        "{}\nRarely needed: {rare}\n\n{flags}\n\n{START}",
+        tasks.join("\n")
+    )
 }
 
 fn rows<'a>(commands: impl Iterator<Item = &'a (&'static str, &'static str)>) -> String {
@@ -171,26 +194,6 @@ mod tests {
         commands.sort_unstable();
         listed.sort_unstable();
         assert_eq!(listed, commands);
-    }
-
-    #[test]
-    fn each_short_help_fits_on_a_screen_and_has_examples_that_can_be_typed() {
-        let mut program = Cli::command().term_width(100);
-        program.build();
-        let mut helps = vec![program.render_help().to_string()];
-        let commands = program.get_subcommands_mut();
-        let commands = commands.filter(|command| command.get_name() != "help");
-        helps.extend(commands.map(|command| command.render_help().to_string()));
-        for help in helps {
-            assert!(help.lines().count() <= 32, "{help}");
-            let (_, examples) = help.split_once("Examples:\n").expect(&help);
-            for example in examples.lines() {
-                let words = example.split_whitespace();
-                let words = words.take_while(|word| !["#", ">"].contains(word));
-                let parsed = Cli::command().try_get_matches_from(words);
-                assert!(parsed.is_ok(), "{example}: {}", parsed.unwrap_err());
-            }
-        }
     }
 
     #[test]

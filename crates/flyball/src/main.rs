@@ -57,9 +57,9 @@ type Result<T> = std::result::Result<T, CommandError>;
 
 /// A Kubernetes Horizontal Pod Autoscaler (HPA) that explains its decisions.
 #[derive(Debug, Parser)]
-#[command(name = "flyball", version, max_term_width = 120)]
+#[command(name = "flyball", version, max_term_width = help::COLUMNS_MAX)]
 #[command(help_template = help::TEMPLATE, after_help = help::short(), after_long_help = help::long())]
-#[command(mut_subcommands = help::of_command)]
+#[command(mut_subcommands = help::with_examples)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -129,6 +129,12 @@ fn main() -> ExitCode {
     quiet_damaged_store();
 
     let words = flags::with_command_first(std::env::args_os().collect());
+    if let Some(mut page) = help::pages::of_topic(&words) {
+        // A closed stream is not an error.
+        let _ = page.print_help();
+        return Exit::Done.into();
+    }
+
     let cli = match Cli::try_parse_from(&words) {
         Ok(cli) => cli,
         Err(refusal) if refusal.use_stderr() => {
@@ -137,8 +143,10 @@ fn main() -> ExitCode {
             return Exit::Usage.into();
         }
         Err(help) => {
-            // A closed stream is not an error.
-            let _ = help.print();
+            let _ = match help::pages::of_command(&words) {
+                Some(mut page) => page.print_help(),
+                None => help.print(),
+            };
             return Exit::Done.into();
         }
     };

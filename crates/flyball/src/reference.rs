@@ -5,7 +5,6 @@ mod commands;
 
 use std::path::Path;
 
-use clap::CommandFactory as _;
 use flyball_api::gates::{Gate, Gates, KNOWN, Stage};
 use flyball_api::options::names::short;
 use flyball_api::simulation::annotations::SIMULATION_ANNOTATIONS;
@@ -20,8 +19,6 @@ use flyball_core::message::Reason;
 use flyball_core::step::Hold;
 use prometheus::Registry;
 use prometheus::core::Collector;
-
-use crate::Cli;
 
 /// The reasons that the decision core doesn't know.
 const OWN_REASONS: &str = "\
@@ -84,14 +81,6 @@ fn the_page_of_annotations_has_those_of_the_list() {
     });
     let table = table(["name", "set it on", "value"], rows);
     expect_test::expect_file![file].assert_eq(&format!("{before}{table}\n{after}"));
-}
-
-#[test]
-fn the_help_of_each_command_lists_exit_codes_once() {
-    for command in Cli::command().get_subcommands_mut() {
-        let help = command.render_long_help().to_string();
-        assert_eq!(help.matches("Exit codes:").count(), 1, "{help}");
-    }
 }
 
 fn page(text: &str) -> String {

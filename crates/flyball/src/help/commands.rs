@@ -1,43 +1,77 @@
-//! What the short help of each command shows: its usual flags, and examples.
+//! What the help of each command shows: its usual flags, and examples. `flyball help COMMAND` has all flags.
 
 use clap::Command;
 
 use crate::exit;
 
-/// Each command, its usual flags, and the arguments of its examples.
+/// Each command, the flags of `-h`, those that `--help` adds, and the arguments of its examples.
 #[rustfmt::skip]
-const USUAL: [(&str, &str, &[&str]); 26] = [
-    ("explain", "namespace all-namespaces selector filename watch details pods output", &["shop/web", "-A", "describe.txt"]),
-    ("doctor", "namespace all-namespaces context output", &["-A"]),
-    ("timeline", "namespace all-namespaces since until prometheus output", &["-A --since 12h", "hpa/web --since 12h", "records hpa/web --since 1h"]),
-    ("replay", "namespace all-namespaces since until with", &["records hpa/web --with new-hpa.yaml"]),
-    ("bundle", "namespace context redact output", &["hpa/web --redact > web.yaml"]),
-    ("lint", "live all-namespaces fail-on fix write output", &["deploy", "--live -A"]),
-    ("validate", "kube-version output", &["hpa.yaml"]),
-    ("convert", "to allow-loss adapter-config", &["--to v2 hpa.yaml", "--to metricsources --adapter-config adapter.yaml hpas.yaml"]),
-    ("simulate", "load set sweep details log", &["hpa/web --load x3", "web.yaml --load x3 --sweep target=50,60,70"]),
-    ("panel", "load namespace all-namespaces context port", &["", "-A", "shop/web", "web.yaml --load 800m..x3"]),
-    ("tune", "load capacity keep details write output", &["hpa/web --load x3", "web.yaml --load export.csv"]),
-    ("backtest", "namespace all-namespaces since prometheus with report", &["-A --report report.html", "shop/web --prometheus http://localhost:9090 --since 14d", "--with new-hpa.yaml"]),
-    ("merge", "", &["part-0.json part-1.json"]),
-    ("up", "scenario load changes reset data-dir panel-port", &["", "--scenario web.yaml --load x3"]),
-    ("load", "cpu memory namespace", &["deploy/web --cpu 6"]),
-    ("plane", "data-dir port in-memory", &["--in-memory"]),
-    ("metrics-server", "kubeconfig listen service external-name", &["--kubeconfig test-cluster.yaml"]),
-    ("controller", "mode kubeconfig context namespaces pod-metrics profile", &["--mode shadow", "--mode assist"]),
-    ("shadow", "address output", &["report"]),
-    ("adopt", "to dry-run force namespace all-namespaces", &["hpa/web", "--to native -A"]),
-    ("switch", "back force", &["monitoring/prometheus-adapter", "monitoring/prometheus-adapter --back"]),
-    ("check-release", "namespace", &["flyball -n flyball"]),
-    ("capacity", "namespace all-namespaces filename request-duration", &["-A"]),
-    ("completion", "", &["zsh > ~/.zfunc/_flyball"]),
-    ("man", "", &["~/.local/share/man/man1"]),
-    ("version", "output", &[""]),
+const USUAL: [(&str, &str, &str, &[&str]); 26] = [
+    ("explain", "namespace all-namespaces selector filename watch details pods output", "context at prometheus upgrade-to", &["shop/web", "-A", "describe.txt"]),
+    ("doctor", "namespace all-namespaces context output", "details as-controller adapter-config prometheus request-timeout", &["-A"]),
+    ("timeline", "namespace all-namespaces since until prometheus output", "context address record details", &["-A --since 12h", "hpa/web --since 12h", "records hpa/web --since 1h"]),
+    ("replay", "namespace all-namespaces since until with", "address record output", &["records hpa/web --with new-hpa.yaml"]),
+    ("bundle", "namespace context redact output", "request-timeout", &["hpa/web --redact > web.yaml"]),
+    ("lint", "live all-namespaces fail-on fix write output", "namespace context filename show config rules", &["deploy", "--live -A"]),
+    ("validate", "kube-version output", "filename feature-gates", &["hpa.yaml"]),
+    ("convert", "to allow-loss adapter-config", "filename strict namespace series-names prometheus-name feature-gates", &["--to v2 hpa.yaml", "--to metricsources --adapter-config adapter.yaml hpas.yaml"]),
+    ("simulate", "load set sweep details log", "namespace context capacity compare output", &["hpa/web --load x3", "web.yaml --load x3 --sweep target=50,60,70"]),
+    ("panel", "load namespace all-namespaces context port", "filename", &["", "-A", "shop/web", "web.yaml --load 800m..x3"]),
+    ("tune", "load capacity keep details write output", "namespace context arrivals job-time wait set", &["hpa/web --load x3", "web.yaml --load export.csv"]),
+    ("backtest", "namespace all-namespaces since prometheus with report", "context capacity wait price write output", &["-A --report report.html", "shop/web --prometheus http://localhost:9090 --since 14d", "--with new-hpa.yaml"]),
+    ("merge", "", "filename", &["part-0.json part-1.json"]),
+    ("up", "scenario load changes reset data-dir panel-port", "details port metrics-port record", &["", "--scenario web.yaml --load x3"]),
+    ("load", "cpu memory namespace", "data-dir kubeconfig", &["deploy/web --cpu 6"]),
+    ("plane", "data-dir port in-memory", "listen feature-gates emulate-version", &["--in-memory"]),
+    ("metrics-server", "kubeconfig listen service external-name", "context data-dir", &["--kubeconfig test-cluster.yaml"]),
+    ("controller", "mode kubeconfig context namespaces pod-metrics profile", "manage-scale-down record admin-address kube-api-qps v", &["--mode shadow", "--mode assist"]),
+    ("shadow", "address output", "filename", &["report"]),
+    ("adopt", "to dry-run force namespace all-namespaces", "all context", &["hpa/web", "--to native -A"]),
+    ("switch", "back force", "context", &["monitoring/prometheus-adapter", "monitoring/prometheus-adapter --back"]),
+    ("check-release", "namespace", "context", &["flyball -n flyball"]),
+    ("capacity", "namespace all-namespaces filename request-duration", "context kube-api-qps output", &["-A"]),
+    ("completion", "", "", &["zsh > ~/.zfunc/_flyball"]),
+    ("man", "", "", &["~/.local/share/man/man1"]),
+    ("version", "output", "", &[""]),
 ];
 
-/// Leaves the other flags and the exit codes to `--help`. A command may describe its own exit codes.
-pub(crate) fn of_command(command: Command) -> Command {
-    let Some((name, flags, examples)) = USUAL.iter().find(|row| row.0 == command.get_name()) else {
+/// Which flag has asked for help.
+#[derive(Clone, Copy)]
+pub(super) enum Length {
+    /// `-h`
+    Short,
+    /// `--help`
+    Long,
+}
+
+/// The flags that the help of a command shows.
+pub(super) struct Shown {
+    in_both: &'static str,
+    only_in_long: &'static str,
+}
+
+impl Shown {
+    pub(super) fn of(command: &str) -> Option<Self> {
+        let &(_, in_both, only_in_long, _) = USUAL.iter().find(|row| row.0 == command)?;
+        Some(Self {
+            in_both,
+            only_in_long,
+        })
+    }
+
+    pub(super) fn has(&self, flag: &str, length: Length) -> bool {
+        let more = match length {
+            Length::Short => "help",
+            Length::Long => self.only_in_long,
+        };
+        let mut all = self.in_both.split(' ').chain(more.split(' '));
+        all.any(|one| one == flag)
+    }
+}
+
+/// Adds the examples, and for `--help` the exit codes. A command may describe its own exit codes.
+pub(crate) fn with_examples(command: Command) -> Command {
+    let Some((name, _, _, examples)) = USUAL.iter().find(|row| row.0 == command.get_name()) else {
         return command;
     };
     let line = |words: &&str| format!("  flyball {name} {words}").trim_end().to_owned();
@@ -48,12 +82,7 @@ pub(crate) fn of_command(command: Command) -> Command {
         Some(own) => format!("{own}\n\n{}", exit::HELP),
         None => exit::HELP.to_owned(),
     };
-    let is_usual = |long: &str| flags.split(' ').any(|flag| flag == long);
     with_plain_usage(command)
-        .mut_args(|arg| {
-            let is_rare = arg.get_long().is_some_and(|long| !is_usual(long));
-            arg.hide_short_help(is_rare)
-        })
         .after_long_help(format!("{end}\n\n{examples}"))
         .after_help(examples)
 }
@@ -96,9 +125,9 @@ mod tests {
     #[test]
     fn each_usual_flag_exists() {
         let program = Cli::command();
-        for (name, flags, _) in USUAL {
+        for (name, flags, more, _) in USUAL {
             let command = program.find_subcommand(name).unwrap();
-            for flag in flags.split_whitespace() {
+            for flag in flags.split_whitespace().chain(more.split_whitespace()) {
                 let mut known = command.get_arguments();
                 assert!(
                     known.any(|arg| arg.get_long() == Some(flag)),

@@ -4,6 +4,7 @@ use std::ffi::OsString;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
+use super::missing::for_missing_files;
 use super::{TASKS, rows};
 
 /// Each command, and the names that other tools have for its task.
@@ -34,6 +35,11 @@ const WRONG_LETTERS_MAX: usize = 2;
 /// The message if clap has refused the command line `words`.
 pub(crate) fn for_refusal(words: &[OsString], mut refusal: clap::Error) -> String {
     if let Some(message) = for_unknown_command(words, &refusal) {
+        return message;
+    }
+
+    let command = words.get(1).and_then(|word| word.to_str());
+    if let Some(message) = command.and_then(|name| for_missing_files(name, &refusal)) {
         return message;
     }
 

@@ -2,14 +2,10 @@
 
 use std::fmt::Write as _;
 
-use clap::{Arg, Args, Command, CommandFactory as _};
+use clap::{Arg, Command, CommandFactory as _};
 
 use super::table;
-use crate::cmd::controller::flags::{AutoscalerArgs, DecisionArgs};
-use crate::connection::KubeconfigArgs;
-use crate::flags::prometheus::{PrometheusAccess, PrometheusArgs};
-use crate::manifest_files::RenderArgs;
-use crate::scenario_file::{LoadArgs, MeasureArgs};
+use crate::help::groups::Group;
 use crate::{Cli, exit};
 
 /// What holds for all commands.
@@ -19,33 +15,19 @@ const HEAD: [&str; 3] = ["flag", "default", "what"];
 /// A flag, its default and its help.
 type Row = [String; 3];
 
-/// Flags that several commands have.
-struct SharedFlags {
-    /// What they are for.
-    subject: &'static str,
-    rows: Vec<Row>,
+fn link(group: &Group) -> String {
+    let anchor = group.heading.to_lowercase().replace(' ', "-");
+    let subject = group.heading.trim_start_matches("Flags for ");
+    format!("[{subject}](#{anchor})")
 }
 
-impl SharedFlags {
-    /// Whether a command with these flags has all of them. It may have another help for some.
-    fn are_among(&self, flags: &[Row]) -> bool {
-        let has_flag = |[name, ..]: &Row| flags.iter().any(|[other, ..]| other == name);
-        self.rows.iter().all(has_flag)
-    }
-
-    fn link(&self) -> String {
-        let anchor = self.subject.to_lowercase().replace(' ', "-");
-        format!("[{}](#flags-for-{anchor})", self.subject)
-    }
-
-    fn section(&self) -> String {
-        let flags = table(HEAD, self.rows.iter().cloned());
-        format!("## Flags for {}\n\n{flags}\n", self.subject)
-    }
+fn shared_section(group: &Group) -> String {
+    let flags = table(HEAD, rows(&group.flags).into_iter());
+    format!("## {}\n\n{flags}\n", group.heading)
 }
 
 pub(super) fn text() -> String {
-    let shared = shared_flags();
+    let shared = Group::all();
     let mut text = format!("# Commands\n\n{HABITS}\n");
 
     let mut program = Cli::command();
@@ -54,38 +36,21 @@ pub(super) fn text() -> String {
         .get_subcommands()
         .filter(|command| command.get_name() != "help" && !command.is_hide_set());
     text.extend(commands.map(|command| section(command, &shared)));
-    text.extend(shared.iter().map(SharedFlags::section));
+    text.extend(shared.iter().map(shared_section));
 
     let codes = exit::CODES.iter().enumerate();
     let codes = codes.map(|(code, meaning)| [code.to_string(), (*meaning).to_owned()]);
     text + "## Exit codes\n\n" + &table(["code", "meaning"], codes)
 }
 
-/// A struct of flags can include another one. A flag then belongs to the first that has it.
-fn shared_flags() -> Vec<SharedFlags> {
-    let all = [
-        ("the cluster", rows_of::<KubeconfigArgs>()),
-        ("charts and kustomizations", rows_of::<RenderArgs>()),
-        ("loads", rows_of::<LoadArgs>()),
-        ("overload and cost", rows_of::<MeasureArgs>()),
-        ("access to Prometheus", rows_of::<PrometheusAccess>()),
-        ("choosing a Prometheus", rows_of::<PrometheusArgs>()),
-        ("decisions", rows_of::<DecisionArgs>()),
-        ("syncs", rows_of::<AutoscalerArgs>()),
-    ];
-
-    let mut shared: Vec<SharedFlags> = Vec::new();
-    for (subject, mut rows) in all {
-        rows.retain(|row| !shared.iter().any(|earlier| earlier.rows.contains(row)));
-        shared.push(SharedFlags { subject, rows });
-    }
-    shared
-}
-
-fn section(command: &Command, shared: &[SharedFlags]) -> String {
-    let mut own = rows(command);
-    let taken: Vec<_> = shared.iter().filter(|one| one.are_among(&own)).collect();
-    own.retain(|row| !taken.iter().any(|one| one.rows.contains(row)));
+fn section(command: &Command, shared: &[Group]) -> String {
+    let mut own = rows(command.get_arguments());
+    let taken: Vec<_> = shared
+        .iter()
+        .filter(|one| one.is_part_of(command))
+        .collect();
+    let shared_rows = rows(taken.iter().flat_map(|one| &one.flags));
+    own.retain(|row| !shared_rows.contains(row));
 
     let name = command.get_name();
     let about = command.get_about().unwrap_or_default();
@@ -95,23 +60,16 @@ fn section(command: &Command, shared: &[SharedFlags]) -> String {
         writeln!(text, "{}", table(HEAD, own.into_iter())).unwrap();
     }
     if !taken.is_empty() {
-        let links: Vec<_> = taken.iter().map(|one| one.link()).collect();
+        let links: Vec<_> = taken.iter().map(|one| link(one)).collect();
         writeln!(text, "More flags: {}.\n", links.join(", ")).unwrap();
     }
     text
 }
 
-fn rows_of<Flags: Args>() -> Vec<Row> {
-    let mut command = Flags::augment_args(Command::new("shared"));
-    command.build();
-    rows(&command)
-}
-
-fn rows(command: &Command) -> Vec<Row> {
-    let flags = command
-        .get_arguments()
-        .filter(|flag| flag.get_id() != "help" && !flag.is_hide_set());
+fn rows<'a>(flags: impl IntoIterator<Item = &'a Arg>) -> Vec<Row> {
     flags
+        .into_iter()
+        .filter(|flag| flag.get_id() != "help" && !flag.is_hide_set())
         .map(|flag| [spelled(flag), default(flag), described(flag)])
         .collect()
 }
@@ -138,4 +96,58 @@ fn default(flag: &Arg) -> String {
     let has_default = flag.get_action().takes_values() && !flag.is_hide_default_value_set();
     let value = flag.get_default_values().first().filter(|_| has_default);
     value.map_or_else(String::new, |value| format!("`{}`", value.display()))
+}
+
+/// `--help` leaves out most flags, so a user must find them here.
+#[test]
+fn each_flag_is_in_the_reference_the_manual_pages_and_the_completion() {
+    let reference = text();
+    let shared = &reference[reference.find("\n## Flags for").unwrap()..];
+    let mut completion = Vec::new();
+    clap_complete::generate(
+        clap_complete::Shell::Fish,
+        &mut Cli::command(),
+        "flyball",
+        &mut completion,
+    );
+    let completion = String::from_utf8(completion).unwrap();
+
+    for command in Cli::command()
+        .get_subcommands()
+        .filter(|it| !it.is_hide_set())
+    {
+        let name = command.get_name();
+        let (_, section) = reference
+            .split_once(&format!("## flyball {name}\n"))
+            .unwrap();
+        let (section, _) = section.split_once("\n## ").unwrap();
+
+        let mut page = Vec::new();
+        clap_mangen::Man::new(command.clone())
+            .render(&mut page)
+            .unwrap();
+        let page = String::from_utf8(page).unwrap().replace("\\-", "-");
+
+        for flag in command.get_arguments().filter(|it| !it.is_hide_set()) {
+            let Some(long) = flag.get_long() else {
+                continue;
+            };
+            let spelled = format!("--{long}");
+            assert!(
+                section.contains(&spelled) || shared.contains(&spelled),
+                "{name} {spelled}"
+            );
+
+            let (_, entry) = page.rsplit_once(&format!("\\fB{spelled}\\fR")).unwrap();
+            let description = entry.lines().nth(1).unwrap_or_default();
+            assert!(description.contains(' '), "{name} {spelled}: {entry}");
+
+            let of_command = format!("using_subcommand {name}\"");
+            let mut lines = completion.lines().filter(|line| line.contains(&of_command));
+            assert!(
+                lines.any(|line| line.contains(&format!(" -l {long} "))),
+                "{name} {spelled}"
+            );
+        }
+    }
 }

@@ -447,7 +447,11 @@ fn withdrawn_advice_leaves_no_patch_and_other_files_stay() {
 fn each_command_is_searched_for_secrets_or_has_a_reason_why_not() {
     let (_, help, _) = run(flyball().arg("--help"));
     let (commands, _) = help.split_once("Examples:").unwrap();
+    let rare = commands
+        .lines()
+        .find_map(|line| line.strip_prefix("Rarely needed: "));
     let commands = commands.lines().filter(|line| line.starts_with("  "));
+    let commands = commands.chain(rare.unwrap().split(", "));
     let first_word = |line: &str| line.split_whitespace().next().unwrap().to_owned();
     let listed = RUNS.iter().chain(&OTHERS).map(|(line, _)| *line);
 

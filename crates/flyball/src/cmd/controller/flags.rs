@@ -76,8 +76,8 @@ pub(crate) struct DecisionArgs {
     )]
     feature_gates: Vec<Settings>,
 
-    /// Decide as this release of Kubernetes: cluster, or 1.31 to 1.38. Also upstream (1.37.2), upstream-1.32 or fraction
-    /// [default: cluster; the controller uses upstream, except in assist mode]
+    /// Decide as this release of Kubernetes: 1.31 to 1.38, or cluster for the cluster's own. There are also upstream (1.37.2),
+    /// upstream-1.32 and fraction. The default of `flyball controller` is upstream. In assist mode and for other commands, it is cluster
     #[arg(long, value_name = "NAME", value_parser = release::profile)]
     pub(crate) profile: Option<Named>,
 
