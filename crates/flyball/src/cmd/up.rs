@@ -158,7 +158,7 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     let introduction = Introduction {
         server: format!("https://{address}"),
         panel: live_panel.address()?,
-        metrics: format!("http://{}/metrics", metrics.local_addr()?),
+        controller: format!("http://{}", metrics.local_addr()?),
         folder,
         gates,
         story,
@@ -295,7 +295,8 @@ impl Observer for Printer {
 struct Introduction {
     server: String,
     panel: String,
-    metrics: String,
+    /// The address that serves its metrics and its last decisions.
+    controller: String,
     folder: PathBuf,
     gates: Gates,
     /// What runs, in lines.
@@ -308,7 +309,7 @@ impl Introduction {
         let Self {
             server,
             panel,
-            metrics,
+            controller,
             folder,
             gates,
             story,
@@ -322,7 +323,7 @@ impl Introduction {
             &format!("{server}, kept in {}", folder.display()),
         );
         add("web UI", panel);
-        add("metrics", metrics);
+        add("metrics", &format!("{controller}/metrics"));
 
         let mut label = if *is_sample { "sample" } else { "scenario" };
         for line in story {
@@ -344,9 +345,10 @@ impl Introduction {
         }
         add("", "kubectl get hpa -w");
         if *is_sample {
-            add("", "kubectl describe hpa web");
             add("", "flyball load deploy/web --cpu 6");
+            add("", "flyball explain hpa/web");
         }
+        add("", &format!("flyball timeline --address {controller}"));
 
         add(
             "end",
