@@ -32,7 +32,7 @@ const METRICS_WIDTH: usize = 36;
 pub enum Listing {
     /// The autoscalers with a finding that is not routine. The others are counted.
     Findings,
-    /// All autoscalers and all columns.
+    /// All autoscalers and all columns. Those that a terminal has no room for stand below the row.
     Wide,
     /// All autoscalers, each with its answer and its step.
     Details,
@@ -158,9 +158,7 @@ impl Table {
                 *width = 0;
             }
         }
-        if let Some(columns) = screen.columns
-            && self.listing != Listing::Wide
-        {
+        if let Some(columns) = screen.columns {
             make_room_for_findings(&mut widths, rows, columns);
         }
 
@@ -178,8 +176,10 @@ impl Table {
             label[STATE].replace_range(..cells[STATE].len(), &state);
 
             text += &screen.line(&label.concat(), &row.short_finding);
-            if self.listing == Listing::Details {
-                text += &details(row, screen);
+            match self.listing {
+                Listing::Findings => {}
+                Listing::Wide => text += &below_row(cells, widths.len(), screen),
+                Listing::Details => text += &details(row, screen),
             }
         }
         text
@@ -253,6 +253,21 @@ fn make_room_for_findings(widths: &mut Vec<usize>, rows: &[Row], columns: usize)
     };
     while widths.len() > SINCE + 1 && taken(widths) + needed > columns {
         widths.pop();
+    }
+}
+
+/// The cells after the first `shown` ones, with their names.
+fn below_row(cells: &[String], shown: usize, screen: Screen) -> String {
+    let named = HEADINGS.iter().zip(cells).skip(shown);
+    let named: Vec<_> = named
+        .filter(|(_, cell)| !cell.is_empty())
+        .map(|(heading, cell)| format!("{}: {cell}", heading.to_lowercase()))
+        .collect();
+
+    if named.is_empty() {
+        String::new()
+    } else {
+        screen.paragraph(GAP, &named.join("; "))
     }
 }
 
@@ -378,6 +393,14 @@ shop/b      Risk     2 (1-9)   cpu 90%/70%  1 pod restarted
         assert_eq!(wide.matches("shop/").count(), 4, "{wide}");
         assert_eq!(wide.matches("Next:").count(), 0, "{wide}");
         assert_eq!(details.matches("Next:").count(), 3, "{details}");
+    }
+
+    #[test]
+    fn wide_puts_the_columns_that_do_not_fit_below_the_row() {
+        let text = table(Listing::Wide).text(Screen::terminal(60));
+
+        assert!(!text.contains("METRICS"), "{text}");
+        assert_eq!(text.matches("metrics: cpu").count(), 4, "{text}");
     }
 
     #[test]

@@ -46,7 +46,7 @@ pub enum TuneError {
     )]
     Unmeasured,
     /// There is no point with this number.
-    #[error("there is no point {number}: the last point is {last}")]
+    #[error("there is no alternative {number}: the last one is {last}")]
     Point {
         /// The requested number, from 1.
         number: usize,

@@ -345,6 +345,7 @@ fn run_sweep(args: &Args) -> crate::Result<()> {
         let autoscaler = source.first_wanted(&source.scenario()?)?;
         let table =
             SweepTable::new(&sweep, autoscaler, yardstick).map_err(|why| UsageError(why.0))?;
+        let table = table.fitted(output::screen());
         table.legend().into_iter().for_each(output::to_stderr);
 
         output::lines(&table.head())?;
@@ -364,12 +365,17 @@ fn run_sweep(args: &Args) -> crate::Result<()> {
         Form::Json | Form::Csv => output::text(lines),
     };
 
-    print(&rows.head_with(&axes, &grid::FIGURES))?;
+    let shown = rows.shown(&axes, output::screen());
+    if shown.len() < grid::FIGURES.len() {
+        output::to_stderr("not all results fit into this terminal; -o csv prints all");
+    }
+
+    print(&rows.head_with(&axes, shown))?;
     in_batches(points, |batch| {
         let found = sweep.run(batch).map_err(explained)?;
         let lines: String = found
             .iter()
-            .map(|point| rows.row_with(&axes, point, &grid::FIGURES))
+            .map(|point| rows.row_with(&axes, point, shown))
             .collect();
         Ok(print(&lines)?)
     })

@@ -2,6 +2,7 @@
 
 pub mod brief;
 
+use flyball_text::screen::Screen;
 use flyball_text::words;
 use serde_json::{Map, Value, json};
 
@@ -47,6 +48,19 @@ pub enum Rows {
 }
 
 impl Rows {
+    /// The results that a row has. In a terminal, those are the first ones that fit.
+    pub fn shown(self, axes: &[Axis], screen: Screen) -> &'static [Figure] {
+        let mut shown: &[Figure] = &FIGURES;
+        let Some(columns) = screen.columns.filter(|_| self == Self::Columns) else {
+            return shown;
+        };
+
+        while shown.len() > 1 && self.head_with(axes, shown).trim_end().chars().count() > columns {
+            shown = &shown[..shown.len() - 1];
+        }
+        shown
+    }
+
     /// The text above the rows. A table has only the results `shown`. JSON always has all.
     pub fn head_with(self, axes: &[Axis], shown: &[Figure]) -> String {
         let names = |name: fn(&str) -> String| -> Vec<String> {
@@ -153,8 +167,18 @@ pub fn map(axes: &[Axis; 2], points: &[Point], figure: &Figure) -> String {
     )
 }
 
-/// The last two names of a path.
+/// The last two names of a path. Where those would make a table too wide, it is the name that `--sweep` takes for it.
 fn short(path: &str) -> &str {
+    const NAMES: [(&str, &str); 4] = [
+        ("scaleUp.stabilizationWindowSeconds", "up-window"),
+        ("scaleDown.stabilizationWindowSeconds", "down-window"),
+        ("target.averageUtilization", "target"),
+        ("target.averageValue", "target"),
+    ];
+    if let Some((_, name)) = NAMES.iter().find(|(end, _)| path.ends_with(end)) {
+        return name;
+    }
+
     let mut dots = path.rmatch_indices('.');
     dots.nth(1).map_or(path, |(at, _)| &path[at + 1..])
 }
@@ -182,6 +206,22 @@ mod tests {
             path: path.to_owned(),
             values: values.as_array().cloned().unwrap(),
         }
+    }
+
+    #[test]
+    fn only_a_terminal_leaves_out_the_results_that_do_not_fit() {
+        let axes = [axis(
+            "hpa.spec.behavior.scaleDown.stabilizationWindowSeconds",
+            &json!([0]),
+        )];
+        let head = |rows: Rows, screen| rows.head_with(&axes, rows.shown(&axes, screen));
+
+        assert_eq!(
+            head(Rows::Columns, Screen::terminal(80)),
+            "down-window  seconds above target  peak percent  pod seconds\n"
+        );
+        assert!(head(Rows::Columns, Screen::PIPE).ends_with("max replicas\n"));
+        assert!(head(Rows::Csv, Screen::terminal(80)).ends_with("max_replicas\n"));
     }
 
     #[test]

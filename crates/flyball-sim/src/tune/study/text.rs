@@ -20,11 +20,14 @@ use crate::engine::figures::capacity::Basis;
 use crate::engine::figures::usage::Usage;
 use crate::number::float;
 use crate::output::text::amount;
-use crate::tune::cells::{brief, grouped, table};
+use crate::tune::cells::{INDENT, brief, grouped, narrowed, table};
 use crate::tune::study::verdict::{Changed, Verdict};
 
 /// The number of trade-offs that are printed.
 const ROWS: usize = 12;
+
+/// The room that the settings of a trade-off need next to its results.
+const SETTINGS_COLUMNS: usize = 28;
 
 /// Short names of fields, by the ends of their paths.
 const NAMES: [(&str, &str); 9] = [
@@ -210,12 +213,12 @@ impl Verdict {
 
     /// What the new settings are called.
     fn title(&self) -> String {
-        let point = self.selected.map(|number| format!("point {number}"));
-        point.unwrap_or_else(|| "advice".to_owned())
+        let selected = self.selected.map(|number| format!("alternative {number}"));
+        selected.unwrap_or_else(|| "advice".to_owned())
     }
 
     /// The results on the load for checking, and those of the levers.
-    fn more_results(&self) -> String {
+    fn more_results(&self, screen: Screen) -> String {
         let row = |name: &str, usage| self.row(name, usage, Columns::All);
         let mut rows = vec![self.head("", Columns::All), row("today", &self.today)];
 
@@ -232,7 +235,7 @@ impl Verdict {
             rows.extend(self.levers.iter().map(|it| row(&it.what, &it.usage)));
             rows.extend(note_on_levers(&self.levers).map(|note| vec![format!("here, {note}")]));
         }
-        table(rows.into_iter(), 1)
+        table(rows, screen)
     }
 
     fn legend(&self) -> Option<String> {
@@ -287,7 +290,7 @@ impl Verdict {
         let named = named.chain(self.calmer);
         let shown: BTreeSet<_> = spread.chain(named).collect();
 
-        let mut rows = vec![self.head("point", Columns::All)];
+        let mut rows = vec![self.head("N", Columns::All)];
         let mut sets = vec!["settings".to_owned()];
         for (index, point) in shown.iter().map(|index| (index, &self.points[*index])) {
             let mark = if point.set == self.set { "*" } else { "" };
@@ -302,9 +305,10 @@ impl Verdict {
             String::new()
         };
         writeln!(f, "\nTrade-offs{some}; --point N selects one:\n")?;
+        let rows = narrowed(rows, screen, SETTINGS_COLUMNS);
         let widths = words::widths(&rows);
         for (row, set) in rows.iter().zip(sets) {
-            let results = format!("    {}  ", words::row(row, &widths, 0));
+            let results = format!("{INDENT}{}  ", words::row(row, &widths, 0));
             f.write_str(&screen.line(&results, &set))?;
         }
         Ok(())
@@ -353,7 +357,7 @@ impl fmt::Display for FirstScreen<'_> {
                 .collect(),
             screen.bold(&screen.line("", &answer)),
             changes,
-            screen.lines(&table(rows.into_iter(), 1)),
+            table(rows, screen),
             verdict.notes_at(Place::AfterResults, screen),
             verdict.other_settings(screen),
         ];
@@ -383,7 +387,7 @@ impl fmt::Display for DetailedVerdict<'_> {
             writeln!(f)?;
         }
 
-        f.write_str(&screen.lines(&verdict.more_results()))?;
+        f.write_str(&verdict.more_results(screen))?;
         if let Some(legend) = verdict.legend() {
             write!(f, "\n{}", screen.paragraph("", &legend))?;
         }

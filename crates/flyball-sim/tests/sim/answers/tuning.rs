@@ -60,7 +60,7 @@ fn a_selected_row_and_the_changed_file_have_the_same_cost() {
     }
 
     let refused = study.select(verdict, 99).unwrap_err();
-    assert!(refused.to_string().contains("there is no point 100"));
+    assert!(refused.to_string().contains("there is no alternative 100"));
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use flyball_api::InputError;
+use flyball_text::screen::Screen;
 
 use super::{columns, plain, short};
 use crate::engine::figures::capacity::{Basis, Capacity, Line, overload_words};
@@ -16,7 +17,7 @@ use crate::output::text::amount;
 use crate::sweep::{Sweep, SweepError};
 
 /// The headings of the results. Each is as wide as its column.
-const RESULTS: [&str; 3] = ["                overload", "pod-hours", "scaling actions"];
+const RESULTS: [&str; 2] = ["                overload", "pod-hours"];
 
 /// The further headings of a sweep that changes requests.
 const REQUESTED: [&str; 2] = ["core-hours", "GiB-hours"];
@@ -44,6 +45,8 @@ pub struct SweepTable<'s> {
     /// The capacity of all rows, if they have other targets or tolerances, and no request or limit gives it. A load can then stay
     /// just above it, so the time alone says little.
     shared_line: Option<Line>,
+    /// Whether there is room for the scaling actions.
+    has_actions: bool,
 }
 
 impl<'s> SweepTable<'s> {
@@ -71,7 +74,18 @@ impl<'s> SweepTable<'s> {
             shared_line: line
                 .filter(|it| moves_target && !it.is_queue)
                 .filter(|it| matches!(it.basis, Basis::Target | Basis::Given)),
+            has_actions: true,
         })
+    }
+
+    /// Leaves out the scaling actions if the rows are too wide for a terminal.
+    #[must_use]
+    pub fn fitted(self, screen: Screen) -> Self {
+        let width = self.head().trim_end().chars().count();
+        Self {
+            has_actions: screen.columns.is_none_or(|columns| width <= columns),
+            ..self
+        }
     }
 
     /// What overload is, if the rows don't show that.
@@ -116,7 +130,12 @@ impl<'s> SweepTable<'s> {
     fn headings<'h>(&self) -> impl Iterator<Item = &'h str> {
         let requested = REQUESTED.into_iter().filter(|_| self.changes_requests());
         let excess = self.shared_line.as_ref().map(|_| "excess load");
-        RESULTS.into_iter().chain(excess).chain(requested)
+        let actions = self.has_actions.then_some("scaling actions");
+        RESULTS
+            .into_iter()
+            .chain(actions)
+            .chain(excess)
+            .chain(requested)
     }
 
     fn results(&self, world: &World) -> Option<Vec<String>> {
@@ -142,9 +161,11 @@ impl<'s> SweepTable<'s> {
         let mut cells = vec![
             waits.map_or(overload, |it| it.late_in_brief()),
             amount(usage.pod_hours()),
-            usage.changes.to_string(),
         ];
 
+        if self.has_actions {
+            cells.push(usage.changes.to_string());
+        }
         if self.shared_line.is_some() {
             cells.push(format!("{}%", amount(usage.overload_percent)));
         }
