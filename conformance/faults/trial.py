@@ -86,7 +86,7 @@ class Controller:
 
     def has_rounds(self) -> bool:
         """Whether both its gauge and its log say that rounds are on."""
-        return self.total("autoscalers_in_rounds") > 0 and "Rounds are on" in self.log()
+        return self.total("autoscalers_in_rounds") > 0 and "Shared reads are on" in self.log()
 
 
 def kubeconfig(url: str, user: Object | None = None, cluster: Object | None = None) -> Object:

@@ -202,22 +202,22 @@ impl fmt::Display for Limit {
             ),
             Self::ShortWindowAtZero => write!(
                 f,
-                "--assist does not wake the built-in controller, because with minReplicas 0 \
-                 and a scale-down window below {} s, a wake could leave the workload at zero",
+                "--assist triggers no early sync, because with minReplicas 0 \
+                 and a scale-down window below {} s, that could leave the workload at zero",
                 WINDOW_AT_ZERO_MIN.whole_seconds()
             ),
             Self::NoWake => f.write_str(NO_WAKE),
             Self::NoRoomForMark => f.write_str(
-                "--assist can't wake the built-in controller, because the field that it \
+                "--assist can't trigger an early sync, because the field that it \
                  would set is in use in every metric",
             ),
             Self::VisibleToArgoCd => f.write_str(
-                "--assist does not wake the built-in controller, because Argo CD would \
+                "--assist triggers no early sync, because Argo CD would \
                  see the change of this autoscaler, and might sync its whole application",
             ),
             Self::Unanswered => f.write_str(
                 "--assist leaves this autoscaler alone for an hour, because the built-in \
-                 controller did not sync it soon after three wakes in a row",
+                 controller did not sync it soon after three temporary edits in a row",
             ),
             Self::ResourcesAlone => f.write_str(
                 "the sync period gains little or nothing, because metrics-server measures \

@@ -140,7 +140,7 @@ fn write_stay(
         write_uncounted(f, missing, unready)?;
         write!(f, ", so the ratio is {ratio}")?;
         if inside(hold) {
-            write!(f, ", within {low}..{high}")?;
+            return write!(f, ", which is within the tolerance of {low}..{high}");
         }
     } else if inside(hold) {
         write!(f, ", and the ratio {ratio} is within {low}..{high}")?;

@@ -74,7 +74,7 @@ impl AssistMetrics {
         );
         let attempts = options(
             "attempts_total",
-            "[ALPHA] Number of wakes or writes because a scale-up was due. The label 'result' is 'scaled', 'useless' (no pod was \
+            "[ALPHA] Number of early syncs or writes because a scale-up was due. The label 'result' is 'scaled', 'useless' (no pod was \
              added), 'unanswered' (the built-in controller did not sync) or 'failed'.",
         );
         let gained = options(

@@ -143,8 +143,11 @@ impl Rounds {
 
     fn report(&self, autoscalers: usize) {
         match (self.gauge.get(), autoscalers) {
-            (0, 1..) => tracing::info!(autoscalers, "Rounds are on: syncs share a list of metrics"),
-            (1.., 0) => tracing::info!("Rounds are off: each sync requests its own metrics"),
+            (0, 1..) => tracing::info!(
+                autoscalers,
+                "Shared reads are on: syncs share a list of metrics"
+            ),
+            (1.., 0) => tracing::info!("Shared reads are off: each sync requests its own metrics"),
             _ => {}
         }
         self.gauge.set(autoscalers as i64);

@@ -147,7 +147,7 @@ impl Monitor {
             )?,
             in_rounds: IntGauge::with_opts(options(
                 "autoscalers_in_rounds",
-                "[ALPHA] Number of autoscalers that share one list of pod metrics in each sync period; 0 while rounds are off.",
+                "[ALPHA] Number of autoscalers that share one list of pod metrics in each sync period; 0 while each sync reads its own.",
             ))?,
             status_wait_seconds: IntGauge::with_opts(options(
                 "oldest_waiting_status_seconds",

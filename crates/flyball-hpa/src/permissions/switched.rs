@@ -17,7 +17,7 @@ pub const SWITCHED: &[Right] = &[
         group: "autoscaling",
         resources: &["horizontalpodautoscalers"],
         verbs: &["get", "patch"],
-        purpose: "Assist mode wakes the built-in controller.",
+        purpose: "Assist mode makes the built-in controller sync early.",
         without: "workloads scale up only when the built-in controller syncs",
         ..SWITCHED_ROW
     },

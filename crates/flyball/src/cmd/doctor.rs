@@ -79,11 +79,24 @@ impl Args {
 
 /// Something is wrong with the cluster. The findings have been printed.
 #[derive(Debug, Error)]
-#[error("problems found: {of_autoscalers} of autoscalers, {of_cluster} of the {examined}")]
+#[error("problems found: {}", self.counts())]
 pub(crate) struct Problems {
     of_autoscalers: usize,
     of_cluster: usize,
     examined: &'static str,
+}
+
+impl Problems {
+    fn counts(&self) -> String {
+        let of_autoscalers = format!("{} with autoscalers", self.of_autoscalers);
+        let of_cluster = format!("{} with the {}", self.of_cluster, self.examined);
+
+        match (self.of_autoscalers, self.of_cluster) {
+            (_, 0) => of_autoscalers,
+            (0, _) => of_cluster,
+            _ => format!("{of_autoscalers}, and {of_cluster}"),
+        }
+    }
 }
 
 crate::exit::exit_code!(Cluster: Problems);

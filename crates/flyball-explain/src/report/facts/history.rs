@@ -100,6 +100,9 @@ fn warning(event: &Event<'_>, place: &str, answer: &str) -> Option<Fact> {
         .map_or(event.message, |(_, cause)| cause);
     let text = if answer.contains(message) {
         head
+    } else if event.reason.starts_with("Invalid") {
+        // The invalid value stands in the middle.
+        format!("{head}: {message}")
     } else {
         format!("{head}: {}", shortened(message, MESSAGE_MAX))
     };
