@@ -63,7 +63,10 @@ mod tests {
 
     #[test]
     fn the_causes_add_up_to_the_headline_of_each_short_scenario() {
-        for preset in presets(None).iter().filter(|it| it.name != "diurnal-week") {
+        for preset in presets(None)
+            .iter()
+            .filter(|it| !it.name.ends_with("-week"))
+        {
             for outcome in outcomes(&preset.text) {
                 let figure = |name: &str| outcome["figures"][name].as_i64().unwrap_or(0);
                 let headline = figure("overload_seconds") - figure("settled_seconds");

@@ -26,6 +26,9 @@ const CONTINUED: &str = " \\\n  ";
 /// Stands for [`CONTINUED`] while a block is run, so that each command is one line.
 const JOINED: &str = "\0";
 
+/// How the README starts the program.
+const IN_A_CLONE: &str = "cargo run --locked --";
+
 /// Commands that need no cluster.
 const OFFLINE: [&str; 7] = [
     "cat ",
@@ -81,6 +84,7 @@ fn printed(text: &str) -> String {
         let joined = block.replace(CONTINUED, JOINED);
         let commands = commands(&joined);
         let is_offline = |(line, _): &(&str, _)| {
+            let line = line.replace(IN_A_CLONE, "flyball");
             let reads_cluster = line.split(' ').nth(2) == Some("hpa/web");
             !reads_cluster && OFFLINE.iter().any(|begin| line.starts_with(begin))
         };
@@ -126,7 +130,7 @@ fn on_a_terminal(folder: &Path, line: &str) -> String {
     let screen = folder.join(".screen");
     let file = File::create(&screen).unwrap();
     flyball()
-        .args(&words(line)[1..])
+        .args(&words(&line.replace(IN_A_CLONE, "flyball"))[1..])
         .current_dir(folder)
         .stdin(Stdio::null())
         .stdout(file.try_clone().unwrap())
