@@ -50,7 +50,7 @@ const ONLY_READS: &str = "this command does not change a cluster: run the kubect
 #[derive(Debug, clap::Args)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 #[command(mut_arg("paths", |paths| paths.value_name("FILE|DIR|NAME").help("With --load, manifests or an autoscaler: web, shop/web, hpa/web or deploy/web. Or scenarios and folders of them; several scenarios must have the same autoscaler")))]
-#[command(mut_arg("output", |arg| arg.help("Output format; json has one line for the search with the advice, and one for each point")))]
+#[command(mut_arg("output", |arg| arg.help("Output format; json has one line for the search with the advice, and one for each trade-off")))]
 pub(crate) struct Args {
     #[command(flatten)]
     scenario: ScenarioArgs,
@@ -260,7 +260,7 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
         manifest_files::note(&output::harmless(note));
     }
     if args.write {
-        write(args, changes)?;
+        write(args, &changes)?;
     }
     Ok(())
 }
@@ -440,7 +440,7 @@ impl Changes {
 }
 
 /// Writes all files, or fails.
-fn write(args: &Args, changes: Changes) -> crate::Result<()> {
+fn write(args: &Args, changes: &Changes) -> crate::Result<()> {
     if let Some(why) = changes.refusal.as_deref().map(output::harmless) {
         return Err(Unexpected(format!("nothing was written: {why}")).into());
     }
