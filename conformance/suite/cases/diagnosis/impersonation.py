@@ -46,7 +46,9 @@ def a_check_without_permissions_fails_until_the_user_gets_the_role_that_it_names
         output = " ".join((done.stdout + done.stderr).split())
         assert done.returncode == 7 and ROLE in output and "there is no" not in output, output
 
-    done = app.cluster.execute("flyball", "simulate", f"hpa/{app.name}", "--load", "x2", "-n", app.namespace, "--as=job")
+    done = app.cluster.execute(
+        "flyball", "simulate", f"hpa/{app.name}", "--load", "x2", "-n", app.namespace, "--as=job"
+    )
     assert done.returncode == 6 and "you may not read Deployment" in done.stderr and ROLE in done.stderr, done.stderr
 
     app.run("kubectl", "apply", "-f", str(ROOT / ROLE))

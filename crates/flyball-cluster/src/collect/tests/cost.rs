@@ -9,6 +9,9 @@ use serde_json::json;
 use super::workloads::{HPA, NOW, POD, many, on_cpu, restart};
 use super::{Reader, Server, again, groups, overview};
 
+/// The request for the built-in controller's flags.
+const FLAGS: &str = "/namespaces/kube-system/pods?labelSelector=";
+
 #[tokio::test(start_paused = true)]
 async fn an_overview_lists_each_kind_once_and_compressed() {
     let mut lost = on_cpu("team-0", "lost");
@@ -21,8 +24,8 @@ async fn an_overview_lists_each_kind_once_and_compressed() {
 
     assert_eq!(groups(&collected, "web"), [Group::Healthy; 200]);
     assert_eq!(
-        server.count("/namespaces/") + server.count("replicasets"),
-        0
+        ["/namespaces/", FLAGS, "replicasets"].map(|path| server.count(path)),
+        [1, 1, 0]
     );
 
     let state = server.state();
@@ -70,8 +73,8 @@ async fn a_named_autoscaler_needs_only_its_namespace_and_its_own_pods() {
     assert_eq!(groups(&collected, "web-0"), [Group::Healthy; 2]);
     assert_eq!(server.state().sent_pods, 1);
     assert_eq!(
-        [server.count("/"), server.count("/namespaces/shop/")],
-        [13, 13]
+        ["/", "/namespaces/shop/", FLAGS].map(|path| server.count(path)),
+        [14, 13, 1]
     );
 }
 

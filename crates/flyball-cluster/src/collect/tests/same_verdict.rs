@@ -7,6 +7,7 @@ use flyball_explain::doctor::diagnosis::doctor_options;
 use flyball_explain::print::summary::row_of_report;
 use flyball_explain::report::group::Group;
 use flyball_explain::report::only_for_rows;
+use flyball_explain::state::State;
 use flyball_testkit::cases;
 use serde_json::Value;
 
@@ -90,11 +91,14 @@ fn a_report_that_is_only_for_a_row_gives_the_same_row() {
 
 #[tokio::test(start_paused = true)]
 async fn a_restart_that_leaves_the_pod_ready_is_always_found() {
-    let mut objects = on_cpu("jobs", "worker");
-    restart(&mut objects[POD]);
+    for (times, group) in [(2, Group::Risk), (16, Group::Problem(State::Failing))] {
+        let mut objects = on_cpu("jobs", "worker");
+        restart(&mut objects[POD]);
+        objects[POD]["status"]["containerStatuses"][0]["restartCount"] = times.into();
 
-    assert_eq!(
-        Box::pin(assert_same_everywhere("restart", NOW, &objects)).await,
-        Group::Risk
-    );
+        assert_eq!(
+            Box::pin(assert_same_everywhere("restart", NOW, &objects)).await,
+            group
+        );
+    }
 }

@@ -383,7 +383,10 @@ fn a_metric_without_its_source_has_no_unknown_type() {
         .replace("metrics:", "metrics:\n  - type: Pods")
         .replacen("\nspec:\n", "\nspec:\n  replicas: 3\n", 1);
     let ended = Repository::new(&[("web.yaml", &text)]).flyball("explain -f .");
-    assert!(ended.out.contains("lacks the part"), "{ended:?}");
+    assert!(
+        ended.out.contains("type Pods needs the field pods"),
+        "{ended:?}"
+    );
 }
 
 #[test]
