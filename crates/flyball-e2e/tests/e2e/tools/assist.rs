@@ -120,12 +120,25 @@ fn before_1_37_explain_prints_the_patch_that_keeps_the_choice_of_policies() {
     let mut old = hpa();
     old["status"]["observedGeneration"].take();
     old["spec"]["behavior"] = json!({"scaleDown": {"selectPolicy": "Min"}});
-    for part in [
-        "First run assist mode with the chart value assist.manageScaleDown=true",
+
+    // Nothing shows that Flyball would scale the workload down.
+    let early = printed("explain -f", &[old.clone()], "");
+    assert!(
+        early.contains("First run assist mode with the chart value assist.manageScaleDown=true")
+    );
+    assert!(!early.contains("kubectl -n default patch"), "{early}");
+
+    let event = json!({
+        "apiVersion": "v1", "kind": "Event", "metadata": {"name": "mail.1", "namespace": "default"},
+        "involvedObject": {"kind": "HorizontalPodAutoscaler", "name": "mail", "namespace": "default"},
+        "reason": "AssistLimited",
+        "message": "--assist can't wake the built-in controller, because it does not sync when the spec of an autoscaler changes",
+    });
+    says(
+        "explain -f",
+        &[old.clone(), event.clone()],
         r#"manage-scale-down":"Min"}},"spec":{"behavior":{"scaleDown":{"selectPolicy":"Disabled"}"#,
-    ] {
-        says("explain -f", &[old.clone()], part);
-    }
+    );
 
     old["metadata"]["ownerReferences"] =
         json!([{"apiVersion": "keda.sh/v1alpha1", "kind": "ScaledObject", "name": "mail"}]);
@@ -133,7 +146,11 @@ fn before_1_37_explain_prints_the_patch_that_keeps_the_choice_of_policies() {
         "patch scaledobject/mail",
         r#""spec":{"advanced":{"horizontalPodAutoscalerConfig""#,
     ] {
-        says("explain -f", &[old.clone(), scaled_object(false)], part);
+        says(
+            "explain -f",
+            &[old.clone(), scaled_object(false), event.clone()],
+            part,
+        );
     }
 }
 

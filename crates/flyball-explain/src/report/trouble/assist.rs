@@ -94,23 +94,24 @@ fn needs(assisted: &Assisted) -> Option<String> {
     (!missing.is_empty()).then(|| format!("Before Kubernetes 1.37, it needs {missing}"))
 }
 
-/// The step with the patch for managed scale-down. `is_allowed` is true if the controller is known to have its own setting.
+/// The step for managed scale-down. `is_allowed` is true if the controller is known to have its own setting.
 fn hand_over(subject: &Subject<'_>, id: Id, is_allowed: bool) -> Next {
-    let first = if is_allowed {
-        String::new()
-    } else {
-        format!("First run assist mode with {SCALE_DOWN_CHART_VALUE}. ")
-    };
-    let advice = format!(
-        "{first}Let Flyball manage scale-down. While Flyball is down, the workload then only scales up:"
-    );
+    let advice =
+        "Let Flyball manage scale-down. While Flyball is down, the workload then only scales up";
+    if !is_allowed {
+        // After the patch, nothing would scale the workload down.
+        let advice = format!(
+            "First run assist mode with {SCALE_DOWN_CHART_VALUE}. {advice}. For the command, run `flyball explain` again."
+        );
+        return Next::new(id, advice);
+    }
 
     let annotations = json!({MANAGE_SCALE_DOWN: annotation_value(subject)});
     subject.set_with(
         json!({"metadata": {"annotations": annotations}}),
         "spec.behavior.scaleDown.selectPolicy",
         json!("Disabled"),
-        |_| Next::new(id, advice),
+        |_| Next::new(id, format!("{advice}:")),
     )
 }
 
