@@ -237,7 +237,12 @@ def crashes_after_a_finished_rollout(it: Incident) -> None:
 def install_with_helm(it: Incident) -> Callable[[str], None]:
     """Returns a function that upgrades the release with these flags."""
     container = it.container() | {"image": "{{ .Values.image }}"}
-    hpa = {"scaleTargetRef": it.reference(), "minReplicas": it.initial, "maxReplicas": "MAX", "metrics": [it.resource()]}
+    hpa = {
+        "scaleTargetRef": it.reference(),
+        "minReplicas": it.initial,
+        "maxReplicas": "MAX",
+        "metrics": [it.resource()],
+    }
     manifests = [
         ("apps/v1", "Deployment", {"strategy": NEVER_FEWER, **it.workload(container)}),
         ("autoscaling/v2", "HorizontalPodAutoscaler", hpa),
@@ -257,7 +262,7 @@ def install_with_helm(it: Incident) -> Callable[[str], None]:
     def deploy_again(answer: str) -> None:
         """Does what the answer says, and nothing more."""
         maximum = it.api("GET", "autoscaling/v2", f"horizontalpodautoscalers/{it.name}")["spec"]["maxReplicas"]
-        values = f"--set max={maximum}" if "into its values" in answer else ""
+        values = f"--set max={maximum}" if "in its values" in answer else ""
         upgrade(f"--set image=good:last {values} {'--force-conflicts' if '--force-conflicts' in answer else ''}")
 
     upgrade("")

@@ -107,7 +107,7 @@ pub(crate) fn needed_maximum(view: &View<'_>) -> Option<NeededMaximum> {
     let assumption = if winner.metric.is_object() || winner.metric.is_external() {
         format!("{name} measures it and does not rise with the pods")
     } else {
-        format!("more pods share its {name}")
+        format!("its {name} load spreads over the new pods")
     };
     let condition = match proviso(view).as_str() {
         "" => format!(", if {assumption}"),

@@ -8,6 +8,7 @@ pub(crate) mod assist;
 pub(crate) mod doubts;
 pub(crate) mod events;
 pub(crate) mod harm;
+pub(crate) mod helm;
 pub(crate) mod keda;
 pub(crate) mod last_sync;
 pub(crate) mod late;

@@ -88,14 +88,18 @@ fn a_policy_that_holds_the_size_is_not_taken_for_the_window() {
 #[test]
 fn a_refused_write_is_a_failure_also_if_only_its_event_is_shown() {
     let text = paste("new-size-is-refused");
-    let tried = ["97 times in 24 min", "to 8"];
+    let whole = answer(&text);
     check(
-        &answer(&text),
+        &whole,
         "failing",
         &["stays at 4", "freeze.example.com"],
-        &tried,
+        &[],
     );
+    let facts = whole["facts"].to_string();
+    assert!(facts.contains("97 times, last 11 s ago: New size: 8"));
+
     let event = text.lines().last().unwrap();
+    let tried = ["97 times in 24 min", "to 8"];
     check(&answer(event), "failing", &["freeze.example.com"], &tried);
 }
 

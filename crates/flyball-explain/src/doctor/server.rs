@@ -49,7 +49,7 @@ pub(crate) fn release(minor: u8) -> Option<Finding> {
         Release::DEFAULT
     );
     if Limit::of_release(release).is_some() {
-        text += " The built-in controller can't be woken here, so assist mode needs managed scale-down or `assist.way=write`.";
+        text += " Flyball can't make the built-in controller sync early here, so assist mode needs managed scale-down or `assist.way=write`.";
     }
     text.extend(release::caveat(minor).map(|caveat| format!(" {caveat}.")));
     (release != Release::DEFAULT).then(|| Finding::fine("release", text))

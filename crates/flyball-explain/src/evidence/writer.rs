@@ -1,7 +1,6 @@
 //! Who else writes `spec.replicas` of a target, by its field managers and the manifest that was applied last.
 
 use flyball_api::deployer::{Deployer, Tool};
-use flyball_api::json::items;
 use flyball_api::meta::ObjectMeta;
 use flyball_api::time;
 use flyball_hpa::writer::{Writer, replicas_entry};
@@ -109,34 +108,7 @@ pub(crate) fn deployer_tool(object: &Value) -> Option<Tool> {
     Some(Deployer::of(&metadata(object))?.tool)
 }
 
-/// What else a change of an object needs, if Helm has installed it. `name` is that for kubectl.
-pub(crate) fn advice_for_helm(object: &Value, name: &str) -> Option<String> {
-    let metadata = metadata(object);
-    let mut managers = items(&object["metadata"]["managedFields"]);
-    // From version 4, Helm applies on the server, and stops at a field that another client has changed.
-    let applies = managers.any(|one| one["manager"] == "helm" && one["operation"] == "Apply");
-
-    let release = match Deployer::of(&metadata) {
-        Some(Deployer {
-            tool: Tool::Helm,
-            name: Some(release),
-        }) => format!("The Helm release {release}"),
-        None if applies => "Helm".to_owned(),
-        _ => return None,
-    };
-    let flag = if applies {
-        ", and run the next `helm upgrade` with --force-conflicts"
-    } else if metadata.managed_fields.is_empty() {
-        ". With Helm 4, the next `helm upgrade` needs --force-conflicts"
-    } else {
-        ""
-    };
-    Some(format!(
-        "{release} manages {name}, so also put a lasting change into its values{flag}."
-    ))
-}
-
-fn metadata(object: &Value) -> ObjectMeta {
+pub(super) fn metadata(object: &Value) -> ObjectMeta {
     ObjectMeta::deserialize(&object["metadata"]).unwrap_or_default()
 }
 

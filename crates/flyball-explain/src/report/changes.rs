@@ -253,7 +253,9 @@ fn others<'a>(subject: &Subject<'a>, lacks_events: bool) -> Vec<Change<'a>> {
 
     let hpa = subject.raw;
     if let Some(target) = subject.workload()
-        && let Some(manager) = (Writers { hpa, target }).later()
+        && let writers = (Writers { hpa, target })
+        && let Some(manager) =
+            (writers.later()).or_else(|| writers.other().filter(|_| subject.is_at_zero()))
     {
         let written = replicas_entry(target).and_then(|entry| subject.age(&entry["time"]));
         add(written, &format!("{manager} set spec.replicas"));

@@ -167,7 +167,6 @@ const CAUSES: &[(Place, Rule)] = &[
     (After, |it| {
         all(uneven::start_up(it).or_else(|| uneven::hot_pods(it)))
     }),
-    (After, |it| all(writers::of_zero(it))),
     (Note, |it| all(settings::finding(it))),
     (Note, |it| all(low_target::step(it).map(Finding::step))),
     (Note, |it| {

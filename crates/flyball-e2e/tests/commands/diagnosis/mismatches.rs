@@ -89,7 +89,7 @@ fn idle_workers_with_a_backlog_get_only_a_fact_below_the_maximum() {
     for part in ["state", "answer", "next"] {
         assert_eq!(report(&idle)[part], report(&working)[part]);
     }
-    assert!(answer(&idle).contains("normal if they wait for I/O"));
+    assert!(answer(&idle).contains("CPU: 20m per pod"));
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::questions::add_event;
-use super::steps::{add_quota, answer, commands, crashing, ids};
+use super::steps::{add_quota, answer, commands, crashing, ids, install_with_helm};
 use super::symptoms::{items, now, of_kind};
 use super::{assert_leads, changed, report};
 
@@ -90,6 +90,38 @@ fn the_log_is_read_before_the_rollback_deletes_its_pod() {
 }
 
 #[test]
+fn a_rollout_without_pods_has_its_revision() {
+    let text = deployed(|all| {
+        let deployment = of_kind(all, "Deployment");
+        deployment["metadata"]["annotations"] = json!({REVISION: "7"});
+        deployment["status"]["conditions"] =
+            json!([{"type": "Progressing", "message": "Created new replica set \"profile-r7\""}]);
+
+        all.retain(|one| one["kind"] != "Event");
+        for set in ["old from 0 to 4", "profile-r7 from 0 to 1"] {
+            let line = format!("Normal ScalingReplicaSet Scaled up replica set {set}");
+            add_event(all, "Deployment", &line);
+        }
+    });
+
+    assert!(answer(&text).contains("rollout of revision 7"));
+}
+
+#[test]
+fn after_a_rollback_only_helm_4_needs_a_flag() {
+    for (operation, needs_flag) in [("Apply", true), ("Update", false)] {
+        let text = deployed(|all| {
+            add_pod(all, 2, 500, crashing());
+            install_with_helm(of_kind(all, "Deployment"), operation);
+        });
+
+        assert_leads(&text, "--to-revision=1");
+        assert_eq!(answer(&text).contains("--force-conflicts"), needs_flag);
+        assert!(!answer(&text).contains("values"));
+    }
+}
+
+#[test]
 fn a_paused_rollout_is_resumed_only_in_the_line_that_undoes_it() {
     let text = deployed(|all| {
         add_pod(all, 2, 500, crashing());
@@ -104,8 +136,8 @@ fn a_paused_rollout_is_resumed_only_in_the_line_that_undoes_it() {
     assert!(!commands(&deployed(|all| set_progress(all, "DeploymentPaused"))).contains("resume"));
 }
 
-/// Revision 2 has replaced all pods so many seconds ago, and some have just crashed.
-fn crashing_after_rollout(age: i64, crashed: usize, age_of_first_revision: i64) -> String {
+/// Revision 2 has replaced all pods so many seconds ago. `fail` then changes them.
+fn after_rollout(age: i64, age_of_first_revision: i64, fail: impl Fn(&mut Vec<Value>)) -> String {
     deployed(|all| {
         let [began, created] = [age, age_of_first_revision].map(|age| ago(all, age));
         let mut sets = items(all, "ReplicaSetList").clone();
@@ -132,18 +164,37 @@ fn crashing_after_rollout(age: i64, crashed: usize, age_of_first_revision: i64) 
             all.last_mut().unwrap()["lastTimestamp"] = began.clone();
         }
 
-        let mut status = crashing();
-        status["containerStatuses"][0]["lastState"] =
-            json!({"terminated": {"reason": "Error", "finishedAt": ago(all, 20)}});
-        for (index, pod) in items(all, "PodList").iter_mut().enumerate() {
+        for pod in items(all, "PodList") {
             pod["metadata"]["ownerReferences"][0]["name"] = "profile-r2".into();
             pod["metadata"]["labels"]["pod-template-hash"] = "r2".into();
             pod["metadata"]["creationTimestamp"] = began.clone();
-            if index < crashed {
-                pod["status"] = status.clone();
-            }
+            pod["status"]["startTime"] = began.clone();
         }
+        fail(all);
     })
+}
+
+#[test]
+fn a_rollout_is_also_named_between_two_crashes() {
+    for (times, run, last, state) in [
+        (2, 40, 30, "unknown"),
+        (3, 40, 30, "failing"),
+        (3, 2, 30, "unknown"),
+        (3, 40, 130, "unknown"),
+    ] {
+        let text = after_rollout(280, HOUR, |all| {
+            let end = json!({"reason": "Error", "startedAt": ago(all, last + run), "finishedAt": ago(all, last)});
+            let status =
+                json!({"name": "app", "restartCount": times, "lastState": {"terminated": end}});
+            for pod in items(all, "PodList") {
+                pod["status"]["containerStatuses"] = json!([status]);
+            }
+        });
+
+        assert_leads(&text, "after the rollout of revision 2");
+        assert_eq!(report(&text)["state"], state, "{times} {run} {last}");
+        assert_eq!(commands(&text).contains("undo"), state == "failing");
+    }
 }
 
 #[test]
@@ -154,7 +205,14 @@ fn crashes_soon_after_a_finished_rollout_name_it_and_lead_back_to_a_revision_tha
         (200, 2, 100, true, false),
         (2000, 2, HOUR, false, false),
     ] {
-        let text = crashing_after_rollout(age, crashed, first_revision);
+        let text = after_rollout(age, first_revision, |all| {
+            let mut status = crashing();
+            status["containerStatuses"][0]["lastState"] =
+                json!({"terminated": {"reason": "Error", "finishedAt": ago(all, 20)}});
+            for pod in &mut items(all, "PodList")[..crashed] {
+                pod["status"] = status.clone();
+            }
+        });
         let answer = answer(&text);
 
         assert_eq!(

@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use super::rollouts::ago;
 use super::symptoms::{items, now, of_kind, throttle};
 use super::{assert_leads, changed, output, report, unwrapped};
 
@@ -134,20 +135,53 @@ fn the_maximum_is_raised_if_a_pod_has_served_before_it_turned_unready() {
     assert!(commands(&text).contains("maxReplicas"));
 }
 
+pub(super) fn install_with_helm(object: &mut Value, operation: &str) {
+    let metadata = &mut object["metadata"];
+    metadata["annotations"]["meta.helm.sh/release-name"] = "shop".into();
+    metadata["managedFields"][0]["manager"] = "helm".into();
+    metadata["managedFields"][0]["operation"] = operation.into();
+}
+
 #[test]
 fn a_change_of_a_helm_release_says_what_the_next_upgrade_needs() {
-    for (operation, needs_flag) in [("Apply", true), ("Update", false)] {
+    for (operation, result) in [("Apply", "fails"), ("Update", "undoes it")] {
         let text = changed("maximum-too-low", |all| {
-            let metadata = &mut all[1]["metadata"];
-            metadata["annotations"] = json!({"meta.helm.sh/release-name": "shop"});
-            metadata["managedFields"][0]["manager"] = "helm".into();
-            metadata["managedFields"][0]["operation"] = operation.into();
+            install_with_helm(&mut all[1], operation);
         });
 
-        assert_leads(&text, "The Helm release shop manages hpa/");
-        assert_eq!(answer(&text).contains("--force-conflicts"), needs_flag);
+        let advice = format!(
+            "The Helm release shop needs the same change in its values, or the next `helm upgrade` {result}."
+        );
+        assert_leads(&text, &advice);
+        assert!(!answer(&text).contains("--force-conflicts"));
     }
     assert!(!answer(&changed("maximum-too-low", |_| ())).contains("Helm"));
+}
+
+#[test]
+fn a_higher_maximum_has_no_command_while_new_pods_give_the_usage() {
+    for (old_pods, cpu_of_old, has_command) in [(0, "", false), (1, "300m", false), (1, "2", true)]
+    {
+        let text = changed("maximum-too-low", |all| {
+            all[1]["metadata"]["creationTimestamp"] = LONG_AGO.into();
+            set_usage(all, "2");
+            for sample in &mut items(all, "PodMetricsList")[..old_pods] {
+                sample["containers"][0]["usage"]["cpu"] = cpu_of_old.into();
+            }
+
+            let started = ago(all, 100);
+            for pod in &mut items(all, "PodList")[old_pods..] {
+                pod["status"]["startTime"] = started.clone();
+            }
+        });
+
+        assert_eq!(
+            commands(&text).contains("maxReplicas"),
+            has_command,
+            "{}",
+            answer(&text)
+        );
+    }
 }
 
 #[test]
@@ -255,7 +289,10 @@ fn a_usual_target_comes_after_a_higher_maximum_and_changes_nothing() {
     });
 
     assert_eq!(ids(&text), json!(["raise-max-replicas", "target-is-low"]));
-    assert_leads(&text, "Databases and other backends must bear that many.");
+    assert_leads(
+        &text,
+        "Databases and other backends must handle that many pods.",
+    );
     assert_leads(&text, "flyball backtest hpa/");
     assert!(!commands(&text).contains("averageUtilization"));
 }
@@ -361,14 +398,6 @@ fn a_promise_includes_the_scaling_policies() {
     });
 
     assert_leads(&text, "With the scaling policies, that takes about");
-}
-
-#[test]
-fn the_writer_of_zero_replicas_is_named() {
-    assert_leads(
-        &changed("scaled-to-zero-by-hand", |_| ()),
-        "spec.replicas was editor",
-    );
 }
 
 #[test]

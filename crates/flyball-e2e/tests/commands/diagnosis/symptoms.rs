@@ -179,6 +179,12 @@ fn without_a_finding_the_answer_says_what_is_not_seen() {
 }
 
 #[test]
+fn the_changes_name_who_has_set_zero_replicas() {
+    let text = changed("scaled-to-zero-by-hand", |_| ());
+    assert!(unwrapped(&output("explain -f", &text)).contains("editor set spec.replicas ("));
+}
+
+#[test]
 fn the_row_has_the_first_finding_of_the_answer() {
     let text = changed("operator-undoes-scale-ups", |all| {
         let status = &all[1]["status"];

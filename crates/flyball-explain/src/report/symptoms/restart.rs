@@ -3,11 +3,15 @@
 use flyball_api::pod::Pod;
 use flyball_core::time::Span;
 
+use super::unready::FIRST_STATUS_MAX;
 use crate::evidence::symptom::{RESTART_RECENT, START_MAX};
+use crate::input::rescales::OFTEN;
 use crate::report::trouble::subject::{Subject, items, text};
 
 /// The kubelet waits this long before each restart of a container that keeps crashing.
 const BACK_OFF: Span = Span::seconds(300);
+/// It waits at most this long before each of the first four.
+const EARLY_BACK_OFF: Span = Span::seconds(80);
 
 /// The last restart of a container.
 pub(crate) struct Restart<'a> {
@@ -35,8 +39,14 @@ impl<'a> Restart<'a> {
 
     /// Whether it was in the first minutes of its pod, when many programs crash until a dependency answers.
     pub(crate) fn is_of_start(&self) -> bool {
-        self.pod_age
-            .is_some_and(|age| age.0 - self.age.0 < START_MAX.0)
+        let is_early = (self.pod_age).is_some_and(|age| age.0 - self.age.0 < START_MAX.0);
+        is_early && !self.may_crash_again()
+    }
+
+    /// Whether the container keeps ending after it has started, and has not yet outlived its last run.
+    fn may_crash_again(&self) -> bool {
+        let is_due = |run: Span| run >= FIRST_STATUS_MAX && self.age.0 <= run.0 + EARLY_BACK_OFF.0;
+        u64::from(self.times) >= OFTEN && self.last_run().is_some_and(is_due)
     }
 
     /// The age of the container's earliest restart that is known, or a higher one if some are older than an hour.

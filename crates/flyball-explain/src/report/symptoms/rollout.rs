@@ -65,8 +65,11 @@ impl<'a> Rollout<'a> {
         }
 
         let rollout = |(age, name): (Span, &'a str)| {
-            let is_current = revisions.last().is_some_and(|newest| newest.name == name);
-            let current = subject.workload().filter(|_| is_current);
+            // Only the condition names a ReplicaSet that has no pod yet.
+            let current = subject.workload().filter(|workload| {
+                revisions.last().is_some_and(|newest| newest.name == name)
+                    || text(&condition(workload, "Progressing")["message"]).contains(name)
+            });
             let object = subject.object("ReplicaSet", name).or(current);
             Self {
                 age,

@@ -26,24 +26,9 @@ pub(crate) fn writes<'a>(subject: &Subject<'a>) -> Vec<Write<'a>> {
 }
 
 pub(super) fn notes(subject: &Subject<'_>) -> Vec<Finding> {
-    let writes = writes(subject);
     let mut notes = Vec::new();
-
-    if let Some(write) = writes.last().filter(|write| write.error.is_some())
-        && subject.has_reason("FailedUpdateScale")
-    {
-        notes.push(Statement::new(
-            Id::WriteRefused,
-            format!("it {}", tried(write)),
-        ));
-    }
-
     if !Chosen::of(subject.hpa).can_override(subject.hpa) {
-        notes.extend(next_step(subject.case, &writes, subject.sync));
-    }
-
-    if !has_only_events(subject) {
-        notes.extend(last_event(subject).map(|said| said.reworded(|text| format!("it {text}"))));
+        notes.extend(next_step(subject.case, &writes(subject), subject.sync));
     }
 
     notes.extend(Beside::notes(subject.hpa));
@@ -60,20 +45,15 @@ pub(super) fn refused(subject: &Subject<'_>) -> Option<Finding> {
         error => error.trim_end_matches('.'),
     };
 
-    let said = Statement::new(
-        Id::WriteRefused,
-        format!("{} {}: {error}.", subject.name, tried(&write)),
-    );
-    let is_new = subject.status.condition("AbleToScale").is_none();
-    is_new.then(|| Finding::of(State::Failing, "can't write the replica count", said, None))
-}
-
-fn tried(write: &Write<'_>) -> String {
-    format!(
-        "has tried {} to set the replica count to {}",
+    let text = format!(
+        "{} has tried {} to set the replica count to {}: {error}.",
+        subject.name,
         write.times(),
         write.size
-    )
+    );
+    let said = Statement::new(Id::WriteRefused, text);
+    let is_new = subject.status.condition("AbleToScale").is_none();
+    is_new.then(|| Finding::of(State::Failing, "can't write the replica count", said, None))
 }
 
 /// When a policy that delays scaling allows the next scaling action. The status has no history, but the last event has its age.
@@ -132,24 +112,19 @@ fn next_step(case: &Case<'_>, writes: &[Write<'_>], report: &Report) -> Option<S
     (is_held && rules.select != SelectPolicy::Disabled).then(|| Statement::new(Id::NextStep, text))
 }
 
-/// The answer for a text that has nothing but events.
+/// The answer for a text that has nothing but events: what the last one says.
 pub(super) fn only_evidence(subject: &Subject<'_>) -> Option<Statement> {
-    let said = last_event(subject).filter(|_| has_only_events(subject))?;
-    Some(said.reworded(|text| format!("{} {text}.", subject.name)))
-}
-
-fn has_only_events(subject: &Subject<'_>) -> bool {
-    subject.lacks(Gap::CurrentReplicas) && subject.hpa.status.current_metrics.is_empty()
-}
-
-/// What the last event says, if there are no conditions.
-fn last_event(subject: &Subject<'_>) -> Option<Statement> {
     let hpa = subject.hpa;
-    if subject.sync.explanation.state != State::Unknown || !hpa.status.conditions.is_empty() {
+    let has_only_events = subject.lacks(Gap::CurrentReplicas)
+        && hpa.status.current_metrics.is_empty()
+        && hpa.status.conditions.is_empty();
+    if !has_only_events || subject.sync.explanation.state != State::Unknown {
         return None;
     }
-    last_change(&writes(subject))
-        .or_else(|| last_failure(subject.case, &hpa.metadata.namespace, subject.name))
+
+    let said = last_change(&writes(subject))
+        .or_else(|| last_failure(subject.case, &hpa.metadata.namespace, subject.name))?;
+    Some(said.reworded(|text| format!("{} {text}.", subject.name)))
 }
 
 fn last_change(writes: &[Write<'_>]) -> Option<Statement> {

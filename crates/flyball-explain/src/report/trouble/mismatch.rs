@@ -19,23 +19,19 @@ pub(super) fn finding(subject: &Subject<'_>) -> Option<Finding> {
     }
 }
 
-/// The fact for a mismatch that is no finding.
+/// The fact for pods that may be too busy for a scale-down.
 pub(super) fn note(subject: &Subject<'_>) -> Option<Finding> {
-    let said = match subject.symptoms.mismatch? {
-        Mismatch::Working { percent } => Statement::new(
-            Id::PodsBusierThanMetric,
-            format!(
-                "the metrics recommend fewer pods, but the pods use {}% of their CPU request, so fewer may be overloaded",
-                number(percent)
-            ),
-        ),
-        Mismatch::Idle { .. } if !is_at_maximum(subject) => Statement::new(
-            Id::IdlePodsAboveTarget,
-            "the metrics recommend more pods, but most pods use almost no CPU, which is normal if they wait for I/O",
-        ),
-        Mismatch::Idle { .. } | Mismatch::Busy(_) => return None,
+    let Mismatch::Working { percent } = subject.symptoms.mismatch? else {
+        return None;
     };
-    Some(Finding::note(said))
+    let text = format!(
+        "the metrics recommend fewer pods, but the pods use {}% of their CPU request, so fewer may be overloaded",
+        number(percent)
+    );
+    Some(Finding::note(Statement::new(
+        Id::PodsBusierThanMetric,
+        text,
+    )))
 }
 
 fn is_at_maximum(subject: &Subject<'_>) -> bool {

@@ -117,5 +117,7 @@ fn shorten(subject: &Subject<'_>) -> Next {
     let object = keda::owner(subject.hpa)
         .map_or_else(|| subject.itself(), |owner| format!("scaledobject/{owner}"));
     let annotation = format!("{SYNC_PERIOD}={ADVISED_SECONDS}");
-    subject.kubectl(next, &["annotate", &object, "--overwrite", &annotation])
+    let mut next = subject.kubectl(next, &["annotate", &object, "--overwrite", &annotation]);
+    next.changed_object = Some(object);
+    next
 }

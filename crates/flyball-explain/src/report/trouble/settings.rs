@@ -1,5 +1,7 @@
 //! Next steps for a size that a setting holds: `maxReplicas`, or 0 replicas. The first line names these problems already.
 
+use std::collections::BTreeSet;
+
 use serde_json::json;
 
 use super::choice::Obstacle;
@@ -11,6 +13,7 @@ use crate::evidence::memory_metric::is_floor_above_target;
 use crate::evidence::usage;
 use crate::input::gaps::Gap;
 use crate::input::served::Answer;
+use crate::report::symptoms::busy::PodUsage;
 use crate::report::symptoms::mismatch::Mismatch;
 use crate::report::symptoms::rollout::Rollout;
 use crate::statement::Id;
@@ -19,10 +22,12 @@ use crate::words::{Unit, count, resource_amount};
 
 const MAXIMUM: &str = "spec.maxReplicas";
 /// Ends each advice for a higher maximum, with a space in front.
-pub(super) const DEPENDENCIES: &str = " Databases and other backends must bear that many.";
-pub(super) const WARM_UP: &str = "All pods have just started, and may still be warming up.";
+pub(super) const DEPENDENCIES: &str = " Databases and other backends must handle that many pods.";
+pub(super) const WARM_UP: &str = "Pods have just started, and may still be warming up.";
 /// Many programs use so many millicores without any load.
 const TINY_CPU: i64 = 100;
+/// New pods mislead if they raise the average usage to this multiple of that of the older ones.
+const INFLATED: f64 = 1.5;
 const AVERAGE: Id = Id::PreferAverageValue;
 
 pub(super) fn finding(subject: &Subject<'_>) -> Option<Finding> {
@@ -172,7 +177,7 @@ fn maximum(subject: &Subject<'_>) -> Option<Next> {
     let doubt = doubt(subject);
     let step = subject.set(MAXIMUM, replicas.into(), |field| {
         let raise = format!(
-            "and databases and other backends can bear more, raise {field} to at least {replicas}.{delay}"
+            "and databases and other backends can handle more, raise {field} to at least {replicas}.{delay}"
         );
         let advice = match &doubt {
             Some(Doubt::IdlePods) => format!("Only if nothing is stuck, {raise}"),
@@ -193,16 +198,30 @@ fn maximum(subject: &Subject<'_>) -> Option<Next> {
     })
 }
 
-/// Whether there was a rollout, and no ready pod is old enough to show the usage after its warm-up.
+/// Whether the CPU usage rests on pods that are too new to show their usage after a warm-up.
 pub(super) fn may_be_warming_up(subject: &Subject<'_>) -> bool {
     let view = subject.present;
-    let warm = view.inputs.policy.settings.cpu_initialization;
+    let warm_up = view.inputs.policy.settings.cpu_initialization;
     let symptoms = &subject.symptoms;
-    let mut ready = symptoms.pods.iter().filter(|pod| usage::is_ready(pod));
+    let ready = symptoms.pods.iter().filter(|pod| usage::is_ready(pod));
+    let warm: BTreeSet<_> = ready
+        .filter(|pod| usage::age(view, pod).is_none_or(|age| age >= warm_up))
+        .map(|pod| pod.metadata.name.as_str())
+        .collect();
 
-    symptoms.ready() > 0
-        && ready.all(|pod| usage::age(view, pod).is_some_and(|age| age < warm))
-        && !Rollout::all(subject).is_empty()
+    if warm.is_empty() {
+        // A drain, or a rollout of another kind than Deployment, replaces all pods without an event that says so.
+        let existing = subject.age(&subject.raw["metadata"]["creationTimestamp"]);
+        return symptoms.ready() > 0
+            && (existing > Some(warm_up) || !Rollout::all(subject).is_empty());
+    }
+
+    let mut of_warm = symptoms.usage.clone();
+    of_warm.retain(|one| warm.contains(one.pod));
+    let mean = |pods: &[PodUsage<'_>]| {
+        pods.iter().map(|one| one.used as f64).sum::<f64>() / pods.len() as f64
+    };
+    !of_warm.is_empty() && mean(&symptoms.usage) > INFLATED * mean(&of_warm)
 }
 
 /// The CPU usage of a pod, if an idle one may use as much, and no limit holds it down.

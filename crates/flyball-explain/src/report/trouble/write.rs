@@ -1,11 +1,13 @@
 //! Puts the ranked findings into the report about the sync. No rule changes a report itself.
 
+use std::collections::BTreeSet;
+
 use super::choice::{self, Circumstances, Load, Offer, Origin};
 use super::subject::Subject;
 use super::{Finding, Listed, Place, events, metrics, more_pods, pasted, quota, settings, target};
 use crate::change::Next;
+use crate::evidence::helm::HelmRelease;
 use crate::evidence::keda;
-use crate::evidence::writer::advice_for_helm;
 use crate::report::changes::Changes;
 use crate::report::facts::Fact;
 use crate::report::group::Group;
@@ -57,7 +59,9 @@ pub(super) fn report(subject: &Subject<'_>, findings: Vec<(Place, Finding)>) -> 
 /// Says if a failure began soon after a change, unless the answer is about that rollout.
 fn add_coincidence(subject: &Subject<'_>, report: &mut Report) {
     let answer = &mut report.explanation.answer;
-    if report.explanation.state < State::Unknown
+    // Between two crashes, only the restarts show a failure.
+    let has_restarts = answer.has_any(&[Id::SymptomRestarts, Id::ContainerOutOfMemory]);
+    if (report.explanation.state < State::Unknown || has_restarts)
         && !answer.has(Id::StalledRollout)
         && let Some(text) = Changes::of(subject).coincidence()
     {
@@ -65,15 +69,18 @@ fn add_coincidence(subject: &Subject<'_>, report: &mut Report) {
     }
 }
 
-/// The step with what Helm needs afterwards. A chart of an autoscaled workload has no replica count.
+/// The step with the one further thing that Helm needs. A chart of an autoscaled workload has no replica count.
 fn with_helm(subject: &Subject<'_>, next: Next) -> Next {
-    let advice = next
-        .changed_objects()
-        .find_map(|name| advice_for_helm(subject.named(&name)?, &name));
-    match advice {
-        Some(advice) if next.id != Id::SetReplicasOnce => next.and(&advice),
-        _ => next,
-    }
+    let advice = next.changed_objects().filter_map(|name| {
+        let release = HelmRelease::of(subject.named(&name)?)?;
+        match next.id {
+            id if id == Id::SetReplicasOnce => None,
+            id if id == Id::StalledRollout => release.after_rollback(),
+            _ => Some(release.after_change()),
+        }
+    });
+    let advice: BTreeSet<_> = advice.collect();
+    advice.iter().fold(next, |next, one| next.and(one))
 }
 
 impl Report {

@@ -82,15 +82,6 @@ pub(super) fn overriding(subject: &Subject<'_>) -> Option<Finding> {
     )
 }
 
-/// Who has switched the workload off.
-pub(super) fn of_zero(subject: &Subject<'_>) -> Option<Finding> {
-    let writers = writers(subject).filter(|_| subject.is_at_zero())?;
-    let text = format!("The last writer of spec.replicas was {}.", writers.other()?);
-
-    let is_said = subject.sync.explanation.answer.has(Id::PausedAtZero);
-    is_said.then(|| Finding::note(Statement::new(Id::PausedAtZero, text)))
-}
-
 /// The risk of another writer that does no harm now.
 pub(super) fn possible(subject: &Subject<'_>) -> Option<Finding> {
     const ID: Id = Id::PossibleOtherWriter;
