@@ -23,6 +23,7 @@ use crate::{data_dir, output};
 #[derive(Debug, clap::Args)]
 #[command(mut_arg("kubeconfig", |arg| arg.help("Kubeconfig of the embedded API server")))]
 #[command(group(ArgGroup::new("amount").required(true).multiple(true)))]
+#[command(override_usage = "flyball load [OPTIONS] <KIND/NAME>... <--cpu|--memory> <QUANTITY>")]
 pub(crate) struct Args {
     /// The workload, such as deploy/web or deploy web; also sts, rs, rc and pod
     #[arg(value_name = "KIND/NAME", required = true)]
