@@ -1,10 +1,11 @@
 //! Runs a backtest for many autoscalers: a few at a time with about ten candidates each, then the full search for the most promising.
 //!
-//! **Bound:** only the autoscalers in progress have series in memory. Of the others, the manifests and a row remain.
+//! **Bound:** only the autoscalers in progress and a few of the first have series in memory. Of the others, the manifests and a row
+//! remain.
 
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use flyball_api::time;
@@ -36,6 +37,11 @@ use crate::sizes::with_record;
 use crate::subject::{self, Subject};
 use crate::total::Total;
 use crate::{BacktestError, Outcome, Report, Row, cluster};
+
+/// **Bound:** the records that stay in memory, and their steps: 40 weeks with a sample every 30 s, or about 60 MB. Reading each again for
+/// the full search doubles the work of Prometheus. In a larger cluster, the time limit of that search already prevents this.
+const KEPT_MAX: usize = 100;
+const KEPT_STEPS_MAX: usize = 40 * 20_160;
 
 /// What a backtest is asked.
 #[derive(Clone, Debug, Default)]
@@ -99,6 +105,19 @@ struct HistoryReader {
     inventory: Inventory,
     grid: Grid,
     options: Arc<Options>,
+    kept: Mutex<Vec<Arc<Recorded>>>,
+}
+
+/// All that was read about a subject.
+#[derive(Debug)]
+struct Recorded {
+    subject: Arc<Subject>,
+    cpu_rate: CpuRate,
+    past: Past,
+    /// The jobs of its queue if that has a counter. The error says why there can be no advice.
+    jobs: Result<Option<Jobs>, String>,
+    /// What the rules for sizes read.
+    service: Option<Service>,
 }
 
 impl Backtest {
@@ -155,6 +174,7 @@ impl Backtest {
                 inventory,
                 grid,
                 options: Arc::new(options),
+                kept: Mutex::default(),
             },
             finished,
         })
@@ -190,7 +210,7 @@ impl Backtest {
         rows.filter(|row| promise(row).is_some()).count()
     }
 
-    /// Runs the full search until `budget` is used up, for the largest gains first. Each load is read again. `done` counts them.
+    /// Runs the full search until `budget` is used up, for the largest gains first. `done` counts them.
     pub async fn search(
         &mut self,
         clock: &Clock,
@@ -230,8 +250,8 @@ impl Backtest {
         Ok(())
     }
 
-    /// Passes a scenario with the recorded load to `take`, for each autoscaler whose replay agrees with the record. Each load is read
-    /// again; if that fails, `take` gets the reason.
+    /// Passes a scenario with the recorded load to `take`, for each autoscaler whose replay agrees with the record. If a load
+    /// can't be read again, `take` gets the reason.
     pub async fn scenarios<E: From<BacktestError>>(
         &self,
         mut take: impl FnMut(&Row, Result<Value, String>) -> Result<(), E>,
@@ -324,8 +344,8 @@ impl HistoryReader {
         cpu_rate: CpuRate,
         work: impl FnOnce(&Judge<'_>) -> T + Send + 'static,
     ) -> Result<Result<T, String>, BacktestError> {
-        let (past, jobs, service) = match self.past(subject, cpu_rate).await {
-            Ok(all) => all,
+        let recorded = match self.recorded(subject, cpu_rate).await {
+            Ok(recorded) => recorded,
             Err(Unread::Missing(why)) => return Ok(Err(why)),
             Err(Unread::Query(
                 error @ (QueryError::Unreachable(_) | QueryError::Denied(_) | QueryError::Busy(_)),
@@ -333,14 +353,14 @@ impl HistoryReader {
             Err(Unread::Query(error)) => return Ok(Err(without_secrets(&error.to_string()))),
         };
 
-        let subject = subject.clone();
         let options = self.options.clone();
         let done = tokio::task::spawn_blocking(move || {
+            let jobs = recorded.jobs.as_ref();
             work(&Judge {
-                subject: &subject,
-                past: &past,
-                service: service.as_ref(),
-                jobs: jobs.as_ref().map(Option::as_ref).map_err(String::as_str),
+                subject: &recorded.subject,
+                past: &recorded.past,
+                service: recorded.service.as_ref(),
+                jobs: jobs.map(Option::as_ref).map_err(String::as_str),
                 options: &options,
                 cpu_rate,
             })
@@ -350,13 +370,28 @@ impl HistoryReader {
             .map_err(|why| format!("its simulation has failed: {why}")))
     }
 
-    /// The past, the jobs of its queue if that has a counter, and what the rules for sizes read. The error of the jobs says why there
-    /// can be no advice.
-    async fn past(
+    /// From memory, if it was kept.
+    async fn recorded(
         &self,
-        subject: &Subject,
+        subject: &Arc<Subject>,
         cpu_rate: CpuRate,
-    ) -> Result<(Past, Result<Option<Jobs>, String>, Option<Service>), Unread> {
+    ) -> Result<Arc<Recorded>, Unread> {
+        let kept = || self.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_same =
+            |it: &&Arc<Recorded>| Arc::ptr_eq(&it.subject, subject) && it.cpu_rate == cpu_rate;
+        let known = kept().iter().find(is_same).cloned();
+        if let Some(known) = known {
+            return Ok(known);
+        }
+
+        let recorded = Arc::new(self.read(subject, cpu_rate).await?);
+        if kept().len() < KEPT_MAX.min(KEPT_STEPS_MAX / self.grid.count) {
+            kept().push(recorded.clone());
+        }
+        Ok(recorded)
+    }
+
+    async fn read(&self, subject: &Arc<Subject>, cpu_rate: CpuRate) -> Result<Recorded, Unread> {
         if let Some(why) = &subject.obstacle {
             return Err(Unread::Missing(why.clone()));
         }
@@ -409,11 +444,20 @@ impl HistoryReader {
             (Past::of(record, &template), queue.map(|_| None))
         };
 
+        let mut recorded = Recorded {
+            subject: subject.clone(),
+            cpu_rate,
+            past,
+            jobs,
+            service: None,
+        };
+        let past = &recorded.past;
+
         let Some(service) = subject
             .service(&pods)
             .filter(|_| self.options.load_factor.is_none())
         else {
-            return Ok((past, jobs, None));
+            return Ok(recorded);
         };
         let mut record = reader
             .sizing(service.container(), past.pod.containers().count() > 1)
@@ -426,7 +470,7 @@ impl HistoryReader {
         {
             record.main_share = Some(1.0);
         }
-        let service = with_record(service, record, &subject.hpa, &past, cpu_rate);
-        Ok((past, jobs, Some(service)))
+        recorded.service = Some(with_record(service, record, &subject.hpa, past, cpu_rate));
+        Ok(recorded)
     }
 }
