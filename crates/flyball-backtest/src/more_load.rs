@@ -90,7 +90,11 @@ impl Judge<'_> {
         row.outcome = Outcome::Keep;
 
         let maximum = world.autoscalers[0].policy.replicas_max;
-        if let Some((set, usage)) = study.maximum_for_load().or_else(|| wanted(&study, &world)) {
+        let higher = study.maximum_for_load().or_else(|| wanted(&study, &world));
+
+        // Pods that start too slowly for a burst come too late with any maximum.
+        let helps = |usage: &Usage| usage.overload_seconds < study.today().overload_seconds;
+        if let Some((set, usage)) = higher.filter(|(_, usage)| !row.overloaded || helps(usage)) {
             world.autoscalers[0] = world.autoscalers[0].with(study.with(&set));
 
             let change = Change::in_cluster(&self.subject.manifest, &set)?;

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 use std::fs;
+use std::sync::mpsc;
 
 use flyball_e2e::process::run;
 use serde_json::{Value, json};
@@ -22,6 +23,8 @@ struct Service {
     pods: usize,
     /// What each pod uses.
     cores: f64,
+    /// What it uses in addition, in the first two minutes of each hour.
+    burst_cores: f64,
     mib: u64,
     requests: [&'static str; 2],
     /// Its third pod was created at noon, and used so many cores in the three minutes until it was ready.
@@ -32,6 +35,7 @@ const IDLE: Service = Service {
     name: "idle",
     pods: 3,
     cores: 0.1,
+    burst_cores: 0.0,
     mib: 420,
     requests: ["1", "512Mi"],
     startup_cores: 0.2,
@@ -113,7 +117,9 @@ impl Service {
                 );
             }
             for at in (created.max(END - DAY - 600)..=gone).step_by(60) {
-                let used = self.startup_cores * f64::from(at.min(ready) - created)
+                let bursts = |until: i32| (until - long_ago) / 3600 * 120 + (until % 3600).min(120);
+                let used = self.burst_cores * f64::from(bursts(at.max(ready)) - bursts(ready))
+                    + self.startup_cores * f64::from(at.min(ready) - created)
                     + self.cores * f64::from((at - ready).max(0));
                 add("container_cpu_usage_seconds_total", &pod, used, at);
                 add(
@@ -317,4 +323,33 @@ fn three_times_the_load_names_the_overloaded_with_their_maximum_and_the_small_qu
 
     let patch = fs::read_to_string(prometheus.path("patches/shop_hpa_large.yaml")).unwrap();
     assert!(patch.contains("maxReplicas: 8"), "{patch}");
+}
+
+#[test]
+fn a_burst_that_ends_before_new_pods_are_ready_gets_no_higher_maximum() {
+    let bursts = Service {
+        burst_cores: 0.6,
+        ..IDLE
+    };
+    let report = record(&[bursts]).report(&format!("{TODAY} --load x3"));
+
+    let row = row(&report, "idle");
+    assert_eq!(row["summary"], "a higher maximum doesn't help", "{row:#}");
+}
+
+#[test]
+fn the_full_search_does_not_read_the_record_again() {
+    let prometheus = record(&[IDLE]);
+    let (sender, paths) = mpsc::channel();
+    let front = prometheus.front(move |request| {
+        sender.send(request.path.clone()).unwrap();
+        request.pass_on("")
+    });
+
+    let report = prometheus.report(&format!("{TODAY} --prometheus {front}"));
+    assert_eq!(row(&report, "idle")["searched"], true);
+    assert_eq!(
+        paths.try_iter().filter(|it| it.contains("irate")).count(),
+        1
+    );
 }
