@@ -1,5 +1,5 @@
 //! What today's settings would gain from changes that are no settings: a shorter period, fresh
-//! metrics, a faster start.
+//! metrics, a faster start, no CPU limit.
 
 use std::sync::Arc;
 
@@ -7,6 +7,7 @@ use flyball_workloads::pod_life::spread::{Readiness, Spread};
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use serde::Serialize;
 
+use super::minimum::reads;
 use super::{MAXIMUM, Study};
 use crate::Second;
 use crate::engine::figures::usage::Usage;
@@ -72,6 +73,14 @@ impl Study {
             ));
         }
 
+        // A throttled pod reports no more than its limit, so each step of a scale-up is smaller than the load needs.
+        let limit = world.workloads[world.autoscalers[at].target].cpu_limit();
+        let mut metrics = world.autoscalers[at].policy.metrics.iter();
+        let is_limited = limit.is_some() && metrics.any(|it| reads(it, "cpu"));
+        if is_limited && self.today().overload_seconds > 0 {
+            levers.push(("no CPU limit".to_owned(), unlimited));
+        }
+
         // A mean can't be compared with the one run of today's settings.
         if trials.has_means() && !self.trials.has_means() {
             levers.push(("no change".to_owned(), |_, _| {}));
@@ -119,5 +128,11 @@ fn quick(world: &mut World, at: usize) {
         pace.pending = none.clone();
         pace.start = none;
         pace.ready = Readiness::After(startup);
+    }
+}
+
+fn unlimited(world: &mut World, at: usize) {
+    for container in &mut workload(world, at).containers {
+        container.cpu_limit = None;
     }
 }

@@ -253,6 +253,20 @@ fn each_lever_reduces_the_overload_of_a_spike() {
 }
 
 #[test]
+fn a_cpu_limit_at_the_request_slows_a_scale_up() {
+    let mut world = world("10m", 1, &json!({"steps": [[0, 3], [61, 9]]}));
+    let workload = Arc::make_mut(&mut world.workloads[0]);
+    workload.containers[0].cpu_limit = Some(workload.cpu_capacity());
+
+    let levers = Study::new(world, &Goal::default()).unwrap().levers();
+    let [unlimited, today] = ["no CPU limit", "no change"].map(|what| {
+        let lever = levers.iter().find(|it| it.what == what);
+        lever.unwrap().usage.overload_seconds
+    });
+    assert!(unlimited < today, "{unlimited} {today}");
+}
+
+#[test]
 fn a_cost_that_depends_on_the_day_is_stated_as_a_range() {
     // Bursts of ten minutes in each hour, on the given number of days.
     let notes = |days: i64| {
