@@ -99,8 +99,7 @@ pub struct Goal {
     pub peak_percent: Option<i64>,
     /// The number of seeds for each short scenario that depends on the seed. Default: 1
     pub seeds: u64,
-    /// Fields that must stay as they are, by the beginning of their paths, such as
-    /// `spec.metrics[1]`.
+    /// Fields that must stay as they are, with all below them, such as `spec.metrics[1]`.
     pub fixed: Vec<String>,
     /// Fields of which the load can't show what other values would do, in the same form. They stay
     /// as they are, too, and no alternative changes them.
@@ -133,7 +132,7 @@ impl Goal {
 
     /// Whether the load can't show what another value of a field would do.
     fn is_unknown(&self, field: &str) -> bool {
-        self.unknown.iter().any(|path| field.starts_with(path))
+        self.unknown.iter().any(|path| kept::contains(path, field))
     }
 }
 

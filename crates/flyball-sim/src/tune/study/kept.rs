@@ -62,8 +62,14 @@ impl FieldNames {
                 .is_some_and(|it| it.starts_with('['))
         };
         let mut names = other.as_deref().into_iter().chain([field]);
-        names.any(|name| name.starts_with(path) || is_part(name))
+        names.any(|name| contains(path, name) || is_part(name))
     }
+}
+
+/// Whether a field is at this path or below it. Only whole names count: `spec.m` would be both bounds and all metrics.
+pub(super) fn contains(path: &str, field: &str) -> bool {
+    let rest = field.strip_prefix(path.trim_end_matches('.'));
+    rest.is_some_and(|it| it.is_empty() || it.starts_with(['.', '[']))
 }
 
 #[cfg(test)]
@@ -103,6 +109,9 @@ mod tests {
             ("spec.maxReplicaCount", [false, false, false, true]),
             ("spec.triggers[0].metadata.valeu", [false; 4]),
             ("spec.triggers[2]", [false; 4]),
+            ("spec.m", [false; 4]),
+            ("spec.maxReplica", [false; 4]),
+            ("spec.behavior.scale", [false; 4]),
         ] {
             let names = FieldNames::of(&manifest);
             assert_eq!(fields.map(|it| names.covers(path, it)), expected, "{path}");

@@ -30,6 +30,7 @@ use serde_json::{Value, json};
 
 use self::search::Search;
 use self::service::Service;
+use super::kept::contains;
 use super::minimum::could_suggest;
 use super::verdict::Verdict;
 use super::{Alternative, Fields, MAXIMUM, MINIMUM, Study};
@@ -309,8 +310,5 @@ pub fn keeps_a_resource(path: &str) -> bool {
 }
 
 fn keeps_resource(path: &str, resource: &str) -> bool {
-    let own = path.strip_prefix("resources.").unwrap_or(path);
-    let rest = resource.strip_prefix(own);
-
-    path == ALL_RESOURCES || rest.is_some_and(|it| it.is_empty() || it.starts_with('.'))
+    contains(path, resource) || contains(path, &format!("{ALL_RESOURCES}.{resource}"))
 }
