@@ -31,6 +31,8 @@ const WORTH_A_CUT: f64 = 0.9;
 const TREND: f64 = 1.1;
 /// or if a container gains this part each day. Two weeks of that use up the margin.
 const LEAK_PER_DAY: f64 = 0.02;
+/// A slower leak must fit the request for so many days without a deploy, as over the end of a year.
+const FREEZE_DAYS: f64 = 21.0;
 /// Heaps and caches fill in these first hours of a container.
 const WARM_UP_HOURS: usize = 12;
 
@@ -92,11 +94,12 @@ impl MemoryRecord {
             Hold::ShortRecord.because("a smaller one needs a week of memory usage")
         })?;
 
-        self.check_steady()?;
-        Ok(margin * self.peak())
+        let leaked = self.daily_gain()? * FREEZE_DAYS;
+        Ok(margin.max(RESERVE * (1.0 + leaked)) * self.peak())
     }
 
-    fn check_steady(&self) -> Result<(), Reason> {
+    /// The part of its memory that a container gains each day. Fails if that is too much, or unknown.
+    fn daily_gain(&self) -> Result<f64, Reason> {
         let highest = |hours: &[f64]| hours.iter().copied().fold(0.0, f64::max);
         let days: Vec<_> = self.hourly_peaks.chunks(DAY).map(highest).collect();
         let (earlier, later) = days.split_at(days.len() / 2);
@@ -120,7 +123,8 @@ impl MemoryRecord {
                 "a container gains {:.0}% of memory a day, which may be a leak",
                 gain * 100.0
             )
-        })
+        })?;
+        Ok(gain)
     }
 }
 

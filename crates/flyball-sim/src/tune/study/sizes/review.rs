@@ -127,7 +127,7 @@ impl Review {
             match record.enough() {
                 Ok(enough) if enough <= request => {}
                 Err(reason) if record.peak() <= request => {
-                    self.warn(&format!("less memory may not be enough: {}", reason.why))
+                    self.warn(&format!("less memory may not be enough: {}", reason.why));
                 }
                 _ => {
                     let [request, peak] = [request, record.peak()].map(in_words);

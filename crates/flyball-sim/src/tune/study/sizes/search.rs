@@ -5,6 +5,7 @@ mod holds;
 
 use std::cell::OnceCell;
 
+use flyball_api::defaults;
 use flyball_core::metric::Metric;
 use flyball_text::screen::duration::duration_in_words;
 use flyball_text::words::harmless;
@@ -124,7 +125,7 @@ impl<'s> Search<'s> {
             is_measured && is_load && study.trials.has_a_day() && search.reads("cpu");
 
         let has_memory = !matches!(service.record.memory, Reading::Absent);
-        let may_hold_pods = is_load && search.reads("cpu") && search.reads("memory");
+        let may_hold_pods = is_load && search.reads("memory");
         if study.is_paused || !(search.has_usage || has_memory || may_hold_pods) {
             return None;
         }
@@ -419,15 +420,22 @@ impl<'s> Search<'s> {
         if loads.resources.contains_key("memory") || !loads.each.contains_key("memory") {
             return None;
         }
+        let has_cpu = loads.resources.contains_key("cpu") && self.today.cpu > 0;
 
         let mut hpa = self.study.with(&Fields::new());
         let mut metrics = self.metrics.iter();
         hpa.spec
             .metrics
             .retain(|_| metrics.next().is_some_and(|it| !reads(it, "memory")));
-        world.autoscalers[self.at] = world.autoscalers[self.at].with(hpa);
 
-        let pod_seconds = self.measure(&world, self.today).pod_seconds;
+        // An autoscaler without metrics gets a CPU target. If there is no CPU load either, nothing shows a need for more pods.
+        let pod_seconds = if hpa.spec.metrics.is_empty() && !has_cpu {
+            f64::from(self.today.minimum) * self.real.seconds
+        } else {
+            defaults::apply(&mut hpa);
+            world.autoscalers[self.at] = world.autoscalers[self.at].with(hpa);
+            self.measure(&world, self.today).pod_seconds
+        };
         (pod_seconds < WORTH_A_CHANGE * self.real.pod_seconds).then_some(pod_seconds)
     }
 
@@ -484,9 +492,16 @@ impl<'s> Search<'s> {
             .silent_memory()
             .map(|it| format!("raise the memory request to {}, ", in_words(float(it))));
 
+        let is_alone = self.metrics.iter().all(|it| reads(it, "memory"));
+        let last = if is_alone {
+            "scale on CPU instead"
+        } else {
+            "remove that metric"
+        };
+
         Some(format!(
-            "The memory target holds {today:.1} pods on average, where the load needs {needed:.1}: more pods don't lower the memory \
-             of each. To let them go, {}raise the memory target, or remove that metric.",
+            "The memory target holds {today:.1} pods on average, and without it there would be {needed:.1}: more pods don't lower \
+             the memory of each. To let them go, {}raise the memory target, or {last}.",
             request.unwrap_or_default()
         ))
     }

@@ -309,7 +309,7 @@ fn differ(one: &AdmittedPod, other: &AdmittedPod, container: &str) -> bool {
 /// name, or of the first with the largest CPU request.
 pub fn main_container(hpa: &Value, workload: &Value) -> Option<usize> {
     let template = &workload["spec"]["template"];
-    let containers = Vec::from_iter(items(&template["spec"]["containers"]));
+    let containers: Vec<_> = items(&template["spec"]["containers"]).collect();
     let named = |name: &Value| containers.iter().position(|it| it["name"] == *name);
 
     let mut sources = items(&hpa["spec"]["metrics"]).map(|it| &it["containerResource"]);

@@ -9,6 +9,7 @@ use super::service::Service;
 use super::start::StartRecord;
 use super::{Hold, Size, Sizes};
 use crate::engine::world::World;
+use crate::number::{float, signed};
 use crate::scenario::of_manifests::shown::Shown;
 use crate::scenario::read::Document;
 use crate::tune::study::verdict::Verdict;
@@ -28,6 +29,7 @@ struct Case {
     others: Vec<Value>,
     record: Record,
     keep: Vec<String>,
+    unknown: Vec<String>,
     advice: Fields,
 }
 
@@ -80,6 +82,7 @@ impl Case {
                 ..Record::default()
             },
             keep: Vec::new(),
+            unknown: Vec::new(),
             advice: Fields::new(),
         }
     }
@@ -162,6 +165,7 @@ impl Case {
         let mut goal = Goal::default();
         goal.yardstick.is_recorded = true;
         goal.fixed.clone_from(&self.keep);
+        goal.unknown.clone_from(&self.unknown);
 
         let study = Study::new(self.world(), &goal).unwrap();
         let mut verdict = study.verdict_of_today();
@@ -213,33 +217,57 @@ fn the_margin_of_memory_depends_on_the_length_of_the_record() {
 }
 
 #[test]
+fn a_slow_leak_fits_the_request_for_three_weeks_without_a_deploy() {
+    // Deploys every five days hide that a container gains 15Mi a day.
+    let mib = |hour: usize| 900.0 + 15.0 * float(signed(hour % 120)) / 24.0;
+    let mut record = memory(mib, RECORD_HOURS);
+    record.oldest.truncate(120);
+
+    let case = Case::idle().changed(|it| it.record.memory = Reading::Read(record.clone()));
+    assert_eq!(case.sizes().memory.unwrap().to, "1456Mi");
+}
+
+#[test]
 fn each_rule_alone_holds_both_requests() {
-    let rows: [Row; 9] = [
+    let rows: [Row; 13] = [
+        (Hold::Kept, |it| {
+            it.keep.push("resources.requests".to_owned());
+        }),
+        (Hold::Unread, |it| it.add_unread("pods")),
+        (Hold::SetByOthers, |it| {
+            it.add_pod(|pod| {
+                pod["metadata"]["annotations"] = json!({"autopilot.gke.io/warden-version": "1"});
+            });
+        }),
+        (Hold::SetByOthers, |it| {
+            it.workload["spec"]["template"]["spec"]["resources"] =
+                json!({"limits": {"memory": "4Gi"}});
+        }),
         (Hold::Kept, |it| it.keep.push("requests".to_owned())),
         (Hold::Unread, |it| it.add_unread("limitranges")),
         (Hold::Unread, |it| {
-            it.add_unread("verticalpodautoscalers.autoscaling.k8s.io")
+            it.add_unread("verticalpodautoscalers.autoscaling.k8s.io");
         }),
         (Hold::RecentChange, |it| it.record.was_changed = true),
         (Hold::Guaranteed, |it| {
-            it.app()["resources"]["limits"] = json!({"cpu": "1", "memory": "2Gi"})
+            it.app()["resources"]["limits"] = json!({"cpu": "1", "memory": "2Gi"});
         }),
         (Hold::SetByOthers, |it| {
             it.add(
                 "VerticalPodAutoscaler",
                 &json!({"targetRef": {"kind": "Deployment", "name": "web"}}),
-            )
+            );
         }),
         (Hold::SetByOthers, |it| {
-            it.add_pod(|pod| pod["spec"]["nodeName"] = "fargate-ip-10-0-0-1".into())
+            it.add_pod(|pod| pod["spec"]["nodeName"] = "fargate-ip-10-0-0-1".into());
         }),
         (Hold::SetByOthers, |it| {
             it.add_pod(|pod| {
-                pod["spec"]["containers"][0]["resources"]["requests"]["memory"] = "3Gi".into()
-            })
+                pod["spec"]["containers"][0]["resources"]["requests"]["memory"] = "3Gi".into();
+            });
         }),
         (Hold::LimitRange, |it| {
-            it.add("LimitRange", &json!({"limits": [{"min": {"cpu": "1"}, "maxLimitRequestRatio": {"memory": "2"}}]}))
+            it.add("LimitRange", &json!({"limits": [{"min": {"cpu": "1"}, "maxLimitRequestRatio": {"memory": "2"}}]}));
         }),
     ];
 
@@ -260,24 +288,24 @@ fn each_rule_alone_holds_the_memory_request() {
         &[
             (Hold::Unread, |it| it.record.memory = Reading::Failed),
             (Hold::ReadByProgram, |it| {
-                it.pass_to_program("requests.memory")
+                it.pass_to_program("requests.memory");
             }),
             (Hold::OomKill, |it| {
-                with(it, |record| record.was_killed = true)
+                with(it, |record| record.was_killed = true);
             }),
             (Hold::ShortRecord, |it| {
-                with(it, |record| record.oldest.truncate(59))
+                with(it, |record| record.oldest.truncate(59));
             }),
             (Hold::MemoryGrows, |it| {
-                with(it, |record| record.hourly_peaks[168..].fill(560.0 * MIB))
+                with(it, |record| record.hourly_peaks[168..].fill(560.0 * MIB));
             }),
             (Hold::MemoryGrows, |it| {
                 with(it, |record| {
-                    record.oldest = [[470.0 * MIB; 48], [500.0 * MIB; 48]].concat()
-                })
+                    record.oldest = [[470.0 * MIB; 48], [500.0 * MIB; 48]].concat();
+                });
             }),
             (Hold::NothingToSave, |it| {
-                with(it, |record| record.hourly_peaks[3] = 1450.0 * MIB)
+                with(it, |record| record.hourly_peaks[3] = 1450.0 * MIB);
             }),
             (Hold::MemoryTarget, |it| it.add_memory_target(38, 500)),
         ],
@@ -297,6 +325,16 @@ fn each_rule_alone_holds_the_cpu_request() {
             (Hold::Metric, |it| it.hpa["spec"]["metrics"] = json!([utilization("cpu", 150)])),
             (Hold::Quota, |it| it.add("ResourceQuota", &json!({"hard": {"limits.memory": "64Gi"}}))),
             (Hold::MorePods, |it| it.app()["ports"] = json!([{"containerPort": 80, "hostPort": 80}])),
+            (Hold::MorePods, |it| it.set_pods(3, 3)),
+            (Hold::MorePods, |it| {
+                let term = json!({"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}});
+                it.workload["spec"]["template"]["spec"]["affinity"] =
+                    json!({"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}});
+            }),
+            (Hold::Start, |it| {
+                it.set_start(45.0, 0.0);
+                it.workload["spec"]["progressDeadlineSeconds"] = 50.into();
+            }),
             (Hold::WarmUp, |it| it.set_start(10.0, 0.6)),
             (Hold::Start, |it| {
                 it.set_start(45.0, 0.0);
@@ -376,22 +414,26 @@ fn each_rule_alone_holds_the_minimum() {
     case.assert_held(
         Size::Minimum,
         &[
+            (Hold::Kept, |it| it.keep.push("spec.minReplicas".to_owned())),
+            (Hold::Metric, |it| {
+                it.unknown.push("spec.minReplicas".to_owned());
+            }),
             (Hold::ShortRecord, |it| it.days = 6),
             (Hold::ShortRecord, |it| it.record.cpu = CpuRecord::Coarse),
             (Hold::Unread, |it| {
-                it.add_unread("poddisruptionbudgets.policy")
+                it.add_unread("poddisruptionbudgets.policy");
             }),
             (Hold::Availability, |it| {
                 it.add(
                     "PodDisruptionBudget",
                     &json!({"selector": {}, "minAvailable": 11}),
-                )
+                );
             }),
             (Hold::MemoryPerPod, |it| {
                 it.record.memory = Reading::Read(memory(
                     |hour| if hour == 3 { 1700.0 } else { 500.0 },
                     RECORD_HOURS,
-                ))
+                ));
             }),
             (Hold::MemoryTarget, |it| it.add_memory_target(29, 500)),
         ],
@@ -455,6 +497,20 @@ fn a_memory_target_that_holds_idle_pods_gets_a_larger_request_or_a_hint() {
 }
 
 #[test]
+fn a_memory_target_without_another_metric_is_compared_with_a_cpu_target() {
+    let mut case = Case::idle().changed(|it| it.add_memory_target(80, 1950));
+    case.hpa["spec"]["metrics"] = json!([utilization("memory", 80)]);
+    case.load["cpu"] = "4".into();
+
+    let checks = case.sizes().checks.concat();
+    assert!(
+        checks.contains("holds 10.0 pods on average, and without it there would be 5.0")
+            && checks.contains("scale on CPU"),
+        "{checks}"
+    );
+}
+
+#[test]
 fn a_higher_target_must_bear_twice_the_load() {
     let case = Case::idle().changed(|it| {
         it.hpa["spec"]["metrics"] = json!([utilization("cpu", 30)]);
@@ -496,7 +552,7 @@ fn a_proposal_only_fails_for_the_harm_that_it_causes() {
     };
 
     let small_limit = |it: &mut Case| {
-        it.app()["resources"] = json!({"requests": {"cpu": "1"}, "limits": {"memory": "400Mi"}})
+        it.app()["resources"] = json!({"requests": {"cpu": "1"}, "limits": {"memory": "400Mi"}});
     };
     let small_request =
         |it: &mut Case| it.app()["resources"]["requests"]["memory"] = "400Mi".into();

@@ -103,9 +103,13 @@ impl Search<'_> {
         Hold::NothingToSave.refuse_if(self.today.minimum <= LOWEST, || {
             format!("none below {LOWEST} is advised")
         })?;
-        Hold::Kept.refuse_if(self.study.goal.keeps(MINIMUM), || KEPT.to_owned())?;
+        let goal = &self.study.goal;
+        Hold::Kept.refuse_if(goal.keeping(MINIMUM).is_some(), || KEPT.to_owned())?;
         Hold::StatefulSet.refuse_if(&*target.kind == "StatefulSet", || SHARDS.to_owned())?;
         self.check_usage()?;
+        Hold::Metric.refuse_if(goal.is_unknown(MINIMUM), || {
+            "it can scale to zero, and a replay leaves out that time".to_owned()
+        })?;
 
         Hold::Unread.refuse_if(target.availability.has_unread_budgets, || {
             "the PodDisruptionBudgets can't be read; you need the permission to list them"
