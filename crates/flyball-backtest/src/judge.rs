@@ -407,7 +407,8 @@ impl Judge<'_> {
         let mut usual_cost = old_cost.weighted_pod_hours;
         if misses_wait(&before) && !misses_wait(&after) {
             usual_cost = usual_cost.max(self.advised_pod_hours(today, world)?);
-            let note = "Today's settings miss the wait, so --allow-cost counts from the cheapest ones that meet it.";
+            let note = "With today's settings, jobs wait too long. So --allow-cost counts from the cheapest settings with which they \
+                don't.";
             row.notes.insert(0, note.to_owned());
         }
 
@@ -421,7 +422,7 @@ impl Judge<'_> {
         (row.outcome, row.summary) = if let Some((brief, _)) = review.failures.first() {
             (Outcome::Worse, format!("worse: {brief}"))
         } else if misses_wait(&after) {
-            (Outcome::Worse, "misses the wait".to_owned())
+            (Outcome::Worse, "jobs wait too long".to_owned())
         } else if extra_overload_seconds > options.more_overload.as_secs() as i64 {
             (Outcome::Worse, "worse: more overload".to_owned())
         } else if extra_cost_percent > options.more_cost_percent {

@@ -21,7 +21,7 @@ use crate::{Outcome, Report, Row};
 
 const HEADS: [&str; 6] = [
     "AUTOSCALER",
-    "FIT",
+    "MATCH",
     "POD-HOURS",
     "OVERLOAD",
     "GAIN",
@@ -30,10 +30,10 @@ const HEADS: [&str; 6] = [
 /// The autoscalers that a note names, unless all are asked for.
 const NAMED_MAX: usize = 5;
 
-const FIT: &str = "FIT is the time in which the replayed replica count was within one pod or 10% of the recorded one. \
+const MATCH: &str = "MATCH is the time in which the replayed replica count was within one pod or 10% of the recorded one. \
     The other results are simulated with today's settings; behavior is assumed unchanged.";
-const SHORT_FIT: &str =
-    "FIT is how well a replay matches the real replicas. --details prints more.";
+const SHORT_MATCH: &str =
+    "MATCH is how well a replay matches the real replicas. --details prints more.";
 const UNSEARCHED: &str = "* Not searched: only about ten settings were tried. --search-time gives the full search more time.";
 
 /// A line for each autoscaler, with plain numbers.
@@ -72,8 +72,8 @@ fn legend(report: &Report, has_details: bool) -> Vec<String> {
     let is_partly = report.rows().iter().any(is_unsearched);
     let has_queue = report.rows().iter().any(|row| row.queue.is_some());
     let lines = [
-        Some(if has_details { FIT } else { SHORT_FIT }),
-        (has_queue && has_details).then_some(queue::FIT),
+        Some(if has_details { MATCH } else { SHORT_MATCH }),
+        (has_queue && has_details).then_some(queue::MATCH),
         is_partly.then_some(UNSEARCHED),
     ];
     let lines = lines.into_iter().flatten().map(str::to_owned);

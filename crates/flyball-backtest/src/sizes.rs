@@ -98,7 +98,11 @@ impl Judge<'_> {
         let workload = sizes.resized(&old).filter(|new| *new != old);
         let workload = workload.map(|new| Change { old, new });
 
-        let of_workload = || workload.as_ref().and(subject.owner_of_workload.clone());
+        let of_workload = || {
+            workload
+                .as_ref()
+                .and_then(|_| subject.owner_of_workload.clone())
+        };
         if let Some(obstacle) = autoscaler
             .as_ref()
             .and_then(Change::obstacle)

@@ -97,7 +97,7 @@ impl Subject {
                 it["kind"] == "Pod"
                     || has_quota && !is_policy(it) && QuotaRoom::KINDS.contains(&text(it, "/kind"))
             });
-            let neighbours = Arc::new(Vec::from_iter(neighbours.cloned()));
+            let neighbours = Arc::new(neighbours.cloned().collect::<Vec<_>>());
 
             for subject in group {
                 let own = policies.iter().copied().filter(is_there).filter(|policy| {

@@ -172,7 +172,8 @@ fn room(peak: &Peak) -> String {
         }
     };
 
-    let quotas = match Vec::from_iter(peak.small_quotas.iter().cloned()).join(", ") {
+    let small: Vec<_> = peak.small_quotas.iter().cloned().collect();
+    let quotas = match small.join(", ") {
         names if !names.is_empty() => format!("These quotas are too small: {}.", harmless(&names)),
         _ if peak.has_unread_quotas => "The quotas can't be read.".to_owned(),
         _ => "No quota that was read is too small.".to_owned(),

@@ -133,7 +133,7 @@ fn all_notes(report: &Report, is_wide: bool, screen: Screen) -> String {
 fn commands(report: &Report, screen: Screen) -> String {
     let patches = report.rows().iter().filter_map(|row| row.patches());
     let lines: String = patches
-        .map(|it| format!("  {}\n", harmless(&it.command)))
+        .map(|it| ["  ", &harmless(&it.command), "\n"].concat())
         .collect();
 
     let title = match report.rows() {

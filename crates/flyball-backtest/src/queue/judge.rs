@@ -23,8 +23,8 @@ const AGREEING_MIN: f64 = 75.0;
 /// ...and pod-hours that differ by at most this percentage. `docs/benchmarks.md` has the measurements.
 const POD_HOURS_MAX: f64 = 12.0;
 
-pub(crate) const FIT: &str =
-    "For a queue, FIT compares the mean replicas of each hour, within one pod or 20%.";
+pub(crate) const MATCH: &str =
+    "For a queue, MATCH compares the mean replicas of each hour, within one pod or 20%.";
 
 /// How well the model of a queue agrees with its record.
 pub(crate) fn fit(comparison: &Comparison<'_>) -> Fit {
@@ -108,7 +108,7 @@ pub(crate) fn refuse_backlog(
 
     row.notes.splice(..0, [remedy, backlog.override_remedy()]);
     row.queue_scenario.clone_from(&backlog.scenario);
-    Err(backlog.reason())
+    Err(format!("the metric {}", backlog.reason()))
 }
 
 /// Adds the flags that name the files, the cluster and Prometheus to each command that the report suggests.

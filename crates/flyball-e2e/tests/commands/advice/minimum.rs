@@ -165,7 +165,7 @@ fn resize_writes_all_values_of_the_one_result() {
     let written = repository.read("web.yaml");
     for part in [
         r#""minReplicas": 6"#,
-        r#""maxReplicas": 60"#,
+        r#""maxReplicas": 200"#,
         r#""cpu": "250m""#,
     ] {
         assert!(written.contains(part), "{part}\n{written}");

@@ -55,7 +55,7 @@ fn the_advice_meets_three_quarters_of_the_wait_and_the_whole_one_with_twice_the_
         "--arrivals 1..2 --job-time 8s --wait 120s --write",
     );
     assert!(
-        out.contains("can take twice this load") && out.contains("backends must bear"),
+        out.contains("can take twice this load") && out.contains("backends must handle"),
         "{out}"
     );
 

@@ -106,7 +106,10 @@ fn a_counter_of_finished_jobs_gets_a_patch_and_a_proposal_must_meet_the_wait() {
     );
 
     let (code, out) = backtest(&prometheus, &format!("{flags} --with web.json"));
-    assert!(code == Some(1) && out.contains("misses the wait"), "{out}");
+    assert!(
+        code == Some(1) && out.contains("jobs wait too long"),
+        "{out}"
+    );
 
     let mut proposal: Value =
         serde_json::from_slice(&fs::read(prometheus.path("web.json")).unwrap()).unwrap();

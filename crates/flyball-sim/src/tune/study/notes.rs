@@ -351,7 +351,7 @@ impl Study {
             .reduce(f64::min)
             .filter(|it| it.is_finite() && self.goal.may_save);
 
-        let behind = format!("Databases and other backends must bear {maximum} pods.");
+        let behind = format!("Databases and other backends must handle {maximum} pods.");
         Some(times.map_or_else(
             || behind.clone(),
             |it| format!("{} {behind}", room_of_maximum(it)),

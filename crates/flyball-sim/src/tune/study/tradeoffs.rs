@@ -45,7 +45,7 @@ impl Tradeoff {
         }
 
         if self.usage.waits.is_some_and(|waits| !waits.is_met()) {
-            return Some("misses the wait".to_owned());
+            return Some("jobs wait too long".to_owned());
         }
 
         let rule = self.rule?;

@@ -106,8 +106,8 @@ impl Origins {
             (self.counted_jobs, Guess::CountsRunning),
         ];
 
-        let guessed = all.into_iter().filter(|(it, _)| *it == Origin::Guessed);
-        let guesses = guessed.map(|(_, guess)| guess);
+        let open = all.into_iter().filter(|(it, _)| *it == Origin::Guessed);
+        let guesses = open.map(|(_, guess)| guess);
         guesses.chain(self.guessed_age.map(Guess::Delay)).collect()
     }
 }

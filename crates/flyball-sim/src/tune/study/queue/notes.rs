@@ -67,10 +67,10 @@ impl Runs<'_> {
 
         let kept = match &self.study.goal.fixed[..] {
             [] => String::new(),
-            paths => format!(" and leaves {} alone", harmless(&paths.join(", "))),
+            paths => format!(" and that leaves {} alone", harmless(&paths.join(", "))),
         };
         Some(format!(
-            "The wait is not met: no setting was found that meets it{kept}."
+            "Jobs wait too long with each setting that was tried{kept}."
         ))
     }
 
@@ -93,7 +93,7 @@ impl Runs<'_> {
         });
         let of_limit = limited_by.map(|guess| {
             format!(
-                "Cheaper settings would miss the wait if {}. {}",
+                "With cheaper settings, jobs would wait too long if {}. {}",
                 guess.condition(),
                 guess.remedy()
             )
@@ -127,7 +127,7 @@ impl Runs<'_> {
 
         let behind = set
             .contains_key(MAXIMUM)
-            .then(|| format!(" Databases and other backends must bear {maximum} pods."));
+            .then(|| format!(" Databases and other backends must handle {maximum} pods."));
         Some(room + &behind.unwrap_or_default())
     }
 
