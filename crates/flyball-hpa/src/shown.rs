@@ -24,9 +24,9 @@ pub const CONTROLLER_LABEL: (&str, &str) = ("component", "kube-controller-manage
 /// How the names of its flags for autoscalers begin.
 const PREFIX: &str = "--horizontal-pod-autoscaler-";
 
-/// A window differs from metrics-server's resolution by some seconds, because the kubelet measures at its own times. Resolutions are
-/// multiples of this.
-const RESOLUTION_STEP: i64 = 15;
+/// The default resolution of metrics-server, in seconds. Others are multiples of twice that, such as 30 s and a minute. A window differs
+/// from the resolution by up to this much, because the kubelet measures at its own times.
+const RESOLUTION: i64 = 15;
 /// **Bound:** the seconds of a window, so that a run needs little of the past.
 const WINDOW_MAX: i64 = 600;
 
@@ -249,7 +249,11 @@ pub fn sample_window<'o>(objects: impl IntoIterator<Item = &'o Value>) -> Option
     windows.sort_unstable();
 
     let seconds = (windows.get(windows.len() / 2)? / 1000).min(WINDOW_MAX);
-    Some(((seconds + RESOLUTION_STEP / 2) / RESOLUTION_STEP).max(1) * RESOLUTION_STEP)
+    if seconds <= RESOLUTION * 3 / 2 {
+        return Some(RESOLUTION);
+    }
+    let step = 2 * RESOLUTION;
+    Some((seconds + step / 2) / step * step)
 }
 
 #[cfg(test)]
@@ -312,7 +316,8 @@ mod tests {
         for (windows, expected) in [
             (&["10.4s", "19.9s", "17s"][..], Some(15)),
             (&["51s", "1m4.2s", "12s"], Some(60)),
-            (&["30s"], Some(30)),
+            (&["24s"], Some(30)),
+            (&["1m11s"], Some(60)),
             (&["0s"], None),
         ] {
             let sample = |window: &&str| json!({"window": window, "containers": []});
