@@ -140,7 +140,8 @@ mod tests {
 
         let with_volume = "kind: Deployment\nspec: {template: {spec: {volumes: [{name: a, ephemeral: {volumeClaimTemplate: {spec: {}}}}]}}}";
         let blue_green = "spec: {scaleTargetRef: {apiVersion: argoproj.io/v1alpha1, kind: Rollout}}\n---\nkind: Rollout\n\
-            apiVersion: argoproj.io/v1alpha1\nspec: {workloadRef: {apiVersion: apps/v1, kind: Deployment, name: web}, strategy: {blueGreen: {}}}";
+            apiVersion: argoproj.io/v1alpha1\nmetadata: {name: web, namespace: shop}\n\
+            spec: {workloadRef: {apiVersion: apps/v1, kind: Deployment, name: web}, strategy: {blueGreen: {}}}";
 
         for (hard, other, phrase) in [
             ("persistentvolumeclaims: 6", with_volume, "at most 6 of"),
