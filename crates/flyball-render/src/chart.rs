@@ -17,6 +17,7 @@ use crate::options::{NAMESPACE, RELEASE};
 use crate::private_folder::PrivateFolder;
 use crate::tool::Tool;
 use crate::tree::{self, CHART, Tree};
+use crate::unchecked::TARGET_FIELD;
 use crate::values::Values;
 use crate::{NotRendered, Options};
 
@@ -68,15 +69,15 @@ pub(crate) struct Template {
     pub switch: Option<String>,
 }
 
-/// The key in a first line such as `{{- if .Values.autoscaling.enabled }}`.
+/// The key in a first line such as `{{- if .Values.autoscaling.enabled }}`, or the first of several that must all be true.
 fn switch(template: &str) -> Option<String> {
-    let (_, rest) = template
-        .trim_start()
-        .lines()
-        .next()?
-        .split_once("if .Values.")?;
+    let line = template.trim_start().lines().next()?;
+    let starts = ["if .Values.", "if and .Values."];
+    let (_, rest) = starts.iter().find_map(|start| line.split_once(start))?;
     let key = rest.split([' ', '}']).next()?;
-    Some(key.to_owned())
+
+    // A second autoscaler can be in the `else`.
+    (template.matches(TARGET_FIELD).count() < 2).then(|| key.to_owned())
 }
 
 /// Whether a file is a part of the chart in `folder`, and no manifest of its own.
@@ -142,19 +143,31 @@ impl Chart<'_> {
 
     /// The first template that can have an autoscaler.
     pub(crate) fn autoscaler_template(&self) -> Option<Template> {
+        self.autoscaler_templates().next()
+    }
+
+    fn autoscaler_templates(&self) -> impl Iterator<Item = Template> {
         let own = ["templates", "charts"].map(|name| self.tree.inside(&self.folder.join(name)));
         let linked = dependencies::local(self, self.folder).unwrap_or_default();
         let folders = own.into_iter().flatten().chain(linked);
         let all = folders.filter_map(|folder| files(&folder, self.tree).ok());
-        let mut templates = all
+        let templates = all
             .flatten()
             .filter(|file| file.iter().any(|step| step == "templates"));
-        let found = templates.find(|file| mentions_autoscaler(&self.options.text(file)));
+        let found = templates.filter(|file| mentions_autoscaler(&self.options.text(file)));
         found.map(|file| Template {
             name: self.tree.name(&file),
             switch: switch(&self.options.text(&file))
                 .filter(|_| file.starts_with(self.folder.join("templates"))),
         })
+    }
+
+    /// Whether a value turns off each template that can have an autoscaler, and no other file of values turns one on.
+    pub(crate) fn has_autoscalers_off(&self) -> bool {
+        let values = self.values();
+        let is_off = |template: Template| template.switch.is_some_and(|it| values.turn_off(&it));
+
+        self.autoscaler_templates().all(is_off) && self.other_values_with_autoscaling().is_none()
     }
 
     /// Files with other values than the defaults.

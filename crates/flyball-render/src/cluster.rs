@@ -253,7 +253,7 @@ impl Cluster {
                 if !cluster.has_autoscaler() {
                     let has_values = release.is_some() || chart.options.has_values();
                     if let Some(template) = template {
-                        cluster.note_turned_off(template, &advice(), has_values);
+                        cluster.note_turned_off(chart, template, &advice(), has_values);
                     }
                     if !has_values && let Some(file) = chart.other_values_with_autoscaling() {
                         let note = format!(
@@ -281,7 +281,13 @@ impl Cluster {
         let note = format!("the chart {} was not checked: {why}", title(&cluster));
         cluster.lacks_objects |= template.is_some();
 
-        let fails_check = cluster.lacks_objects
+        // The values of an Application are not among those of the chart.
+        let is_off = release.is_none() && chart.has_autoscalers_off();
+        if template.is_some() && is_off {
+            cluster.turned_off = Some(note.clone());
+        }
+
+        let fails_check = cluster.lacks_objects && !is_off
             || chart.folder == chart.tree.folder
             || chart.values().turn_on_autoscaling()
             || chart.other_values_with_autoscaling().is_some();
@@ -290,7 +296,13 @@ impl Cluster {
     }
 
     /// Without `has_values`, the chart may be installed with values that turn the autoscaler on.
-    fn note_turned_off(&mut self, template: &Template, advice: &str, has_values: bool) {
+    fn note_turned_off(
+        &mut self,
+        chart: &Chart<'_>,
+        template: &Template,
+        advice: &str,
+        has_values: bool,
+    ) {
         let switch = match &template.switch {
             Some(key) => format!("; it depends on the value {key}"),
             None => String::new(),
@@ -307,6 +319,9 @@ impl Cluster {
         self.turned_off = Some(note.clone());
         if has_values {
             self.notes.push(note);
+        } else if chart.has_autoscalers_off() {
+            self.notes.push(note.clone());
+            self.unchecked = Some(Cause::TurnedOff(note));
         } else {
             self.set_unchecked(note, false);
         }

@@ -135,7 +135,10 @@ impl<'s> Survey<'s> {
         for (folder, mut cluster) in self.clusters(&scaling, &gitops) {
             cluster.is_named = folder == tree.folder;
             cluster.respect(&folder, &gitops);
-            if matches!(cluster.unchecked, Some(Cause::NotRead(_))) {
+            if matches!(
+                cluster.unchecked,
+                Some(Cause::NotRead(_) | Cause::TurnedOff(_))
+            ) {
                 unrendered.insert(folder.clone());
             }
             if cluster.is_named && self.charts.contains(&folder) {

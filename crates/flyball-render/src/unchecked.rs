@@ -30,6 +30,8 @@ pub(crate) enum Cause {
     AutoscalerNotRendered(String),
     /// The same for a folder or a patch that only may have one.
     NotRead(String),
+    /// A chart whose values turn its autoscalers off. Only the values of whoever installs it can turn them on.
+    TurnedOff(String),
     /// All with this cause are listed in one note, between these two texts.
     Shared { why: String, advice: &'static str },
 }
@@ -150,7 +152,7 @@ pub fn warnings(
     let folders = reading
         .clusters
         .iter()
-        .filter(|one| one.unchecked.is_some());
+        .filter(|one| !matches!(one.unchecked, None | Some(Cause::TurnedOff(_))));
     let names: Vec<_> = folders
         .map(|one| &one.name)
         .chain(reading.unchecked.iter().map(|one| &one.name))
@@ -176,7 +178,9 @@ pub(crate) fn notes(all: &[Unchecked]) -> Vec<String> {
     }
 
     let notes = causes.into_iter().map(|cause| match cause {
-        Cause::AutoscalerNotRendered(note) | Cause::NotRead(note) => note.clone(),
+        Cause::AutoscalerNotRendered(note) | Cause::NotRead(note) | Cause::TurnedOff(note) => {
+            note.clone()
+        }
         Cause::Shared { why, advice } => {
             let alike = all.iter().filter(|one| one.cause == *cause);
             let names: Vec<_> = alike.map(|one| one.name.clone()).collect();

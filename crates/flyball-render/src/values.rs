@@ -56,6 +56,11 @@ impl Values {
         all.any(|(path, value)| is_sign(path, value) && !self.is_disabled(path))
     }
 
+    /// Whether the value at this path is `false`, and none turns autoscaling on.
+    pub(crate) fn turn_off(&self, switch: &str) -> bool {
+        self.0.get(switch).is_some_and(|value| value == "false") && !self.turn_on_autoscaling()
+    }
+
     /// Whether a key above this one is turned off, as that of a subchart can be.
     fn is_disabled(&self, path: &str) -> bool {
         path.match_indices('.').any(|(end, _)| {

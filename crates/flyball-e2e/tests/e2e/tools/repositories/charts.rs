@@ -49,6 +49,27 @@ fn a_new_chart_has_an_autoscaler_only_with_values() {
 }
 
 #[test]
+fn an_autoscaler_that_the_values_turn_off_fails_no_check() {
+    let repository = chart(&format!(
+        "{{{{ if .Values.hpa.enabled }}}}\n{WEB}{{{{ end }}}}\n"
+    ));
+    let codes = || ["lint .", "validate ."].map(|line| repository.flyball(line).code);
+    repository.write("chart/values.yaml", "hpa: {enabled: false}");
+    assert_eq!(codes(), [0, 0]);
+
+    // Without its dependency, the chart can't be rendered.
+    let dependency = "dependencies: [{name: a, version: 1.0.0, repository: 'https://example.com'}]";
+    repository.write("chart/Chart.yaml", &format!("{CHART}{dependency}"));
+    repository.write("web.yaml", WEB);
+    assert_eq!(codes(), [0, 0]);
+
+    repository.write("chart/values-prod.yaml", "hpa: {enabled: true}");
+    assert_eq!(codes(), [7, 7]);
+    repository.write("chart/Chart.yaml", CHART);
+    assert_eq!(codes(), [7, 7]);
+}
+
+#[test]
 fn a_chart_sees_the_version_and_the_apis_of_today() {
     let condition = r#"{{ if and (.Capabilities.APIVersions.Has "autoscaling/v2/HorizontalPodAutoscaler") (.Capabilities.APIVersions.Has "keda.sh/v1alpha1") (semverCompare "~1.37" .Capabilities.KubeVersion.Version) }}"#;
     let repository = chart(&format!("{condition}\n{WEB}{{{{ end }}}}\n"));
