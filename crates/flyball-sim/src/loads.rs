@@ -32,6 +32,7 @@ mod meaning;
 mod name;
 mod number;
 mod per_pod;
+mod repeats;
 pub mod replicas;
 mod requests;
 mod table;

@@ -96,10 +96,8 @@ fn a_scenario_has_fields_for_the_same_and_every_command_prints_the_reading() {
 fn a_load_that_is_absurd_for_the_workload_gets_a_warning_with_the_likely_unit() {
     let thousands = HUNDREDS.map(|value| format!("{value}0"));
     let unnamed = export("cpu", &thousands.each_ref().map(String::as_str));
-    let requests = export("requests per second", &HUNDREDS);
     for (load, warning) in [
         (unnamed.path().to_str().unwrap(), "probably millicores"),
-        (requests.path().to_str().unwrap(), "is not cpu"),
         ("900", "write m after the number"),
         ("2 --load memory=512", "write Mi after the number"),
     ] {

@@ -11,7 +11,7 @@ use super::per_pod::{Context, is_percent_target, utilization_among};
 use super::replicas::Candidates;
 use super::{
     Export, Measured, MeasuredError, ParsedFile, Reading, RecordedPods, Remarks, SAMPLES_MAX,
-    Sample, Series, file, number,
+    Sample, Series, file, number, repeats,
 };
 
 /// If a series has no sample for this many of its usual intervals, its pod did not exist then.
@@ -135,7 +135,7 @@ fn total(
             return Err(fault);
         }
         sort(&mut series.samples);
-        remarks.warn(doubt_repeats(&series));
+        repeats::resolve(&mut series, context.reading, remarks)?;
         parts.push(context.total(series, remarks)?);
     }
 
@@ -228,19 +228,6 @@ pub(super) fn sort(samples: &mut [Sample]) {
         samples.reverse();
     }
     samples.sort_by_key(|sample| sample.at_ms);
-}
-
-/// A warning if many times have several values. A few are jumps, or a change of the clocks.
-fn doubt_repeats(series: &Series) -> Option<String> {
-    let pairs = series.samples.windows(2);
-    let repeats = pairs.filter(|two| two[0].at_ms == two[1].at_ms && two[0].value != two[1].value);
-    (repeats.count() * 5 > series.samples.len() * 2).then(|| {
-        format!(
-            "{} has several values for the same time, which are not added up; if they are \
-             those of pods, add a column with their names",
-            series.name.metric
-        )
-    })
 }
 
 /// The times between the samples that are not 0.

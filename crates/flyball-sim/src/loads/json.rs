@@ -224,7 +224,7 @@ impl Records {
 
     fn read(self, reading: &Reading) -> Result<ParsedFile, MeasuredError> {
         let format = "JSON records";
-        match table::of_rows(&self.headings, self.rows, b',', reading) {
+        match table::of_rows(&self.headings, self.rows, None, reading) {
             Ok(found) => Ok(ParsedFile { format, ..found }),
             Err(error) => Err(file(format!(
                 "the JSON is neither a response of Prometheus, VictoriaMetrics, Datadog, CloudWatch or Cloud Monitoring to a range query, nor a list of records with a time and a number ({error})"

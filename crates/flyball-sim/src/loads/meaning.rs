@@ -25,10 +25,16 @@ pub enum Meaning {
     GapsZero,
     /// Nothing was recorded there.
     GapsUnrecorded,
+    /// Rows with the same time are parts of the load, such as pods.
+    RepeatsSum,
+    /// They are samples of the whole load, whose times were rounded.
+    RepeatsMean,
+    /// An average is that of all pods together over some time, and not that of one pod.
+    Total,
 }
 
 /// The answers to each question, with their names.
-const QUESTIONS: [&[(Meaning, &str)]; 4] = [
+const QUESTIONS: [&[(Meaning, &str)]; 6] = [
     &[
         (Meaning::DayFirst, "day/month"),
         (Meaning::MonthFirst, "month/day"),
@@ -46,6 +52,11 @@ const QUESTIONS: [&[(Meaning, &str)]; 4] = [
         (Meaning::GapsZero, "gaps-zero"),
         (Meaning::GapsUnrecorded, "gaps-unrecorded"),
     ],
+    &[
+        (Meaning::RepeatsSum, "repeats-sum"),
+        (Meaning::RepeatsMean, "repeats-mean"),
+    ],
+    &[(Meaning::Total, "total")],
 ];
 
 fn all() -> impl Iterator<Item = (Meaning, &'static str)> {

@@ -8,7 +8,7 @@ use super::name::{Topic, Words};
 use super::number::{self, Suffix};
 use super::replicas::PodCounts;
 use super::unit::{self, AVERAGE};
-use super::{MeasuredError, Reading, Remarks, Sample, Series, UnitCertainty, file, join};
+use super::{Meaning, MeasuredError, Reading, Remarks, Sample, Series, UnitCertainty, file, join};
 use crate::number::signed;
 
 /// Words of a value that is not that of an average pod, or of a percentage that is not one of the request.
@@ -67,9 +67,12 @@ impl Context<'_> {
         if reading.unit.is_none() && self.is_utilization(&series)? {
             reading.unit = Some("percent".to_owned());
             reading.replicas = self.pods.map(PodCounts::column);
-            remarks.warn(unit::doubt_percentage(&series, &reading));
+            unit::check_percentage(&series, &reading)?;
         } else if self.is_average(&series) {
             reading.replicas = self.pods.map(PodCounts::column);
+        }
+        if reading.replicas.is_none() {
+            self.check_total(&series)?;
         }
 
         let mut samples = unit::convert(series, &reading, remarks)?;
@@ -189,6 +192,29 @@ impl Context<'_> {
         let is_named = words.has(if is_resource { AVERAGE } else { "per-pod" });
 
         is_named && self.reading.factor.is_none() && self.may_be_of_average_pod(series, &words)
+    }
+
+    /// Fails if a series that nothing multiplies is called an average, which can be one over the pods or over time.
+    fn check_total(&self, series: &Series) -> Result<(), MeasuredError> {
+        let reading = self.reading;
+        let words = series.name.words();
+        let is_named = unit::is_resource(&reading.metric)
+            && words.topic() == unit::topic(&reading.metric)
+            && words.has(AVERAGE);
+        let is_total = self.is_sum
+            || series.name.pod().is_some()
+            || matches!(words.each().next(), Some("sum" | "total"));
+        let is_answered = reading.factor.is_some() || reading.answer(Meaning::Total).is_some();
+        if !is_named || is_total || is_answered {
+            return Ok(());
+        }
+
+        Err(file(format!(
+            "{} can mean an average pod or all pods together; add {} with the column or the number of the pods, or {}",
+            series.name.metric,
+            self.replicas_option(),
+            reading.option("as", Meaning::Total.name())
+        )))
     }
 
     fn may_be_of_average_pod(&self, series: &Series, words: &Words) -> bool {

@@ -45,7 +45,7 @@ pub(super) fn read(text: &str, reading: &Reading) -> Result<ParsedFile, Measured
         std::mem::swap(title, empty);
     }
 
-    let mut found = of_rows(&headings, data, separator, reading)?;
+    let mut found = of_rows(&headings, data, Some(separator), reading)?;
     if !rows.is_empty() {
         let note = format!("lines above the table that were skipped: {}", rows.len());
         found.remarks.notes.insert(0, note);
@@ -60,7 +60,9 @@ fn take_headings(rows: &mut Vec<Row>, index: usize) -> Vec<String> {
     let lower = rows.remove(index);
     let upper = index.checked_sub(1).filter(|upper| {
         let upper = &rows[*upper];
-        upper.cells.len() == lower.cells.len() && names_time(upper) && !names_time(&lower)
+        let has_units =
+            names_time(upper) || time::is_unit(upper.cell(0)) && time::is_unit(lower.cell(0));
+        upper.cells.len() == lower.cells.len() && has_units && !names_time(&lower)
     });
     let Some(upper) = upper else {
         return lower.cells;
@@ -80,7 +82,7 @@ fn take_headings(rows: &mut Vec<Row>, index: usize) -> Vec<String> {
 pub(super) fn of_rows(
     headings: &[String],
     mut data: Vec<Row>,
-    separator: u8,
+    separator: Option<u8>,
     reading: &Reading,
 ) -> Result<ParsedFile, MeasuredError> {
     if reading.columns.is_empty()

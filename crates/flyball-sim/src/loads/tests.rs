@@ -179,6 +179,7 @@ fn the_load_is_found_among_other_columns_and_converted() {
             [&["2.4"], &["4.8"], &["7.2"]],
         ),
         "time,cpu,limit\ns,millicores,-\n0,2400,9\n60,4800,9\n180,7200,9\n".to_owned(),
+        "seconds,cpu,limit\ns,millicores,-\n0,2400,9\n60,4800,9\n180,7200,9\n".to_owned(),
         ",time,web\n0,0,2.4\n1,60,4.8\n2,180,7.2\n".to_owned(),
         "TIME  NAME   CPU(cores)\n0     web-0  2400m\n\
          TIME  NAME   CPU(cores)\n60    web-0  4800m\n180   web-0  7200m\n"
@@ -224,18 +225,75 @@ fn a_query_is_named_as_in_the_heading_unless_several_are_added_up() {
 }
 
 #[test]
-fn a_column_that_is_something_else_than_the_load_gets_a_warning() {
-    for (heading, metric, warning) in [
-        ("requests per second", "cpu", "cores for one request"),
-        ("memory", "cpu", "does not seem to be cpu"),
-        ("value", "http_requests", "--load-unit per-interval"),
-        ("value", "cpu", "millicores or percent"),
-        ("avg cpu", "cpu", "if it is that of one pod"),
+fn a_few_typed_rows_have_the_unit_of_the_metric_and_get_a_warning() {
+    for (metric, warning) in [
+        ("http_requests", "--load-unit per-interval"),
+        ("cpu", "millicores or percent"),
     ] {
-        let text = table(heading, [&["10"], &["30"], &["20"]]);
+        let text = table("value", [&["10"], &["30"], &["20"]]);
         let understood = Measured::read(&text, metric).unwrap().understood;
         assert!(understood.contains(warning), "{understood}");
     }
+}
+
+/// Twenty minutes of one value, with dates.
+fn export(heading: &str, value: &str) -> String {
+    let rows = (0..20).map(|minute| format!("2026-12-22 10:{minute:02},{value}\n"));
+    format!("time,{heading}\n{}", rows.collect::<String>())
+}
+
+#[test]
+fn an_export_that_may_be_something_else_is_refused_until_a_flag_says_what_it_is() {
+    let cpu = Reading {
+        metric: "cpu".to_owned(),
+        ..Reading::default()
+    };
+
+    #[rustfmt::skip]
+    let rows = [
+        (&cpu, "requests per second", "30", "is not cpu; add --load-factor N", "factor", "0.1", 60),
+        (&cpu, "memory", "30", "does not seem to be cpu", "factor", "1", 600),
+        (&cpu, "replicas", "3", "does not seem to be cpu", "factor", "0.5", 30),
+        (&cpu, "value", "250", "250 can mean cores, millicores or percent", "unit", "millicores", 5),
+        (&cpu, "process_cpu_load", "0.5", "can mean cores, or the part", "unit", "cores", 10),
+        (&cpu, "avg cpu", "0.5", "an average pod or all pods together", "as", "total", 10),
+        (&cpu, "avg_cpu_millicores", "500", "--load-as total", "replicas", "4", 40),
+        (&arrivals(), "jobs", "120", "the jobs of 60 s, of one second", "unit", "per-interval", 40),
+    ];
+    for (reading, heading, value, said, flag, answer, sum) in rows {
+        let text = export(heading, value);
+        let error = read_as(&text, reading, &[]).unwrap_err();
+        assert!(error.contains(said), "{error}");
+
+        let given = |name| (flag == name).then_some(answer);
+        let answered = Reading {
+            factor: given("factor").map(|it| it.parse().unwrap()),
+            unit: given("unit").map(str::to_owned),
+            replicas: given("replicas").map(str::to_owned),
+            ..reading.clone()
+        };
+        let read = read_as(&text, &answered, given("as").as_slice());
+        assert_eq!(read, Ok((19 * 60, sum)), "{heading}");
+    }
+}
+
+#[test]
+fn the_name_of_the_workload_and_a_sum_of_averages_are_no_reason_to_ask() {
+    let reading = Reading {
+        metric: "cpu".to_owned(),
+        workload: "user-api".to_owned(),
+        ..Reading::default()
+    };
+    for heading in ["user-api", "sum(avg_over_time(cpu[1m]))"] {
+        let read = read_as(&export(heading, "0.5"), &reading, &[]);
+        assert_eq!(read, Ok((19 * 60, 10)), "{heading}");
+    }
+}
+
+#[test]
+fn steps_that_are_drawn_with_two_rows_are_no_repeats() {
+    let text = "seconds,cpu\n0,1\n60,1\n60,5\n120,5\n120,2\n180,2\n180,7\n";
+    assert_eq!(read(text).len(), 7);
 }
 
 #[test]
@@ -376,6 +434,16 @@ fn a_file_with_two_readings_is_refused_with_both_and_each_flag_gives_its_own() {
             "\"2,000\" can mean 2000 or 2.0000",
             [("decimal-point", 2000, 2), ("decimal-comma", 2, 2)],
         ),
+        (
+            "seconds,rate\n0,900\n60,1.200\n",
+            "\"1.200\" can mean 1200 or 1.2000",
+            [("decimal-comma", 60, 2100), ("decimal-point", 60, 901)],
+        ),
+        (
+            "seconds,rate\n0,1\n0,3\n60,2\n60,6\n",
+            "a time in several rows can mean a value of each pod or that the times are rounded",
+            [("repeats-sum", 60, 12), ("repeats-mean", 60, 6)],
+        ),
         // Most rows are missing, so the usual interval is three minutes.
         (
             "minutes,count\n0,180\n1,180\n4,180\n7,180\n",
@@ -417,10 +485,9 @@ fn commas_can_group_the_thousands_of_a_time() {
 
 #[test]
 fn a_count_of_requests_needs_its_unit() {
-    let rows = (0..20).map(|minute| format!("2026-12-22 10:{minute:02},90\n"));
-    let export = format!("time,value\n{}", rows.collect::<String>());
+    let typed = table("RequestCount", [&["10"], &["30"], &["20"]]);
 
-    for text in [table("RequestCount", [&["10"], &["30"], &["20"]]), export] {
+    for text in [typed, export("value", "90")] {
         let error = Measured::read(&text, "http_requests").unwrap_err();
         assert!(error.to_string().contains("add --load-unit per-interval"));
     }

@@ -12,9 +12,10 @@ use super::join::span;
 use super::number::Decimal;
 use super::{Meaning, MeasuredError, Reading, file};
 use crate::number::integer;
-use crate::scenario::unit::SECONDS_MAX;
 
 const DAY_MS: i64 = 86_400_000;
+/// A longer gap between two rows is more than a month.
+const GAP_MAX_MS: i64 = 35 * DAY_MS;
 /// The number of 1970-01-01 in a spreadsheet.
 const SPREADSHEET_DAY_OF_1970: f64 = 25_569.0;
 /// Formats of dates, after `T` and commas were replaced by spaces.
@@ -236,7 +237,7 @@ fn likely(mut found: Vec<Candidate>) -> Vec<Candidate> {
         let is_steady = one.at_ms.is_sorted() || one.at_ms.iter().rev().is_sorted();
         (
             !is_steady,
-            longest_ms > Some(i64::from(SECONDS_MAX) * 1000),
+            longest_ms > Some(GAP_MAX_MS),
             longest_ms >= Some(DAY_MS) && one.at_ms[0] >= DAY_MS,
         )
     };

@@ -93,6 +93,10 @@ pub(super) fn convert(
     let words = series.name.words();
     let mut units = Vec::new();
     let mut doubts = Vec::new();
+    if reading.unit.is_none() {
+        check_topic(&series, reading)?;
+    }
+
     if let Some(name) = &reading.unit {
         if series.suffix == Suffix::Unit {
             let option = reading.option("unit", name);
@@ -105,7 +109,7 @@ pub(super) fn convert(
     } else if reading.is_of_arrivals {
         units.extend(arrivals::shown_unit(&series, reading)?);
         if units.is_empty() && reading.factor.is_none() && series.suffix != Suffix::Unit {
-            arrivals::assume_rate(&series, reading, remarks);
+            arrivals::assume_rate(&series, reading, remarks)?;
         }
     } else {
         units.extend(of_heading(&words, &reading.metric).filter(|_| series.suffix != Suffix::Unit));
@@ -122,14 +126,12 @@ pub(super) fn convert(
             }
         } else if units.is_empty() {
             doubts.extend(doubt_interval(&series, &words, reading)?);
-            doubts.extend(doubt_cores(&series, reading));
-            doubts.extend(doubt_fraction(&series, &words, reading));
+            doubts.extend(doubt_cores(&series, reading)?);
+            check_fraction(&series, &words, reading)?;
         }
     }
 
     if reading.unit.is_none() && reading.factor.is_none() {
-        doubts.extend(doubt_topic(&series, &words, reading));
-
         if !doubts.is_empty() {
             remarks.unit = UnitCertainty::Doubted;
         } else if units.is_empty() && series.suffix != Suffix::Unit {
@@ -257,33 +259,49 @@ pub(super) fn has_plain_integers(series: &Series) -> bool {
     series.suffix == Suffix::None && samples.all(|sample| sample.value % UNIT == 0)
 }
 
-/// A warning if cpu has no unit and no fractions, which measured cores always have.
-fn doubt_cores(series: &Series, reading: &Reading) -> Option<String> {
-    let is_large = series.samples.iter().any(|one| one.value >= 10 * UNIT);
-    let is_cpu = topic(&reading.metric) == Topic::Cpu && reading.factor.is_none();
-    (is_cpu && is_large && has_plain_integers(series)).then(|| {
-        format!(
-            "the values are read as cores, but all are whole numbers; if they are \
-             millicores or percent, add {}",
-            reading.option("unit", "UNIT")
-        )
-    })
+/// Whether a program has written the series. What people type by hand has the unit of the metric.
+fn is_export(series: &Series) -> bool {
+    series.samples.len() > TYPED_MAX && series.samples[0].at_ms >= DATED_MS
 }
 
-/// A warning if CPU has the name and the size of a fraction, such as the JVM's CPU load.
-fn doubt_fraction(series: &Series, words: &Words, reading: &Reading) -> Option<String> {
+/// A warning if cpu has no unit and no fractions, which measured cores always have, and an error if it is an export.
+fn doubt_cores(series: &Series, reading: &Reading) -> Result<Option<String>, MeasuredError> {
+    let is_cpu = topic(&reading.metric) == Topic::Cpu && reading.factor.is_none();
+    let most = peak(&series.samples) / UNIT;
+    if !is_cpu || most < 10 || !has_plain_integers(series) {
+        return Ok(None);
+    }
+
+    if is_export(series) {
+        let [cores, millicores, percent] =
+            ["cores", "millicores", "percent"].map(|it| reading.option("unit", it));
+        return Err(file(format!(
+            "{most} can mean cores, millicores or percent; add {cores}, {millicores} or {percent}"
+        )));
+    }
+    Ok(Some(format!(
+        "the values are read as cores, but all are whole numbers; if they are \
+         millicores or percent, add {}",
+        reading.option("unit", "UNIT")
+    )))
+}
+
+/// Fails if CPU has the name and the size of a fraction, such as the JVM's CPU load.
+fn check_fraction(series: &Series, words: &Words, reading: &Reading) -> Result<(), MeasuredError> {
     let is_named =
         words.has("ratio fraction") || words.has("cpu-load") && peak(&series.samples) <= UNIT;
     let is_cpu = reading.factor.is_none() && reading.metric == "cpu" && is_bare_cpu(series);
+    if !is_named || !is_cpu {
+        return Ok(());
+    }
 
-    (is_named && is_cpu).then(|| {
-        format!(
-            "{} is read as cores; if it is the part of its request that a pod uses, add {} and {} with the column of the pods",
-            series.name.metric,
-            reading.option("unit", "fraction"),
-            reading.option("replicas", "COLUMN")
-        )
-    })
+    Err(file(format!(
+        "{} can mean cores, or the part of its request that a pod uses; add {}, or {} and {} with the column of the pods",
+        series.name.metric,
+        reading.option("unit", "cores"),
+        reading.option("unit", "fraction"),
+        reading.option("replicas", "COLUMN")
+    )))
 }
 
 /// A warning if a column of requests may count those of each interval, and an error if it is an export, or its name suggests that.
@@ -305,51 +323,61 @@ fn doubt_interval(
     }
 
     let name = &series.name.metric;
-    let [per_second, per_interval, counter] =
-        ["per-second", "per-interval", "counter"].map(|it| reading.option("unit", it));
     let names_count = words.has("count counts increase") || words.each().last() == Some("sum");
-    let is_export = series.samples.len() > TYPED_MAX && series.samples[0].at_ms >= DATED_MS;
-    if (names_count || is_export) && *words != Words::of(&reading.metric) {
-        return Err(file(format!(
-            "{name} can mean the requests of {seconds} s, of one second, or all so far; add {per_interval}, {per_second} or {counter}"
-        )));
+    if (names_count || is_export(series)) && *words != Words::of(&reading.metric) {
+        return Err(unclear_count(series, "requests", reading));
     }
     Ok(Some(format!(
-        "{name} is read as requests per second; if it counts those of {seconds} s, add {per_interval}"
+        "{name} is read as requests per second; if it counts those of {seconds} s, add {}",
+        reading.option("unit", "per-interval")
     )))
 }
 
-/// A warning if a percentage is not that of the metric's resource.
-pub(super) fn doubt_percentage(series: &Series, reading: &Reading) -> Option<String> {
-    let words = series.name.words();
-    let is_other = words.topic() != Topic::Other || words.has("throttled throttling");
+/// The error for whole numbers of `events` without a unit.
+fn unclear_count(series: &Series, events: &str, reading: &Reading) -> MeasuredError {
+    let name = Some(series.name.metric.as_str()).filter(|it| !it.is_empty());
+    let name = name.unwrap_or("a value");
+    let seconds = step(&series.samples) / 1000;
+    let [per_second, per_interval, counter] =
+        ["per-second", "per-interval", "counter"].map(|it| reading.option("unit", it));
 
-    doubt_topic(series, &words, reading).filter(|_| is_other && reading.factor.is_none())
+    file(format!(
+        "{name} can mean the {events} of {seconds} s, of one second, or all so far; add {per_interval}, {per_second} or {counter}"
+    ))
 }
 
-/// A warning if the name of a series says that it is something else than the load.
-fn doubt_topic(series: &Series, words: &Words, reading: &Reading) -> Option<String> {
+/// Fails if a percentage is not that of the metric's resource.
+pub(super) fn check_percentage(series: &Series, reading: &Reading) -> Result<(), MeasuredError> {
+    let words = series.name.words();
+    if words.topic() == Topic::Other && !words.has("throttled throttling") {
+        return Ok(());
+    }
+    check_topic(series, reading)
+}
+
+/// Fails if the name of a series says that it is something else than the load, and no factor converts it.
+fn check_topic(series: &Series, reading: &Reading) -> Result<(), MeasuredError> {
     let name = &series.name.metric;
     let metric = &reading.metric;
     let factor = reading.option("factor", "N");
-    match (words.topic(), Words::of(metric).topic()) {
-        (Topic::Requests, Topic::Cpu) => Some(format!(
-            "{name} is not cpu, but is read as cores; add {factor} with the cores for one request per second"
-        )),
-        (Topic::Cpu, Topic::Cpu) | (Topic::Memory, Topic::Memory)
-            if words.has(AVERAGE) && series.name.pod().is_none() && reading.replicas.is_none() =>
-        {
-            Some(format!(
-                "{name} is read as the sum of all pods; if it is that of one pod, add {} with the column or the number of the pods",
-                reading.option("replicas", "COLUMN")
-            ))
+
+    let found = series.name.words().topic();
+    // The heading can be the name of a workload such as `user-api`.
+    let workload = Words::of(&reading.workload);
+    let is_by_chance = series.name.words().includes(&workload) && workload.topic() == found;
+
+    let why = match (found, Words::of(metric).topic()) {
+        _ if reading.factor.is_some() || is_by_chance => return Ok(()),
+        (Topic::Unknown, _) | (_, Topic::Unknown | Topic::Other) => return Ok(()),
+        (found, wanted) if found == wanted => return Ok(()),
+        (Topic::Requests, Topic::Cpu) => {
+            format!("{name} is not cpu; add {factor} with the cores for one request per second")
         }
-        (Topic::Unknown, _) | (_, Topic::Unknown | Topic::Other) => None,
-        (found, wanted) if found == wanted => None,
-        _ => Some(format!(
-            "{name} does not seem to be {metric}; export that, or convert it with {factor}"
-        )),
-    }
+        _ => format!(
+            "{name} does not seem to be {metric}; export that, or convert it with {factor}, which can be 1"
+        ),
+    };
+    Err(file(why))
 }
 
 impl Rule {

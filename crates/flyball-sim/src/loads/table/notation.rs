@@ -8,8 +8,8 @@ use crate::loads::{Meaning, MeasuredError, Reading};
 pub(super) struct Notation<'r> {
     /// That of other columns.
     pub(super) usual: Option<Decimal>,
-    /// What is between the cells.
-    pub(super) separator: u8,
+    /// What is between the cells; `None` in JSON, whose numbers have a point.
+    pub(super) separator: Option<u8>,
     pub(super) reading: &'r Reading,
 }
 
@@ -30,12 +30,14 @@ impl Notation<'_> {
             return Ok(Decimal::Point);
         };
 
-        // Semicolons are for countries with a decimal comma. But next to 900, `1,200` is hardly 1.2.
+        // Semicolons are for countries with a decimal comma. But next to 900, neither `1,200` nor `1.200` is likely to be 1.2.
         let has_hundreds = cells().any(|(text, _)| text.parse().is_ok_and(|it: u32| it >= 100));
         match (text.contains(','), self.separator, has_hundreds) {
-            (true, b';', false) => return Ok(Decimal::Comma),
-            (_, b';', _) => {}
-            (false, ..) | (_, b',', _) | (.., true) => return Ok(Decimal::Point),
+            (true, Some(b';'), false) => return Ok(Decimal::Comma),
+            (_, Some(b';'), _) => {}
+            (_, None, _) | (false, _, false) | (true, Some(b','), _) | (true, _, true) => {
+                return Ok(Decimal::Point);
+            }
             _ => {}
         }
 

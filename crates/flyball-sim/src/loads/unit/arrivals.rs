@@ -3,10 +3,13 @@
 use flyball_api::duration::written::parse_duration;
 use flyball_workloads::load::curve::UNIT;
 
-use super::{COUNTER, Rule, Unit, grows_like_counter, has_plain_integers, named, unit};
+use super::{
+    COUNTER, Rule, Unit, grows_like_counter, has_plain_integers, is_export, named, unclear_count,
+    unit,
+};
 use crate::loads::join::step;
 use crate::loads::name::{Topic, Words};
-use crate::loads::{MeasuredError, Reading, Remarks, Series, UnitCertainty, file};
+use crate::loads::{MeasuredError, Reading, Remarks, Series, file};
 
 const RATES: &str = "rate irate throughput";
 
@@ -67,24 +70,37 @@ pub(super) fn shown_unit(
     Ok(Some(unit))
 }
 
-/// Says that a series without a unit is read as a rate, and warns if its rows seem to be single jobs.
-pub(super) fn assume_rate(series: &Series, reading: &Reading, remarks: &mut Remarks) {
-    let option = reading.option("unit", "UNIT");
-    remarks.note(format!(
-        "the file names no unit, so it is read as jobs a second; {option} changes that"
-    ));
-
+/// Says that a series without a unit is read as a rate.
+///
+/// # Errors
+/// Its rows may be single jobs, or the jobs of each period.
+pub(super) fn assume_rate(
+    series: &Series,
+    reading: &Reading,
+    remarks: &mut Remarks,
+) -> Result<(), MeasuredError> {
     let usual_ms = step(&series.samples);
     let pairs = series.samples.windows(2);
     let regular = pairs.filter(|it| (it[1].at_ms - it[0].at_ms - usual_ms).abs() <= usual_ms / 10);
 
-    if series.samples.len() > 30 && 3 * regular.count() < series.samples.len() {
-        remarks.unit = UnitCertainty::Doubted;
-        remarks.warn(Some(format!(
-            "the times are irregular; if each row is one job, export their number for each minute, and add {}",
-            reading.option("unit", "per-minute")
-        )));
+    if !series.name.words().has(RATES) {
+        if series.samples.len() > 30 && 3 * regular.count() < series.samples.len() {
+            return Err(file(format!(
+                "the times are irregular; if each row is one job, export their number for each minute, and add {}; for a rate, add {}",
+                reading.option("unit", "per-minute"),
+                reading.option("unit", "per-second")
+            )));
+        }
+        if usual_ms >= 2000 && is_export(series) && has_plain_integers(series) {
+            return Err(unclear_count(series, "jobs", reading));
+        }
     }
+
+    let option = reading.option("unit", "UNIT");
+    remarks.note(format!(
+        "the file names no unit, so it is read as jobs a second; {option} changes that"
+    ));
+    Ok(())
 }
 
 fn why_no_arrivals(words: &Words) -> Option<&'static str> {
