@@ -11,6 +11,7 @@ use crate::engine::figures::capacity::{Capacity, without_queues};
 use crate::engine::figures::usage::Usage;
 use crate::engine::figures::waits::Waits;
 use crate::engine::run::Replay;
+use crate::engine::timing::timings;
 use crate::engine::world::World;
 use crate::tune::study::{Fields, Study};
 
@@ -46,6 +47,24 @@ impl Runs<'_> {
             (world, at)
         });
         self.usage(worlds, self.queue.wait()).waits
+    }
+
+    /// The percentage of late jobs if a guess is true.
+    pub(super) fn late_percent_if(self, set: &Fields, guess: Guess) -> f64 {
+        let late = |waits: Option<Waits>| waits.map_or(0.0, |it| it.late_percent);
+        let of_all = late(self.guessed(set, guess));
+        if !matches!(guess, Guess::Delay(_)) {
+            return of_all;
+        }
+
+        // An old value makes the replicas swing, and how far depends on where the syncs fall between its samples.
+        let hpa = self.study.with(set);
+        let given = self.study.trials.given_worlds(&hpa);
+        let timed = given.flat_map(|(mut world, at)| {
+            guess.apply(&mut world, at);
+            timings(&world).into_iter().map(move |world| (world, at))
+        });
+        of_all.max(late(self.usage(timed, self.queue.wait()).waits))
     }
 
     /// The percentage of the jobs that scale-downs kill; `None` unless the usual job takes longer than the grace period.

@@ -344,8 +344,7 @@ impl<'s> Search<'s> {
             return *late;
         }
 
-        let waits = self.runs.guessed(set, guess);
-        let late = waits.map_or(0.0, |it| it.late_percent);
+        let late = self.runs.late_percent_if(set, guess);
         self.guessed.push((set.clone(), guess, late));
         late
     }
