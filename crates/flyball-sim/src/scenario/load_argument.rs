@@ -238,6 +238,11 @@ impl Wish {
         }
     }
 
+    /// Whether the user has said how long its rise or its spike takes.
+    pub const fn has_time(&self) -> bool {
+        self.shape.has_time
+    }
+
     /// Whether it makes a rise or a spike of a constant load.
     pub(super) fn has_shape(&self) -> bool {
         match self.form {

@@ -219,7 +219,7 @@ pub(super) fn reviewed(
         if let Origin::Manifests(_) = source.origin {
             let scenario = source.document.value();
             let times = [
-                Assumption::of_load(scenario),
+                Assumption::of_load(scenario).filter(|_| !wishes.iter().any(Wish::has_time)),
                 Assumption::of_startup(scenario),
             ];
             let times = times.into_iter().flatten();

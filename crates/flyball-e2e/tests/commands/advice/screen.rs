@@ -93,10 +93,7 @@ fn the_flags_that_the_assumptions_name_change_them_and_the_result() {
     let stated = assumptions(&repository, &format!("simulate web.yaml {sudden}"));
     assert_eq!(
         stated[1..],
-        [
-            "assuming that CPU grows in proportion to the traffic",
-            "assuming that the load rises within 10 s"
-        ]
+        ["assuming that CPU grows in proportion to the traffic"]
     );
 }
 

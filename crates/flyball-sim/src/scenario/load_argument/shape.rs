@@ -19,12 +19,15 @@ pub(super) struct Shape {
     seconds: Second,
     /// Whether the load jumps to the other amount and back.
     is_spike: bool,
+    /// Whether the user has given its length.
+    pub(super) has_time: bool,
 }
 
 impl Shape {
     pub(super) const USUAL: Self = Self {
         seconds: USUAL_SECONDS,
         is_spike: false,
+        has_time: false,
     };
 
     /// Splits a text such as `1..3..1@2m` into its two amounts, here `1..3`, and its shape. Any other text, such as the name of a
@@ -62,7 +65,14 @@ impl Shape {
         };
 
         let seconds = time.map_or(Ok(USUAL_SECONDS), seconds)?;
-        Ok((amounts, Self { seconds, is_spike }))
+        Ok((
+            amounts,
+            Self {
+                seconds,
+                is_spike,
+                has_time: time.is_some(),
+            },
+        ))
     }
 
     /// The seconds to simulate: as long after the change as usual.
