@@ -85,7 +85,7 @@ fn annotation_sets() -> Vec<Value> {
         .iter()
         .filter(|it| it.purpose.is_simulated());
     let listed = listed.map(|annotation| {
-        let mut values = ["8", "5m", "waiting+running", "2026-03-02T06:30"].into_iter();
+        let mut values = ["8", "5m", "waiting+running", "2026-03-02T06:30", "lag=1m"].into_iter();
         json!({annotation.name: values.find(|it| (annotation.check)(it).is_ok()).unwrap()})
     });
 
