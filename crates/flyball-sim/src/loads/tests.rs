@@ -255,6 +255,7 @@ fn an_export_that_may_be_something_else_is_refused_until_a_flag_says_what_it_is(
         (&cpu, "memory", "30", "does not seem to be cpu", "factor", "1", 600),
         (&cpu, "replicas", "3", "does not seem to be cpu", "factor", "0.5", 30),
         (&cpu, "value", "250", "250 can mean cores, millicores or percent", "unit", "millicores", 5),
+        (&cpu, "CPU", "35.5", "35 can mean cores, millicores or percent", "unit", "percent", 7),
         (&cpu, "process_cpu_load", "0.5", "can mean cores, or the part", "unit", "cores", 10),
         (&cpu, "avg cpu", "0.5", "an average pod or all pods together", "as", "total", 10),
         (&cpu, "avg_cpu_millicores", "500", "--load-as total", "replicas", "4", 40),
@@ -278,15 +279,19 @@ fn an_export_that_may_be_something_else_is_refused_until_a_flag_says_what_it_is(
 }
 
 #[test]
-fn the_name_of_the_workload_and_a_sum_of_averages_are_no_reason_to_ask() {
+fn the_name_of_the_workload_or_a_query_that_gives_cores_is_no_reason_to_ask() {
     let reading = Reading {
         metric: "cpu".to_owned(),
         workload: "user-api".to_owned(),
         ..Reading::default()
     };
-    for heading in ["user-api", "sum(avg_over_time(cpu[1m]))"] {
-        let read = read_as(&export(heading, "0.5"), &reading, &[]);
-        assert_eq!(read, Ok((19 * 60, 10)), "{heading}");
+    for (heading, value, sum) in [
+        ("user-api", "0.5", 10),
+        ("sum(avg_over_time(cpu[1m]))", "0.5", 10),
+        ("sum(rate(cpu_seconds_total[1m]))", "35.5", 710),
+    ] {
+        let read = read_as(&export(heading, value), &reading, &[]);
+        assert_eq!(read, Ok((19 * 60, sum)), "{heading}");
     }
 }
 

@@ -264,26 +264,32 @@ fn is_export(series: &Series) -> bool {
     series.samples.len() > TYPED_MAX && series.samples[0].at_ms >= DATED_MS
 }
 
-/// A warning if cpu has no unit and no fractions, which measured cores always have, and an error if it is an export.
+/// An error if an export of cpu has no unit, and is as high as percent or millicores are. Typed rows get a warning if they have no
+/// fractions, which measured cores always have.
 fn doubt_cores(series: &Series, reading: &Reading) -> Result<Option<String>, MeasuredError> {
     let is_cpu = topic(&reading.metric) == Topic::Cpu && reading.factor.is_none();
     let most = peak(&series.samples) / UNIT;
-    if !is_cpu || most < 10 || !has_plain_integers(series) {
+    if !is_cpu || most < 10 || series.suffix != Suffix::None {
         return Ok(None);
     }
 
-    if is_export(series) {
+    // The rate of seconds is cores, unless the query multiplies it.
+    let words = series.name.words();
+    let is_of_seconds = words.has("seconds") && !words.has("100 1000");
+    if is_export(series) && !is_of_seconds {
         let [cores, millicores, percent] =
             ["cores", "millicores", "percent"].map(|it| reading.option("unit", it));
         return Err(file(format!(
-            "{most} can mean cores, millicores or percent; add {cores}, {millicores} or {percent}"
+            "values up to {most} can mean cores, millicores or percent; add {cores}, {millicores} or {percent}"
         )));
     }
-    Ok(Some(format!(
-        "the values are read as cores, but all are whole numbers; if they are \
+    Ok(has_plain_integers(series).then(|| {
+        format!(
+            "the values are read as cores, but all are whole numbers; if they are \
          millicores or percent, add {}",
-        reading.option("unit", "UNIT")
-    )))
+            reading.option("unit", "UNIT")
+        )
+    }))
 }
 
 /// Fails if CPU has the name and the size of a fraction, such as the JVM's CPU load.

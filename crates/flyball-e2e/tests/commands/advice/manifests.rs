@@ -63,7 +63,7 @@ impl Files {
 
     /// `load.csv`, which begins on 2026-03-02 at 06:00 and has the cores for each of its seconds.
     fn export(&self, seconds: usize, step: usize, cores: impl Fn(usize) -> f64) {
-        let mut text = "time,cpu\n".to_owned();
+        let mut text = "time,cpu cores\n".to_owned();
         for second in (0..=seconds).step_by(step) {
             writeln!(text, "{},{:.3}", 1_772_431_200 + second, cores(second)).unwrap();
         }
