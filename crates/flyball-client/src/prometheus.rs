@@ -114,6 +114,7 @@ impl Prometheus {
     }
 
     /// The same client, which can send queries that name thousands of pods.
+    #[must_use]
     pub fn with_long_requests(self) -> Self {
         Self {
             posts_long_requests: true,
@@ -122,6 +123,7 @@ impl Prometheus {
     }
 
     /// The same client for a caller that will ask again anyway. A wait would hold a worker of the autoscaler, or keep an old value in use.
+    #[must_use]
     pub fn without_waits(self) -> Self {
         Self {
             waits: false,
@@ -130,6 +132,7 @@ impl Prometheus {
     }
 
     /// The same client, which leaves it to the server whether an answer may lack the data of a store.
+    #[must_use]
     pub fn with_partial_answers(self) -> Self {
         Self {
             partial_answers: PartialAnswers::Accepted,

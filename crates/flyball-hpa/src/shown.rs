@@ -117,7 +117,7 @@ impl ControllerFlags {
             return given;
         }
         Self::of_times(given.tolerance.or(shown.tolerance), |at| {
-            given.times()[at].or(shown.times()[at])
+            given.times()[at].or_else(|| shown.times()[at])
         })
     }
 
@@ -230,7 +230,7 @@ impl ControllerFlags {
         let tolerance = written("tolerance").map_or(usual.tolerance, number);
         let time = |at: usize| {
             let parse = |text| Some(parse_millis(text).ok()?.max(0));
-            written(Self::TIMES[at]).map_or(usual.times()[at], parse)
+            written(Self::TIMES[at]).map_or_else(|| usual.times()[at], parse)
         };
         (!words.is_empty()).then(|| Self::of_times(tolerance, time))
     }

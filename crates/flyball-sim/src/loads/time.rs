@@ -212,7 +212,7 @@ fn allowed(
     let of_day = || clock::are_of_day(cells).then_some(Meaning::HoursMinutes);
     let shown = is_open.then(|| clock::of_heading(heading).or_else(of_day));
     let given = first.and_then(|meaning| reading.answer(meaning));
-    let Some(wanted) = given.or(shown.flatten()) else {
+    let Some(wanted) = given.or_else(|| shown.flatten()) else {
         return Ok(found);
     };
 

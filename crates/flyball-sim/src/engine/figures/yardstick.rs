@@ -12,6 +12,7 @@ use crate::engine::world::Autoscaler;
 
 /// What the user says about capacity and cost. By default, the capacity is the CPU request.
 #[derive(Clone, Debug, Default, PartialEq)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Yardstick {
     /// What one pod can serve.
     pub capacity: Vec<Given>,

@@ -66,7 +66,9 @@ impl Shown {
         };
 
         Controller {
-            tolerance: given.tolerance.or(flags.tolerance.map(|it| it.max(0.0))),
+            tolerance: given
+                .tolerance
+                .or_else(|| flags.tolerance.map(|it| it.max(0.0))),
             sync_period: time(
                 given.sync_period,
                 flags.sync_period_ms.map(|it| it.max(1000)),
