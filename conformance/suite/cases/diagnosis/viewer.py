@@ -40,4 +40,4 @@ def a_viewer_without_an_hpa_learns_that_scaled_objects_were_not_read(app: App) -
         assert "0 autoscalers" in output and "scaledobjects" in output, output
 
     error = app.cluster.execute("flyball", "explain", f"{app.namespace}/paused", "--as=dev").stderr
-    assert "scaledobjects, which you may not read" in error, error
+    assert "scaledobjects and twins, which you may not read" in error, error
