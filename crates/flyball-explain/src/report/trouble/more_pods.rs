@@ -73,7 +73,7 @@ pub(super) fn higher_minimum(subject: &Subject<'_>) -> Option<Next> {
         old = format!("{old}, and {field} to {max}");
         (
             Purpose::HigherBounds,
-            ", with the same maximum,",
+            ", with an equal maximum,",
             DEPENDENCIES,
         )
     } else {
