@@ -17,9 +17,13 @@ fn a_first_value_that_cannot_be_read_is_an_error_and_no_heading() {
     }
 }
 
-/// Samples as seconds and thousandths.
+/// Samples of CPU as seconds and thousandths.
 fn read(text: &str) -> Vec<(i64, i128)> {
-    let measured = Measured::read(text, "cpu").unwrap_or_else(|error| panic!("{text}: {error}"));
+    read_of(text, "cpu")
+}
+
+fn read_of(text: &str, metric: &str) -> Vec<(i64, i128)> {
+    let measured = Measured::read(text, metric).unwrap_or_else(|error| panic!("{text}: {error}"));
     let plain = |sample: &Sample| (sample.at_ms / 1000, sample.value * 1000 / UNIT);
     measured.samples.iter().map(plain).collect()
 }
@@ -86,7 +90,7 @@ fn of_a_long_file_the_last_days_are_kept() {
 #[test]
 fn a_counter_is_converted_to_its_increase_per_second() {
     let text = "http_requests_total{pod=\"a\"} 100 0\nhttp_requests_total{pod=\"a\"} 700 60\nhttp_requests_total{pod=\"a\"} 60 120\n# EOF";
-    assert_eq!(read(text), [(0, 10_000), (60, 1000)]);
+    assert_eq!(read_of(text, "requests"), [(0, 10_000), (60, 1000)]);
 }
 
 /// A table with a value every 30 s.
@@ -317,7 +321,11 @@ fn the_requests_of_a_load_test_are_counted_for_each_second() {
         k6.map(|(metric, second)| point(metric, second).to_string())
             .join("\n"),
     ] {
-        assert_eq!(read(&text), [(0, 1000), (1, 0), (2, 2000)], "{text}");
+        assert_eq!(
+            read_of(&text, "requests"),
+            [(0, 1000), (1, 0), (2, 2000)],
+            "{text}"
+        );
     }
 }
 
@@ -545,7 +553,7 @@ fn a_row_of_jmeter_that_sums_up_others_is_no_request() {
         let headings = "timeStamp,label,responseMessage,URL,elapsed,threadName";
         let text = format!("{headings}\n{}", rows.join("\n"));
 
-        assert_eq!(read(&text), [(0, expected * 1000)], "{text}");
+        assert_eq!(read_of(&text, "requests"), [(0, expected * 1000)], "{text}");
     }
 }
 
