@@ -2,7 +2,7 @@
 
 mod fields;
 
-use flyball_e2e::process::{Process, flyball};
+use flyball_e2e::process::{Process, flyball, run};
 use flyball_e2e::project::{HPA, REPORT, fails, printed, project, typed};
 use flyball_e2e::words::words;
 use serde_json::Value;
@@ -82,6 +82,63 @@ fn the_help_begins_with_the_everyday_commands() {
     for command in ["explain", "timeline", "lint", "simulate", "backtest"] {
         let row = format!("  {command} ");
         assert!(visible.iter().any(|it| it.starts_with(&row)), "{help}");
+    }
+}
+
+#[test]
+fn the_help_names_the_pages_with_the_flags_that_it_leaves_out() {
+    let folder = project();
+    let help = printed(folder.path(), "tune --help");
+
+    for (page, flag) in [
+        ("help cluster", "--as-group"),
+        ("help charts", "--helm-set"),
+        ("help loads", "--load-unit"),
+        ("help tune", "--seeds"),
+    ] {
+        assert!(help.contains(page) && !help.contains(flag), "{help}");
+        assert!(printed(folder.path(), page).contains(flag), "{page}");
+    }
+}
+
+#[test]
+fn a_simulation_without_an_input_lists_the_scenarios() {
+    for command in ["simulate", "tune --details"] {
+        fails(project().path(), command, 2, "scenarios: article-ramp, ");
+    }
+}
+
+#[test]
+fn the_advice_for_the_oversized_week_saves_a_third_without_overload() {
+    let lines = printed(project().path(), "tune oversized-week -o json");
+    let search: Value = serde_json::from_str(lines.lines().next().unwrap()).unwrap();
+    let result = |settings: &str, name: &str| search["advice"][settings][name].as_i64().unwrap();
+
+    assert!(result("advised", "pod_seconds") * 3 < result("today", "pod_seconds") * 2);
+    assert_eq!(result("advised", "overload_seconds"), 0);
+}
+
+#[test]
+fn a_change_that_adds_a_behavior_says_what_else_that_changes() {
+    let has_note = |scenario: &str| {
+        let (_, _, error) = run(flyball().args(["simulate", scenario, "--set", "down-window=300"]));
+        error.contains("adding spec.behavior")
+    };
+
+    assert!(has_note("article-spike"));
+    assert!(!has_note("short-period-behavior"));
+}
+
+#[test]
+fn a_part_of_a_short_name_leads_to_the_whole() {
+    for flag in ["--set", "--sweep"] {
+        let line = format!("simulate article-spike {flag} window=0");
+        fails(
+            project().path(),
+            &line,
+            6,
+            "did you mean up-window or down-window?",
+        );
     }
 }
 

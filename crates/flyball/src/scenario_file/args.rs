@@ -139,6 +139,7 @@ impl ScenarioArgs {
         for (source, _) in &mut read {
             unchanged.push(self.without_set(source, &loads));
             source.variants = self.variants(source, &loads, &set, swept)?;
+            assumed.extend(changes::note_on_behavior(source, set.iter().chain(&*swept)));
             self.change(source, swept)?;
             assumed.extend(changes::warning_on_quota(source, set.iter().chain(&*swept)));
         }

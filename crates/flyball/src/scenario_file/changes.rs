@@ -1,6 +1,7 @@
 //! Applies `--set` to a scenario, and reports the problems that `--set` or `--sweep` cause.
 
 use flyball_manifest::Problem;
+use flyball_manifest::keda::SCALED_OBJECT;
 use flyball_sim::engine::figures::cost::PodSize;
 use flyball_sim::scenario::read::Refused;
 use flyball_sim::sweep::{self, Axis};
@@ -98,12 +99,33 @@ pub(super) fn warning_on_quota<'a>(
     ))
 }
 
+/// An HPA with any `behavior` has other limits than one without. So even a field's default value can change the results.
+pub(super) fn note_on_behavior<'a>(
+    source: &Source,
+    changes: impl IntoIterator<Item = &'a Axis>,
+) -> Option<String> {
+    let paths = changes.into_iter().map(|it| fields::long_name(&it.path));
+    let paths: Vec<_> = paths.filter(|it| it.contains("spec.behavior")).collect();
+    // Who sets the policies expects that.
+    if paths.is_empty() || paths.iter().any(|it| it.contains("scaleUp.policies")) {
+        return None;
+    }
+
+    let workloads = source.document.value()["workloads"].as_array()?.iter();
+    let mut autoscalers = workloads.map(|it| &it["hpa"]);
+    let hpa = autoscalers.find(|hpa| names::selects(source.hpa.as_deref(), hpa))?;
+    let is_new = hpa["kind"] != SCALED_OBJECT && hpa["spec"]["behavior"].is_null();
+
+    is_new
+        .then(|| "note: adding spec.behavior also changes how fast an HPA may scale up".to_owned())
+}
+
 /// Prints the problems that `flag`, a `--set` or `--sweep` with its value, has caused.
 pub(crate) fn refuse_flag(flag: &str, refused: &Refused) -> crate::CommandError {
     for problem in &refused.0 {
         let without_line = Problem {
             line: 0,
-            ..units::in_plain_words(problem.clone())
+            ..with_short_names(units::in_plain_words(problem.clone()))
         };
         output::to_stderr(output::problem(flag, &without_line));
     }
@@ -113,4 +135,22 @@ pub(crate) fn refuse_flag(flag: &str, refused: &Refused) -> crate::CommandError 
         problems: refused.0.len(),
     }
     .into()
+}
+
+/// A path that nothing else explains is taken for a field of the workload. For `window`, the list of those fields would mislead.
+fn with_short_names(problem: Problem) -> Problem {
+    let name = problem.field.split_once("].").map(|(_, name)| name);
+    let is_window = name.is_some_and(|name| {
+        !name.contains('.') && (name.contains("window") || name.contains("stabilization"))
+    });
+    if !is_window {
+        return problem;
+    }
+
+    Problem {
+        field: String::new(),
+        message: "unknown path".to_owned(),
+        advice: "did you mean up-window or down-window?".to_owned(),
+        ..problem
+    }
 }
