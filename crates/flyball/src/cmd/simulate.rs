@@ -122,13 +122,23 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
 
     // The assumptions follow the results, so that the verdict is the first line.
     let verdicts = scenario_file::with_assumptions(|assumed| {
-        run_once(args, &args.scenario.source(assumed, &mut [], args.assist)?)
+        let verdicts = run_once(args, &args.scenario.source(assumed, &mut [], args.assist)?)?;
+        if can_none_scale(&verdicts) {
+            assumed.retain(|note| !note.contains("assuming "));
+        }
+        crate::Result::Ok(verdicts)
     })?;
 
     if !verdicts.is_empty() && output::has_scrolled() {
         output::lines(&format!("\n{}", output::screen().bold(&verdicts)))?;
     }
     Ok(())
+}
+
+/// No assumption changes such an answer.
+fn can_none_scale(verdicts: &str) -> bool {
+    let mut lines = verdicts.lines();
+    !verdicts.is_empty() && lines.all(|line| line.contains(": Can't scale: "))
 }
 
 /// Returns a line for each verdict that was printed as text.

@@ -303,7 +303,9 @@ fn a_limit_range_gives_a_simulation_its_requests() {
     let simulate =
         |text: &str| Repository::new(&[("web.yaml", text)]).flyball("simulate . --load 3");
     let bare = WEB.replace("resources: {requests: {cpu: \"1\"}}", "");
-    assert!(simulate(&bare).out.starts_with("Can't scale"));
+    let stuck = simulate(&bare);
+    assert!(stuck.out.starts_with("Can't scale"));
+    assert!(!stuck.error.contains("assuming"), "{stuck:?}");
     let range = "---\napiVersion: v1\nkind: LimitRange\nmetadata: {name: usual}\n\
         spec: {limits: [{type: Container, defaultRequest: {cpu: '1'}}]}\n";
     let ended = simulate(&(bare + range));
