@@ -100,8 +100,8 @@ impl Screen {
     /// A [`paragraph`](Self::paragraph) that stays one line in a pipe, for `grep` and `head`: a verdict, or a row of a table.
     pub fn line(self, label: &str, text: &str) -> String {
         match self.columns {
-            Some(_) => self.paragraph(label, text),
-            None => format!("{label}{}", harmless(text)).trim_end().to_owned() + "\n",
+            Some(_) if !text.is_empty() => self.paragraph(label, text),
+            _ => format!("{label}{}", harmless(text)).trim_end().to_owned() + "\n",
         }
     }
 
@@ -198,6 +198,11 @@ mod tests {
         assert_eq!(Screen::PIPE.paragraph("", &text).find('\n'), Some(99));
         assert_eq!(Screen::PIPE.line("", &text).lines().count(), 1);
         assert_eq!(Screen::PIPE.lines(&text), text);
+    }
+
+    #[test]
+    fn a_row_with_an_empty_last_cell_keeps_the_others() {
+        assert_eq!(NARROW.line("web  ", ""), "web\n");
     }
 
     #[test]
