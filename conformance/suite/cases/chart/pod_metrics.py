@@ -44,7 +44,7 @@ def busy_workload(cluster: Cluster) -> Workload:
 
 
 def write_the_files_of_the_page(cluster: Cluster) -> None:
-    session = block(PAGE, "2. Translate a rule", "console")
+    session = block(PAGE, "2. Describe the metric", "console")
     for name, text in re.findall(r"^\$ cat (\S+)\n(.*?)(?=^\$ )", session, re.DOTALL | re.MULTILINE):
         (cluster.folder / name).write_text(text)
 
