@@ -8,8 +8,8 @@ use anyhow::{Result, ensure};
 use crate::panel::{self, Npm};
 use crate::{browser, project};
 
-/// **Bound:** the page, compressed, in bytes. It has 2.8 MB, and nine tenths of that are the engine.
-const COMPRESSED_MAX: usize = 2_900_000;
+/// **Bound:** the page, compressed, in bytes. It has 2.4 MB, and nine tenths of that are the engine.
+const COMPRESSED_MAX: usize = 2_600_000;
 
 pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
     let address = args.first().copied().unwrap_or_default();

@@ -6,8 +6,8 @@ import { createHash } from 'node:crypto'
 import fs from 'node:fs'
 import path from 'node:path'
 
+import { compress, init } from '@bokuweb/zstd-wasm'
 import preact from '@preact/preset-vite'
-import { gzip } from 'libdeflate'
 import { build } from 'vite'
 
 import { escape, writeManual } from './manual.js'
@@ -49,9 +49,10 @@ const policy = `default-src 'none'; script-src ${hash(script)} 'wasm-unsafe-eval
 const head = `<meta http-equiv="Content-Security-Policy" content="${policy}" />
     <meta name="page-url" content="${escape(address)}" />
     <style>${styles}</style>`
-// At its highest level, libdeflate compresses the engine better than Node's zlib does.
-const engine = Buffer.from(gzip(fs.readFileSync(module), 12)).toString('base64')
-const body = `<script id="engine" type="application/gzip">${engine}</script>\n<script>${script}</script>\n</body>`
+// With Zstandard, the engine is almost a quarter smaller than with gzip.
+await init()
+const engine = Buffer.from(compress(fs.readFileSync(module), 19)).toString('base64')
+const body = `<script id="engine" type="application/zstd">${engine}</script>\n<script>${script}</script>\n</body>`
 const page = fs
   .readFileSync(path.join(ui, 'index.html'), 'utf8')
   .replace('</body>', () => body)

@@ -39,7 +39,9 @@ export function forPage(text: string): string {
     .replace(MEANING, '“$1”')
     .replace(/--set startup=\w+/, '“Start-up of a pod”')
     .replace('Without --peak, no', 'No')
+    .replace(/; flyball \w+ --[^;]*/, '')
     .replace(FLAG, (flag, name) => (LABELS.has(name) ? `“${LABELS.get(name)}”` : flag))
+    .replace(/\badd (“[^”]+”) (?:[A-Z]+\b|(\S+))/g, (_, field, value) => `set ${field}${value ? ` to ${value}` : ''}`)
 
   const parts = named.split(/(?=; )|(?<=\.)(?= [A-Z-])/)
   const kept = parts.filter((part, index) => index === 0 || part.search(FLAG) < 0).join('')

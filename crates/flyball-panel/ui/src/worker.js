@@ -8,8 +8,8 @@ let instance = null
 const page = { progress: (/** @type {number} */ percent) => postMessage(percent) }
 
 onmessage = async ({ data }) => {
-  if (data instanceof ArrayBuffer) {
-    compiled = WebAssembly.compile(data)
+  if (ArrayBuffer.isView(data)) {
+    compiled = WebAssembly.compile(/** @type {BufferSource} */ (data))
     return
   }
   try {

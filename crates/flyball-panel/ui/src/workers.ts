@@ -1,6 +1,8 @@
 // The engine of the static page: a WebAssembly module inside the page, run by workers. A page from disk may neither fetch nor import, so the
 // workers are made from a text.
 
+import { decompress } from 'fzstd'
+
 import type { Options } from './engine'
 import source from './worker.js?raw'
 
@@ -15,15 +17,14 @@ interface Lane {
 }
 
 const lanes = new Map<string, Lane>()
-let module: Promise<ArrayBuffer> | undefined
+let module: Uint8Array | undefined
 let requests = 0
 
 /** The response with `+` before it, or `-` and why there is none. */
 export async function inWorker(route: string, question: unknown, { signal, progress }: Options): Promise<string> {
   const name = SLOW.includes(route) ? route : ''
-  const bytes = await (module ??= unpack())
   signal?.throwIfAborted()
-  const lane = lanes.get(name) ?? start(name, bytes)
+  const lane = lanes.get(name) ?? start(name, (module ??= unpack()))
   const { worker, waiting } = lane
   lane.progress = progress
   const id = requests++
@@ -42,7 +43,7 @@ export async function inWorker(route: string, question: unknown, { signal, progr
   return text
 }
 
-function start(name: string, bytes: ArrayBuffer): Lane {
+function start(name: string, bytes: Uint8Array): Lane {
   const worker = new Worker(URL.createObjectURL(new Blob([source], { type: 'text/javascript' })))
   const lane: Lane = { worker, waiting: new Map() }
   worker.onmessage = ({ data }) =>
@@ -53,9 +54,9 @@ function start(name: string, bytes: ArrayBuffer): Lane {
   return lane
 }
 
-function unpack(): Promise<ArrayBuffer> {
+function unpack(): Uint8Array {
   const binary = atob(document.getElementById('engine')?.textContent ?? '')
   const bytes = new Uint8Array(binary.length)
   for (let index = 0; index < bytes.length; index++) bytes[index] = binary.charCodeAt(index)
-  return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))).arrayBuffer()
+  return decompress(bytes)
 }

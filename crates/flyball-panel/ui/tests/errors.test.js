@@ -59,11 +59,11 @@ test('an export with two readings asks for one, and the answer stays', async () 
     assert.doesNotMatch(await words(page, 'main'), /--\w/)
 
     await page.getByLabel('mm:ss').check()
-    await shows(page, '.read', /load.csv.*90 s/)
+    await shows(page, '.read', /one every 30 s/)
     await reload(page)
     await page.getByLabel('mm:ss').click()
     await page.getByLabel('hh:mm').check()
-    await shows(page, '.read', /load.csv.*90 min/)
+    await shows(page, '.read', /one every 30 min/)
   })
 })
 

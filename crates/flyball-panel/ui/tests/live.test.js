@@ -83,15 +83,11 @@ test('the time axis has round times, also if the first decision came late in its
     await page.reload()
 
     // After a few syncs, the labels are at least five seconds apart.
-    await page.waitForFunction(
-      () => {
-        const labels = [...document.querySelectorAll('.axis text')].map((label) => label.textContent ?? '')
-        const times = labels.filter((label) => /^\d+:\d+:\d+$/.test(label))
-        return times.length > 1 && times.every((time) => /[05]$/.test(time))
-      },
-      null,
-      { timeout: 90_000 },
-    )
+    await page.waitForFunction(() => {
+      const labels = [...document.querySelectorAll('.axis text')].map((label) => label.textContent ?? '')
+      const times = labels.filter((label) => /^\d+:\d+:\d+$/.test(label))
+      return times.length > 1 && times.every((time) => /[05]$/.test(time))
+    })
   }
   await visit(address.hash, look, { at: `${address.origin}/` })
 })

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import { test } from 'node:test'
 
-import { answered, give, more, set, shows, visit, words } from './browser.js'
+import { PATIENCE, answered, give, more, set, shows, visit, words } from './browser.js'
 
 /** @typedef {import('playwright-core').Page} Page */
 
@@ -94,7 +94,7 @@ test('the steps of a sync have short numbers, ages, and the reason of its row', 
 test('two costs that read the same have no difference', async () => {
   await visit('#scenario=article-ramp&pinned=1', async (page) => {
     await page.route('**/api/simulate', async (route) => {
-      const answer = await (await route.fetch()).json()
+      const answer = await (await route.fetch({ timeout: PATIENCE })).json()
       answer.outcomes[0].figures.pod_seconds = 4193
       answer.outcomes[0].other.pod_seconds = 4159
       await route.fulfill({ json: answer })
