@@ -5,7 +5,7 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { test } from 'node:test'
 
-import { PHONE, PLACES, answered, give, reload, set, shows, visit, words, write } from './browser.js'
+import { PHONE, PLACES, answered, editor, give, reload, set, shows, visit, words, write } from './browser.js'
 import { end, panel, quietPort, root } from './program.js'
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -89,6 +89,8 @@ test('a server that has stopped is named as the cause, until it is back', async 
   context.after(() => end(server.child))
 
   const look = async (/** @type {Page} */ page) => {
+    // The page fetches its editor when it needs it.
+    await editor(page)
     await end(server.child)
     await write(page, `${RAMP}# mine\n`)
     await page.getByRole('button', { name: 'Share' }).click()

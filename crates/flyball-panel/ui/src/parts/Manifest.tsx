@@ -6,7 +6,7 @@ import { useEffect, useRef } from 'preact/hooks'
 import type { Changes } from '../api'
 import type { Editor } from '../editor'
 import { forPage } from '../flags'
-import { answer, answered, asked, baseText, edit, ownScene, place, preview } from '../state'
+import { answer, answered, asked, baseText, edit, ownScene, place, preview, trouble } from '../state'
 import { work } from '../work'
 import { ResetAll } from './Controls'
 import { typeset } from './Prose'
@@ -27,9 +27,12 @@ export function Manifest() {
       })
     }
     let isGone = false
-    void import('../editor').then(({ Editor }) => {
-      if (!isGone && host.current) editor.value = new Editor(host.current, changed)
-    })
+    import('../editor').then(
+      ({ Editor }) => {
+        if (!isGone && host.current) editor.value = new Editor(host.current, changed)
+      },
+      () => (trouble.value = 'flyball does not answer any more: start it again, and reload this page for the editor'),
+    )
     return () => {
       isGone = true
       editor.value?.destroy()
