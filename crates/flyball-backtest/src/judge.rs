@@ -390,13 +390,13 @@ impl Judge<'_> {
             chart.add_changed(&proposed, &replay);
         }
 
+        let review = self.review(&proposed, &world, &changed);
         let minimum = changed.autoscalers[0].policy.min();
-        if minimum < world.autoscalers[0].policy.min() {
+        if minimum < world.autoscalers[0].policy.min() && review.failures.is_empty() {
             row.notes
                 .splice(..0, warning_on_minimum(&changed, 0, minimum));
         }
 
-        let review = self.review(&proposed, &world, &changed);
         let sentences = review.failures.iter().map(|(_, it)| it.clone());
         row.notes.splice(..0, sentences.chain(review.warnings));
 
