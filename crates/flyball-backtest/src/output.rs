@@ -13,10 +13,12 @@ use flyball_text::words::{grouped, harmless};
 pub use html::html;
 
 use self::summary::{monthly_costs, totals, unseen};
+use crate::cost::Cost;
 use crate::judge::sentence;
 use crate::past_change::PastChange;
 use crate::queue::judge as queue;
 use crate::row::Figures;
+use crate::total::saved_percent;
 use crate::{Outcome, Report, Row};
 
 const HEADS: [&str; 6] = [
@@ -189,15 +191,15 @@ fn overload(figures: &Figures) -> String {
 }
 
 pub(crate) fn gain_of(row: &Row) -> Option<String> {
-    Some(gain(row.today.as_ref()?, row.changed.as_ref()?))
+    Some(gain(row.today.as_ref()?, row.changed.as_ref()?, row.cost?))
 }
 
-fn gain(today: &Figures, changed: &Figures) -> String {
-    let percent = (changed.weighted_hours() / today.weighted_hours().max(0.1) - 1.0) * 100.0;
-    let unit = if changed.requested.is_some() {
-        "cost"
+fn gain(today: &Figures, changed: &Figures, cost: Cost) -> String {
+    let (percent, unit) = if changed.requested.is_some() {
+        (-saved_percent(cost), "cost")
     } else {
-        "pod-hours"
+        let part = changed.pod_hours / today.pod_hours.max(0.1);
+        ((part - 1.0) * 100.0, "pod-hours")
     };
 
     let mut parts = vec![format!("{:+.0}% {unit}", percent.round() + 0.0)];

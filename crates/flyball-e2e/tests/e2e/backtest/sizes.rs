@@ -239,6 +239,17 @@ fn text_csv_json_and_patches_have_the_same_result_and_weigh_by_the_requests() {
 }
 
 #[test]
+fn each_share_follows_the_prices_of_the_user() {
+    let flags = format!("{TODAY} --price core=0.01,gib=0.01");
+    let (_, text) = printed(&record(&[LARGE]), &flags);
+
+    // A pod of 2 cores and 8 GiB loses 4 GiB.
+    for words in ["save 40% of the cost", "-40% cost", "40% less cost"] {
+        assert!(text.contains(words), "{words}\n{text}");
+    }
+}
+
+#[test]
 fn a_start_must_fit_its_probe_with_only_the_request() {
     let starting = |name, startup_cores| Service {
         name,

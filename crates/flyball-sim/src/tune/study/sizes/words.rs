@@ -10,7 +10,7 @@ use super::week::Week;
 use super::{FromTo, Held, Hold, Size, Sizes, Values};
 use crate::engine::figures::cost::MONTH_HOURS;
 use crate::engine::figures::usage::Usage;
-use crate::number::float;
+use crate::number::{float, integer};
 use crate::output::text::amount;
 use crate::scenario::scaled::written;
 use crate::tune::study::difference::Difference;
@@ -152,6 +152,12 @@ impl Search<'_> {
         };
         let monthly = monthly(old_pod, study.today()).zip(monthly(new_pod, &usage));
 
+        // The share must be that of the user's prices.
+        let mut weighted = self.weighted(new, usage.clone());
+        if let Some((old, new)) = monthly.filter(|(old, _)| *old > 0.0) {
+            weighted.pod_seconds = integer(float(study.today().pod_seconds) * new / old);
+        }
+
         let cores = |milli: i64| written(float(milli));
         let [old_limit, new_limit] = [today, new].map(|it| cores(it.cpu_limit.unwrap_or(0)));
         let advised = study.with(&choice.set).spec;
@@ -169,7 +175,7 @@ impl Search<'_> {
             after: new_pod.requested(usage.pod_hours(), old_pod),
             monthly: monthly.map(|(from, to)| FromTo { from, to }),
             overload_seconds: usage.overload_seconds,
-            gain: Difference::of(&self.weighted(new, usage.clone()), study.today()).to_string(),
+            gain: Difference::of(&weighted, study.today()).to_string(),
             notes: Vec::new(),
             checks: self.checks(new),
             by_hand: None,
