@@ -117,12 +117,6 @@ impl Group {
 
     /// Whether it is a percentage that changes. A constant one is a target, in whatever language its heading is.
     fn may_be_utilization(&self, reading: &Reading) -> bool {
-        let changes = |one: &Series| {
-            one.samples
-                .windows(2)
-                .any(|two| two[0].value != two[1].value)
-        };
-
         unit::is_resource(&reading.metric)
             && self
                 .series
@@ -138,6 +132,11 @@ impl Group {
         let mut parts = self.meaning.texts().flat_map(|text| text.split([' ', '/']));
         !workload.is_empty() && parts.any(is_own)
     }
+}
+
+fn changes(series: &Series) -> bool {
+    let mut pairs = series.samples.windows(2);
+    pairs.any(|two| two[0].value != two[1].value)
 }
 
 /// The groups in the order of the file. Labels that all series share are no part of a meaning.
@@ -261,6 +260,9 @@ fn leave_out_parts_of_totals(groups: &mut Vec<Group>, notes: &mut Vec<String>) {
 /// Keeps the groups whose names fit the metric best. Returns whether a name gives a reason to take
 /// them for the load; it is no reason that the others are something else.
 fn narrow(groups: &mut Vec<Group>, reading: &Reading) -> bool {
+    // An amount that stays while the percentage changes is a size, such as the cores of a node.
+    let has_changing_share = groups.iter().any(|it| it.may_be_utilization(reading));
+
     let mut keep = |fits: &dyn Fn(&Group) -> bool| {
         let is_found = groups.iter().any(fits);
         groups.retain(|group| !is_found || fits(group));
@@ -292,7 +294,10 @@ fn narrow(groups: &mut Vec<Group>, reading: &Reading) -> bool {
 
     // Prefer pods to nodes, amounts to percentages, and plain values to statistics about them.
     keep(&|group| !group.words.has("node nodes host cluster") || group.words.has("pod container"));
-    keep(&|group| !group.words.has(PERCENT) && !group.words.has("ratio"));
+    keep(&|group| {
+        let is_size = has_changing_share && !group.series.iter().any(changes);
+        !group.words.has(PERCENT) && !group.words.has("ratio") && !is_size
+    });
     keep(&|group| !group.words.has(PERCENT) || group.may_be_utilization(reading));
     keep(&|group| {
         !group

@@ -24,6 +24,9 @@ pub(super) const PERCENT: &str = "percent percentage pct perc utilization utilis
 const MEMORY: &str = "memory mem ram rss";
 const SETTINGS: &str = "limit limits quota throttled throttling throttle capacity allocatable \
     allocated target threshold reserved requested idle free available recommendation";
+/// Words for the processors that a machine has.
+const PROCESSORS: &str =
+    "num-cpu num-cpus num-cores number-of-cpus number-of-cores cpu-count core-count";
 const REQUESTS: &str = "request requests req reqs rps qps tps rpm throughput hits";
 const OTHERS: &str = "latency duration elapsed error errors failure failures failed user users \
     vus threads replica replicas pods pod-count restarts network disk response";
@@ -95,7 +98,7 @@ impl Words {
     pub(super) fn topic(&self) -> Topic {
         let resource = [(CPU, Topic::Cpu), (MEMORY, Topic::Memory)];
         match resource.into_iter().find(|(words, _)| self.has(words)) {
-            _ if self.has(SETTINGS) => Topic::Other,
+            _ if self.has(SETTINGS) || self.has(PROCESSORS) => Topic::Other,
             Some(_) if self.has("request requests req") && !self.has("of-request of-requests") => {
                 Topic::Other
             }
@@ -383,6 +386,7 @@ mod tests {
             ("CPU usage", Topic::Cpu),
             ("CPUUtilization", Topic::Cpu),
             ("CPU requests", Topic::Other),
+            ("Num Cpus", Topic::Other),
             ("quota - limits", Topic::Other),
             ("memoryUsage", Topic::Memory),
             ("Requests/s", Topic::Requests),

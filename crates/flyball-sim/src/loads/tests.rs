@@ -217,6 +217,13 @@ fn columns_that_may_mean_different_things_are_an_error_that_names_them() {
 }
 
 #[test]
+fn a_constant_amount_is_not_preferred_to_a_percentage_that_changes() {
+    let text = table("cpu (%),vcpus", [&["20,4"], &["40,4"], &["30,4"]]);
+    let error = Measured::read(&text, "cpu").unwrap_err().to_string();
+    assert!(error.contains("cpu: cpu (%), vcpus;"), "{error}");
+}
+
+#[test]
 fn a_query_is_named_as_in_the_heading_unless_several_are_added_up() {
     let understood = |text: &str| Measured::read(text, "cpu").unwrap().understood;
     let heading = r#""sum(rate(cpu{pod=~""checkout.*""}[2m]))""#;
