@@ -20,7 +20,6 @@ use super::requests::Requests;
 use super::scaled_objects::{Owner, ScaledObjects};
 use super::targets::{self, Reference, Targets};
 use super::{revisions, sources};
-use crate::controller_flags::controller_flags;
 
 /// **Bound:** the scales of custom resources that are only read to see whether they select the same pods.
 const OTHER_SCALES_MAX: usize = 50;
@@ -78,7 +77,7 @@ impl Collected {
             Related::read(requests, &VERTICALS, &wanted),
             Related::read(requests, &SOURCES, &with_sources),
             join_all(wanted.iter().map(|one| Owner::read(requests, one))),
-            Box::pin(controller_flags(requests.cluster())),
+            Box::pin(requests.reader.controller_flags()),
         );
 
         let rollouts = workloads.pods.by_target.iter().map(async |(target, pods)| {

@@ -8,6 +8,7 @@ use flyball_api::selector::Selector;
 use flyball_client::transport::failure::ConnectionError;
 use futures::future::{join_all, try_join};
 use serde_json::Value;
+use tokio::sync::OnceCell;
 
 use super::collected::Collected;
 use super::requests::Requests;
@@ -17,6 +18,7 @@ use super::watch::WatchedList;
 use crate::client::connect::{connect, while_connected};
 use crate::client::{Cluster, ClusterError};
 use crate::collect::all_autoscalers::autoscalers;
+use crate::controller_flags::controller_flags;
 
 /// Reads what decides autoscalers, once or again and again.
 pub struct Reader {
@@ -27,6 +29,7 @@ pub struct Reader {
     pub(crate) lists_all_usage: bool,
     /// The lists of the last reading, by their path.
     pub(super) watches: BTreeMap<String, Arc<WatchedList>>,
+    flags: OnceCell<Option<Value>>,
 }
 
 impl Reader {
@@ -43,7 +46,14 @@ impl Reader {
             trimming: Trimming::PodsAndWorkloads,
             lists_all_usage: false,
             watches: BTreeMap::new(),
+            flags: OnceCell::new(),
         }
+    }
+
+    /// The flags of the built-in controller. They rarely change, so only the first reading asks for them.
+    pub(super) async fn controller_flags(&self) -> Option<Value> {
+        let read = || controller_flags(&self.cluster);
+        self.flags.get_or_init(read).await.clone()
     }
 
     /// Runs one of many readings. Its result only counts if the connection has worked before, during and after it.

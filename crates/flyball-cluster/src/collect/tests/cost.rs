@@ -126,6 +126,7 @@ async fn later_readings_follow_a_watch_and_list_again_when_it_fails() {
         assert_eq!(server.state().sent_pods, sent_pods, "{event}");
     }
     assert_eq!(server.count("deployments?limit=500"), 1);
+    assert_eq!(server.count(FLAGS), 1);
 
     drop(reader);
     pause().await;
