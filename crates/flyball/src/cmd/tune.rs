@@ -13,7 +13,6 @@ use std::sync::atomic::Ordering;
 use clap::ValueEnum;
 use flyball_api::gates::{Gate, Gates};
 use flyball_lint::diff::unified_diff;
-use flyball_lint::fix::difference;
 use flyball_sim::engine::figures::capacity::Burst;
 use flyball_sim::part::{Part, WHOLE};
 use flyball_sim::scenario::Scenario;
@@ -425,13 +424,14 @@ impl Changes {
         let name = file.display().to_string();
         let diff = unified_diff(&name, &old, &new, 1);
 
-        for (line, comment) in comments::next_to_changes(&diff) {
+        for line in comments::next_to_changes(&diff) {
             self.notes.push(format!(
-                "{name}:{line}: check this comment, which is next to a changed value: {comment}"
+                "{name}:{line}: check this comment, which is next to a changed value"
             ));
         }
 
-        self.text.extend(["\n", &difference(&name, &old, &new)]);
+        self.text
+            .extend(["\n", &delivery::printed_diff(&name, &old, &new)]);
         match self.files.iter_mut().find(|(path, ..)| *path == file) {
             Some((_, _, text)) => *text = new,
             None => self.files.push((file, old, new)),

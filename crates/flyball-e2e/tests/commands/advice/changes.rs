@@ -55,7 +55,7 @@ fn only_comments_next_to_a_changed_value_are_pointed_out() {
     for (note, comment) in notes.iter().zip(["# Ignore blips.", "# 3 minutes"]) {
         let index = written.lines().position(|line| line.ends_with(comment));
         let place = format!("web.yaml:{}:", index.unwrap() + 1);
-        assert!(note.contains(&place) && note.ends_with(comment), "{note}");
+        assert!(note.contains(&place) && !note.contains(comment), "{note}");
     }
 }
 

@@ -1,8 +1,8 @@
 //! Finds the comments next to values that `flyball tune` changes. They are kept, but one such as `# 5 minutes` may be wrong afterwards.
 
-/// Each comment after a changed value or in the line above it, with its line number in the new file. `diff` is a unified diff with at
-/// least one line of context.
-pub(super) fn next_to_changes(diff: &str) -> Vec<(usize, &str)> {
+/// The line number in the new file of each comment after a changed value or above it. Its text is not printed, because it can have a
+/// password. `diff` is a unified diff with at least one line of context.
+pub(super) fn next_to_changes(diff: &str) -> Vec<usize> {
     let mut found = Vec::new();
     let mut number = 0;
     let mut above = None;
@@ -24,13 +24,12 @@ pub(super) fn next_to_changes(diff: &str) -> Vec<(usize, &str)> {
                 is_replacing = true;
             }
             "+" => {
-                let comment = text.find(" #").map(|at| (number, text[at..].trim()));
-                found.extend(comment.filter(|_| is_replacing));
+                found.extend((is_replacing && text.contains(" #")).then_some(number));
                 above = None;
                 number += 1;
             }
             " " => {
-                above = Some((number, text.trim())).filter(|(_, text)| text.starts_with('#'));
+                above = text.trim().starts_with('#').then_some(number);
                 is_replacing = false;
                 number += 1;
             }

@@ -4,6 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
+use flyball_lint::fix::difference;
 use flyball_lint::fix::valid::new_problem;
 use flyball_manifest::change::Change;
 use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
@@ -115,6 +116,16 @@ pub(super) fn manifest<'s>(source: &'s Source, hpa: &HorizontalPodAutoscaler) ->
             &source.document.value()["workloads"][workload]["hpa"]
         }
     })
+}
+
+/// The diff of a file. Lines that are added after a last line without a line break change that one, too. It can have a password, so it is left out.
+pub(super) fn printed_diff(name: &str, old: &str, new: &str) -> String {
+    let diff = difference(name, old, new);
+    let last = old.rsplit('\n').next().unwrap_or_default();
+    let pair = |text: &str| format!("\n-{text}\n\\ No newline at end of file\n+{text}");
+    let hidden = pair("(the last line)");
+    let diff = diff.replace(&(pair(last) + "\n"), &format!("{hidden}\n"));
+    diff.replace(&(pair(last) + "\r\n"), &format!("{hidden}\n"))
 }
 
 fn not_in_files() -> Delivery {

@@ -191,6 +191,18 @@ fn files_that_a_pipeline_may_share_stay() {
 }
 
 #[test]
+fn a_value_after_a_last_line_without_a_line_break_does_not_show_that_line() {
+    let repository = with_chart(&[("prod.yaml", "password: hunter2")]);
+
+    let ended = repository.flyball("tune chart --values prod.yaml --load 6000m..x2");
+
+    assert!(
+        ended.out.contains("+most: 15") && !ended.out.contains("hunter2"),
+        "{ended:?}"
+    );
+}
+
+#[test]
 fn no_diff_shows_the_lines_around_a_change() {
     let text = WEB.replace("  maxReplicas", "  # password-above\n\n  maxReplicas");
     let text = text.replace("minReplicas", "minreplicas");
