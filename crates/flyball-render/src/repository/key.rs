@@ -30,6 +30,18 @@ pub(super) struct Token {
     marker: String,
 }
 
+impl Token {
+    /// A new value for it. `500m` is a text, and must stay one: Flux and Argo CD refuse the number `1` as a variable or a parameter.
+    pub(super) fn spelling(&self, value: &Value) -> String {
+        let text = plain(value);
+        let is_number = text.parse::<f64>().is_ok();
+        match amount(&text) {
+            Some(milli) if is_number && self.marker.ends_with('m') => format!("{milli}m"),
+            _ => text,
+        }
+    }
+}
+
 /// The place that decides a field.
 #[derive(Clone, Debug)]
 pub(super) struct Key {
@@ -344,6 +356,22 @@ fn steps_to(value: &Value, marker: &str) -> Vec<Steps> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_text_does_not_become_a_number() {
+        for (marker, value, expected) in [
+            ("1009m", "1", "1000m"),
+            ("1009m", "750m", "750m"),
+            ("1009", "2", "2"),
+        ] {
+            let token = Token {
+                file: PathBuf::new(),
+                range: 0..0,
+                marker: marker.to_owned(),
+            };
+            assert_eq!(token.spelling(&value.into()), expected);
+        }
+    }
 
     #[test]
     fn only_whole_values_are_candidates() {

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use flyball_api::autoscaling;
 use flyball_api::json::text;
+use flyball_api::options::PREFIX;
 use flyball_manifest::change::Change;
 use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::origin::place_to_change;
@@ -41,6 +42,8 @@ pub struct Advice<'a> {
     pub fields: &'a BTreeMap<String, Value>,
     /// A strategic merge patch with new resources for containers; null if there are none.
     pub workload_patch: &'a Value,
+    /// All live autoscalers that are known, also those without advice.
+    pub all_autoscalers: &'a [Value],
 }
 
 /// An owner that a live object names in its labels or annotations.
@@ -95,6 +98,7 @@ impl Repository {
         check: Check<'_>,
     ) -> Result<Placed, String> {
         let releases = self.releases_of_live(advice.autoscaler)?;
+        self.check_namesakes(&releases[0], advice)?;
         let mut wanted = Vec::new();
 
         let rendered = self.rendered_or_live(&releases[0], advice.autoscaler)?;
@@ -158,7 +162,8 @@ impl Repository {
 
         let behavior = |it: &Value| hpa_spec(it)["behavior"].clone();
         let mut differs = !is_equal(&settings(&proposal[0]), &settings(autoscaler))
-            || behavior(&proposal[0]) != behavior(autoscaler);
+            || behavior(&proposal[0]) != behavior(autoscaler)
+            || options(&proposal[0]) != options(autoscaler);
         if let Ok(releases) = self.releases_of_workload(releases, workload) {
             proposal.push(rendered(&releases, workload)?);
             differs |= !is_equal(&resources(&proposal[1]), &resources(workload));
@@ -227,9 +232,17 @@ impl Repository {
             below.cloned().collect()
         };
 
-        // Argo CD does not install with Helm itself.
+        // Helm's annotation stays when Argo CD or a Kustomization takes an object over, so their marks count first.
         let is_of_helm = live["metadata"]["annotations"]["meta.helm.sh/release-name"].is_string();
-        all.retain(|it| !is_of_helm || it.owner.as_ref().is_none_or(|it| it.kind != APPLICATION));
+        match claims.first() {
+            None if is_of_helm => {
+                all.retain(|it| it.installation().is_some() && it.owner.is_none())
+            }
+            Some(claim) if claim.kind == HELM_RELEASE => {
+                all.retain(|it| it.installation().is_some());
+            }
+            _ => {}
+        }
 
         let is_claimed =
             |it: &Arc<Release>| !claims.is_empty() && it.owner.is_some() && agrees(it, &claims);
@@ -262,13 +275,15 @@ impl Repository {
             return Err(self.why_absent(live));
         };
 
-        let is_named_folder =
-            |it: &Path| !self.named.contains(&self.tree.root) && self.is_named(it);
+        // A folder that also has what its clusters deploy is the whole GitOps tree of a larger repository, and chooses nothing.
+        let is_of_named_cluster = |release: &Arc<Release>| {
+            let is_named = |it: &Release| it.folder.as_ref().map(|it| self.is_named(it));
+            is_named(release.top()) == Some(true)
+                && release.chain().any(|it| is_named(it) == Some(false))
+        };
         let clusters: BTreeSet<_> = found.iter().map(|it| &it.top().id).collect();
-        let are_named_clusters = clusters.len() == found.len()
-            && found.iter().all(|it| {
-                it.owner.is_some() && it.top().folder.as_deref().is_some_and(is_named_folder)
-            });
+        let are_named_clusters =
+            clusters.len() == found.len() && found.iter().all(is_of_named_cluster);
         if are_named_clusters || found.iter().all(|it| it.is_same_as(first)) {
             return Ok(found);
         }
@@ -440,6 +455,33 @@ impl Repository {
         ))
     }
 
+    /// Fails if a manifest without a namespace may have been applied to several.
+    fn check_namesakes(&self, release: &Release, advice: &Advice<'_>) -> Result<(), String> {
+        let own = Identity::of(advice.autoscaler);
+        let is_namesake = |other: &&Value| {
+            let it = Identity::of(other);
+            (&it.kind, &it.name) == (&own.kind, &own.name)
+                && it.namespace != own.namespace
+                && self.candidates(other).iter().any(|it| it.id == release.id)
+        };
+        let Ok(object) = self.object(release, &own) else {
+            return Ok(());
+        };
+        if !Identity::of(&object.whole()).namespace.is_empty() {
+            return Ok(());
+        }
+
+        match advice.all_autoscalers.iter().find(is_namesake) {
+            None => Ok(()),
+            Some(other) => Err(format!(
+                "{} has no namespace, and can also be the source of {}/{}; change it by hand if both may change",
+                object.location("").trim_start_matches("./"),
+                Identity::of(other).namespace,
+                own.name
+            )),
+        }
+    }
+
     fn check_rivals(&self, release: &Release, autoscaler: &Object) -> Result<(), String> {
         let target = |it: &Object| {
             (
@@ -530,6 +572,15 @@ fn settings(autoscaler: &Value) -> Value {
             .into();
     }
     json!({"spec": own})
+}
+
+/// The annotations with Flyball's options.
+fn options(autoscaler: &Value) -> Vec<(&String, &Value)> {
+    let annotations = autoscaler["metadata"]["annotations"].as_object();
+    let all = annotations.into_iter().flatten();
+    let mut own: Vec<_> = all.filter(|(name, _)| name.starts_with(PREFIX)).collect();
+    own.sort_by_key(|(name, _)| *name);
+    own
 }
 
 /// The requests and limits of CPU and memory, by the names of the containers.

@@ -19,6 +19,7 @@ use crate::installation::{Installation, Layer};
 use crate::kustomization::{Role, file_in};
 use crate::options::Texts;
 use crate::overlay::Kustomizations;
+use crate::tree::CHART;
 
 /// **Bound:** the keys that are guessed for one field.
 const GUESSES_MAX: usize = 4;
@@ -217,12 +218,35 @@ impl Repository {
         let is_only = if release.is_named {
             others.count() <= 1
         } else {
-            others.all(|it| it.is_same_as(release))
+            // An owner that only the cluster has, and that has its own values, probably has siblings in other clusters.
+            let is_inline = |it: &Layer| matches!(it, Layer::Inline(_));
+            let has_own =
+                !installation.parameters.is_empty() || installation.layers.iter().any(is_inline);
+            others.all(|it| it.is_same_as(release)) && (release.parent.is_some() || !has_own)
         };
         is_only
             && self.chart(folder).other_values().is_empty()
             && installation.files().all(|file| is_defaults(file))
             && installation.unknown_from(0).is_none()
+            && !self.has_unread_values(folder)
+    }
+
+    /// Whether a file outside all charts, which no release reads, has mostly keys of this chart's values.
+    fn has_unread_values(&self, chart: &Path) -> bool {
+        let values = |file: PathBuf| self.values(&Layer::File(file), &self.texts);
+        let defaults = values(chart.join("values.yaml"));
+
+        let is_unread = |file: &PathBuf| {
+            !self.has_objects(file)
+                && !file.ancestors().any(|it| it.join(CHART).exists())
+                && !self.releases.iter().any(|it| it.files.contains(file))
+        };
+        let real = self.manifests.iter().flat_map(|it| self.tree.inside(it));
+        real.filter(is_unread).map(values).any(|values| {
+            let keys = values.as_object().into_iter().flat_map(|it| it.keys());
+            let (known, others): (Vec<_>, Vec<_>) = keys.partition(|it| defaults.get(it).is_some());
+            !known.is_empty() && known.len() >= others.len()
+        })
     }
 
     /// Keys that charts usually have for a field, below those that the chart or the release has.

@@ -184,12 +184,11 @@ impl Repository {
     }
 
     fn describe(&self, key: &Key) -> String {
-        format!(
-            "{} in {}:{}",
-            key.name,
-            self.name(&key.token.file),
-            key.line
-        )
+        format!("{} in {}", key.name, self.line_of(key))
+    }
+
+    fn line_of(&self, key: &Key) -> String {
+        format!("{}:{}", self.name(&key.token.file), key.line)
     }
 
     /// Why a key must stay, even if its change could be proven.
@@ -207,8 +206,8 @@ impl Repository {
                 "{what} is not in the repository, and can override it"
             ));
         }
-        // Nothing shows who else is installed with the earlier files.
-        let is_earlier = release.owner.is_none() && installation.files().last() != Some(file);
+        // Without its owner, the repository does not show who else is installed with the earlier files.
+        let is_earlier = release.parent.is_none() && installation.files().last() != Some(file);
         is_earlier.then(|| "other installations can use that file".to_owned())
     }
 
@@ -278,7 +277,12 @@ impl Search<'_> {
             };
 
             if let Err(why) = self.try_edits(&own, edits) {
-                let why = reasons[group[0]].take().or(why.filter(|_| !has_chart));
+                let why = match (reasons[group[0]].take(), why.last()) {
+                    (Some(reason), Some(last)) if *last != reason => {
+                        Some(format!("{reason}; with an override, {last}"))
+                    }
+                    (reason, _) => reason.or(why.into_iter().next().filter(|_| !has_chart)),
+                };
                 return Err(self.refusal(&own[0], key, why));
             }
         }
@@ -292,7 +296,7 @@ impl Search<'_> {
         }
         let numbers = keys
             .iter()
-            .map(|(at, key)| (&key.token, plain(&fields[*at].new)));
+            .map(|(at, key)| (&key.token, key.token.spelling(&fields[*at].new)));
         let texts = self.repository.with_numbers(numbers.collect());
         self.try_texts(
             texts,
@@ -300,9 +304,9 @@ impl Search<'_> {
         )
     }
 
-    /// Goes on with the first edit that can be proven. The error is the objection to the first one.
-    fn try_edits(&mut self, fields: &[Field], edits: Vec<Edit>) -> Result<(), Option<String>> {
-        let mut first = None;
+    /// Goes on with the first edit that can be proven. The error has the objection to each one.
+    fn try_edits(&mut self, fields: &[Field], edits: Vec<Edit>) -> Result<(), Vec<String>> {
+        let mut objections = Vec::new();
         for Edit { file, text, key } in edits {
             let mut texts = self.texts.clone();
             texts.insert(file.clone(), text);
@@ -314,10 +318,10 @@ impl Search<'_> {
                     }
                     return Ok(());
                 }
-                Err(why) => first = first.or(Some(why)),
+                Err(why) => objections.push(why),
             }
         }
-        Err(first)
+        Err(objections)
     }
 
     fn try_texts(&mut self, texts: Texts, fields: Vec<Field>) -> Result<(), String> {
@@ -349,7 +353,12 @@ impl Search<'_> {
         let path = field.path();
         if let Some(key) = key {
             let why = why.as_deref().unwrap_or(ALIASES);
-            return format!("{path} comes from {}, but {why}", repository.describe(key));
+            let place = if key.name == path {
+                repository.line_of(key)
+            } else {
+                repository.describe(key)
+            };
+            return format!("{path} comes from {place}, but {why}");
         }
 
         let object = repository.object(&self.targets[0], &field.object).ok();

@@ -129,12 +129,20 @@ impl Repository {
         let has_sops = documents.iter().any(|it| it["sops"].is_object())
             || text.lines().any(|line| line.starts_with("sops_mac="));
 
+        let mut heading = text.lines().take_while(|it| it.starts_with(['#', '-']));
+        let is_generated = heading.any(|it| {
+            let comment = it.to_lowercase();
+            comment.starts_with('#') && comment.contains("do not edit")
+        });
+
         if is_template(file) {
             Some("the file is the template of a chart")
         } else if !contents.notes.is_empty() {
             Some("the file is a template")
         } else if has_sops {
             Some("SOPS has a checksum of the file; change it with `sops edit`")
+        } else if is_generated && !self.named.iter().any(|it| it == file) {
+            Some("the file says that it must not be edited; change what it is generated from")
         } else if self.is_cut_off.get().is_some() {
             Some("the repository has too many releases to compare them all")
         } else {

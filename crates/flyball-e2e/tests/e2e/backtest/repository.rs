@@ -83,29 +83,37 @@ fn deployment(namespace: &str, name: &str) -> Value {
     }})
 }
 
-/// A cluster with the objects of a case in `files/repositories/writing`.
-fn cluster_of(case: &str) -> Cluster {
-    let cluster = Cluster::plane();
-    let group = "kustomize.toolkit.fluxcd.io";
+fn definition(group: &str, kind: &str) -> Value {
+    let plural = format!("{}s", kind.to_lowercase());
     let schema = json!({"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}});
-    let definition = json!({
+    json!({
         "apiVersion": "apiextensions.k8s.io/v1",
         "kind": "CustomResourceDefinition",
-        "metadata": {"name": format!("kustomizations.{group}")},
+        "metadata": {"name": format!("{plural}.{group}")},
         "spec": {
             "group": group,
             "scope": "Namespaced",
-            "names": {"kind": "Kustomization", "plural": "kustomizations"},
+            "names": {"kind": kind, "plural": plural},
             "versions": [{"name": "v1", "served": true, "storage": true, "schema": schema}],
         },
-    });
-    cluster.apply(&definition.to_string());
+    })
+}
+
+/// A cluster with the objects of a case in `files/repositories/writing`.
+fn cluster_of(case: &str) -> Cluster {
+    cluster_with(&fs::read_to_string(folder_of(case).join("live.yaml")).unwrap())
+}
+
+fn cluster_with(objects: &str) -> Cluster {
+    let cluster = Cluster::plane();
+    cluster.apply(&definition("kustomize.toolkit.fluxcd.io", "Kustomization").to_string());
+    cluster.apply(&definition("argoproj.io", "Application").to_string());
 
     for namespace in ["flux-system", "shop", "prod"] {
         cluster.ok(&format!("create namespace {namespace}"));
         cluster.apply(&deployment(namespace, "web").to_string());
     }
-    cluster.apply(&fs::read_to_string(folder_of(case).join("live.yaml")).unwrap());
+    cluster.apply(objects);
     cluster
 }
 
@@ -216,6 +224,145 @@ fn a_named_cluster_is_the_source_and_a_copy_of_a_remote_chart_is_the_proof() {
 
         assert_eq!(texts(&repository.at("")), expected, "{ended:?}");
     }
+}
+
+const CHART: (&str, &str) = (
+    "chart/Chart.yaml",
+    "{apiVersion: v2, name: web, version: 1.0.0}",
+);
+const TRACKED: &str = "argocd.argoproj.io/tracking-id: 'web:autoscaling/HPA:shop/web'";
+const OF_HELM: &str = "meta.helm.sh/release-name: web";
+
+/// `metadata` has its other fields, each with a comma before it.
+fn autoscaler(metadata: &str) -> String {
+    format!(
+        "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {{name: web{metadata}}}\nspec:\n  \
+         scaleTargetRef: {{apiVersion: apps/v1, kind: Deployment, name: web}}\n  minReplicas: 2\n  maxReplicas: 3\n"
+    )
+}
+
+/// The autoscaler in `shop`, and an Application with this `source` if there is one.
+fn live(annotations: &str, source: Option<&str>) -> String {
+    let application = source.map(|it| {
+        format!(
+            "---\n{{apiVersion: argoproj.io/v1, kind: Application, metadata: {{name: web, namespace: shop}}, \
+             spec: {{destination: {{namespace: shop}}, source: {{{it}}}}}}}"
+        )
+    });
+    let metadata = format!(", namespace: shop, annotations: {{{annotations}}}");
+    autoscaler(&metadata) + &application.unwrap_or_default()
+}
+
+/// Each row has a file that looks right, but that other environments use, or that deploys nothing.
+#[test]
+fn a_file_stays_if_the_repository_does_not_show_all_of_its_readers() {
+    let prometheus = stuck();
+    let plain = autoscaler("");
+    let generated = format!("# Made by a script. DO NOT EDIT.\n{plain}");
+    let template = plain.replace(": 3", ": {{ .Values.most }}");
+    let chart = [
+        CHART,
+        ("chart/templates/hpa.yaml", &template),
+        ("chart/values.yaml", "most: 3\nimage: web\n"),
+    ];
+    let with_chart = |files: &[(&'static str, &'static str)]| [&chart[..], files].concat();
+    let in_both = ["shop", "prod"].map(|it| autoscaler(&format!(", namespace: {it}")));
+
+    let two_files = "path: chart, helm: {valueFiles: [../all.yaml, ../prod.yaml]}";
+    let parameter = "path: chart, helm: {parameters: [{name: image, value: prod}]}";
+    let rows = [
+        (
+            live(TRACKED, Some(two_files)),
+            with_chart(&[("all.yaml", "most: 3\n"), ("prod.yaml", "image: prod\n")]),
+            Ok("prod.yaml"),
+        ),
+        (
+            live(TRACKED, Some("path: chart")),
+            with_chart(&[]),
+            Ok("chart/values.yaml"),
+        ),
+        (
+            live(TRACKED, Some(parameter)),
+            with_chart(&[]),
+            Err("most in chart/values.yaml:1"),
+        ),
+        (
+            live(OF_HELM, None),
+            with_chart(&[("envs/staging.yaml", "image: staging\n")]),
+            Err("most in chart/values.yaml:1"),
+        ),
+        (
+            live(OF_HELM, None),
+            vec![("old/hpa.yaml", plain.as_str())],
+            Err("give --values and --release"),
+        ),
+        (
+            live(&format!("{OF_HELM}, {TRACKED}"), Some("path: web")),
+            vec![("web/hpa.yaml", plain.as_str())],
+            Ok("web/hpa.yaml"),
+        ),
+        (
+            live(TRACKED, Some("path: web")),
+            vec![("web/hpa.yaml", generated.as_str())],
+            Err("must not be edited"),
+        ),
+        (
+            in_both.join("---\n"),
+            vec![("web/hpa.yaml", plain.as_str())],
+            Err("can also be the source of prod/web"),
+        ),
+    ];
+
+    for (objects, files, expected) in rows {
+        let repository = Repository::new(&files);
+        let before = texts(&repository.at(""));
+
+        let ended = backtest(&prometheus, &cluster_with(&objects), &repository, "--write");
+
+        let mut changed = texts(&repository.at(""));
+        changed.retain(|file, text| before[file] != *text);
+        let changed: Vec<_> = changed.keys().map(String::as_str).collect();
+        assert_eq!(changed, expected.ok().as_slice(), "{objects}: {ended:?}");
+        assert!(
+            ended.out.contains(expected.unwrap_or_else(|words| words)),
+            "{objects}: {ended:?}"
+        );
+    }
+}
+
+#[test]
+fn clusters_only_change_together_if_the_named_folder_chooses_them() {
+    let prometheus = stuck();
+    let labels = ", namespace: shop, labels: {kustomize.toolkit.fluxcd.io/name: apps}";
+    let cluster = cluster_with(&autoscaler(labels));
+    let owner = "{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: apps}, \
+                 spec: {path: gitops/apps, sourceRef: {kind: GitRepository, name: flux-system}}}";
+    let repository = Repository::new(&[
+        ("gitops/apps/hpa.yaml", &autoscaler(", namespace: shop")),
+        ("gitops/clusters/eu/apps.yaml", owner),
+        ("gitops/clusters/us/apps.yaml", owner),
+    ]);
+
+    for (words, is_written) in [("--write gitops", false), ("--write gitops/clusters", true)] {
+        let ended = backtest(&prometheus, &cluster, &repository, words);
+        let text = repository.read("gitops/apps/hpa.yaml");
+        assert_eq!(text.contains("maxReplicas: 6"), is_written, "{ended:?}");
+    }
+}
+
+#[test]
+fn a_new_option_in_the_repository_is_another_setting() {
+    let case = "only-the-cluster-knows";
+    let repository = Repository::of(&format!("writing/{case}/input"));
+    let file = "apps/prod/web.yaml";
+    let head = "kind: HorizontalPodAutoscaler\nmetadata:\n";
+    let option = "  annotations: {autoscaling.flyball.dev/sync-period-seconds: '5'}\n";
+    let text = repository.read(file);
+    repository.write(file, &text.replace(head, &format!("{head}{option}")));
+
+    let ended = backtest(&stuck(), &cluster_of(case), &repository, "--with .");
+
+    assert!(ended.out.contains("shop/web"), "{ended:?}");
 }
 
 #[test]

@@ -74,10 +74,13 @@ fn total(report: &Report, services: &[&Advised<'_>]) -> String {
     let monthly = cost.before.monthly.zip(cost.after.monthly);
     let monthly = monthly
         .map(|(old, new)| format!(" A month costs {} instead of {}.", amount(new), amount(old)));
+    let all = match report.rows().len() {
+        1 => "this service".to_owned(),
+        count => format!("all {count} autoscaled services"),
+    };
     format!(
-        "On the load from {since} to {until}, these changes {verb} {:.0}% of the cost of all {} autoscaled services.{}",
+        "On the load from {since} to {until}, these changes {verb} {:.0}% of the cost of {all}.{}",
         percent.abs(),
-        report.rows().len(),
         monthly.unwrap_or_default()
     )
 }

@@ -99,12 +99,15 @@ pub(super) fn write(
     subjects: &[Subject],
 ) -> crate::Result<()> {
     let advised = report.advised(subjects);
+    let autoscalers = subjects.iter().map(Subject::objects).map(|[it, _]| it);
+    let autoscalers: Vec<_> = autoscalers.collect();
     let outcomes = advised.iter().map(|service| {
         let advice = Advice {
             autoscaler: &service.autoscaler,
             workload: &service.workload,
             fields: service.fields,
             workload_patch: &service.workload_patch,
+            all_autoscalers: &autoscalers,
         };
         Outcome {
             service,
