@@ -30,7 +30,7 @@ const AFTER_MIN: i64 = 3600;
 const CHANGES_MAX: usize = 4;
 /// A change does harm if it adds overload in this part of the time (ten minutes a week), and for at least so many seconds...
 const MORE_OVERLOAD: (f64, i64) = (0.001, 300);
-/// ...or this part of the cost without removing any overload.
+/// ...or this part of the cost without removing more overload than that.
 const MORE_COST: f64 = 0.1;
 
 /// The last change of the settings in the record.
@@ -289,7 +289,7 @@ fn harm(old: &Period, new: &Period) -> Option<String> {
             new.overload
         ))
     } else {
-        (more_cost > MORE_COST && longer >= 0)
+        (more_cost > MORE_COST && longer >= -allowed)
             .then(|| format!("{:.0}% more cost", 100.0 * more_cost))
     }
 }
@@ -473,7 +473,7 @@ mod tests {
     }
 
     #[test]
-    fn more_cost_is_only_harm_if_it_buys_nothing() {
+    fn more_cost_is_only_harm_if_it_buys_almost_nothing() {
         let week = |weight, minutes: i64| Period {
             seconds: 7 * 86_400,
             reserved: Reserved {
@@ -487,6 +487,7 @@ mod tests {
             (week(0.5, 25), None),
             (week(0.5, 50), Some("30 min longer above the request")),
             (week(1.7, 20), Some("70% more cost")),
+            (week(1.7, 16), Some("70% more cost")),
             (week(1.7, 0), None),
         ] {
             assert_eq!(harm(&week(1.0, 20), &new).as_deref(), expected);
