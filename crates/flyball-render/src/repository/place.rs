@@ -15,7 +15,7 @@ use super::fields::{Field, Identity, at, plain};
 use super::key::{Key, is_defaults};
 use super::overrides::Edit;
 use super::proof::{Check, Intent};
-use super::release::Release;
+use super::release::{Release, Source};
 use crate::options::Texts;
 
 const ALIASES: &str = "aliases or a list prevent the change there";
@@ -91,13 +91,15 @@ impl Repository {
             .collect();
         let release = targets.first().ok_or("its release no longer exists")?;
 
-        let mut fields = Vec::new();
-        for Wanted { change, .. } in group {
-            let mut own = Field::between(&change.old, &change.new);
-            if let Err(why) = self.objects(release, &self.texts) {
-                return Err(self.proposal(release, &own, &why.without_values()));
-            }
+        let fields_of = |it: &Wanted| Field::between(&it.change.old, &it.change.new);
+        if let Err(why) = self.objects(release, &self.texts) {
+            let all: Vec<_> = group.iter().flat_map(fields_of).collect();
+            return Err(self.proposal(release, &all, &why.without_values()));
+        }
 
+        let mut fields = Vec::new();
+        for wanted @ Wanted { change, .. } in group {
+            let mut own = fields_of(wanted);
             let rendered = self.object(release, &Identity::of(&change.old))?.whole();
             own.retain(|field| !field.is_in(&rendered));
             for field in &mut own {
@@ -366,6 +368,13 @@ impl Search<'_> {
             .as_ref()
             .map(|it| place_to_change(it, &path))
             .unwrap_or_default();
+        // The copy of a chart from elsewhere is gone when the user reads this.
+        let place = match (&self.targets[0].source, place.rsplit_once("/templates/")) {
+            (Source::OutsideChart(address, _), Some((_, file))) => {
+                format!("{file} of the chart {}", address.name())
+            }
+            _ => place,
+        };
         match why {
             None if object.is_some_and(|it| it.is_of_template()) => {
                 format!("no value sets {path} alone: change it in the template {place}")

@@ -64,6 +64,34 @@ fn record(services: &[(&str, &str, [Half; 2])]) -> Prometheus {
         }
     }
 
+    serve(samples)
+}
+
+/// Two days in which `prod/web` uses so little that it gets a smaller CPU request.
+fn quiet_days() -> Prometheus {
+    let mut samples = String::new();
+    let start = END - 2 * 86_400;
+    for at in (start..=END).step_by(60) {
+        let place = r#"cluster="full",namespace="prod""#;
+        for count in ["desired", "current"] {
+            let series = format!("kube_horizontalpodautoscaler_status_{count}_replicas");
+            let labels = format!(r#"{place},horizontalpodautoscaler="web""#);
+            writeln!(samples, "{series}{{{labels}}} 2 {at}").unwrap();
+        }
+
+        let seconds = f64::from(at - start);
+        let wave = (seconds * std::f64::consts::TAU / 86_400.0).sin();
+        let used = 0.06 * seconds + 250.0 * wave;
+        for letter in ['b', 'c'] {
+            let labels = format!(r#"{place},pod="web-7d9f8b6c54-x2x4{letter}",container="app""#);
+            let series = "container_cpu_usage_seconds_total";
+            writeln!(samples, "{series}{{{labels}}} {used} {at}").unwrap();
+        }
+    }
+    serve(samples)
+}
+
+fn serve(samples: String) -> Prometheus {
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join("samples"), samples + "# EOF\n").unwrap();
     let arguments = "tsdb create-blocks-from --max-block-duration=500h openmetrics samples data";
@@ -347,6 +375,30 @@ fn clusters_only_change_together_if_the_named_folder_chooses_them() {
         let ended = backtest(&prometheus, &cluster, &repository, words);
         let text = repository.read("gitops/apps/hpa.yaml");
         assert_eq!(text.contains("maxReplicas: 6"), is_written, "{ended:?}");
+    }
+}
+
+#[test]
+fn an_unproven_proposal_has_the_sizes_too() {
+    let case = "remote-chart";
+    let repository = Repository::of(&format!("writing/{case}/input"));
+    let cluster = cluster_of(case);
+    let file = "apps/prod.yaml";
+    repository.write(
+        file,
+        &(repository.read(file) + "        resources: {requests: {cpu: 500m}}\n"),
+    );
+    let prometheus = quiet_days();
+    let config = cluster.data().join("kubeconfig");
+    let words = format!(
+        "-n prod --since 47h --search-time 0s --kubeconfig {} --write",
+        config.display()
+    );
+
+    let ended = repository.run(prometheus.backtest(&words), "");
+
+    for key in ["autoscaling.maxReplicas", "resources.requests.cpu"] {
+        assert!(ended.out.contains(&format!("{key} in {file}")), "{ended:?}");
     }
 }
 

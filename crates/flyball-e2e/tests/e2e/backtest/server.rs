@@ -106,12 +106,13 @@ impl Prometheus {
             ("--search-time", "0s"),
             ("--cluster-label", "cluster=full"),
             ("--prometheus ", &format!("http://{}", self.address)),
-            ("-f ", history().join("manifests").to_str().unwrap()),
         ] {
-            let is_live = flag == "-f " && words.contains("--kubeconfig");
-            if !words.contains(flag) && !is_live {
+            if !words.contains(flag) {
                 command.args([flag.trim(), value]);
             }
+        }
+        if !words.contains("-f ") && !words.contains("--kubeconfig") {
+            command.arg("-f").arg(history().join("manifests"));
         }
         command
     }
