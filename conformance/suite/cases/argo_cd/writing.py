@@ -2,6 +2,7 @@
 API server and Prometheus are real."""
 
 import json
+import math
 import time
 
 from suite.case import Setup, case
@@ -11,8 +12,8 @@ from suite.neighbours.prometheus import PROMETHEUS, PROMETHEUS_URL, start_with
 from suite.objects import Object
 from suite.timing import await_port, until
 
-PODS = 3
-HPA = "/apis/autoscaling/v2/namespaces/shop/horizontalpodautoscalers/web"
+PODS = 2
+DAY = 86_400
 TEMPLATE = """\
 apiVersion: apps/v1
 kind: Deployment
@@ -36,18 +37,19 @@ spec:
 
 
 def application(repository: Repository, environment: str) -> Object:
-    """Each environment has its own cluster, so both have the same name and namespace."""
+    """Staging has its own cluster, with the names of production. The test environment has another namespace."""
+    name, namespace = ("web-test", "test") if environment == "test" else ("web", "shop")
     helm = {"valueFiles": [f"../values/{environment}.yaml"]}
     source = {"repoURL": f"file://{repository.folder}", "path": "chart", "targetRevision": "main", "helm": helm}
-    destination = {"server": "https://kubernetes.default.svc", "namespace": "shop"}
+    destination = {"server": "https://kubernetes.default.svc", "namespace": namespace}
     spec = {"project": "default", "source": source, "destination": destination, "syncPolicy": {"automated": {}}}
-    return {"apiVersion": "argoproj.io/v1alpha1", "kind": "Application", "metadata": {"name": "web"}, "spec": spec}
+    return {"apiVersion": "argoproj.io/v1alpha1", "kind": "Application", "metadata": {"name": name}, "spec": spec}
 
 
 def record(cluster: Cluster) -> None:
-    """The service was stuck at its maximum for three hours."""
+    """The service has used a small part of its CPU request for two days."""
     now = int(time.time())
-    seconds = range(now - 3 * 3600, now + 1, 30)
+    seconds = range(now - 2 * DAY, now + 1, 60)
 
     hpa = '{namespace="shop",horizontalpodautoscaler="web"}'
     with (cluster.folder / "samples").open("w") as file:
@@ -55,10 +57,12 @@ def record(cluster: Cluster) -> None:
             series = f"kube_horizontalpodautoscaler_status_{count}_replicas{hpa}"
             file.writelines(f"{series} {PODS} {second}\n" for second in seconds)
 
-        for letter in "bcd":
+        for letter in "bc":
             pod = f'{{namespace="shop",pod="web-7d9f8b6c54-x2x4{letter}",container="app"}}'
             series = f"container_cpu_usage_seconds_total{pod}"
-            file.writelines(f"{series} {0.75 * (second - seconds[0])} {second}\n" for second in seconds)
+            for second in seconds:
+                used = 0.06 * (second - seconds[0]) + 250 * (1 + math.sin(second * math.tau / DAY))
+                file.write(f"{series} {used} {second}\n")
         file.write("# EOF\n")
 
     promtool = cluster.programs["prometheus"].with_name("promtool")
@@ -68,34 +72,49 @@ def record(cluster: Cluster) -> None:
     await_port(9090)
 
 
+def settings(cluster: Cluster, namespace: str) -> tuple[int, str]:
+    """The live maximum and CPU request."""
+    hpa = cluster.api("GET", f"/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers/web")
+    workload = cluster.api("GET", f"/apis/apps/v1/namespaces/{namespace}/deployments/web")
+    container = workload["spec"]["template"]["spec"]["containers"][0]
+    return hpa["spec"]["maxReplicas"], container["resources"]["requests"]["cpu"]
+
+
 @case(Setup(sharing="never"), "long", neighbours=[ARGO_CD, PROMETHEUS])
 def only_the_environment_of_the_cluster_gets_the_advice(cluster: Cluster) -> None:
     record(cluster)
     cluster.create_namespace("shop")
+    cluster.create_namespace("test")
 
     repository = Repository(cluster.folder / "gitops")
     (repository.folder / "chart/templates").mkdir(parents=True)
     (repository.folder / "chart/templates/all.yaml").write_text(TEMPLATE)
-    values = {"most": PODS, "resources": {"requests": {"cpu": "500m", "memory": "512Mi"}}}
+    values = {"most": 3, "resources": {"requests": {"cpu": "500m", "memory": "512Mi"}}}
     files: dict[str, object] = {"chart/Chart.yaml": {"apiVersion": "v2", "name": "web", "version": "1.0.0"}}
-    for environment in ("prod", "staging"):
+    for environment in ("prod", "staging", "test"):
         files[f"values/{environment}.yaml"] = values
         files[f"{environment}/web.yaml"] = application(repository, environment)
     repository.commit(files)
 
-    cluster.api("POST", APPLICATIONS, application(repository, "prod"))
-    until("the first sync", lambda: cluster.api("GET", HPA), 300)
+    for environment in ("prod", "test"):
+        cluster.api("POST", APPLICATIONS, application(repository, environment))
+    until("the first syncs", lambda: settings(cluster, "shop") == settings(cluster, "test") == (3, "500m"), 300)
 
-    command = ["flyball", "backtest", "-A", "--since=3h", f"--prometheus={PROMETHEUS_URL}"]
-    advice = json.loads(cluster.tool(*command, "-ojson"))["autoscalers"][0]
+    command = ["flyball", "backtest", "-A", "--since=47h", "--search-time=0s", f"--prometheus={PROMETHEUS_URL}"]
+    rows = json.loads(cluster.tool(*command, "-ojson"))["autoscalers"]
+    advice = next(row for row in rows if row["namespace"] == "shop")
+    advised = (advice["fields"]["spec.maxReplicas"], advice["request"]["to"])
+    assert advised[0] > 3 and advised[1] != "500m", advice
+
     print(cluster.tool(*command, "--write", repository.folder))
     assert repository.git("status", "--short") == "M values/prod.yaml"
     assert "already has the advice" in cluster.tool(*command, "--write", repository.folder)
 
-    repository.commit({})
+    revision = repository.commit({})
     refresh = {"metadata": {"annotations": {"argocd.argoproj.io/refresh": "normal"}}}
-    cluster.api("PATCH", f"{APPLICATIONS}/web", refresh)
+    for name in ("web", "web-test"):
+        cluster.api("PATCH", f"{APPLICATIONS}/{name}", refresh)
 
-    advised = advice["fields"]["spec.maxReplicas"]
-    assert advised > PODS, advice
-    until("the advised maximum", lambda: cluster.api("GET", HPA)["spec"]["maxReplicas"] == advised, 300)
+    until("the advised values", lambda: settings(cluster, "shop") == advised, 300)
+    until("the new revision", lambda: revision in str(cluster.api("GET", f"{APPLICATIONS}/web-test")["status"]), 300)
+    assert settings(cluster, "test") == (3, "500m")
