@@ -149,12 +149,16 @@ test('those in trouble come first, unknown values are gaps, and a simulation sta
     await more(page)
     // The sync period is the time between decisions, so there must be some.
     await page.locator('.log tbody tr').nth(2).waitFor()
+    const made = page.waitForResponse(/live\/scenario/)
     await page.getByRole('button', { name: 'Try other settings' }).click()
+    // A busy machine prolongs that time. The tests of `live.rs` have the exact period.
+    const [, period] = /syncPeriod: \W?(\d+)s/.exec(await (await made).text()) ?? []
+    assert(Number(period) >= 2, period)
     await page.locator('#scenario').waitFor()
     await answered(page)
     for (const [control, value] of [
       ['replicas', '3'],
-      ['period', '2'],
+      ['period', period],
     ]) {
       await page.waitForFunction(
         ([id, wanted]) => /** @type {any} */ (document.getElementById(id ?? ''))?.value === wanted,
