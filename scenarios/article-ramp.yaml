@@ -1,4 +1,4 @@
-# The scenario with which the panel opens: demand triples within five minutes.
+# The scenario with which the web UI opens: demand triples within five minutes.
 description: Demand triples within five minutes. The autoscaler only reacts once the load is 10% above the target.
 duration: 10m
 controller: {}
