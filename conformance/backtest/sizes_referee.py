@@ -3,7 +3,8 @@
 
 The judge is a model of the HPA that shares no code with the simulator. A result does *harm* if it leaves over 5% more
 pods missing for the load above the requests, and over one for 10,000 that run. The saving is that of the requested CPU
-and memory. Exits with 1 if no minimum is lowered, or if over 3% of the results with new sizes do harm.
+and memory. Exits with 1 if no minimum is lowered, if over 3% of the lower minimums do harm, or if one does together
+with a smaller request.
 """
 
 from __future__ import annotations
@@ -282,8 +283,9 @@ def main() -> None:
         added = max(after.minutes - before.minutes for after, before in pairs)
         print(f"{kind:18} {len(pairs):6} {saving:14.0%} {harmed:7} {added:19.0f}")
 
-    sized = table["new sizes"]
-    sys.exit(not table["a lower minimum"] or sum(after.harms(before) for after, before in sized) > 0.03 * len(sized))
+    lowered = table["a lower minimum"]
+    alone, together = (sum(after.harms(before) for after, before in it) for it in (lowered, table["both"]))
+    sys.exit(not lowered or alone > 0.03 * len(lowered) or together > 0)
 
 
 if __name__ == "__main__":
