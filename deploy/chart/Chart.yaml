@@ -2,8 +2,8 @@ apiVersion: v2
 name: flyball
 description: A Horizontal Pod Autoscaler that decides as Kubernetes does, and says why.
 type: application
-version: 0.8.0
-appVersion: 0.8.0
+version: 0.9.0
+appVersion: 0.9.0
 # "-0" lets the versions of vendors pass, such as 1.34.1-gke.1000.
 kubeVersion: ">=1.31.0-0"
 keywords: [autoscaling, hpa]

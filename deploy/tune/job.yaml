@@ -12,7 +12,7 @@ spec:
       restartPolicy: Never
       containers:
       - name: tune
-        image: example/flyball:0.8.0 # yours, with the flyball binary as its entrypoint
+        image: example/flyball:0.9.0 # yours, with the flyball binary as its entrypoint
         # The number of parts must be the same as `completions`.
         args: [tune, /scenario/scenario.yaml, --runs=10000000, --part=$(JOB_COMPLETION_INDEX)/4]
         resources:

@@ -16,7 +16,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 spec:
   maxUnavailable: 1
@@ -35,7 +35,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -46,7 +46,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 rules:
 # Finds the autoscalers. Twins need it, too: two autoscalers never act on one target.
@@ -103,7 +103,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -120,7 +120,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -137,7 +137,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -157,7 +157,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 rules:
 # Creates the Lease for the leader election. RBAC cannot restrict this to one name.
@@ -179,7 +179,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -199,7 +199,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 spec:
   # A replica that waits for its turn has metrics, too.
@@ -222,7 +222,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 spec:
   replicas: 2
@@ -238,7 +238,7 @@ spec:
         app.kubernetes.io/name: flyball
         app.kubernetes.io/instance: flyball
         app.kubernetes.io/component: controller
-        app.kubernetes.io/version: "0.8.0"
+        app.kubernetes.io/version: "0.9.0"
         app.kubernetes.io/part-of: flyball
     spec:
       serviceAccountName: flyball
@@ -252,7 +252,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: controller
-          image: "flyball:0.8.0"
+          image: "flyball:0.9.0"
           imagePullPolicy: IfNotPresent
           args:
             - controller
@@ -318,7 +318,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 spec:
   priorityLevelConfiguration:
@@ -348,7 +348,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 spec:
   failurePolicy: Fail
@@ -415,7 +415,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 spec:
   policyName: flyball-wake-flyball

@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 value: 1000000000
 description: Autoscalers depend on Flyball, so the pods that they add must not preempt it.
@@ -30,7 +30,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 spec:
   maxUnavailable: 1
@@ -49,7 +49,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -60,7 +60,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 rules:
 # Finds the autoscalers. Twins need it, too: two autoscalers never act on one target.
@@ -117,7 +117,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -134,7 +134,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -151,7 +151,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -171,7 +171,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 rules:
 # Creates the Lease for the leader election. RBAC cannot restrict this to one name.
@@ -193,7 +193,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -213,7 +213,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 spec:
   # A replica that waits for its turn has metrics, too.
@@ -236,7 +236,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 spec:
   replicas: 2
@@ -252,7 +252,7 @@ spec:
         app.kubernetes.io/name: flyball
         app.kubernetes.io/instance: flyball
         app.kubernetes.io/component: controller
-        app.kubernetes.io/version: "0.8.0"
+        app.kubernetes.io/version: "0.9.0"
         app.kubernetes.io/part-of: flyball
     spec:
       serviceAccountName: flyball
@@ -267,7 +267,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: controller
-          image: "flyball:0.8.0"
+          image: "flyball:0.9.0"
           imagePullPolicy: IfNotPresent
           args:
             - controller
@@ -335,7 +335,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 spec:
   priorityLevelConfiguration:

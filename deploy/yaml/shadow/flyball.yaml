@@ -16,7 +16,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -27,7 +27,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 rules:
 # Finds the autoscalers. Twins need it, too: two autoscalers never act on one target.
@@ -72,7 +72,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -89,7 +89,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -106,7 +106,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -126,7 +126,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 spec:
   # A replica that waits for its turn has metrics, too.
@@ -149,7 +149,7 @@ metadata:
     app.kubernetes.io/name: flyball
     app.kubernetes.io/instance: flyball
     app.kubernetes.io/component: controller
-    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/version: "0.9.0"
     app.kubernetes.io/part-of: flyball
 spec:
   replicas: 1
@@ -165,7 +165,7 @@ spec:
         app.kubernetes.io/name: flyball
         app.kubernetes.io/instance: flyball
         app.kubernetes.io/component: controller
-        app.kubernetes.io/version: "0.8.0"
+        app.kubernetes.io/version: "0.9.0"
         app.kubernetes.io/part-of: flyball
     spec:
       serviceAccountName: flyball
@@ -179,7 +179,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: controller
-          image: "flyball:0.8.0"
+          image: "flyball:0.9.0"
           imagePullPolicy: IfNotPresent
           args:
             - controller
