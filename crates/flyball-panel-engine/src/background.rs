@@ -3,9 +3,9 @@
 use flyball_api::InputError;
 use flyball_manifest::objects::Object;
 use flyball_sim::scenario::load_argument::Wish;
-use flyball_sim::scenario::load_facts::LoadFacts;
 use flyball_sim::scenario::read::Document;
 use flyball_sim::scenario::unit::Seconds;
+use flyball_sim::tune::load_facts::LoadFacts;
 use serde::Deserialize as _;
 
 /// The longest run in a chart.

@@ -14,7 +14,6 @@ pub(crate) mod csv;
 pub mod fit;
 pub mod keda;
 pub mod load_argument;
-pub mod load_facts;
 pub mod measured_cpu;
 mod metric;
 mod model;

@@ -30,6 +30,7 @@ pub mod cells;
 pub mod error;
 pub mod full_search;
 mod knob;
+pub mod load_facts;
 mod seeds;
 pub mod selection;
 pub mod study;

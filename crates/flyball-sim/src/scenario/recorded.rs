@@ -57,7 +57,7 @@ pub(super) fn pod_amounts(workload: &Value, name: &str) -> PodAmounts {
 }
 
 /// Returns what the file with the CPU load shows about the pods, or else the first file.
-pub(super) fn main_recorded_pods(wishes: &[Wish]) -> Option<Arc<RecordedPods>> {
+pub(crate) fn main_recorded_pods(wishes: &[Wish]) -> Option<Arc<RecordedPods>> {
     let files = wishes.iter().filter(|wish| wish.note.is_some());
     let main_file = files.min_by_key(|wish| wish.metric.as_deref() != Some("cpu"));
     main_file?.pods.clone()

@@ -9,12 +9,12 @@ use flyball_sim::loads::{FORMATS, Meaning, Reading};
 use flyball_sim::scenario::load_argument::arrivals::QueueArgument;
 use flyball_sim::scenario::load_argument::doubts::{LoadDoubts, UnitDoubt};
 use flyball_sim::scenario::load_argument::{self, Wish, WishError, Wishes};
-use flyball_sim::scenario::load_facts::LoadFacts;
 use flyball_sim::scenario::read::Document;
 use flyball_sim::scenario::recorded::recorded_pods;
 use flyball_sim::scenario::resolution::set_metric_resolution;
 use flyball_sim::scenario::unit::Seconds;
 use flyball_sim::scenario::workers::GivenWorkers;
+use flyball_sim::tune::load_facts::LoadFacts;
 use serde_json::Value;
 
 use super::JobArgs;

@@ -10,11 +10,11 @@ use flyball_sim::engine::figures::old_targets::OldTargets;
 use flyball_sim::scenario::Scenario;
 use flyball_sim::scenario::assumptions::Assumption;
 use flyball_sim::scenario::load_argument::Wish;
-use flyball_sim::scenario::load_facts::LoadFacts;
 use flyball_sim::scenario::of_manifests::problems::placed;
 use flyball_sim::scenario::read::{Document, Refused};
 use flyball_sim::sweep::variants::Variants;
 use flyball_sim::tune::error::TuneError;
+use flyball_sim::tune::load_facts::LoadFacts;
 use serde_json::Value;
 
 use super::annotations::{self, Tried};

@@ -5,16 +5,16 @@ use std::sync::Arc;
 
 use flyball_manifest::objects::Object;
 
-use super::fit::RecordingFit;
-use super::load_argument::Wish;
-use super::load_argument::doubts::UnitDoubt;
-use super::measured_cpu::MeasuredCpu;
-use super::read::Document;
-use super::recorded::main_recorded_pods;
 use crate::engine::figures::measured_cpu::was_at_limit;
 use crate::engine::figures::yardstick::Yardstick;
 use crate::engine::world::World;
 use crate::loads::replicas::RecordedPods;
+use crate::scenario::fit::RecordingFit;
+use crate::scenario::load_argument::Wish;
+use crate::scenario::load_argument::doubts::UnitDoubt;
+use crate::scenario::measured_cpu::MeasuredCpu;
+use crate::scenario::read::Document;
+use crate::scenario::recorded::main_recorded_pods;
 use crate::tune::study::start::Start;
 
 /// By default, the loads are assumed, and nothing is known.
