@@ -40,7 +40,8 @@ pub struct DeadTime {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Part {
     /// Its name.
-    pub part: &'static str,
+    #[serde(rename = "part")]
+    pub name: &'static str,
     /// What happens in it.
     #[serde(skip)]
     what: &'static str,
@@ -107,9 +108,9 @@ impl DeadTime {
         ];
         let parts: Vec<_> = parts
             .into_iter()
-            .filter_map(|(part, what, took)| {
+            .filter_map(|(name, what, took)| {
                 let took = took?;
-                Some(Part { part, what, took })
+                Some(Part { name, what, took })
             })
             .collect();
 
@@ -118,7 +119,7 @@ impl DeadTime {
         let whole = of(|start| start.ready - start.created)?;
         let before = parts
             .iter()
-            .filter(|part| matches!(part.part, "metrics" | "sync"));
+            .filter(|part| matches!(part.name, "metrics" | "sync"));
         let total = before.fold(whole, |sum, part| sum.plus(part.took));
 
         let first = starts.iter().filter_map(|start| {
@@ -131,7 +132,7 @@ impl DeadTime {
         Some(Self {
             starts: starts.len(),
             total,
-            longest: longest.part,
+            longest: longest.name,
             first_metric: Took::new(first),
             startup: Start::quantiles(&starts)?,
             parts,
@@ -214,8 +215,8 @@ pub(crate) fn section(out: &mut String, dead: Option<&DeadTime>, screen: Screen)
     });
     let times: Vec<_> = times.collect();
     let width = times.iter().map(String::len).max().unwrap_or(0);
-    for (Part { part, what, .. }, time) in dead.parts.iter().zip(times) {
-        out.push_str(&screen.line(&format!("  {part:10}  {time:width$}  "), what));
+    for (Part { name, what, .. }, time) in dead.parts.iter().zip(times) {
+        out.push_str(&screen.line(&format!("  {name:10}  {time:width$}  "), what));
     }
 
     let text = format!(
@@ -289,7 +290,7 @@ mod tests {
         let dead = measured(&three()).unwrap();
         let parts = dead.parts.iter();
         let parts: Vec<_> = parts
-            .map(|one| (one.part, one.took.median_seconds, one.took.slowest_seconds))
+            .map(|one| (one.name, one.took.median_seconds, one.took.slowest_seconds))
             .collect();
         let wanted = [
             ("sync", 7, 15),
@@ -371,7 +372,7 @@ mod tests {
         let figures = [figure("a", 990), figure("c", 297)];
         objects.push(json!({"kind": "PodMetricsList", "items": figures}));
         let dead = measured(&objects).unwrap();
-        assert_eq!(dead.parts[0].part, "metrics");
+        assert_eq!(dead.parts[0].name, "metrics");
         assert_eq!(dead.parts[0].took.median_seconds, 10);
         assert_eq!(dead.first_metric.map(|one| one.median_seconds), Some(82));
     }

@@ -260,7 +260,7 @@ impl<'q> Today<'q> {
         goal.yardstick = self.yardstick();
         goal.seeds = SEEDS;
         goal.start = self.loads.start;
-        goal.set_manifest(manifest.unwrap_or(&self.manifests()["hpa"]));
+        goal.set_manifest(manifest.unwrap_or_else(|| &self.manifests()["hpa"]));
         goal
     }
 

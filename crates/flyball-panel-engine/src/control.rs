@@ -408,7 +408,7 @@ pub(crate) fn settings(scenario: &Value) -> BTreeMap<String, Setting> {
     }
 
     for target in Target::all(scenario).into_iter().flatten() {
-        settings.entry(target.control).or_insert(Setting {
+        settings.entry(target.control).or_insert_with(|| Setting {
             value: target.value.into(),
             is_set: true,
             problem: None,

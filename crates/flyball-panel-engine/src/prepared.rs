@@ -76,12 +76,12 @@ impl Prepared {
             .objects
             .is_empty()
             .then(|| document.text());
-        let world = world(&document).map_err(|problems| match &text {
-            Some(text) => in_scenario(text, problems),
-            None => {
-                let place = |it| placed(&pasted.background.objects, document.value(), it).1;
-                problems.iter().map(place).collect()
+        let world = world(&document).map_err(|problems| {
+            if let Some(text) = &text {
+                return in_scenario(text, problems);
             }
+            let place = |it| placed(&pasted.background.objects, document.value(), it).1;
+            problems.iter().map(place).collect()
         });
         Ok(Self {
             text,

@@ -43,9 +43,9 @@ pub struct Cell {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Reason {
-    /// The sentence.
     #[expect(dead_code, reason = "it is for people, and each entry must have it")]
-    pub reason: String,
+    #[serde(rename = "reason")]
+    pub sentence: String,
     /// The outcomes it applies to.
     pub outcomes: Vec<String>,
     /// The verbs it applies to; an empty list means all.

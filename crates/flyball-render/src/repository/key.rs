@@ -103,11 +103,8 @@ impl Repository {
             let is_known = key.layer.is_some() || release.installation().is_none();
             let has = |word: &&str| name.contains(*word);
             is_known
-                && words
-                    .iter()
-                    .filter(|it| own.contains(**it))
-                    .all(|it| has(&it))
-                && (!own.ends_with(".cpu") || has(&"cpu"))
+                && words.iter().filter(|it| own.contains(**it)).all(has)
+                && (own.rsplit('.').next() != Some("cpu") || has(&"cpu"))
                 && (!is_target || ["target", "util", "threshold", "value"].iter().any(has))
         };
         let keys = tokens.iter().map(|token| self.key(token, &marked, &texts));

@@ -24,6 +24,7 @@ use super::release::{Release, Source};
 use super::roots::marks;
 use crate::cluster::{is_autoscaler, listed};
 use crate::gitops::list;
+use crate::installation::Installation;
 use crate::values::Values;
 
 /// **Bound:** the owners of a live object that are followed. They can form a loop.
@@ -224,7 +225,10 @@ impl Repository {
             self.named_releases()
         } else {
             let is_below = |release: &Release| {
-                let files = release.installation().into_iter().flat_map(|it| it.files());
+                let files = release
+                    .installation()
+                    .into_iter()
+                    .flat_map(Installation::files);
                 let mut own = release.chain().flat_map(|it| &it.folder).chain(files);
                 !is_narrowed || own.any(|it| self.is_named(it))
             };
@@ -236,7 +240,7 @@ impl Repository {
         let is_of_helm = live["metadata"]["annotations"]["meta.helm.sh/release-name"].is_string();
         match claims.first() {
             None if is_of_helm => {
-                all.retain(|it| it.installation().is_some() && it.owner.is_none())
+                all.retain(|it| it.installation().is_some() && it.owner.is_none());
             }
             Some(claim) if claim.kind == HELM_RELEASE => {
                 all.retain(|it| it.installation().is_some());

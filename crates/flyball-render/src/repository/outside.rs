@@ -56,7 +56,9 @@ impl Address {
                 Self::new(url.into(), name, &source["spec"]["ref"]["tag"])
             }
             _ => {
-                let name = chart["chart"].as_str().or(reference["name"].as_str());
+                let name = chart["chart"]
+                    .as_str()
+                    .or_else(|| reference["name"].as_str());
                 Self::new(String::new(), name.unwrap_or_default(), &Value::Null)
             }
         }
@@ -98,8 +100,10 @@ fn last_step(path: &str) -> &str {
 
 impl ChartCopy {
     fn new(folder: &Path, download: Option<PrivateFolder>) -> Result<Self, NotRendered> {
-        let mut options = Options::default();
-        options.repository = Some(folder.to_owned());
+        let options = Options {
+            repository: Some(folder.to_owned()),
+            ..Options::default()
+        };
         Ok(Self {
             tree: Tree::new(folder, &options).map_err(|error| unusable(&error))?,
             _download: download,

@@ -170,7 +170,9 @@ impl Repository {
             patterns = vec![wildcards(path)];
         }
 
-        let found = patterns.iter().flat_map(|it| matching(&self.tree.root, it));
+        let found = patterns
+            .iter()
+            .filter_map(|it| matching(&self.tree.root, it));
         let shared = found
             .flatten()
             .filter(|folder| is_repeated || self.tree.root.join(folder).join(CHART).exists());
@@ -312,7 +314,7 @@ impl Repository {
         let installation =
             Installation::of_flux(object, folder.as_deref(), &self.tree, &mut values_from);
 
-        let reference = spec.get("chartRef").unwrap_or(&chart["sourceRef"]);
+        let reference = spec.get("chartRef").unwrap_or_else(|| &chart["sourceRef"]);
         let source = self.referenced(reference, release, texts, &mut BTreeSet::new());
         let address = Address::of_flux(chart, reference, &source.unwrap_or_default());
 

@@ -283,7 +283,7 @@ impl Search<'_> {
                     (Some(reason), Some(last)) if *last != reason => {
                         Some(format!("{reason}; with an override, {last}"))
                     }
-                    (reason, _) => reason.or(why.into_iter().next().filter(|_| !has_chart)),
+                    (reason, _) => reason.or_else(|| why.into_iter().next().filter(|_| !has_chart)),
                 };
                 return Err(self.refusal(&own[0], key, why));
             }

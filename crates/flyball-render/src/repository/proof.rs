@@ -353,8 +353,9 @@ fn without_values(object: &Object) -> Value {
         for (name, value) in spec.and_then(Value::as_object_mut).into_iter().flatten() {
             match (name.as_str(), value) {
                 ("sources", Value::Array(all)) => {
-                    all.iter_mut()
-                        .for_each(|it| remove(it, &["helm", "kustomize"]));
+                    for source in all {
+                        remove(source, &["helm", "kustomize"]);
+                    }
                 }
                 ("source", one) => remove(one, &["helm", "kustomize"]),
                 _ => {}

@@ -150,7 +150,9 @@ impl Repository {
                 let all = Kustomizations::deployed(folder, added, tree, options);
                 let mut objects = all.overlay(folder).objects(options)?;
                 if let Some(variables) = variables {
-                    objects.iter_mut().for_each(|it| variables.put_into(it));
+                    for object in &mut objects {
+                        variables.put_into(object);
+                    }
                 }
                 objects
             }

@@ -158,8 +158,8 @@ impl Repository {
                     && (self.written([file], &Texts::new()).iter())
                         .any(|it| it.kind == kind && it.name() == name)
             };
-            let real = self.manifests.iter().flat_map(|it| self.tree.inside(it));
-            real.filter(has_it).collect()
+            let inside = self.manifests.iter().flat_map(|it| self.tree.inside(it));
+            inside.filter(has_it).collect()
         });
 
         let mut folders = release.chain().skip(1).filter_map(|it| it.folder.as_ref());

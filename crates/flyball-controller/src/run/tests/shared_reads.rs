@@ -39,7 +39,7 @@ impl Day {
         };
         (0..WORKLOADS).for_each(|app| cluster.state().create(app));
         let registry = Registry::new();
-        let controller = start(&cluster, &clock, config.clone().into(), &registry);
+        let controller = start(&cluster, &clock, config.clone(), &registry);
         Self {
             cluster,
             clock,

@@ -152,7 +152,7 @@ impl UnusedPeriod {
         };
 
         let global = parse_duration(text(&scenario["controller"]["syncPeriod"]));
-        let global = global.map_or(Controller::default().sync_period, Span);
+        let global = global.map_or_else(|| Controller::default().sync_period, Span);
         format!(
             "the sync period of {name} is left out, and it syncs every {} s, because {why}",
             global.whole_seconds()

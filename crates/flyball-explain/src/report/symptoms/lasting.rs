@@ -14,6 +14,7 @@ use crate::evidence::usage::{self, AtLimit};
 use crate::input::rescales::{LATELY, OFTEN, Why};
 use crate::report::trouble::events;
 use crate::report::trouble::subject::Subject;
+use crate::view::MetricView;
 
 /// A symptom lasts if it has been there for longer than a pod may take to start.
 const LASTS: Span = START_MAX;
@@ -47,9 +48,9 @@ impl Lasting {
 /// For how long pods that had started have failed a probe each minute, if some don't serve because of that.
 fn failing_probes(subject: &Subject<'_>) -> Option<Span> {
     let symptoms = &subject.symptoms;
-    let lost = symptoms.unready.iter().filter(|pod| pod.has_served);
-    let lost: Vec<_> = lost.map(|pod| pod.name).collect();
-    let affected = symptoms.among_pods(lost.iter().chain(&symptoms.just_recovered));
+    let lost_pods = symptoms.unready.iter().filter(|pod| pod.has_served);
+    let lost_pods: Vec<_> = lost_pods.map(|pod| pod.name).collect();
+    let affected = symptoms.among_pods(lost_pods.iter().chain(&symptoms.just_recovered));
     if affected.share() < LOSS_MIN {
         return None;
     }
@@ -66,7 +67,7 @@ fn failing_probes(subject: &Subject<'_>) -> Option<Span> {
             let Some((first, last)) = event.first_age.zip(event.age) else {
                 continue;
             };
-            let is_after_start = lost.contains(&name) || running.0 - last.0 > start.0;
+            let is_after_start = lost_pods.contains(&name) || running.0 - last.0 > start.0;
             if event.reason == "Unhealthy" && last <= REPORTED_WITHIN && is_after_start {
                 // Two failures that are far apart are one event, too.
                 let times = event.count as u64;
@@ -124,7 +125,7 @@ fn stays_throttled(subject: &Subject<'_>) -> bool {
 fn stays_above_target(subject: &Subject<'_>) -> bool {
     let status = &subject.status;
     let winner = subject.present.winner();
-    let Some(ratio) = winner.and_then(|metric| metric.ratio_above_target()) else {
+    let Some(ratio) = winner.and_then(MetricView::ratio_above_target) else {
         return false;
     };
 
