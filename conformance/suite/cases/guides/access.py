@@ -21,6 +21,7 @@ OPTIONAL_KINDS = [
     ("autoscaling.k8s.io", "VerticalPodAutoscaler", "v1"),
 ]
 APISERVICES = "/apis/apiregistration.k8s.io/v1/apiservices"
+CONTROLLER_PODS = "/api/v1/namespaces/kube-system/pods?labelSelector=component%3Dkube-controller-manager"
 
 
 def prepare(cluster: Cluster) -> Subjects[Cluster]:
@@ -88,7 +89,7 @@ def the_role_allows_all_that_the_cli_reads_and_no_write(cluster: Cluster) -> Non
 
     # Only a ClusterRoleBinding can allow these.
     refused = refused_paths(cluster)
-    assert refused and all(path.startswith(APISERVICES) for path in refused), refused
+    assert refused and all(path.startswith((APISERVICES, CONTROLLER_PODS)) for path in refused), refused
 
     cluster.shell(block("permissions.md", "All namespaces"))
     until("the ClusterRoleBinding", lambda: jane_may(cluster, "list pods -A"))
