@@ -1,6 +1,7 @@
 //! The advice of a report with the live objects that it is for, so that it can be written into their sources.
 
 use flyball_sim::tune::study::Fields;
+use flyball_sim::tune::study::sizes::Sizes;
 use flyball_workloads::object::text;
 use serde_json::Value;
 
@@ -67,7 +68,7 @@ impl Report {
                 autoscaler,
                 workload,
                 fields: &row.fields,
-                workload_patch: sizes.and_then(|it| it.workload_patch()).unwrap_or_default(),
+                workload_patch: sizes.and_then(Sizes::workload_patch).unwrap_or_default(),
                 gain: crate::output::gain_of(row).unwrap_or_default(),
                 checks: sizes.map(|it| it.checks.clone()).unwrap_or_default(),
                 row,

@@ -271,7 +271,7 @@ mod tests {
         matrix.count("GET", "/api/v1/pods", 200);
         assert!(!matrix.holes().is_empty());
         matrix.reasons.push(Reason {
-            reason: String::new(),
+            sentence: String::new(),
             outcomes: Vec::new(),
             verbs: Vec::new(),
             resources: vec!["pods".to_owned()],

@@ -474,11 +474,9 @@ fn a_change_is_measured_on_the_same_load_and_harm_comes_first() {
                 &format!("/past_change/with_{with}_settings/reserved/pods"),
             )
         };
-        assert_eq!(
-            ["old", "new"].map(|it| pods(it).round()),
-            expected,
-            "{name}"
-        );
+        for (with, expected) in ["old", "new"].into_iter().zip(expected) {
+            assert!((pods(with) - expected).abs() < 0.5, "{name}, {with}");
+        }
     }
     // 15 pods instead of 20.
     assert!(

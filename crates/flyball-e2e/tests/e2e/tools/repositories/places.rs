@@ -72,9 +72,9 @@ fn each_layout_gets_its_change_in_the_right_place_or_a_refusal() {
         let [repository, wanted] =
             [(); 2].map(|()| Repository::of(&format!("writing/{name}/input")));
         let expected = texts(&case.join("expected"));
-        expected
-            .iter()
-            .for_each(|(file, text)| wanted.write(file, text));
+        for (file, text) in &expected {
+            wanted.write(file, text);
+        }
         repository.write("../week.csv", &quiet_week());
 
         let ended = repository.flyball(command);
