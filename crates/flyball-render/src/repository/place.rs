@@ -47,7 +47,7 @@ pub struct PlacedField {
     pub old: Value,
     /// Its value now.
     pub new: Value,
-    /// As the user would write it.
+    /// From the root of the repository, as in a pull request.
     pub file: String,
     /// Such as `autoscaling.maxReplicas`.
     pub key: String,
@@ -341,11 +341,14 @@ impl Search<'_> {
     }
 
     fn record(&mut self, field: &Field, file: &Path, key: String) {
+        let file = file
+            .strip_prefix(&self.repository.tree.root)
+            .unwrap_or(file);
         self.placed.push(PlacedField {
             path: field.path(),
             old: field.old.clone(),
             new: field.new.clone(),
-            file: self.repository.name(file),
+            file: file.display().to_string(),
             key,
         });
     }

@@ -189,7 +189,7 @@ fn the_live_owner_chooses_the_environment_and_a_second_run_changes_nothing() {
         "| 3 | 6 | `apps/prod/web.yaml` |",
         "already has the advice for `shop/web`",
     ] {
-        let ended = run("--write");
+        let ended = run(&format!("--write {}", repository.at("").display()));
         assert!(ended.code == 0 && ended.out.contains(words), "{ended:?}");
         assert_eq!(texts(&repository.at("")), expected);
     }
