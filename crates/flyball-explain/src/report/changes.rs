@@ -57,12 +57,14 @@ struct Scaling<'a> {
 impl<'a> Changes<'a> {
     pub(crate) fn of(subject: &Subject<'a>) -> Self {
         let mut all = scalings(subject);
-        all.extend(others(subject, all.is_empty()));
+        let others = others(subject, all.is_empty());
+        all.extend(others.into_iter().filter(|it| is_observed(subject, it.age)));
         all.extend(Rollout::all(subject).into_iter().map(|rollout| Change {
             age: Some(rollout.age),
             what: What::Rollout(rollout),
         }));
-        all.extend(first_failure(subject).map(|age| Change {
+        let failure = first_failure(subject).filter(|age| is_observed(subject, Some(*age)));
+        all.extend(failure.map(|age| Change {
             age: Some(age),
             what: What::FirstFailure,
         }));
@@ -160,6 +162,11 @@ impl<'a> Change<'a> {
     }
 }
 
+/// The newest time in a file stands for the present, however long ago it really was.
+fn is_observed(subject: &Subject<'_>, age: Option<Span>) -> bool {
+    subject.case.bundle.is_collected() || age > Some(Span(0))
+}
+
 const FOREIGN: &str = ", not by the HPA";
 
 /// The HPA, KEDA and the Deployment can each have an event for the same one.
@@ -240,7 +247,8 @@ fn others<'a>(subject: &Subject<'a>, lacks_events: bool) -> Vec<Change<'a>> {
         all.extend(age.is_some().then_some(Change { age, what }));
     };
 
-    if lacks_events {
+    // An HPA alone has no time that is close to the present.
+    if lacks_events && subject.case.bundle.is_collected() {
         let scaled = subject.age(&subject.raw["status"]["lastScaleTime"]);
         add(scaled, "last scaled by the HPA");
     }
