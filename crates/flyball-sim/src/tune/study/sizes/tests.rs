@@ -461,6 +461,39 @@ fn a_lower_target_can_replace_the_reserve_if_starts_are_recorded() {
 }
 
 #[test]
+fn a_maximum_that_is_rounded_up_does_not_pay_for_slower_scale_ups() {
+    // With twice the load, the long step is just above today's maximum, and just below the new one.
+    let case = Case::idle().changed(|it| {
+        it.set_pods(24, 30);
+        it.days = 7;
+        it.app()["resources"]["requests"]["cpu"] = "500m".into();
+        it.keep.push("spec.minReplicas".to_owned());
+
+        let day = |day: i32| {
+            [
+                (0, "2"),
+                (10_000, "5500m"),
+                (11_000, "2"),
+                (20_000, "5500m"),
+                (21_000, "2"),
+                (30_000, "7550m"),
+                (33_600, "2"),
+            ]
+            .map(|(at, cores)| json!([day * 86_400 + at, cores]))
+        };
+        it.load["cpu"] = json!({"steps": (0..7).flat_map(day).collect::<Vec<_>>()});
+    });
+
+    let sizes = case.sizes();
+    let held = sizes.held.iter().find(|it| it.value == Size::Request);
+    assert!(
+        held.is_some_and(|it| it.why.contains("during scale-ups")),
+        "{} {held:?}",
+        sizes.brief()
+    );
+}
+
+#[test]
 fn busier_pods_keep_their_memory_request() {
     let case = Case::with_many_pods().changed(|it| it.keep = vec!["requests.cpu".to_owned()]);
     case.assert_held(Size::Memory, &[(Hold::MemoryPerPod, |_| {})]);

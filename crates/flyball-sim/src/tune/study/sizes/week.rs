@@ -26,6 +26,8 @@ pub(super) struct Week {
     /// The seconds above the request, and those at the limit.
     pub above: i64,
     pub at_limit: i64,
+    /// Those of the seconds above the request in which more pods could still come.
+    pub above_before_maximum: i64,
     /// The pods that would have been needed for the load above the request, summed over all seconds.
     pub missing: f64,
     /// The highest load of a pod, in thousandths of a core.
@@ -39,6 +41,7 @@ impl Week {
     pub(super) fn of(world: &World, at: usize, request: f64, limit: f64) -> Self {
         let replay = Replay::of(world, at, &[]);
         let demand = Demand::of_resource("cpu", &world.workloads[world.autoscalers[at].target]);
+        let maximum = world.autoscalers[at].policy.replicas_max;
         let sizes = replay.sizes().iter().map(|(_, size)| *size);
 
         let mut week = Self {
@@ -64,7 +67,11 @@ impl Week {
             };
 
             week.peak = week.peak.max(most / ready);
-            week.above += seconds_above(request);
+            let above = seconds_above(request);
+            week.above += above;
+            if pods.ready < maximum {
+                week.above_before_maximum += above;
+            }
             if request > 0.0 && most > request * ready {
                 let missing = loads.iter().map(|load| (load / request - ready).max(0.0));
                 week.missing += missing.sum::<f64>();
@@ -101,11 +108,19 @@ impl Week {
 
     /// The same for twice the load. What only fits the recorded week adds overload in a third of the later ones.
     pub(super) fn check_doubled(self, old: Self) -> Result<(), Reason> {
+        // A maximum that is rounded up can remove hours of overload, which would hide a slower reaction to each burst.
+        let before_maximum = self.above_before_maximum - old.above_before_maximum;
+
         for (added, slack, place) in [
             (
                 self.above - old.above,
                 SLACK_WITH_TWICE,
                 "above their CPU request",
+            ),
+            (
+                before_maximum,
+                SLACK_WITH_TWICE,
+                "above their CPU request during scale-ups",
             ),
             (self.at_limit - old.at_limit, 0.0, "at their CPU limit"),
         ] {
