@@ -179,9 +179,7 @@ function Files() {
     <label key={name}>
       <span>{label}</span>
       <input
-        type={name === 'factor' ? 'number' : 'text'}
-        step="any"
-        min="0"
+        {...(name === 'factor' ? { type: 'number', step: 'any', min: 0 } : { type: 'text' })}
         placeholder={example}
         defaultValue={String(given.value[name] ?? '')}
         onChange={({ currentTarget: { value } }) =>
