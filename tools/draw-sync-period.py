@@ -74,7 +74,7 @@ def run(folder: pathlib.Path) -> list[tuple[float, str, int]]:
         controller = subprocess.Popen([*command, "--kubeconfig", config], stderr=errors)
         time.sleep(BEFORE)
         queue(40)
-        start = datetime.datetime.now(datetime.timezone.utc)
+        start = datetime.datetime.now(datetime.UTC)
         time.sleep(AFTER)
     for process in (controller, plane):
         process.terminate()

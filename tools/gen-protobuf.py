@@ -10,8 +10,6 @@ A message is a map from field number to "NAME TYPE [FLAGS]". TYPE: s string, i i
 m:MESSAGE; in front of it [] for a list and {} for a map from strings. FLAGS: o omitted if empty, > inlined.
 """
 
-from __future__ import annotations
-
 import json
 import pathlib
 import re

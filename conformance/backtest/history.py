@@ -5,8 +5,6 @@ The genuine HPA controller makes every decision. Pods, metrics-server, cAdvisor 
 and share no code with Flyball's simulator.
 """
 
-from __future__ import annotations
-
 import argparse
 import bisect
 import copy

@@ -1,8 +1,6 @@
 #!/usr/bin/env python3
 """Measures `flyball backtest` with recorded loads: how well it replays the upstream controller, and how long it takes."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

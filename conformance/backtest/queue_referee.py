@@ -5,8 +5,6 @@ For each trace and each kind of worker, the model records a day in a real Promet
 the same trace, and other random jobs.
 """
 
-from __future__ import annotations
-
 import argparse
 import csv
 import itertools
@@ -20,7 +18,7 @@ import tempfile
 from bisect import bisect_right
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 from history import Json
@@ -209,7 +207,7 @@ def backtest(cases: list[Case], args: argparse.Namespace, folder: Path) -> dict[
     file.write_text("\n---\n".join(json.dumps(one) for case in cases for one in manifests(case, args.mistake)))
 
     with prometheus(args.prometheus, folder) as url:
-        until = datetime.fromtimestamp(START + args.hours * 3600, timezone.utc)
+        until = datetime.fromtimestamp(START + args.hours * 3600, UTC)
         time = [f"--since={args.hours}h", f"--until={until:%Y-%m-%dT%H:%M:%SZ}"]
         command = [args.flyball, "backtest", "-f", file, f"--prometheus={url}", *time, "--queries=1", "-ojson"]
         before = os.times()

@@ -4,8 +4,6 @@
 Flyball gets the jobs of each minute of a generated load. The model then runs the advice with other jobs and more load.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import math

@@ -8,7 +8,7 @@ import re
 import sys
 import urllib.error
 import urllib.request
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from botocore.auth import SigV4Auth  # type: ignore[import-not-found]
@@ -42,7 +42,7 @@ class Handler(BaseHTTPRequestHandler):
             return False
 
         time = self.headers["X-Amz-Date"]
-        age = datetime.now(timezone.utc) - datetime.strptime(time, "%Y%m%dT%H%M%S%z")
+        age = datetime.now(UTC) - datetime.strptime(time, "%Y%m%dT%H%M%S%z")
         names = found[2].split(";")
         needed = {"host"} | {name.lower() for name in self.headers if name.lower().startswith("x-amz-")}
         if abs(age.total_seconds()) > CLOCK_SKEW_MAX or not needed <= set(names):

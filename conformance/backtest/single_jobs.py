@@ -3,8 +3,6 @@
 The autoscaler follows Kubernetes' documentation, and KEDA's for scaling to zero. A removed pod finishes its jobs.
 """
 
-from __future__ import annotations
-
 import heapq
 import math
 from bisect import bisect_right

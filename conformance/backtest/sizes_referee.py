@@ -7,8 +7,6 @@ and memory. Exits with 1 if no minimum is lowered, if over 3% of the lower minim
 with a smaller request.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import math

@@ -38,7 +38,7 @@ class Stack:
     cpu_paths: tuple[str, ...] = ("/metrics/cadvisor",)
     honours_timestamps: bool = True
     # A second cluster in the same store, whose pods restart all night.
-    neighbour: "Stack | None" = None
+    neighbour: Stack | None = None
 
     # What the answers must say.
     is_whole: bool = True

@@ -1,7 +1,5 @@
 """The mock as a cluster with many autoscalers: metrics of all pods, twins, deletion, and watches that end."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import tempfile
@@ -10,6 +8,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
+from typing import Self
 
 from mock import Api, pod_metrics
 from trial import PATIENCE_S, kubeconfig, wait, write
@@ -36,7 +35,7 @@ class Cluster(Api):
         """The Status with which a new watch ends at once, as an event of type ERROR."""
         self._ends: Counter[str] = Counter()
 
-    def __enter__(self) -> Cluster:
+    def __enter__(self) -> Self:
         return self
 
     def steady(self, name: str, pods: int = 1, source: str = "cpu") -> None:

@@ -4,14 +4,13 @@ A fault is a function that sees every request first. It may return an answer of 
 sleep, or return None to let the request through.
 """
 
-from __future__ import annotations
-
 import socket
 import ssl
 import threading
 import time
 from collections.abc import Callable, Iterator
 from functools import partial
+from typing import Self
 
 from wire import Answer, Conversation, Object, Request, Server, drop
 
@@ -49,7 +48,7 @@ class Api:
         self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.port}"
         threading.Thread(target=self._server.serve_forever, args=(0.05,), daemon=True).start()
 
-    def __enter__(self) -> Api:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:

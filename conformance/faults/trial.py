@@ -1,7 +1,5 @@
 """What each script uses: the controller as a process, a way to wait, and the verdict."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import os
@@ -16,7 +14,7 @@ import urllib.error
 import urllib.request
 from collections.abc import Callable
 from pathlib import Path
-from typing import NoReturn
+from typing import NoReturn, Self
 
 from mock import Api
 from wire import Object
@@ -53,7 +51,7 @@ class Controller:
         with self.errors.open("w") as errors:
             self.process = subprocess.Popen([*command, *flags], stderr=errors, env=clean | (env or {}))
 
-    def __enter__(self) -> Controller:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -1,7 +1,5 @@
 """HTTP for the mock: it reads requests, sends JSON and watch events, and can break a connection."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The cluster of the real node, as its administrator sees it. It only works inside `node run`."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

@@ -1,7 +1,5 @@
 """Real CPU load for the pods of shop.yaml. There is no kube-proxy, so requests go to the ready pods in turn."""
 
-from __future__ import annotations
-
 import contextlib
 import itertools
 import threading

@@ -1,7 +1,5 @@
 """The workers of mail.yaml, and a stand-in for their queue. It is both an exporter and a metrics adapter."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import ssl

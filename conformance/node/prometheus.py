@@ -1,7 +1,5 @@
 """A real Prometheus with HTTPS, which scrapes the queue of mail.py. Pods know it as prometheus.monitoring."""
 
-from __future__ import annotations
-
 import contextlib
 import subprocess
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Flyball's Helm release and its pods."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import admin

@@ -1,7 +1,5 @@
 """The web server of shop.yaml, which scales on real CPU load."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

@@ -40,7 +40,7 @@ def render(cluster: Cluster, *flags: str) -> str:
 class Container:
     """The process of one of the chart's pods."""
 
-    def __init__(self, release: "Release", name: str, pod: Object, flags: Sequence[str] = (), server: str = "") -> None:
+    def __init__(self, release: Release, name: str, pod: Object, flags: Sequence[str] = (), server: str = "") -> None:
         """`pod` is a pod or its template. `server` is a proxy to use in place of the API server."""
         self.cluster = release.cluster
         self.namespace = release.namespace
@@ -152,7 +152,7 @@ class Release:
     def helm(self, command: str, *words: object, code: int | None = 0) -> str:
         return self.cluster.run("helm", command, self.name, *words, f"--namespace={self.namespace}", code=code)
 
-    def install(self, values: str, *flags: str, chart: Path = CHART) -> "Release":
+    def install(self, values: str, *flags: str, chart: Path = CHART) -> Release:
         self.helm("install", chart, "--create-namespace", f"--set=image.repository=flyball,{values}", *flags)
         return self
 

@@ -100,7 +100,7 @@ class Cluster(contextlib.ExitStack):
         wait = ("kubectl", "wait", "--for=condition=Established", "crd", "--all")
         until("established definitions", lambda: self.execute(*wait).returncode == 0)
 
-    def execute(self, *words: object, text: str = "") -> "subprocess.CompletedProcess[str]":
+    def execute(self, *words: object, text: str = "") -> subprocess.CompletedProcess[str]:
         """Runs a program as a user would, with `text` as its input. `commands.log` keeps the output."""
         environment = {
             "KUBECONFIG": self.state["kubeconfig"],
@@ -134,7 +134,7 @@ class Cluster(contextlib.ExitStack):
         assert (ended.returncode == 0) == succeeds, f"exit code {ended.returncode}: {commands}\n{ended.stdout}"
         return ended.stdout
 
-    def start(self, name: str, *words: object, **environment: str) -> "subprocess.Popen[bytes]":
+    def start(self, name: str, *words: object, **environment: str) -> subprocess.Popen[bytes]:
         with (self.folder / f"{name}.log").open("ab") as log:
             process = subprocess.Popen(
                 [str(word) for word in words], stdout=log, stderr=log, cwd=self.folder, env=os.environ | environment
@@ -147,7 +147,7 @@ class Cluster(contextlib.ExitStack):
     def log(self, name: str) -> str:
         return (self.folder / f"{name}.log").read_text()
 
-    def start_built_in(self, period: str, *flags: str) -> "subprocess.Popen[bytes]":
+    def start_built_in(self, period: str, *flags: str) -> subprocess.Popen[bytes]:
         return self.start(
             "built-in",
             self.programs["kubernetes"] / "kube-controller-manager",

@@ -8,11 +8,11 @@ import math
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 Json = dict[str, Any]
-START = datetime(2026, 3, 2, 9, tzinfo=timezone.utc)
+START = datetime(2026, 3, 2, 9, tzinfo=UTC)
 VALUES = {"u": "averageUtilization", "av": "averageValue", "v": "value"}
 SUFFIXES = {"n": 1e-9, "u": 1e-6, "m": 1e-3, "": 1.0}
 SUFFIXES |= {letter: 1e3**power for power, letter in enumerate("kMGTPE", 1)}

@@ -35,7 +35,7 @@ pub(crate) fn check(log: &Log) -> Result<()> {
             &[
                 "--strict",
                 "--scripts-are-modules",
-                "--python-version=3.10",
+                "--python-version=3.15",
                 "--cache-dir=target/mypy",
             ],
         ),

@@ -74,7 +74,7 @@ def reads(cluster: Cluster, namespace: str, by_flyball: bool, since: float) -> d
             continue
 
         request = json.loads(line)
-        at = datetime.fromisoformat(request["requestReceivedTimestamp"].replace("Z", "+00:00")).timestamp()
+        at = datetime.fromisoformat(request["requestReceivedTimestamp"]).timestamp()
         if at >= since and (request["user"]["username"] == FLYBALL) == by_flyball:
             times[request["requestURI"]].append(at)
     return times

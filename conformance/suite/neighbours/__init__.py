@@ -14,4 +14,4 @@ class Neighbour:
     """Starts it before the setup. It is None if the case does that, with a configuration of its own."""
     await_ready: Callable[[Cluster], None] | None = None
     """Runs between the setup and the first case."""
-    needs: tuple["Neighbour", ...] = ()
+    needs: tuple[Neighbour, ...] = ()

@@ -74,7 +74,7 @@ class Stage:
         self.cluster.create_namespace(name)
         return name
 
-    def app_of(self, path: str) -> "App":
+    def app_of(self, path: str) -> App:
         """The app that a request selects. An external metric has the name of its app."""
         url = urllib.parse.urlparse(path)
         namespace, name = url.path.split("/")[5:7]
@@ -170,7 +170,7 @@ class App:
             "spec": {"replicas": replicas, "selector": {"matchLabels": labels}, "template": template, **spec},
         }
 
-    def deploy(self, replicas: int, **spec: object) -> "App":
+    def deploy(self, replicas: int, **spec: object) -> App:
         """Returns when the pods are ready. The metric is at its target."""
         self.metric = lambda: 10 * replicas
         deployments = f"/apis/apps/v1/namespaces/{self.namespace}/deployments"

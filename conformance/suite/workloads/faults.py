@@ -35,7 +35,7 @@ class Strained(Service):
         self.start = self.status_of
         self.millicores = self.usage_of
 
-    def plant(self) -> "Strained":
+    def plant(self) -> Strained:
         limits = {"cpu": f"{self.request}m"} if self.has_limit else {}
         self.deploy(self.container(limits=limits))
         for prepare in self.preparations:

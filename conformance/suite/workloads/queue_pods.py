@@ -42,7 +42,7 @@ class Queue:
     has_pre_stop_hook: bool = False
     """The hook checks once a second whether the pod is idle, and delays SIGTERM until then."""
     jobs: dict[str, Job] = field(default_factory=dict)
-    pods: list["WorkerPod"] = field(default_factory=list)
+    pods: list[WorkerPod] = field(default_factory=list)
     """Each pod so far."""
     replicas: list[int] = field(default_factory=list)
     """Each replica count so far."""
@@ -129,7 +129,7 @@ class WorkerPod:
             self.queue.jobs[job].is_finished = True
             del self.jobs[job]
 
-    def stop_when_deleted(self, process: "subprocess.Popen[str]") -> None:
+    def stop_when_deleted(self, process: subprocess.Popen[str]) -> None:
         self.pod.deleted.wait()
         deadline = time.time() + self.grace_seconds
         while self.queue.has_pre_stop_hook and self.jobs and time.time() < deadline:

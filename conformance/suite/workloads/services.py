@@ -91,7 +91,7 @@ class Scene:
 
         return self.cluster.serve(Server(("127.0.0.1", 0), Prometheus))
 
-    def shell(self, line: str) -> "subprocess.CompletedProcess[str]":
+    def shell(self, line: str) -> subprocess.CompletedProcess[str]:
         """Runs a line as a user would."""
         return self.cluster.execute("sh", "-c", line)
 
@@ -171,7 +171,7 @@ class Service:
         template = {"metadata": {"labels": labels}, "spec": {"containers": containers or [self.container()]}}
         return {"selector": {"matchLabels": labels}, "template": template}
 
-    def deploy(self, *containers: Object) -> "Service":
+    def deploy(self, *containers: Object) -> Service:
         self.create("apps/v1", "Deployment", {"replicas": self.initial, **self.workload(*containers)})
         # With an AverageValue target, an HPA divides by the count in the status, which can lag behind the pods.
         self.wait("the pods", lambda: len(self.pods()) >= self.initial and self.replicas_in_status() >= self.initial)
@@ -199,7 +199,7 @@ class Service:
         described = self.reference(apiVersion="v1", kind="Service")
         return {"type": "Object", "object": {"describedObject": described, "metric": {"name": name}, "target": target}}
 
-    def autoscale(self, name: str = "", **changes: object) -> "Service":
+    def autoscale(self, name: str = "", **changes: object) -> Service:
         spec = {
             "scaleTargetRef": self.reference(),
             "maxReplicas": 12,
@@ -217,7 +217,7 @@ class Service:
     def resource_trigger(self, name: str) -> Object:
         return {"type": name, "metricType": "Utilization", "metadata": {"value": str(self.target)}}
 
-    def scale_with_keda(self, annotations: Object | None = None, **changes: object) -> "Service":
+    def scale_with_keda(self, annotations: Object | None = None, **changes: object) -> Service:
         spec = {
             "scaleTargetRef": {"name": self.name},
             "maxReplicaCount": 12,

@@ -190,7 +190,7 @@ def commands(trial: Trial) -> None:
 
 
 @contextlib.contextmanager
-def paused(process: "subprocess.Popen[bytes]") -> Iterator[None]:
+def paused(process: subprocess.Popen[bytes]) -> Iterator[None]:
     process.send_signal(signal.SIGSTOP)
     try:
         yield

@@ -12,7 +12,7 @@ ROLE = "deploy/rbac/cli/role.yaml"
 
 @case(APPS, "ci")
 def a_user_who_may_not_read_pods_is_not_reassured(app: App) -> None:
-    def as_guest(command: str) -> "subprocess.CompletedProcess[str]":
+    def as_guest(command: str) -> subprocess.CompletedProcess[str]:
         return app.cluster.execute("flyball", command, "-n", app.namespace, "--as=guest", "--as-group=guests")
 
     app.deploy(2).autoscale()
@@ -30,7 +30,7 @@ def a_user_who_may_not_read_pods_is_not_reassured(app: App) -> None:
 
 @case(APPS, "ci")
 def a_check_without_permissions_fails_until_the_user_gets_the_role_that_it_names(app: App) -> None:
-    def as_job(command: str) -> "subprocess.CompletedProcess[str]":
+    def as_job(command: str) -> subprocess.CompletedProcess[str]:
         return app.cluster.execute("flyball", command, "-n", app.namespace, "--as=job")
 
     # `doctor` lists the usage of all pods, and the stand-in finds an app by the last step of such a path.

@@ -2,7 +2,7 @@
 
 import json
 import re
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 from suite.case import Setup, case
 from suite.chart import Release
@@ -24,7 +24,7 @@ def with_local_redis(manifest: str) -> str:
 
 def with_window_in(hours: int, text: str) -> str:
     """Moves the guides' cron window, so that it is open this many hours from now. KEDA reads the real clock."""
-    start = datetime.now(timezone.utc).hour + hours
+    start = datetime.now(UTC).hour + hours
     text = text.replace("45 7 * * 1-5", f"0 {start % 24} * * *")
     text = text.replace("0 18 * * 1-5", f"0 {(start + 2) % 24} * * *")
     return text.replace("Europe/Berlin", "UTC")

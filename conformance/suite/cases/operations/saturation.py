@@ -54,7 +54,7 @@ def requests_of(cluster: Cluster, user: str, since: float) -> list[Object]:
     """From the server's audit log, with the times `begin` and `end` in seconds."""
 
     def seconds(text: str) -> float:
-        return datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp()
+        return datetime.fromisoformat(text).timestamp()
 
     lines = Path(cluster.state["audit_log"]).read_text().splitlines()[:-1]
     own = [one for one in map(json.loads, lines) if one["user"].get("username") == user and one["verb"] != "watch"]
