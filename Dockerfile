@@ -3,7 +3,7 @@
 # Dockerfile and Containerfile are the same, because each tool prefers its own name.
 
 # Debian with Rust from rustup and a C compiler.
-ARG BASE=rust:1.95-bookworm
+ARG BASE=rust:1.100-bookworm
 
 # For another architecture, this stage cross-compiles, which is much faster than emulation.
 FROM --platform=$BUILDPLATFORM ${BASE} AS build

@@ -53,7 +53,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: rustup default 1.95
+      - run: rustup default 1.100
       - run: cargo xtask dist macos
       - run: dist/darwin/flyball simulate article-ramp
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
@@ -67,7 +67,7 @@ jobs:
     timeout-minutes: 240
     container:
       # The image's binaries contain this C library, like those that the Dockerfile builds.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # `dist run` makes namespaces.
       options: --privileged
     steps:
@@ -83,6 +83,10 @@ jobs:
         with:
           init-shell: none
           generate-run-shell: false
+      - name: Install Python, because Debian's is too old
+        run: |
+          micromamba create --yes --channel conda-forge --prefix /opt/python "python=$(cat .python-version)"
+          echo /opt/python/bin >> "$GITHUB_PATH"
       - run: cargo xtask dist run
       - run: cargo xtask site "$SITE"
         env:

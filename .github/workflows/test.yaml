@@ -24,7 +24,7 @@ jobs:
     timeout-minutes: 360
     container:
       # The tests install Debian's packages as root.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # They also make user, mount and network namespaces, which Docker and Ubuntu's AppArmor
       # allow only with privileges. The init process reaps the servers that they kill.
       options: --privileged --init
@@ -45,6 +45,10 @@ jobs:
         with:
           init-shell: none
           generate-run-shell: false
+      - name: Install Python, because Debian's is too old
+        run: |
+          micromamba create --yes --channel conda-forge --prefix /opt/python "python=$(cat .python-version)"
+          echo /opt/python/bin >> "$GITHUB_PATH"
       - run: cargo xtask test "$FLAG"
         env:
           FLAG: ${{ inputs.flag || '--full' }}

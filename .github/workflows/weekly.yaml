@@ -16,7 +16,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # `dist run` makes namespaces.
       options: --privileged
     steps:
@@ -27,6 +27,10 @@ jobs:
         with:
           init-shell: none
           generate-run-shell: false
+      - name: Install Python, because Debian's is too old
+        run: |
+          micromamba create --yes --channel conda-forge --prefix /opt/python "python=$(cat .python-version)"
+          echo /opt/python/bin >> "$GITHUB_PATH"
       - run: cargo xtask platforms
       - run: cargo xtask dist
       - run: cargo xtask dist run

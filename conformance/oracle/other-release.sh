@@ -3,7 +3,7 @@
 set -euo pipefail
 release=${1:?a release, such as v1.34.4} out=$(realpath -m "${2:?the program to write}")
 minor=$(cut -d. -f2 <<<"$release") here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-export GOTOOLCHAIN=${GOTOOLCHAIN:-go1.27.3} GOFLAGS="-buildvcs=false -mod=mod"
+export GOTOOLCHAIN=${GOTOOLCHAIN:-go1.27.5} GOFLAGS="-buildvcs=false -mod=mod"
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
 cd "$work"

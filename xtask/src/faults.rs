@@ -212,7 +212,7 @@ impl Runner {
 fn wait(child: &mut Child) -> Result<Option<ExitStatus>> {
     for look in 0..LOOKS + LAST_LOOKS {
         if let Some(status) = child.try_wait()? {
-            return Ok(Some(status).filter(|_| look < LOOKS));
+            return Ok((look < LOOKS).then_some(status));
         }
         if look == LOOKS {
             let interrupt = Command::new("kill")

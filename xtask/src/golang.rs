@@ -8,7 +8,7 @@ use anyhow::{Context as _, Result};
 use crate::{project, tools};
 
 /// The release that the pinned modules need; Go 1.21 and later download it themselves.
-pub(crate) const TOOLCHAIN: &str = "go1.27.3";
+pub(crate) const TOOLCHAIN: &str = "go1.27.5";
 /// The first minor release that can download another one.
 const MINOR_MIN: u32 = 21;
 /// The Python wheel that contains Go, in the release of [`TOOLCHAIN`].
@@ -77,7 +77,7 @@ mod tests {
     fn go_fetches_other_releases_since_1_21() {
         for (version, enough) in [
             ("go1.21.0", true),
-            ("go1.27.3", true),
+            ("go1.27.5", true),
             ("go1.22rc1", true),
             ("go1.19.8", false),
             ("devel", false),

@@ -29,7 +29,7 @@ pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
     tools::prometheus()?;
 
     if args.is_empty() {
-        dist::run(&["image", "amd64"])?;
+        let _ = dist::run(&["image", "amd64"])?;
     }
 
     let root = project::root();

@@ -25,7 +25,7 @@ pub(crate) fn run() -> Result<ExitCode> {
 /// Every rule; the error lists every finding.
 pub(crate) fn check() -> Result<()> {
     let files = Files::read(&project::root())?;
-    let mut findings = edges::check(&project::metadata(&[])?)?;
+    let mut findings = edges::check(&project::metadata(&edges::PLATFORMS)?)?;
     findings.extend(edges::core_stands_alone()?);
     findings.extend(edges::simulator_is_small()?);
     findings.extend(features::check()?);

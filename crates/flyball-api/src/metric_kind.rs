@@ -104,7 +104,7 @@ fn without_selectors(query: &str) -> String {
     parts
         .map(|(at, part)| match at % 2 {
             0 => part.to_owned(),
-            _ => name_among(part).map(plain).unwrap_or_default(),
+            _ => name_among(part).map_or_default(plain),
         })
         .collect()
 }

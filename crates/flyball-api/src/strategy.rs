@@ -109,9 +109,7 @@ pub fn validation_options(
     }
 
     let strict = options.object_metrics;
-    let old_metrics = old
-        .map(|old| old.spec.metrics.as_slice())
-        .unwrap_or_default();
+    let old_metrics = old.map_or_default(|old| old.spec.metrics.as_slice());
     let sources = old_metrics
         .iter()
         .filter(|metric| metric.r#type == "Object");

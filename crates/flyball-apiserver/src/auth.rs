@@ -29,7 +29,7 @@ impl Token {
     /// The host gives none.
     pub fn generate() -> io::Result<Self> {
         let mut bytes = [0_u8; 32];
-        rustls::crypto::ring::default_provider()
+        crate::crypto_provider()
             .secure_random
             .fill(&mut bytes)
             .map_err(|_| io::Error::other("the host gave no random bytes"))?;

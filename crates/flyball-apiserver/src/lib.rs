@@ -120,6 +120,6 @@ mod verbs;
 mod workloads;
 
 pub use auth::Token;
-pub use listen::ListenError;
+pub use listen::{ListenError, crypto_provider};
 pub use plane::{Config, Controllers, Exposure, Plane, PlaneError};
 pub use service::Service;

@@ -183,7 +183,7 @@ fn tls(certs: &Certs, gate: &Gate) -> Result<ServerConfig, ListenError> {
     let chain = chain.map_err(|error| wrong(&error))?;
     let key = PrivateKeyDer::from_pem_slice(certs.server_key.as_bytes())
         .map_err(|error| wrong(&error))?;
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = crypto_provider();
     let mut config = ServerConfig::builder_with_provider(Arc::clone(&provider))
         .with_safe_default_protocol_versions()
         .map_err(|error| ListenError::Certificate(Box::new(error)))?
@@ -278,6 +278,15 @@ impl Door {
             .await
             .unwrap_or_else(|_| respond::refused(&Refusal::timed_out()))
     }
+}
+
+/// The algorithms of TLS. They include no post-quantum ones.
+#[expect(
+    deprecated,
+    reason = "kube uses ring, too, and the program has one provider"
+)]
+pub fn crypto_provider() -> Arc<rustls::crypto::CryptoProvider> {
+    Arc::new(rustls::crypto::ring::default_provider())
 }
 
 #[cfg(test)]

@@ -70,7 +70,7 @@ impl Report {
                 fields: &row.fields,
                 workload_patch: sizes.and_then(Sizes::workload_patch).unwrap_or_default(),
                 gain: crate::output::gain_of(row).unwrap_or_default(),
-                checks: sizes.map(|it| it.checks.clone()).unwrap_or_default(),
+                checks: sizes.map_or_default(|it| it.checks.clone()),
                 row,
             })
         });

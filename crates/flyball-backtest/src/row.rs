@@ -279,7 +279,7 @@ impl Row {
             patches.private_autoscaler = take_private(&mut patches.autoscaler);
         }
 
-        [self.request, self.minimum] = self.sizes().map(Sizes::parts).unwrap_or_default();
+        [self.request, self.minimum] = self.sizes().map_or_default(Sizes::parts);
         if let Some(need) = &mut self.need {
             need.requests.clear();
         }

@@ -162,7 +162,7 @@ impl Prometheus {
 
     /// The result of `query` at a time in Unix seconds, or at the server's present time. A scalar is one series without labels.
     pub async fn instant(&self, query: &str, at: Option<i64>) -> Result<Vec<Series>, QueryError> {
-        let time = at.map(|at| at.to_string()).unwrap_or_default();
+        let time = at.map_or_default(|at| at.to_string());
         let pairs = [("query", query), ("time", &time)];
         Ok(self.query("query", &pairs).await?.series)
     }

@@ -161,7 +161,7 @@ impl RestMapper {
             return Ok(vec!["v1".to_owned()]);
         }
         let found = discover_group(&self.client, group).await?;
-        Ok(found.map(ApiGroup::into_versions).unwrap_or_default())
+        Ok(found.map_or_default(ApiGroup::into_versions))
     }
 
     fn scalable(&self) -> std::sync::MutexGuard<'_, BTreeSet<String>> {

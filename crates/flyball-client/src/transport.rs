@@ -114,8 +114,7 @@ impl Transport {
 
     /// A transport to the cluster of `kubeconfig`. Without one, this process's environment decides:
     /// the files in `KUBECONFIG` or the default kubeconfig, else the service account of the pod.
-    #[expect(clippy::unused_async, reason = "callers await it")]
-    pub async fn connect(kubeconfig: Option<&Path>) -> Result<Self, ConnectError> {
+    pub fn connect(kubeconfig: Option<&Path>) -> Result<Self, ConnectError> {
         Self::connect_from(kubeconfig, &std::env::vars_os().collect())
     }
 
@@ -241,10 +240,10 @@ mod tests {
 
     use super::*;
 
-    #[tokio::test]
-    async fn the_error_names_a_missing_kubeconfig() {
+    #[test]
+    fn the_error_names_a_missing_kubeconfig() {
         let path = Path::new("/nonexistent/kubeconfig");
-        let error = Transport::connect(Some(path)).await.expect_err("no file");
+        let error = Transport::connect(Some(path)).expect_err("no file");
         let text =
             "cannot use kubeconfig \"/nonexistent/kubeconfig\"; name another one with --kubeconfig";
         assert_eq!(error.to_string(), text);

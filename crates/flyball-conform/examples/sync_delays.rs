@@ -192,7 +192,7 @@ async fn main() -> Result<()> {
     );
     let registry = Registry::new();
     let surroundings = Surroundings::new(
-        Transport::connect(Some(&kubeconfig)).await?,
+        Transport::connect(Some(&kubeconfig))?,
         clock.clone(),
         registry.clone(),
         Arc::new(Unobserved),

@@ -287,9 +287,9 @@ const FACTS: &[Fact] = &[
                 ("startup", json!(startup)),
             ];
             let report = changed(RAMP, &changes).and_then(|scenario| report(&scenario));
-            report
-                .map(|report| report.syncs.iter().map(|sync| sync.to).collect::<Vec<_>>())
-                .unwrap_or_default()
+            report.map_or_default(|report| {
+                report.syncs.iter().map(|sync| sync.to).collect::<Vec<_>>()
+            })
         };
         let [short, rest @ ..] = [5, 45, 120, 240].map(sizes);
         Verdict::equal(&json!(vec![short; 3]), &json!(rest))

@@ -172,10 +172,7 @@ fn each<'a>(
         let items = items.into_iter().flatten();
         // The API server leaves the kind out in the list of one kind.
         let items = items.filter(move |item| item["kind"].is_null() || item["kind"] == kind);
-        Some(object)
-            .filter(|_| own == kind)
-            .into_iter()
-            .chain(items)
+        (own == kind).then_some(object).into_iter().chain(items)
     })
 }
 

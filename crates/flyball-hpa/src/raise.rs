@@ -62,7 +62,7 @@ fn condition(
         reason: condition.reason.to_string(),
         message: condition.message.to_string(),
         observed_generation: old.and_then(|c| c.observed_generation),
-        rest: old.map(|c| c.rest.clone()).unwrap_or_default(),
+        rest: old.map_or_default(|c| c.rest.clone()),
     }
 }
 

@@ -110,7 +110,7 @@ pub enum ConfigError {
     #[error("{0}")]
     Unreadable(String),
     /// It names a rule that doesn't exist.
-    #[error("there is no rule {name}{}", .like.map(|like| format!("; did you mean {like}?")).unwrap_or_default())]
+    #[error("there is no rule {name}{}", .like.map_or_default(|like| format!("; did you mean {like}?")))]
     NoRule {
         /// The name.
         name: String,
@@ -185,7 +185,7 @@ impl Config {
 
     /// The rules of its API server.
     pub(crate) fn checker(&self) -> Checker {
-        Checker::new(self.release.map(server_gates).unwrap_or_default())
+        Checker::new(self.release.map_or_default(server_gates))
     }
 
     /// The severity of a rule; `None` if it is ignored.

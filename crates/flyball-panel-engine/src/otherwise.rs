@@ -205,7 +205,7 @@ mod tests {
             json!("all"),
         );
         syncs.retain(|(sync, _)| sync["recommendation"] == 12);
-        assert!(!syncs.is_empty());
+        assert_ne!(syncs, []);
 
         let expected = json!({"kind": "without-option", "option": "option-paused", "replicas": 8});
         for (sync, otherwise) in syncs {

@@ -36,5 +36,5 @@ pub(crate) fn csv(report: &Report) -> String {
 }
 
 fn cell(value: Option<impl ToString>) -> String {
-    value.map(|value| value.to_string()).unwrap_or_default()
+    value.map_or_default(|value| value.to_string())
 }

@@ -77,9 +77,9 @@ fn the_scenario_of_a_link_gives_the_same_run() {
 #[test]
 fn a_link_keeps_the_annotations_of_the_simulator() {
     let text = include_str!("../../../fixtures/options/resizing.yaml");
-    assert!(results(&linked(text)) == results(text));
+    assert_eq!(results(&linked(text)), results(text));
     let without = text.replace("flyball.dev/", "example.com/");
-    assert!(results(&without) != results(text));
+    assert_ne!(results(&without), results(text));
 }
 
 #[test]
@@ -91,7 +91,7 @@ fn a_link_has_nothing_that_a_simulation_does_not_read() {
         text.contains("secret") && !link.contains("secret"),
         "{link}"
     );
-    assert!(results(&link) == results(text));
+    assert_eq!(results(&link), results(text));
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn each_setting_of_a_search_gives_its_figures_also_after_controls_were_moved() {
     let changes = json!({"target": 95, "window": 600, "traffic": "spike"});
     let found = &ask("better", json!({"run": {"text": RAMP, "changes": changes}}))["found"];
     let others = found["others"].as_array().unwrap();
-    assert!(!others.is_empty());
+    assert_ne!(others.len(), 0);
     let named = [&found["today"], &found["advised"]];
     // There is no advice if today's settings should be kept.
     for setting in others.iter().chain(named).filter(|it| !it.is_null()) {
@@ -270,7 +270,7 @@ fn a_link_has_the_name_of_a_metric_but_not_the_url_that_it_is_made_of() {
     let link = linked(&scenario);
 
     assert!(!link.contains("secret"), "{link}");
-    assert!(results(&link) == results(&scenario));
+    assert_eq!(results(&link), results(&scenario));
 }
 
 #[test]

@@ -135,10 +135,7 @@ impl Panel {
 
 impl Offer {
     fn new(own: Option<Preset>, options: &Options) -> Arc<Self> {
-        let background = own
-            .as_ref()
-            .map(|_| options.background.clone())
-            .unwrap_or_default();
+        let background = own.as_ref().map_or_default(|_| options.background.clone());
         let about = json!({
             "address": options.page_url,
             "own": own.as_ref().map(|own| &own.name),

@@ -122,9 +122,7 @@ pub(crate) fn files(folder: &Path, tree: &Tree) -> Result<Vec<PathBuf>, NotRende
 impl Chart<'_> {
     pub(crate) fn description(&self, folder: &Path) -> Value {
         let file = self.tree.inside(&folder.join(CHART));
-        let text = file
-            .map(|file| self.options.text(&file))
-            .unwrap_or_default();
+        let text = file.map_or_default(|file| self.options.text(&file));
         Contents::documents("", text.as_bytes())
             .0
             .pop()

@@ -146,9 +146,7 @@ impl Reader<'_> {
         let file = file_in(folder)?;
         let name = self.tree.name(&file);
         let text = self.checked(self.tree.inside(&file));
-        let text = text
-            .map(|real| self.options.text(&real))
-            .unwrap_or_default();
+        let text = text.map_or_default(|real| self.options.text(&real));
         let (documents, contents) = Contents::documents(&name, text.as_bytes());
         let first = documents.into_iter().next().unwrap_or_default();
         // Flux has objects of this kind, too.

@@ -311,8 +311,7 @@ impl Overlay<'_> {
             .rfind(|one| one.patched.iter().any(covers));
 
         last.or_else(|| self.kustomizations().next_back())
-            .map(|one| self.tree.name(&one.file))
-            .unwrap_or_default()
+            .map_or_default(|one| self.tree.name(&one.file))
     }
 
     /// The output of kustomize, with the real path of each object's file if that is known.

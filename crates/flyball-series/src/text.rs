@@ -85,7 +85,7 @@ impl<'a> Line<'a> {
     /// The value of a label; empty if there is none.
     pub(crate) fn label(&self, wanted: &str) -> Cow<'a, str> {
         let found = self.labels().find(|(key, _)| key == wanted);
-        found.map(|(_, value)| value).unwrap_or_default()
+        found.map_or_default(|(_, value)| value)
     }
 }
 

@@ -275,7 +275,7 @@ fn wake_quotas(view: &dyn View, change: &Change, tasks: &mut Vec<Task>) {
         }
         (old, Some(new)) if ObjectKey::of(new).kind == Kind::RESOURCE_QUOTA => {
             let is_same = |old: &Arc<Value>| old["spec"] == new["spec"];
-            let changed = Some(new).filter(|_| !old.as_ref().is_some_and(is_same));
+            let changed = (!old.as_ref().is_some_and(is_same)).then_some(new);
             changed.into_iter().cloned().collect()
         }
         _ => Vec::new(),

@@ -40,9 +40,7 @@ pub(crate) fn generated_name(base: &str, seed: &str, is_taken: impl Fn(&str) -> 
 pub(crate) fn template_hash(template: &Value, collisions: Option<i64>) -> String {
     let mut text = String::new();
     canonical(template, &mut text);
-    let salt = collisions
-        .map(|count| count.to_string())
-        .unwrap_or_default();
+    let salt = collisions.map_or_default(|count| count.to_string());
     let hash = fnv64(&[text.as_bytes(), salt.as_bytes()]);
     let folded = (hash >> 32) as u32 ^ hash as u32;
     folded

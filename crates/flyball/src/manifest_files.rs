@@ -84,7 +84,7 @@ impl ManifestArgs {
 
     /// The feature gates of that server, if it has this release.
     pub(crate) fn gates(&self, release: Option<Release>) -> Gates {
-        (self.feature_gates).over(release.map(server_gates).unwrap_or_default())
+        (self.feature_gates).over(release.map_or_default(server_gates))
     }
 }
 

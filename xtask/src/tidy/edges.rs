@@ -295,6 +295,14 @@ const RULES: &[Rule] = &[
     },
 ];
 
+/// The flags that leave out the edges of platforms for which nothing is built.
+pub(super) const PLATFORMS: [&str; 4] = [
+    "--filter-platform=x86_64-unknown-linux-gnu",
+    "--filter-platform=x86_64-pc-windows-gnu",
+    "--filter-platform=aarch64-apple-darwin",
+    "--filter-platform=wasm32-unknown-unknown",
+];
+
 /// Compares the output of `cargo metadata` with the table.
 pub(super) fn check(metadata: &Value) -> Result<Vec<String>> {
     let graph = Graph::read(metadata)?;
@@ -464,12 +472,12 @@ mod tests {
     #[test]
     fn dependencies_of_tests_are_not_restricted() {
         let members = ["flyball-apiserver", "flyball-core"];
-        assert!(
+        assert_eq!(
             findings(
                 &members,
                 &[("flyball-apiserver", "flyball-core", Some("dev"))]
-            )
-            .is_empty()
+            ),
+            [] as [&str; 0]
         );
     }
 

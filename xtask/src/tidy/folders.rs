@@ -103,7 +103,10 @@ mod tests {
         let run = ("run.rs", "use crate::{cache, key};");
         let cache = ("cache/pods.rs", "use crate::sync::Report;");
         let harmless = "// crate::cache\n#[cfg(test)]\nmod tests {\n use crate::cache;";
-        assert!(findings(&[run, cache, ("sync.rs", harmless)]).is_empty());
+        assert_eq!(
+            findings(&[run, cache, ("sync.rs", harmless)]),
+            [] as [&str; 0]
+        );
         assert_eq!(
             findings(&[run, cache, ("sync/act.rs", "use crate::{key, cache};")]),
             ["src: these modules use each other in a circle: cache, sync"]
@@ -116,6 +119,6 @@ mod tests {
         let files: Vec<_> = names.iter().map(|name| (name.as_str(), "")).collect();
 
         assert_eq!(findings(&files), ["src: 17 files at the top, more than 16"]);
-        assert!(findings(&files[1..]).is_empty());
+        assert_eq!(findings(&files[1..]), [] as [&str; 0]);
     }
 }

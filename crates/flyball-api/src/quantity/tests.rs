@@ -151,7 +151,7 @@ fn huge_exponents_cost_no_time() {
         quantity("1e1000000000"),
         "the smaller part is lost past the bound"
     );
-    assert!(!sum.to_string().is_empty());
+    assert_ne!(sum.to_string(), "");
     assert!(quantity("1e1000000000") > quantity("9e999999999"));
 }
 

@@ -124,9 +124,7 @@ fn check_first_source(
         return check_resource(source, &path.child("resource"));
     }
     let source = metric.container_resource.as_ref();
-    source
-        .map(|source| check_container(source, &path.child("containerResource")))
-        .unwrap_or_default()
+    source.map_or_default(|source| check_container(source, &path.child("containerResource")))
 }
 
 /// Upstream: `validateObjectSource`.

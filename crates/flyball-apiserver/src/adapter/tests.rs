@@ -294,7 +294,7 @@ impl Client {
         let authority = CertificateDer::from_pem_slice(server.ca.as_bytes()).unwrap();
         roots.add(authority).unwrap();
         let key = PrivateKeyDer::from_pem_slice(self.key.as_bytes()).unwrap();
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = crate::crypto_provider();
         let config = rustls::ClientConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .unwrap()

@@ -236,7 +236,7 @@ impl Policy {
         }
 
         // As upstream, a change of a Namespace itself has no `namespaceObject`.
-        let around = Some(change.namespace()).filter(|_| change.kind.is_namespaced());
+        let around = change.kind.is_namespaced().then_some(change.namespace());
         let namespace = around.and_then(|name| registry.namespace(name));
         let facts = facts.within(namespace.as_deref());
 

@@ -40,12 +40,11 @@ impl JsonPath {
                     Step::Field(name)
                 });
                 rest = tail;
-            } else if let Some(after) = rest.strip_prefix('[') {
+            } else {
+                let after = rest.strip_prefix('[')?;
                 let (inner, tail) = bracket(after)?;
                 steps.push(step(inner)?);
                 rest = tail;
-            } else {
-                return None;
             }
         }
         Some(Self(steps))

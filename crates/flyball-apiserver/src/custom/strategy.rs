@@ -140,7 +140,7 @@ impl Strategy for CustomResource {
         let path = self
             .version(object)
             .and_then(|version| version.selectable.get(field));
-        let found = path.map(|path| path.find(object)).unwrap_or_default();
+        let found = path.map_or_default(|path| path.find(object));
         match found.first() {
             Some(Value::String(text)) => text.clone(),
             Some(Value::Null) | None => String::new(),

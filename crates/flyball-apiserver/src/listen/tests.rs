@@ -35,7 +35,7 @@ impl World {
         let mut roots = RootCertStore::empty();
         let authority = CertificateDer::from_pem_slice(certs.ca.as_bytes()).unwrap();
         roots.add(authority).unwrap();
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = crypto_provider();
         let client = ClientConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .unwrap()

@@ -149,7 +149,7 @@ impl Ask<'_> {
         };
 
         let series = load.pods.get(self.metric);
-        let curves = series.map(|it| self.matching(it)).unwrap_or_default();
+        let curves = series.map_or_default(|it| self.matching(it));
         let is_queue = series.is_none() && queue_of_metric(&load, self.metric).is_some();
         let sampler = Sampler::new(
             self.world.view,

@@ -81,7 +81,7 @@ impl Disk for FolderDisk {
         match OpenOptions::new().read(true).write(true).open(path) {
             Ok(file) => {
                 folder::sync_names(&self.folder)?;
-                backend(file).map(Some)
+                Ok(Some(FileBackend::new(file)))
             }
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             Err(error) => Err(error),
@@ -94,15 +94,11 @@ impl Disk for FolderDisk {
         // The store contains Secrets.
         #[cfg(unix)]
         std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-        backend(options.open(self.draft_path())?)
+        options.open(self.draft_path()).map(FileBackend::new)
     }
 
     fn replace(&self) -> io::Result<()> {
         std::fs::rename(self.draft_path(), self.current_path())?;
         folder::sync_names(&self.folder)
     }
-}
-
-fn backend(file: File) -> io::Result<FileBackend> {
-    FileBackend::new(file).map_err(io::Error::other)
 }

@@ -5,7 +5,7 @@ use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use flyball_workloads::draw::SplitMix;
-use redb::StorageBackend;
+use redb::{BackendError, StorageBackend};
 
 use super::disk::Disk;
 
@@ -369,32 +369,32 @@ impl FaultyFile {
 }
 
 impl StorageBackend for FaultyFile {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> Result<u64, BackendError> {
         let world = self.step(Kind::Read, |_, _| ())?;
         Ok(world.files[self.index].seen.len() as u64)
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         let world = self.step(Kind::Read, |_, _| ())?;
         let start = offset as usize;
         let bytes = world.files[self.index].seen.get(start..start + out.len());
-        out.copy_from_slice(bytes.ok_or(io::ErrorKind::UnexpectedEof)?);
+        out.copy_from_slice(bytes.ok_or_else(|| io::Error::from(io::ErrorKind::UnexpectedEof))?);
         Ok(())
     }
 
-    fn set_len(&self, len: u64) -> io::Result<()> {
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
         let mut world = self.step(Kind::Write, |_, _| ())?;
         world.files[self.index].change(Unsynced::SetLen(len as usize));
         Ok(())
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         let mut world = self.step(Kind::Sync, Content::sync_in_part)?;
         world.files[self.index].sync();
         Ok(())
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         let start = offset as usize;
         let mut world = self.step(Kind::Write, |content, random| {
             let part = random.below(data.len() as u64 + 1) as usize;

@@ -161,9 +161,8 @@ fn go_kind(value: &Value) -> String {
 /// Go's error for a text that is not base64, with the position of the first wrong byte.
 fn illegal_base64(error: &base64::DecodeError, token: &str) -> String {
     let at = match error {
-        base64::DecodeError::InvalidByte(at, _) | base64::DecodeError::InvalidLastSymbol(at, _) => {
-            *at
-        }
+        base64::DecodeError::InvalidByte(at, _)
+        | base64::DecodeError::InvalidLastSymbol { offset: at, .. } => *at,
         // Go reports the start of the incomplete group of four.
         base64::DecodeError::InvalidLength(_) | base64::DecodeError::InvalidPadding => {
             token.find('=').unwrap_or(token.len() / 4 * 4)

@@ -75,7 +75,7 @@ impl Server {
         roots
             .add(CertificateDer::from_pem_slice(&authority).expect("it is PEM"))
             .expect("it is a certificate");
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = flyball_apiserver::crypto_provider();
         let client = ClientConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .expect("ring knows them")

@@ -42,7 +42,7 @@ fn each_metric_and_label_is_a_field_of_the_twin() {
     };
     labels(resource, &schema);
     let metrics = resource["metrics"].as_array().unwrap();
-    assert!(!metrics.is_empty());
+    assert_ne!(metrics.len(), 0);
     for metric in metrics {
         let each = &metric["each"];
         let how = each.get("gauge").or_else(|| each.get("info")).unwrap();

@@ -379,10 +379,7 @@ fn address(server: &str) -> Option<Uri> {
     let scheme = uri
         .scheme_str()
         .filter(|scheme| ["http", "https"].contains(scheme))?;
-    let port = uri
-        .port()
-        .map(|port| format!(":{port}"))
-        .unwrap_or_default();
+    let port = uri.port().map_or_default(|port| format!(":{port}"));
 
     format!("{scheme}://{}{port}{}", uri.host()?, uri.path())
         .parse()

@@ -55,9 +55,7 @@ impl Pods {
 
         let claimants = |pod: &Metadata| {
             let index = indexes.get(&pod.namespace);
-            index
-                .map(|index| index.matching(&pod.labels))
-                .unwrap_or_default()
+            index.map_or_default(|index| index.matching(&pod.labels))
         };
         let is_needed =
             |pod: &Metadata| claimants(pod).iter().any(|target| wanted.contains(target));

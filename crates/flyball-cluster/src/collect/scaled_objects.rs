@@ -31,9 +31,7 @@ pub async fn without_autoscaler(cluster: &Cluster, namespace: Option<&str>) -> V
     }
 
     let autoscalers = autoscalers(cluster, namespace).await;
-    autoscalers
-        .map(|all| scaled.without_hpa(&all))
-        .unwrap_or_default()
+    autoscalers.map_or_default(|all| scaled.without_hpa(&all))
 }
 
 /// The scope of a summary of one namespace, or of all. It has the ScaledJobs, and says if [`without_autoscaler`] can't see the ScaledObjects.

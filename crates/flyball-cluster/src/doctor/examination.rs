@@ -440,7 +440,7 @@ async fn other_kinds(cluster: &Cluster, autoscalers: &[Value]) -> BTreeSet<(Stri
         let version = target["apiVersion"].as_str()?;
         let kind = target["kind"].as_str()?;
         let (group, _) = version.split_once('/')?;
-        Some((group, kind)).filter(|_| group != "apps")
+        (group != "apps").then_some((group, kind))
     });
     let mut found = BTreeSet::new();
     for (group, kind) in targets.collect::<BTreeSet<_>>() {

@@ -269,13 +269,13 @@ mod tests {
     fn a_cell_without_a_request_and_without_a_reason_is_reported() {
         let mut matrix = Matrix::default();
         matrix.count("GET", "/api/v1/pods", 200);
-        assert!(!matrix.holes().is_empty());
+        assert_ne!(matrix.holes(), []);
         matrix.reasons.push(Reason {
             sentence: String::new(),
             outcomes: Vec::new(),
             verbs: Vec::new(),
             resources: vec!["pods".to_owned()],
         });
-        assert!(matrix.holes().is_empty());
+        assert_eq!(matrix.holes(), []);
     }
 }

@@ -120,7 +120,7 @@ impl Server {
     }
 
     fn new(address: SocketAddr, token: String) -> Self {
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = flyball_apiserver::crypto_provider();
         let mut tls = ClientConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .expect("ring speaks the default versions")
@@ -335,7 +335,7 @@ impl ServerCertVerifier for Ours {
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        rustls::crypto::ring::default_provider()
+        flyball_apiserver::crypto_provider()
             .signature_verification_algorithms
             .supported_schemes()
     }

@@ -145,8 +145,7 @@ async fn send(
         .into_body()
         .collect()
         .await
-        .map(http_body_util::Collected::to_bytes)
-        .unwrap_or_default();
+        .map_or_default(http_body_util::Collected::to_bytes);
     ensure!(
         status.is_success(),
         "the plane answers {status}: {}",

@@ -216,7 +216,7 @@ mod tests {
             assert_eq!(names(&objects, selector), wanted, "{selector}");
             assert_eq!(names(&indexed, selector), wanted, "{selector}");
         }
-        assert!(objects.select(&Selector::nothing()).is_empty());
+        assert_eq!(objects.select(&Selector::nothing()), []);
     }
 
     #[test]

@@ -477,7 +477,7 @@ mod tests {
         sink.doubt_all();
         let mut page = vec![pod("b", "web"), pod("d", "web")];
         sink.take_early(&mut page);
-        assert!(page.is_empty());
+        assert_eq!(page, []);
         assert_eq!(names(&shared.lock(), "app=web"), ["a", "b", "c", "d"]);
         sink.take(Change::Replaced(vec![pod("e", "web")]), "2");
         assert_eq!(names(&shared.lock(), "app=web"), ["b", "d", "e"]);

@@ -628,7 +628,7 @@ async fn a_recorded_sync_contains_its_steps() {
         (record.from, record.to, record.error),
         (Some(2), Some(4), None)
     );
-    assert!(!record.steps.is_empty());
+    assert_ne!(record.steps, []);
 }
 
 #[tokio::test(start_paused = true)]

@@ -43,7 +43,7 @@ impl WriteRecords {
         key: &ObjectKey,
         action: impl FnOnce(&mut TargetWrites) -> T,
     ) -> T {
-        self.all().get_mut(key).map(action).unwrap_or_default()
+        self.all().get_mut(key).map_or_default(action)
     }
 
     /// Whether there is a reason to look for a reset, if the target was last seen with these `replicas`.

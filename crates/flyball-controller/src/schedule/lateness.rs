@@ -301,7 +301,7 @@ mod tests {
             assert!(lateness.ended(&hpa, due, waits, due.at_ms).is_none());
 
             let event = lateness.skipped(&hpa, due, waits, due.at_ms);
-            event.map(|event| event.message).unwrap_or_default()
+            event.map_or_default(|event| event.message)
         });
 
         assert_eq!(messages[..2], ["", ""]);

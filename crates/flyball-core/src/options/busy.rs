@@ -124,7 +124,7 @@ pub(super) fn apply(
     };
 
     let with_job = pods.saturating_sub(busy.unknown);
-    let timeout = Some(busy.timeout).filter(|_| busy.ends_jobs || with_job == 0);
+    let timeout = (busy.ends_jobs || with_job == 0).then_some(busy.timeout);
     let limit = |start: &str| {
         let wait = timeout.map(|time| format!("{start} waits for at most {}", duration(time)));
         wait.unwrap_or_default()

@@ -626,7 +626,7 @@ fn a_failed_write_is_not_recorded_in_the_history() {
         w.write = WriteResult::Failed("boom".into());
     });
     let (outcome, _) = world.sync();
-    assert!(outcome.history.ups.is_empty());
+    assert_eq!(outcome.history.ups, []);
     assert_eq!(outcome.status.last_scale, None);
     let grown = with(world, |w| w.write = WriteResult::Written);
     let step = ScaleEvent {

@@ -213,7 +213,10 @@ fn a_scenario_cannot_move_its_syncs_with_the_private_annotation() {
             &format!("simulate article-spike -o json {flag}"),
         )
     };
-    assert!(run("--set deployment.metadata.annotations.flyball.dev/sync-wait=7") == run(""));
+    assert_eq!(
+        run("--set deployment.metadata.annotations.flyball.dev/sync-wait=7"),
+        run("")
+    );
 }
 
 #[test]

@@ -69,7 +69,7 @@ impl Credentials {
     pub(crate) fn acceptor(&self) -> TlsAcceptor {
         let mut clients = RootCertStore::empty();
         clients.add(self.client.certificate.der().clone()).unwrap();
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = crypto_provider();
         let verifier =
             WebPkiClientVerifier::builder_with_provider(clients.into(), provider.clone());
         let key = PrivatePkcs8KeyDer::from(self.server.key.serialize_der());
@@ -113,11 +113,19 @@ pub(crate) fn trusting(authorities: &Path) -> Arc<ClientConfig> {
     for authority in CertificateDer::pem_file_iter(authorities).unwrap() {
         roots.add(authority.unwrap()).unwrap();
     }
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = crypto_provider();
     let settings = ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .unwrap()
         .with_root_certificates(roots)
         .with_no_client_auth();
     Arc::new(settings)
+}
+
+#[expect(
+    deprecated,
+    reason = "kube uses ring, too, and the program has one provider"
+)]
+pub(crate) fn crypto_provider() -> Arc<rustls::crypto::CryptoProvider> {
+    Arc::new(rustls::crypto::ring::default_provider())
 }

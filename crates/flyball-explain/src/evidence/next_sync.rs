@@ -102,7 +102,9 @@ fn histories(
         replicas: size,
         at: now.minus(period).minus(period),
     };
-    let known = Some(known).filter(|_| last.is_some_and(|last| has_asked_for(status, last, size)));
+    let known = last
+        .is_some_and(|last| has_asked_for(status, last, size))
+        .then_some(known);
 
     let mut histories = Vec::new();
     for made in recommended {

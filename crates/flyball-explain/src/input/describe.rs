@@ -440,7 +440,7 @@ Events:           <none>
 
     #[test]
     fn other_texts_hold_nothing() {
-        assert!(objects("Name: web\nNamespace: shop\n").is_empty());
-        assert!(objects("apiVersion: v1\nkind: Pod\n").is_empty());
+        assert_eq!(objects("Name: web\nNamespace: shop\n"), [] as [Value; 0]);
+        assert_eq!(objects("apiVersion: v1\nkind: Pod\n"), [] as [Value; 0]);
     }
 }

@@ -139,7 +139,7 @@ impl Question {
         match response {
             Ok(mut list) => {
                 let mut answer = json!({"apiVersion": list["apiVersion"], "kind": self.api.list, "metadata": metadata, "selector": self.selector});
-                answer["items"] = list.get_mut("items").map(Value::take).unwrap_or_default();
+                answer["items"] = list.get_mut("items").map_or_default(Value::take);
                 // Flyball's server names the rule of prometheus-adapter that it has used.
                 if let Some(rule) = list.get_mut("rule") {
                     answer["rule"] = rule.take();

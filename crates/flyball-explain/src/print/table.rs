@@ -195,7 +195,7 @@ impl Table {
         let cells = [
             &row.autoscaler,
             &row.group.to_string(),
-            &row.age.map(short_age).unwrap_or_default(),
+            &row.age.map_or_default(short_age),
             &row.cells.replicas,
             &metrics,
         ];

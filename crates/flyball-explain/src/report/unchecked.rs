@@ -161,9 +161,7 @@ fn lacks_usage(situation: &Situation) -> bool {
     };
 
     let served = situation.served.resource.as_ref();
-    let samples = served
-        .map(|list| list.samples("cpu", None))
-        .unwrap_or_default();
+    let samples = served.map_or_default(|list| list.samples("cpu", None));
     situation
         .pods
         .iter()

@@ -222,21 +222,19 @@ fn stays(view: &View<'_>) -> Statement {
     };
 
     let metric = view.winner();
-    let compared = metric.map(compare).unwrap_or_default();
+    let compared = metric.map_or_default(compare);
     let wanted = view.recommended.unwrap_or(from);
 
     match hold {
         Hold::InsideTolerance => {
             let text = format!(
                 "{compared}, and changes below {} are ignored",
-                metric.map(tolerance).unwrap_or_default()
+                metric.map_or_default(tolerance)
             );
             Statement::new(Id::InsideTolerance, text)
         }
         Hold::InsideToleranceAfterRefill | Hold::DirectionFlip | Hold::CountGuard => {
-            let text = metric
-                .map(|metric| kept_by_assumed_usage(metric, hold))
-                .unwrap_or_default();
+            let text = metric.map_or_default(|metric| kept_by_assumed_usage(metric, hold));
             Statement::of(&[], text)
         }
         Hold::SaferRule => Statement::of(
@@ -244,9 +242,7 @@ fn stays(view: &View<'_>) -> Statement {
             format!("{compared}, and a safer rule prevents the change"),
         ),
         Hold::SameCount => {
-            let text = metric
-                .map(|metric| calculation(metric, wanted))
-                .unwrap_or_default();
+            let text = metric.map_or_default(|metric| calculation(metric, wanted));
             Statement::of(&[], format!("{compared}, and {text}"))
         }
         // The end of the window would change nothing.

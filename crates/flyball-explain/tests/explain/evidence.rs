@@ -293,13 +293,13 @@ fn a_record_gives_the_flags_and_the_history() {
         let found = report_with(objects.clone(), |options| options.record = record);
         let text = "web stays at 10: 2 would do now, but 10 were needed 2 min ago, and it may not scale down before 08:03:00 UTC.";
         assert_eq!(found.explanation.answer.text, text);
-        assert!(found.explanation.missing.is_empty());
+        assert_eq!(found.explanation.missing, [] as [&str; 0]);
     }
     // Later syncs have recommended sizes that this record lacks.
     let old = Some(record(with_pods(kept(10, 70), 10, 70), 100_000));
     let found = report_with(objects, |options| options.record = old);
     assert!(found.explanation.answer.text.ends_with("at the latest."));
-    assert!(found.assumed.is_empty());
+    assert_eq!(found.assumed, [] as [&str; 0]);
 }
 
 #[test]

@@ -197,7 +197,7 @@ proptest! {
             }
             prop_assert_eq!(report.explanation.from, Some(case.replicas));
             prop_assert!(report.explanation.to.is_none_or(|to| to == case.replicas), "{}", text);
-            let causes = |report: &Report| report.last_sync.as_ref().map(|last| last.causes.clone()).unwrap_or_default();
+            let causes = |report: &Report| report.last_sync.as_ref().map_or_default(|last| last.causes.clone());
             prop_assert!(causes(report).is_subset(&causes(&reports[0])), "{}", text);
         }
         let all: BTreeSet<_> = said.iter().flatten().collect();

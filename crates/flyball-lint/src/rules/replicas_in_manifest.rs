@@ -54,8 +54,7 @@ fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
                 || source.near > 0 && source.place.line == 0
         });
         let places = of_overlay
-            .map(|one| places_with(one, "spec.replicas"))
-            .unwrap_or_default();
+            .map_or_default(|one| places_with(one, "spec.replicas"));
 
         let mut also = String::new();
         if is_changed {

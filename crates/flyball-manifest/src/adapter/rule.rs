@@ -113,9 +113,7 @@ impl Rule {
     }
 
     pub(super) fn labels_for(&self, kind: &ObjectKind) -> Vec<String> {
-        self.labels()
-            .map(|labels| labels.of_kind(kind))
-            .unwrap_or_default()
+        self.labels().map_or_default(|labels| labels.of_kind(kind))
     }
 
     /// The name of its metric, if that doesn't depend on the series in Prometheus.

@@ -137,7 +137,7 @@ pub(super) fn metrics_of(manifest: &Value) -> Vec<MetricSpec> {
     }
 
     let hpa = autoscaling::stored(&old_version::as_current(manifest));
-    hpa.map(|it| it.spec.metrics).unwrap_or_default()
+    hpa.map_or_default(|it| it.spec.metrics)
 }
 
 /// [`KedaMetrics::path`] for a ScaledObject or a KEDA HPA; `None` for any other manifest.

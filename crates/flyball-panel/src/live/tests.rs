@@ -212,7 +212,7 @@ async fn a_paused_autoscaler_names_the_pause_and_is_not_stuck_at_its_maximum() {
 
     let sight = live(records).look(&Look::default()).await;
 
-    assert!(sight.stuck.is_empty());
+    assert_eq!(sight.stuck, [] as [&str; 0]);
     assert_eq!(
         sight.run.unwrap()["autoscalers"][0]["otherwise"][last],
         json!({"kind": "without-option", "option": "option-paused", "replicas": 6})

@@ -384,7 +384,7 @@ impl Repository {
                 .next()
                 .filter(|_| live.next().is_none())
                 .map(|it| &it.value);
-            claim.spec = next.map(|it| it["spec"].clone()).unwrap_or_default();
+            claim.spec = next.map_or_default(|it| it["spec"].clone());
             claims.push(claim);
         }
         claims

@@ -129,7 +129,7 @@ impl Repository {
         let Some(installation) = release.installation() else {
             return Vec::new();
         };
-        let mut keys = key.map(|it| it.in_values.clone()).unwrap_or_default();
+        let mut keys = key.map_or_default(|it| it.in_values.clone());
         for guess in self.guesses(release, installation, field, texts) {
             if !keys.contains(&guess) {
                 keys.push(guess);
@@ -301,8 +301,7 @@ impl Repository {
             Source::Chart(folder, _) => self.chart(folder).with_subcharts(),
             Source::OutsideChart(address, _) => {
                 let copy = self.outside_chart(address);
-                copy.map(|it| it.chart(&self.options).with_subcharts())
-                    .unwrap_or_default()
+                copy.map_or_default(|it| it.chart(&self.options).with_subcharts())
             }
             _ => Vec::new(),
         };

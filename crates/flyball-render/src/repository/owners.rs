@@ -204,7 +204,7 @@ impl Repository {
         };
         if let Some(parent) = parent.filter(|_| link.is_unrendered) {
             let why = self.objects(parent, texts).err();
-            let why = why.map(|it| it.without_values()).unwrap_or_default();
+            let why = why.map_or_default(|it| it.without_values());
             release.doubt = Some(format!("{} can't be rendered: {why}", self.title(parent)));
         }
 

@@ -369,8 +369,7 @@ impl Search<'_> {
         let object = repository.object(&self.targets[0], &field.object).ok();
         let place = object
             .as_ref()
-            .map(|it| place_to_change(it, &path))
-            .unwrap_or_default();
+            .map_or_default(|it| place_to_change(it, &path));
         // The copy of a chart from elsewhere is gone when the user reads this.
         let place = match (&self.targets[0].source, place.rsplit_once("/templates/")) {
             (Source::OutsideChart(address, _), Some((_, file))) => {

@@ -4,7 +4,7 @@ use super::{MeasuredError, file, time};
 use crate::number::index;
 
 /// Possible separators. If several are equally likely, the first is used.
-const SEPARATORS: [u8; 5] = [b'\t', b';', b'|', b',', b' '];
+const SEPARATORS: [u8; 5] = *b"\t;|, ";
 /// The number of rows from which the separator is detected.
 const LOOKED_AT: usize = 50;
 
@@ -19,10 +19,7 @@ pub(super) struct Row {
 impl Row {
     /// The cell of a column; empty if the row is shorter.
     pub(super) fn cell(&self, column: usize) -> &str {
-        self.cells
-            .get(column)
-            .map(String::as_str)
-            .unwrap_or_default()
+        self.cells.get(column).map_or_default(String::as_str)
     }
 }
 

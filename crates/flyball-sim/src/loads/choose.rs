@@ -161,7 +161,7 @@ fn groups(all: Vec<Series>) -> Vec<Group> {
 
     let first = groups.first().map(|first| &first.meaning);
     let pod = first.and_then(Name::pod).map(str::to_owned);
-    let mut shared = first.map(|one| one.labels.clone()).unwrap_or_default();
+    let mut shared = first.map_or_default(|one| one.labels.clone());
     shared.retain(|label| {
         let mut all = groups.iter();
         Some(&label.1) != pod.as_ref() && all.all(|group| group.meaning.labels.contains(label))

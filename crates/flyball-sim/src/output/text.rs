@@ -237,18 +237,11 @@ pub fn csv(report: &Report) -> String {
                 existing,
                 ..
             } = sync;
-            let reporting = sync
-                .reporting
-                .map(|pods| pods.to_string())
-                .unwrap_or_default();
+            let reporting = sync.reporting.map_or_default(|pods| pods.to_string());
             let recommended = sync
                 .recommendation
-                .map(|recommended| recommended.to_string())
-                .unwrap_or_default();
-            let ratio = sync
-                .ratio
-                .map(|ratio| ratio.to_string())
-                .unwrap_or_default();
+                .map_or_default(|recommended| recommended.to_string());
+            let ratio = sync.ratio.map_or_default(|ratio| ratio.to_string());
             let hold = sync.hold.as_deref().unwrap_or_default();
 
             let _ = writeln!(
@@ -278,7 +271,7 @@ fn write_autoscaler(
     writeln!(text, "windows and limits: {rules}")?;
     writeln!(text)?;
 
-    for (value, name, what) in more.results.map(results).unwrap_or_default() {
+    for (value, name, what) in more.results.map_or_default(results) {
         writeln!(text, "{value:>10}  {name:<21}  {what}")?;
     }
     if more.results.is_some_and(|it| it.timings.is_some()) {

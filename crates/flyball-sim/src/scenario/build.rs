@@ -390,9 +390,7 @@ fn workload(
                 tabulate(&mut load, end, seed);
                 Arc::new(load)
             }),
-        loads: load
-            .map(|load| loads(&load, second(scrape.past_seconds()), end))
-            .unwrap_or_default(),
+        loads: load.map_or_default(|load| loads(&load, second(scrape.past_seconds()), end)),
         scrape,
     })
 }

@@ -283,10 +283,7 @@ impl Document {
     /// Problems in the manifests, as a server reports them.
     fn manifest_problems(&self) -> Vec<Problem> {
         let written = self.written.with_value(&self.value);
-        let workloads = written
-            .get("workloads")
-            .map(Node::elements)
-            .unwrap_or_default();
+        let workloads = written.get("workloads").map_or_default(Node::elements);
 
         let mut problems = Vec::new();
         for (index, workload) in workloads.iter().enumerate() {

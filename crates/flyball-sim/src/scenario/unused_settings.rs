@@ -129,7 +129,7 @@ fn options(scenario: &Scenario) -> impl Iterator<Item = Doubt> {
     let workloads = scenario.workloads.iter().enumerate();
     workloads.flat_map(|(index, workload)| {
         let hpa = autoscaling::stored(&workload.hpa).ok();
-        let doubts = hpa.as_ref().map(of_options).unwrap_or_default();
+        let doubts = hpa.as_ref().map_or_default(of_options);
         doubts.into_iter().map(move |(name, message, advice)| {
             let path = format!("workloads[{index}].hpa.metadata.annotations.{name}");
             (path, message, advice)

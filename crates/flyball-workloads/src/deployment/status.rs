@@ -46,9 +46,7 @@ pub(super) fn set_progress(deployment: &mut Value, status: &str, why: Reason, no
 /// Records the start or end of a pause, so that the time of the pause does not count for the
 /// progress deadline (upstream checkPausedConditions).
 pub(super) fn note_pause(deployment: &mut Value, now_ms: UnixMs) {
-    let reason = progressing(deployment)
-        .map(|entry| text(entry, "/reason").to_owned())
-        .unwrap_or_default();
+    let reason = progressing(deployment).map_or_default(|entry| text(entry, "/reason").to_owned());
     if !has_deadline(deployment) || reason == TIMED_OUT {
         return;
     }

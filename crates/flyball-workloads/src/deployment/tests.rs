@@ -58,9 +58,7 @@ fn sizes_are(world: &World, expected: &[(&str, i64)]) {
 }
 
 fn reason(world: &World, kind: &str) -> String {
-    condition(&stored(world), kind)
-        .map(|entry| text(entry, "/reason").to_owned())
-        .unwrap_or_default()
+    condition(&stored(world), kind).map_or_default(|entry| text(entry, "/reason").to_owned())
 }
 
 #[test]

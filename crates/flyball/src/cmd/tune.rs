@@ -465,9 +465,7 @@ fn warn_of_replicas(args: &Args) -> crate::Result<()> {
 
 fn goal(args: &Args, source: Option<&Source>) -> Goal {
     let mut goal = Goal::default();
-    goal.yardstick = source
-        .map(|it| args.scenario.yardstick(it))
-        .unwrap_or_default();
+    goal.yardstick = source.map_or_default(|it| args.scenario.yardstick(it));
     args.weight.apply_to(&mut goal.yardstick);
     goal.yardstick.is_target = args.pain == Some(OverloadMeasure::Above);
     goal.yardstick.is_recorded &= args.pain.is_none();

@@ -79,7 +79,7 @@ fn more_flags(command: &Command) -> String {
 }
 
 fn with_first_sentence(flag: Arg) -> Arg {
-    let help = flag.get_help().map(ToString::to_string).unwrap_or_default();
+    let help = flag.get_help().map_or_default(ToString::to_string);
 
     match help.split_once(". ") {
         Some((first, _)) if !flag.is_positional() => flag.help(first.to_owned()),

@@ -81,7 +81,7 @@ fn spelled(flag: &Arg) -> String {
 
 /// The help of a flag, with the values that it allows.
 fn described(flag: &Arg) -> String {
-    let help = flag.get_help().map(ToString::to_string).unwrap_or_default();
+    let help = flag.get_help().map_or_default(ToString::to_string);
     let values = flag.get_possible_values();
     if values.is_empty() {
         return help;

@@ -41,13 +41,7 @@ async fn the_typed_client_creates_patches_scales_lists_and_deletes() {
         .unwrap();
     world.pass(10).await;
     assert!(api.get_opt("web").await.unwrap().is_none());
-    assert!(
-        pods.list(&ListParams::default())
-            .await
-            .unwrap()
-            .items
-            .is_empty()
-    );
+    assert_eq!(pods.list(&ListParams::default()).await.unwrap().items, []);
 }
 
 #[tokio::test(start_paused = true)]

@@ -78,7 +78,7 @@ async fn an_idle_plane_takes_no_revisions_and_old_events_go() {
     world.post(DEPLOYMENTS, &deployment("web", 2)).await.ok();
     world.pass(60).await;
     let list = world.get("/api/v1/events").await.ok();
-    assert!(!list["items"].as_array().unwrap().is_empty());
+    assert_ne!(list["items"].as_array().unwrap().len(), 0);
     world.pass(1800).await;
     let later = world.get("/api/v1/events").await.ok();
     assert_eq!(

@@ -51,7 +51,7 @@ fn fill(scrapes: &mut Scrapes, metric: &Metric, values: &BTreeMap<i64, f64>) {
 
         // Whether its target has the label of a container depends on the version of kube-state-metrics.
         let target = scrape.metrics.iter().find(|it| *it.name == *metric.name);
-        let container = target.map(|it| it.container.clone()).unwrap_or_default();
+        let container = target.map_or_default(|it| it.container.clone());
         assemble::metric(scrape, &metric.name, &container).computed[kind] = value;
     }
 }

@@ -60,7 +60,7 @@ const SERVER: &str = "server: https://api:6443";
 fn message(result: Result<Access, ConnectError>) -> String {
     let error = result.err().expect("an error");
     let cause = std::error::Error::source(&error);
-    let cause = cause.map(ToString::to_string).unwrap_or_default();
+    let cause = cause.map_or_default(ToString::to_string);
     format!("{error}: {cause}")
 }
 

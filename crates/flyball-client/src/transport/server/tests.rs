@@ -101,7 +101,11 @@ fn client(file: &std::path::Path) -> ApiClient {
 }
 
 fn settings(own: &Certificate, clients: &[&Certificate]) -> Arc<ServerConfig> {
-    let builder = ServerConfig::builder();
+    #[expect(deprecated, reason = "kube uses ring, too")]
+    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let builder = ServerConfig::builder_with_provider(provider.clone())
+        .with_safe_default_protocol_versions()
+        .expect("ring has them");
     let builder = if clients.is_empty() {
         builder.with_no_client_auth()
     } else {
@@ -109,7 +113,7 @@ fn settings(own: &Certificate, clients: &[&Certificate]) -> Arc<ServerConfig> {
         for client in clients {
             known.add(client.cert.der().clone()).expect("a certificate");
         }
-        let verifier = WebPkiClientVerifier::builder(known.into()).build();
+        let verifier = WebPkiClientVerifier::builder_with_provider(known.into(), provider).build();
         builder.with_client_cert_verifier(verifier.expect("a verifier"))
     };
     let key = PrivateKeyDer::try_from(own.signing_key.serialize_der()).expect("a key");

@@ -135,6 +135,7 @@ mod tests {
         let of_client = self_signed(&[ClientAuth]);
 
         let trusted = vec![plain.to_vec(), of_server.to_vec(), of_client.to_vec()];
+        #[expect(deprecated, reason = "kube uses ring, too")]
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let verifier = Verifier::new(trusted, provider).unwrap();
 

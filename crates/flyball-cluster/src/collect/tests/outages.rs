@@ -158,7 +158,7 @@ async fn only_open_requests_are_awaited() {
     let (_, meanwhile) = tokio::join!(reader.named(&hpas), later);
 
     assert_eq!(meanwhile, ["external.metrics.k8s.io"]);
-    assert!(awaited(&cluster).is_empty());
+    assert_eq!(awaited(&cluster), [] as [&str; 0]);
 }
 
 #[tokio::test(start_paused = true)]

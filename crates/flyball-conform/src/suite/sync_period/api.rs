@@ -166,9 +166,7 @@ async fn send(service: &Service, method: Method, path: &str, body: &Value) -> Re
     let answer = service.answer(request.body(Full::new(body))?).await;
     let status = answer.status();
     let body = answer.into_body().collect().await;
-    let body = body
-        .map(http_body_util::Collected::to_bytes)
-        .unwrap_or_default();
+    let body = body.map_or_default(http_body_util::Collected::to_bytes);
     let text = String::from_utf8_lossy(&body);
     ensure!(
         status.is_success(),

@@ -118,7 +118,7 @@ fn candidate(server: &Shared, clock: &Clock, identity: &str) -> Candidate {
 /// A replica that starts again with a new identity whenever it has ended. `terms` gets the term of
 /// each start.
 async fn replica(server: Shared, clock: Clock, name: u32, terms: Arc<Mutex<Vec<Term>>>) {
-    for start in 0.. {
+    for start in 0..u32::MAX {
         let mut candidate = candidate(&server, &clock, &format!("{name}-{start}"));
         terms.lock().expect("no panic").push(candidate.term());
         candidate.acquire(&CancellationToken::new()).await;

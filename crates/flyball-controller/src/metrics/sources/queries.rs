@@ -91,9 +91,7 @@ pub(super) fn carry_over(results: &[QueryFindings], old: &Spec, new: &Spec) -> F
 
     let kept = |metric: &Metric| {
         let index = old.metrics.iter().position(|old| old == metric);
-        index
-            .map(|index| results[index].clone())
-            .unwrap_or_default()
+        index.map_or_default(|index| results[index].clone())
     };
     Findings::Queries(new.metrics.iter().map(kept).collect())
 }

@@ -190,7 +190,7 @@ async fn a_source_for_other_pods_or_a_deleted_one_leaves_the_metric_to_the_apis(
     scene.prometheus.requests();
     scene.wait(60).await;
     assert_eq!(scene.pods("").await, "not served");
-    assert!(scene.prometheus.requests().is_empty());
+    assert_eq!(scene.prometheus.requests(), [] as [&str; 0]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -220,7 +220,7 @@ async fn a_source_that_cannot_work_sends_nothing_and_says_why() {
             "{}",
             scene.total().await
         );
-        assert!(scene.prometheus.requests().is_empty());
+        assert_eq!(scene.prometheus.requests(), [] as [&str; 0]);
     }
 }
 
@@ -244,7 +244,7 @@ async fn a_status_is_only_written_when_it_has_changed() {
     written["status"] = patch["status"].clone();
     scene.api.send(SOURCES, "MODIFIED", &written);
     scene.wait(60).await;
-    assert!(scene.api.bodies().is_empty());
+    assert_eq!(scene.api.bodies(), [] as [serde_json::Value; 0]);
     scene.result(&[(json!({}), "5")]);
     scene.wait(5).await;
     let status = &scene.api.bodies()[0]["status"];

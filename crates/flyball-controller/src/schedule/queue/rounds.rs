@@ -198,7 +198,7 @@ mod tests {
         run_all(&mut queue, 4000);
 
         queue.add_round(&members, 4500);
-        assert!(run_all(&mut queue, 4999).is_empty());
+        assert_eq!(run_all(&mut queue, 4999), [] as [u8; 0]);
         assert_eq!(run_all(&mut queue, 5000), [1, 2, 3]);
     }
 

@@ -233,7 +233,7 @@ fn deciding(all: &[Recommendation], windows: Windows) -> Vec<Recommendation> {
     // Of those of one instant, the last in the list is the newest.
     all.reverse();
     all.sort_by_key(|one| Reverse(one.at));
-    let newest = all.first().map(|one| one.at).unwrap_or_default();
+    let newest = all.first().map_or_default(|one| one.at);
     let mut lowest = i32::MAX;
     let mut highest = i32::MIN;
     all.retain(|one| {

@@ -85,7 +85,7 @@ impl Attempt<'_> {
             let metric = self.policy.metrics.get(computation.metric);
             let type_name = metric.map_or("", |metric| metric.type_name());
             let reading = readings.get(computation.metric);
-            let took = reading.map(|timed| timed.took).unwrap_or_default();
+            let took = reading.map_or_default(|timed| timed.took);
             monitor.observe_computation(type_name, (computation.action, computation.fault), took);
         }
 

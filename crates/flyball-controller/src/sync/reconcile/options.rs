@@ -34,7 +34,7 @@ impl Reconciler {
         let is_unknown = acts && scaled_objects.is_unknown(hpa);
 
         let source = acts.then(|| scaled_objects.with_options(hpa));
-        let options = source.as_deref().map(Annotated::of).unwrap_or_default();
+        let options = source.as_deref().map_or_default(Annotated::of);
         let mut options = ManagedScaleDown::refuse(
             options.at(self.clock.now_ms()),
             "it is for assist mode, and here Flyball is the only controller",

@@ -175,6 +175,7 @@ fn the_live_owner_chooses_the_environment_and_a_second_run_changes_nothing() {
     let prometheus = stuck();
     let cluster = cluster_of(case);
     let repository = Repository::of(&format!("writing/{case}/input"));
+    let write = format!("--write {}", repository.at("").display());
     let run = |words| backtest(&prometheus, &cluster, &repository, words);
 
     let unchanged = run("--with .");
@@ -189,7 +190,7 @@ fn the_live_owner_chooses_the_environment_and_a_second_run_changes_nothing() {
         "| 3 | 6 | `apps/prod/web.yaml` |",
         "already has the advice for `shop/web`",
     ] {
-        let ended = run(&format!("--write {}", repository.at("").display()));
+        let ended = run(&write);
         assert!(ended.code == 0 && ended.out.contains(words), "{ended:?}");
         assert_eq!(texts(&repository.at("")), expected);
     }

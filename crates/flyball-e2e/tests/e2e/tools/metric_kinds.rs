@@ -148,7 +148,7 @@ fn the_manifests_of_the_page_are_those_of_the_scenario() {
     let scenario = lines(&fs::read_to_string(workspace().join(SCENARIO)).unwrap());
     let page = page();
     let manifests: Vec<&str> = blocks(&page, "yaml").collect();
-    assert!(!manifests.is_empty());
+    assert_ne!(manifests, [] as [&str; 0]);
     for manifest in manifests {
         assert!(
             scenario.contains(&lines(manifest)),

@@ -201,7 +201,7 @@ impl Index {
 
     /// The objects with the rarest of the labels that a selector requires.
     fn candidates(&self, kind: &str, namespace: &str, selector: Option<&Selector>) -> Vec<usize> {
-        let text = selector.map(Selector::to_string).unwrap_or_default();
+        let text = selector.map_or_default(Selector::to_string);
         let required = text
             .split(',')
             .filter(|one| one.contains('=') && !one.contains('!'));

@@ -65,10 +65,7 @@ fn labels_of_pods(objects: &mut [Value]) -> impl Iterator<Item = &mut Value> {
         }
         let is_list = object["kind"] == "PodList";
         let listed = object.get_mut("items").and_then(Value::as_array_mut);
-        listed
-            .filter(|_| is_list)
-            .map(Vec::as_mut_slice)
-            .unwrap_or_default()
+        listed.filter(|_| is_list).map_or_default(Vec::as_mut_slice)
     });
     pods.filter_map(|pod| pod.pointer_mut("/metadata/labels"))
 }

@@ -78,7 +78,7 @@ pub(super) fn merged(group: &[&Shown]) -> Option<Shown> {
     // Each list of events repeats those of the one before, with other ages.
     if merged.events.is_empty() {
         let last = group.iter().rfind(|shown| !shown.events.is_empty());
-        merged.events = last.map(|it| it.events.clone()).unwrap_or_default();
+        merged.events = last.map_or_default(|it| it.events.clone());
     }
     Some(merged)
 }

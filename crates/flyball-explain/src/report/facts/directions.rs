@@ -297,9 +297,7 @@ impl<'a> Directions<'a> {
                 metric,
                 value: target
             }),
-            place
-                .map(|place| format!(" in {place}"))
-                .unwrap_or_default()
+            place.map_or_default(|place| format!(" in {place}"))
         ))
     }
 

@@ -57,7 +57,7 @@ fn meaning(subject: &Subject<'_>, metric: &MetricView<'_>) -> String {
 fn of_adapter(subject: &Subject<'_>, metric: &MetricView<'_>) -> String {
     let selector = identifier(metric.spec).and_then(|one| one.selector.as_ref());
     let selector = selector.and_then(|one| LabelSelector::compile(Some(one)).ok());
-    let name = metric.name() + &selector.map(|one| format!("{{{one}}}")).unwrap_or_default();
+    let name = metric.name() + &selector.map_or_default(|one| format!("{{{one}}}"));
 
     match &metric.answer {
         Answer::External(series) if series.len() > 1 => {

@@ -95,9 +95,7 @@ fn resource(subject: &Subject<'_>, pods: &[&Pod], resource: &str, unit: Unit) ->
                 .filter(is_meant)
         };
 
-        let samples = served
-            .map(|list| list.samples(resource, container))
-            .unwrap_or_default();
+        let samples = served.map_or_default(|list| list.samples(resource, container));
         let used: Vec<_> = pods
             .iter()
             .filter_map(|pod| Some(samples.get(pod.metadata.name.as_str())?.value))

@@ -141,7 +141,7 @@ impl PastRow {
     /// A terminal only has room for the worst symptom and its cause.
     fn seen(&self, screen: Screen, is_wide: bool) -> String {
         if is_wide {
-            return self.facts.as_ref().map(Facts::clauses).unwrap_or_default();
+            return self.facts.as_ref().map_or_default(Facts::clauses);
         }
 
         let cause = self

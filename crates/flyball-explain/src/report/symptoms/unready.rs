@@ -183,9 +183,7 @@ pub(super) fn just_recovered<'a>(subject: &Subject<'a>, pods: &[&'a Pod]) -> Vec
     });
 
     let served = subject.case.situation.served.resource.as_ref();
-    let samples = served
-        .map(|list| list.samples("cpu", None))
-        .unwrap_or_default();
+    let samples = served.map_or_default(|list| list.samples("cpu", None));
     let late = fresh.into_iter().filter(|pod| {
         time_to_ready(subject, pod) > Some(patience)
             && !usage::is_measured_since_ready(&samples, pod)

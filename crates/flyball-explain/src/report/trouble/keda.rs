@@ -505,7 +505,7 @@ impl<'a> Scaled<'a> {
             return None;
         }
 
-        let why = self.error().map(quoted).unwrap_or_default();
+        let why = self.error().map_or_default(quoted);
         let text = format!(
             "{subject} uses its fallback: a trigger of ScaledObject {name} fails{why}, and KEDA reports the value for spec.fallback."
         );

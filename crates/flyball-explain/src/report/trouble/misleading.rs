@@ -199,15 +199,13 @@ pub(super) fn vertical(subject: &Subject<'_>) -> Option<Finding> {
 
     // Nothing shows that pods with a smaller request can use that much.
     let raises_target = metric.unit() == Unit::Cpu && actual.is_some_and(|actual| actual < request);
-    let next = Some(Next::new(ID, advice))
-        .filter(|_| equal > 0)
-        .map(|next| {
-            if raises_target {
-                next.and("That raises the target, so try it with `flyball backtest` first.")
-            } else {
-                subject.replace(next, &field, &target)
-            }
-        });
+    let next = (equal > 0).then_some(Next::new(ID, advice)).map(|next| {
+        if raises_target {
+            next.and("That raises the target, so try it with `flyball backtest` first.")
+        } else {
+            subject.replace(next, &field, &target)
+        }
+    });
 
     let show = |milli| quantity(milli, metric.unit());
     let numbers = actual.map(|actual| {

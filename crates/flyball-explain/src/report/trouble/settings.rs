@@ -172,7 +172,7 @@ fn maximum(subject: &Subject<'_>) -> Option<Next> {
 
     let trial = subject.trial_with(MAXIMUM, &replicas.into());
     let delay = trial.and_then(|trial| trial.with_policies().sentence());
-    let delay = delay.map(|text| format!(" {text}")).unwrap_or_default();
+    let delay = delay.map_or_default(|text| format!(" {text}"));
 
     let doubt = doubt(subject);
     let step = subject.set(MAXIMUM, replicas.into(), |field| {

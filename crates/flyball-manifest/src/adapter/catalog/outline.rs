@@ -91,6 +91,6 @@ impl Catalog {
 }
 
 fn order(kind: Option<&ObjectKind>) -> (bool, bool, String) {
-    let resource = kind.map(ObjectKind::resource).unwrap_or_default();
+    let resource = kind.map_or_default(ObjectKind::resource);
     (resource != "pods", resource == "namespaces", resource)
 }

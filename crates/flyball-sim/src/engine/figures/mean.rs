@@ -37,10 +37,7 @@ pub(crate) fn mean_figures(world: &World) -> Vec<Figures> {
 
 impl Figures {
     fn mean(all: &[&Self]) -> Self {
-        let mut metrics = all
-            .first()
-            .map(|first| first.metrics.clone())
-            .unwrap_or_default();
+        let mut metrics = all.first().map_or_default(|first| first.metrics.clone());
         for (at, metric) in metrics.iter_mut().enumerate() {
             metric.seconds_above_target = mean_count(all, |it| it.metrics[at].seconds_above_target);
             metric.peak_percent = mean(all, |it| it.metrics[at].peak_percent);

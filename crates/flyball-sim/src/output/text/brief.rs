@@ -62,7 +62,7 @@ fn write(
     let rows = above
         .into_iter()
         .chain(usage.and_then(peak).filter(|_| !has_waits))
-        .chain(more.results.map(results).unwrap_or_default())
+        .chain(more.results.map_or_default(results))
         .chain(named("scaling actions"));
     for (value, name, what) in rows {
         writeln!(text, "{value:>10}  {name:<17}  {what}")?;

@@ -19,7 +19,7 @@ pub fn today(objects: &[Object]) -> Value {
         let wish = Wish::parse(load, &no_files).ok()?;
         scenario(objects, &[wish]).ok()
     });
-    made.map(|made| made.scenario).unwrap_or_default()
+    made.map_or_default(|made| made.scenario)
 }
 
 impl Made {

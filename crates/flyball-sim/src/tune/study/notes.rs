@@ -201,9 +201,7 @@ impl Study {
             let (reason, _) = self.reason(rule, &other, new);
             format!(" A maximum of {maximum} is not advised, because {reason}.")
         };
-        self.rule_against(&other, new)
-            .map(sentence)
-            .unwrap_or_default()
+        self.rule_against(&other, new).map_or_default(sentence)
     }
 
     /// The range of the cost, if it depends so much on the day that the total is no promise. Pods for bursts cost as often as bursts come.

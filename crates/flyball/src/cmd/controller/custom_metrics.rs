@@ -260,12 +260,12 @@ impl Provider for Values {
 
     fn custom_rule_metrics(&self) -> BTreeMap<String, bool> {
         let rules = self.sources.rules();
-        rules.map(Rules::custom_metrics).unwrap_or_default()
+        rules.map_or_default(Rules::custom_metrics)
     }
 
     fn external_rule_metrics(&self) -> BTreeSet<String> {
         let rules = self.sources.rules();
-        rules.map(Rules::external_metrics).unwrap_or_default()
+        rules.map_or_default(Rules::external_metrics)
     }
 
     fn rule_problems(&self) -> Vec<Value> {

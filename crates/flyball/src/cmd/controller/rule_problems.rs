@@ -27,7 +27,7 @@ impl Collector for RuleProblemsGauge {
     }
 
     fn collect(&self) -> Vec<MetricFamily> {
-        let problems = self.rules.as_ref().map(Rules::problems).unwrap_or_default();
+        let problems = self.rules.as_ref().map_or_default(Rules::problems);
 
         for cause in ProblemCause::ALL {
             let count = problems.iter().filter(|one| one.cause == cause).count();

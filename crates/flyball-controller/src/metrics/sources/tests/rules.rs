@@ -272,7 +272,7 @@ async fn problems_are_found_without_a_request_and_end_with_their_cause() {
     scene.list(&["load"]);
     scene.result(&[]);
     scene.wait(60).await;
-    assert!(scene.rule_problems().is_empty());
+    assert_eq!(scene.rule_problems(), [] as [&str; 0]);
 
     let rules = scene.sources.rules().unwrap();
     rules.refuse("a typo".to_owned());
@@ -282,7 +282,7 @@ async fn problems_are_found_without_a_request_and_end_with_their_cause() {
     );
 
     rules.replace(config(PLAIN)).await;
-    assert!(scene.rule_problems().is_empty());
+    assert_eq!(scene.rule_problems(), [] as [&str; 0]);
 }
 
 #[tokio::test(start_paused = true)]

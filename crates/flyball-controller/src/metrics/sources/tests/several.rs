@@ -47,7 +47,7 @@ async fn absent_as_zero_does_not_reach_the_pods_of_another_query() {
     other.serve(QUERY, vector(&[(json!({"pod": "web-0"}), "7")]));
     scene.wait(4).await;
     assert_eq!(scene.pods("").await, "web-0=7000");
-    assert!(scene.reasons().is_empty());
+    assert_eq!(scene.reasons(), [] as [&str; 0]);
 
     scene.result(&[(json!({"pod": "web-0"}), "1")]);
     scene.wait(7).await;

@@ -76,7 +76,7 @@ impl BuiltIn {
             }
 
             let has_value = response.as_ref().is_none_or(|response| response.has_value);
-            let took = response.map(|response| response.after).unwrap_or_default();
+            let took = response.map_or_default(|response| response.after);
             self.clock.sleep(took).await;
             totals.push(has_value.then(|| self.objects.total(hpa, metric)));
         }

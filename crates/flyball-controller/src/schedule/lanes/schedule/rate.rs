@@ -71,7 +71,7 @@ impl Schedule {
 
     pub(in crate::schedule::lanes) fn waits_of(&self, id: SyncId) -> Waits {
         let sync = self.syncs.get(&id);
-        sync.map(|sync| sync.waits).unwrap_or_default()
+        sync.map_or_default(|sync| sync.waits)
     }
 
     /// The backends for whose rate limit a sync waits.

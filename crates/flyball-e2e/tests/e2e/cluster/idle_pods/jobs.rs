@@ -77,7 +77,7 @@ pub(super) fn serve(cluster: &Cluster) {
 async fn accept(listener: TcpListener) {
     let own = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
     let key = PrivateKeyDer::try_from(own.signing_key.serialize_der()).unwrap();
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = crate::credentials::crypto_provider();
     let settings = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .unwrap()

@@ -45,8 +45,8 @@ impl Choices {
             let knob = study.knobs.iter().find(|knob| knob.part == part);
             let knob = knob.filter(|knob| is_open && !study.goal.keeps(&knob.field));
             Choice {
-                field: knob.map(|it| it.field.clone()).unwrap_or_default(),
-                values: knob.map(values).unwrap_or_default(),
+                field: knob.map_or_default(|it| it.field.clone()),
+                values: knob.map_or_default(values),
             }
         };
 
