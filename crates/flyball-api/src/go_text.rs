@@ -32,10 +32,12 @@ fn escape(c: char) -> String {
 
 /// `strconv.IsPrint`: the characters that Rust's debug output does not escape, and combining marks.
 pub(crate) fn is_printable(c: char) -> bool {
-    // Rust escapes a combining mark only at the start of a text, so put a letter before it.
-    let mut probe = String::from("a");
-    probe.push(c);
-    matches!(c, ' '..='~') || (!c.is_ascii() && probe.escape_debug().count() == 2)
+    match c {
+        ' '..='~' => true,
+        // The characters of words are letters, digits, marks and these two joiners.
+        '\u{200c}' | '\u{200d}' => false,
+        _ => c.escape_debug().len() == 1 || regex_syntax::is_word_character(c),
+    }
 }
 
 /// Compact JSON as `json.Marshal` writes it: `<`, `>` and `&` are escaped, so that it is safe in HTML.
@@ -63,6 +65,7 @@ mod tests {
             ("\x01\x7f", r#""\x01\x7f""#),
             ("\u{80}\u{a0}\u{2028}", r#""\u0080\u00a0\u2028""#),
             ("é日e\u{301}😀", "\"é日e\u{301}😀\""),
+            ("1\u{fe0f}\u{20e3}\u{200d}", "\"1\u{fe0f}\u{20e3}\\u200d\""),
             ("\u{e0001}", r#""\U000e0001""#),
         ];
         for (text, quoted) in rows {
