@@ -274,6 +274,7 @@ impl Judge<'_> {
         let mut goal = Goal::default();
         goal.yardstick = self.options.yardstick.clone();
         goal.may_save = self.past.throttling == Throttling::Rare;
+        goal.is_whole_record = true;
         goal.peak_percent = self.options.peak_percent;
         goal.fixed.clone_from(&self.options.keep);
         goal.set_manifest(&self.subject.manifest);

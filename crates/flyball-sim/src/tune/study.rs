@@ -104,6 +104,8 @@ pub struct Goal {
     /// Fields of which the load can't show what other values would do, in the same form. They stay
     /// as they are, too, and no alternative changes them.
     pub unknown: Vec<String>,
+    /// Whether the load was recorded until the end of the run. Otherwise a constant one may only repeat its last value.
+    pub is_whole_record: bool,
     /// What decides the replicas at second 0.
     pub start: Start,
     /// The HPA or ScaledObject that the user has written; null if that is not known.
@@ -148,6 +150,7 @@ impl Default for Goal {
             seeds: 1,
             fixed: Vec::new(),
             unknown: Vec::new(),
+            is_whole_record: false,
             start: Start::default(),
             manifest: Value::Null,
             names: FieldNames::default(),

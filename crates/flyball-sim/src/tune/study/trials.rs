@@ -180,7 +180,7 @@ impl Trials {
         for load in loads {
             let load = load.into_iter().map(|world| trial(world, true));
             let mut load = load.collect::<Result<Vec<_>, _>>()?;
-            has_a_day |= is_a_day(&load);
+            has_a_day |= is_a_day(&load, goal);
 
             if let Some(kept) = keep_days(&mut load) {
                 days += kept;
@@ -414,7 +414,7 @@ impl Trial {
 }
 
 /// Whether these worlds last a day together. A short load that is only continued with its last value, as it is for a schedule, is no day.
-fn is_a_day(load: &[Trial]) -> bool {
+fn is_a_day(load: &[Trial], goal: &Goal) -> bool {
     let goes_on = |trial: &Trial| {
         let mut loads = trial.target.loads.clone();
         // The result of KEDA's formula is no load: it also changes with a cron trigger.
@@ -424,7 +424,7 @@ fn is_a_day(load: &[Trial]) -> bool {
     };
 
     let seconds: i64 = load.iter().map(|it| i64::from(it.world.end) + 1).sum();
-    seconds >= ALMOST_A_DAY && (load.len() > 1 || load.iter().any(goes_on))
+    seconds >= ALMOST_A_DAY && (goal.is_whole_record || load.len() > 1 || load.iter().any(goes_on))
 }
 
 /// Cuts a long load into days, and keeps the last one and every third before it for judging; never
