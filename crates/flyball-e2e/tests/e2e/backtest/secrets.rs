@@ -48,7 +48,7 @@ const RUNS: &[(&str, &str)] = &[
     ("simulate keda.json --load cpu=2 --load s1-rabbitmq-mail=5 --details --svg out/chart.svg", "mail"),
     ("simulate shop/web --load cpu=2 --load jobs=5 --log all", "web"),
     ("tune shop/mail --load cpu=2 --load s1-rabbitmq-mail=5 --candidates 10 --point 1", "/spec/triggers/0"),
-    ("tune overlay --load cpu=2 --load s1-rabbitmq-mail=5 --candidates 10 --point 1", "/spec/triggers/0"),
+    ("tune overlay --load cpu=2 --load s1-rabbitmq-mail=5 --candidates 10 --point 1", "+++ overlay/keda.json"),
     ("merge part.json", "pod_seconds"),
     ("backtest -A -f keda.json --since 49h --search-time 0s --report out/report.html --csv out/table.csv \
       --patches out/patches --scenarios out/scenarios", "mail"),
@@ -103,7 +103,6 @@ impl Scene {
         write("hpa.json", list(&cluster::hpa_manifests()));
         write("keda.json", list(&cluster::keda_manifests()));
         write("overlay/keda.json", list(&cluster::keda_manifests()));
-        // It changes the autoscaler, so `tune` can only print a patch.
         let maximum = json!([{"op": "replace", "path": "/spec/maxReplicaCount", "value": 50}]);
         let patch = json!({"target": {"kind": "ScaledObject"}, "patch": maximum.to_string()});
         let overlay = json!({"resources": ["keda.json"], "patches": [patch]});
