@@ -357,7 +357,7 @@ fn the_full_search_does_not_read_the_record_again() {
         request.pass_on("")
     });
 
-    let report = prometheus.report(&format!("{TODAY} --prometheus {front}"));
+    let report = prometheus.report(&format!("{TODAY} --search-time 10m --prometheus {front}"));
     assert_eq!(row(&report, "idle")["searched"], true);
     assert_eq!(
         paths.try_iter().filter(|it| it.contains("irate")).count(),
