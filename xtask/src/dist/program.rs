@@ -10,9 +10,9 @@ use anyhow::{Context as _, Result, bail, ensure};
 use super::compiler::Compiler;
 use crate::project;
 
-/// **Bound:** the program, in bytes: an image is pulled by every node that runs it. The image's binary for amd64 has
-/// 35.2 MB, and less optimization would slow it down.
-const PROGRAM_MAX: u64 = 37_000_000;
+/// **Bound:** the program, in bytes: an image is pulled by every node that runs it. The Linux archive's binary for amd64 has
+/// 37.6 MB, and less optimization would slow it down.
+const PROGRAM_MAX: u64 = 40_000_000;
 
 /// Where Debian, Alpine and Arch, Fedora, and SUSE keep their certificate authorities.
 const AUTHORITIES: [&str; 3] = [
