@@ -35,7 +35,7 @@ class MixedQueues(Queues):
         return super().answer(path, user)
 
 
-@case(Setup(prepare_release), "long")
+@case(Setup(prepare_release, cpu="much"), "long")
 def twins_keep_their_period_among_many_quick_hpas(release: Release) -> None:
     """If all HPAs were as slow as the twins, the five workers of the built-in controller would be overloaded."""
     cluster = release.cluster
