@@ -81,6 +81,7 @@ pub const SEEDS: u64 = 5;
 
 /// What a study is about.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Goal {
     /// The autoscaler, as `NAME` or `NAMESPACE/NAME`. Required if there are several.
     pub autoscaler: Option<String>,
