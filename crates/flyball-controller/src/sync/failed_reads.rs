@@ -116,9 +116,18 @@ impl Failures {
     }
 
     /// Takes the beginning of new failures. If they keep returning, the result is the time of the first one.
-    fn extend_streak(&mut self, period_ms: i64, now_ms: UnixMs) -> Option<UnixMs> {
+    ///
+    /// Those from before the adapter's last pause have had their answer. With them, a return would pass for the same run.
+    fn extend_streak(
+        &mut self,
+        resumed_ms: UnixMs,
+        period_ms: i64,
+        now_ms: UnixMs,
+    ) -> Option<UnixMs> {
         let has_returned = now_ms - self.began_ms < RETURN_PERIODS * period_ms;
-        let before = (self.streak).filter(|streak| has_returned && streak.values < VALUES_BETWEEN);
+        let before = self.streak.filter(|streak| {
+            has_returned && streak.values < VALUES_BETWEEN && streak.since_ms >= resumed_ms
+        });
 
         let streak = Streak {
             since_ms: before.map_or(now_ms, |streak| streak.since_ms),
@@ -187,7 +196,7 @@ impl State {
         if !may_be_quota || now_ms < failures.fails_anyway_until_ms {
             failures.streak = None;
         } else if now_ms >= until_ms {
-            let streak_ms = failures.extend_streak(period_ms, now_ms);
+            let streak_ms = failures.extend_streak(until_ms, period_ms, now_ms);
             // The values of the built-in controller can't be counted, so its failures have no share that would say something.
             let together_ms = read
                 .is_own

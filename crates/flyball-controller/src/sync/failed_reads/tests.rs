@@ -156,6 +156,21 @@ fn a_scaler_that_keeps_failing_without_extra_reads_stops_the_others_only_for_min
 }
 
 #[test]
+fn failures_from_before_a_pause_do_not_keep_the_next_one_short() {
+    let mut reads = Reads::new();
+    reads.built_in_fails_for("last", 0);
+    reads.pass(60);
+
+    // The built-in controller is the first to be refused in each minute.
+    let pauses = [(); 2].map(|()| {
+        reads.built_in_fails_for("last", 0);
+        reads.outage(&["mail", "shop", "search"], "refused", 30)
+    });
+
+    assert_eq!(pauses, [30, 240]);
+}
+
+#[test]
 fn autoscalers_that_begin_to_fail_together_are_a_run() {
     for (values_between, seconds) in [(1, [30, 30]), (2, [15, 0])] {
         let reads = Reads::new();
