@@ -56,6 +56,8 @@ pub(super) struct ScaleDownManager {
     last_sync: Instant,
     /// The same for those that count towards the one read in each global period.
     last_read: Instant,
+    /// When the last sync that has removed pods ended.
+    last_step: Instant,
     /// `status.replicas` of the scale in the last sync.
     last_pods: i32,
     failures: u32,
@@ -79,6 +81,7 @@ impl ScaleDownManager {
             seen: Seen::default(),
             last_sync: Instant::default(),
             last_read: Instant::default(),
+            last_step: Instant::default(),
             last_pods: 0,
             failures: 0,
         };
@@ -133,6 +136,9 @@ impl ScaleDownManager {
         if !is_awaited || report.replicas_after != report.replicas_before {
             self.last_read = self.last_sync;
         }
+        if (report.replicas_before.zip(report.replicas_after)).is_some_and(|(from, to)| to < from) {
+            self.last_step = self.shared.now();
+        }
         Some(report)
     }
 
@@ -181,8 +187,11 @@ impl ScaleDownManager {
         let needs_some =
             status.recommends_fewer() && policy.metrics.iter().any(|one| is_per_pod(one));
         let now = shared.now();
+
+        // A read just before a scaling policy allows the next step would put that off for another period.
+        let may_step = needs_all || now.since(self.last_step) >= built_in;
         let is_due = is_awaited
-            || now.since(self.last_read).0 > built_in.0 - period.0 * 9 / 10
+            || (may_step && now.since(self.last_read).0 > built_in.0 - period.0 * 9 / 10)
             || schedule_adds_pods(hpa, self.seen.replicas.unwrap_or(0), now, Span(0));
         if (needs_all || needs_some) && !is_due {
             return None;

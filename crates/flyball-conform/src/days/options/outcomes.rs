@@ -49,7 +49,9 @@ pub fn run_sample(out: &mut dyn Write) -> Result<Tally> {
 }
 
 fn with_timing(mut tally: Tally, days: u64, out: &mut dyn Write) -> Result<Tally> {
-    let timing = timing::run(&(0..days).collect::<Vec<_>>(), out)?;
+    // On this day, reads were paused, and each one came just before the policy allowed the next step.
+    let regressions = [1008];
+    let timing = timing::run(&(0..days).chain(regressions).collect::<Vec<_>>(), out)?;
     tally.passed += timing.passed;
     tally.failed += timing.failed;
     Ok(tally)
