@@ -1,15 +1,15 @@
 //! The top-level help, with the commands grouped by task. Each command describes itself in its own file. `-h` fits on one screen,
 //! `--help` has about a dozen flags, and `flyball help COMMAND` has all.
 
-mod commands;
 pub(crate) mod groups;
 mod missing;
 pub(crate) mod pages;
+mod shown_flags;
 mod unknown;
 
 use std::fmt::Write as _;
 
-pub(crate) use commands::with_examples;
+pub(crate) use shown_flags::with_examples;
 pub(crate) use unknown::for_refusal;
 
 /// The layout for clap, which would list all commands under one heading.

@@ -418,7 +418,7 @@ impl AssistedHpa {
 
         let shared = &self.shared;
         let reads = shared.read_and_estimate(hpa, policy, &mut self.estimated);
-        let paused_until_ms = shared.reconciler.failed_reads.paused_until_ms(hpa);
+        let paused_until_ms = shared.reconciler.read_pauses.paused_until_ms(hpa);
         let turn = shared.take_turn(hpa, period, yielding, paused_until_ms, reads);
         let estimate = turn.await.ok()?;
 

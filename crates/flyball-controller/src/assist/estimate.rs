@@ -108,8 +108,8 @@ fn can_scale_down(policy: &Policy, replicas: i32) -> bool {
 impl Assistant {
     /// Whether the next read is left to the built-in controller. KEDA counts each failed one towards its fallback.
     pub(super) fn has_just_failed(&self, hpa: &HorizontalPodAutoscaler) -> bool {
-        let failed_reads = &self.reconciler.failed_reads;
-        failed_reads.awaits_built_in(hpa, self.clock.now_ms())
+        let read_pauses = &self.reconciler.read_pauses;
+        read_pauses.awaits_built_in(hpa, self.clock.now_ms())
     }
 
     pub(super) async fn read_and_estimate(
@@ -127,8 +127,8 @@ impl Assistant {
         } else {
             Vec::new()
         };
-        let failed_reads = &self.reconciler.failed_reads;
-        failed_reads.add_all(hpa, &readings, self.clock.now_ms());
+        let read_pauses = &self.reconciler.read_pauses;
+        read_pauses.add_all(hpa, &readings, self.clock.now_ms());
 
         // The built-in controller may have scaled while the reads waited for their turn.
         let took: Duration = readings.iter().map(|timed| timed.took).sum();

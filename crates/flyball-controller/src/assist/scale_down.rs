@@ -171,7 +171,7 @@ impl ScaleDownManager {
             && !shared.hpas.scaled_objects.may_hide_lag(hpa);
 
         let is_early = period < built_in && !is_awaited;
-        let is_paused = shared.reconciler.failed_reads.paused_until_ms(hpa) > shared.now().0;
+        let is_paused = shared.reconciler.read_pauses.paused_until_ms(hpa) > shared.now().0;
         if may_read && (is_early || !is_paused) {
             let patience_ms = if is_early { period.0 } else { SHORT_WAIT.0 };
             let managed = self.managed(period, pauses.clone(), OwnReads::All);
@@ -281,7 +281,7 @@ impl ScaleDownManager {
                 };
 
                 let yielding = Yielding::OrSkip { patience_ms };
-                let paused_until_ms = shared.reconciler.failed_reads.paused_until_ms(&hpa);
+                let paused_until_ms = shared.reconciler.read_pauses.paused_until_ms(&hpa);
                 let turn = shared.take_turn(&hpa, managed.period, yielding, paused_until_ms, sync);
                 turn.await
             }

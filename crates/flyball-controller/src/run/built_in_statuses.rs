@@ -72,14 +72,12 @@ impl BuiltInStatuses {
         }
 
         let Reconciler {
-            clock,
-            failed_reads,
-            ..
+            clock, read_pauses, ..
         } = &*self.reconciler;
         let had_failed = std::mem::replace(&mut last.has_failed, reports_failed_read(hpa));
         match (had_failed, last.has_failed) {
-            (false, true) => failed_reads.built_in_fails(hpa, clock.now_ms()),
-            (true, false) => failed_reads.built_in_recovers(hpa, clock.now_ms()),
+            (false, true) => read_pauses.built_in_fails(hpa, clock.now_ms()),
+            (true, false) => read_pauses.built_in_recovers(hpa, clock.now_ms()),
             _ => {}
         }
     }

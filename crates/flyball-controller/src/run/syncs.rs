@@ -129,7 +129,7 @@ impl Syncs {
         }
 
         let hpa = self.reconciler.cache.get(key)?;
-        self.reconciler.failed_reads.next_retry_ms(&hpa, began_ms)
+        self.reconciler.read_pauses.next_retry_ms(&hpa, began_ms)
     }
 
     /// A sync yields as long as Kubernetes alone would not read its metrics.
@@ -152,7 +152,7 @@ impl Syncs {
         let Reconciler {
             actor,
             cache,
-            failed_reads,
+            read_pauses,
             observer,
             ..
         } = &*self.reconciler;
@@ -162,10 +162,10 @@ impl Syncs {
                 adapters(hpa).any(|(index, _)| observer.known_total(hpa, index).is_none())
             }
             // While a metric fails, syncs repeat its error, so that the other metrics keep their period. A shadow would differ with that.
-            Mode::Act | Mode::Assist { .. } => !failed_reads.is_failing(hpa),
+            Mode::Act | Mode::Assist { .. } => !read_pauses.is_failing(hpa),
         };
         let waiting = cache.get(key).filter(waits);
-        waiting.map_or(0, |hpa| failed_reads.paused_until_ms(&hpa))
+        waiting.map_or(0, |hpa| read_pauses.paused_until_ms(&hpa))
     }
 
     fn has_urgent_schedule(&self, key: &ObjectKey) -> bool {

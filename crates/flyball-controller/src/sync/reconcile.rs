@@ -35,11 +35,11 @@ use crate::events::reminders::Reminders;
 use crate::key::ObjectKey;
 use crate::schedule::workqueue::Next;
 use crate::sync::act::Actor;
-use crate::sync::failed_reads::FailedReads;
 use crate::sync::gather::Gatherer;
 use crate::sync::history::Keeper;
 use crate::sync::idle::Marker;
 use crate::sync::other_controller::{ForeignStatus, foreign_status, still_written};
+use crate::sync::read_pauses::ReadPauses;
 use crate::sync::remembered::Remembered;
 use crate::sync::report::{Course, Observer, SyncReport};
 use crate::telemetry::monitor::Monitor;
@@ -85,7 +85,7 @@ pub struct Reconciler {
     /// the HPA gone removes it.
     pub(crate) remembered: Mutex<BTreeMap<ObjectKey, Remembered>>,
     /// The autoscalers whose extra reads are paused.
-    pub(crate) failed_reads: FailedReads,
+    pub(crate) read_pauses: ReadPauses,
     /// Limits how often a warning about annotations is repeated.
     pub(crate) reminders: Reminders,
     /// Marks idle pods before a scale-down; `None` without `--idle-pods-first`.
@@ -120,7 +120,7 @@ impl Reconciler {
             gates: config.gates,
             observer,
             remembered: Mutex::default(),
-            failed_reads: FailedReads::new(config.sync_period),
+            read_pauses: ReadPauses::new(config.sync_period),
             reminders: Reminders::default(),
             marker: None,
             keeper: None,

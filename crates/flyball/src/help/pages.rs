@@ -5,8 +5,8 @@ use std::ffi::OsString;
 
 use clap::{Arg, Command, CommandFactory as _};
 
-use super::commands::{Length, Shown};
 use super::groups::Group;
+use super::shown_flags::{Length, Shown};
 use crate::Cli;
 
 /// The page for a command line that asks for the help of a command. `None` if clap's own page is right.

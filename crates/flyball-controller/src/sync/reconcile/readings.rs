@@ -74,18 +74,18 @@ impl Reconciler {
         }
 
         let reading = gatherer.reading_in_lane(hpa, policy, selector, index).await;
-        self.failed_reads
+        self.read_pauses
             .add(hpa, index, failure(&reading), self.clock.now_ms());
         reading
     }
 
     /// With a short period, syncs repeat the error of a metric that has just failed, and go on with their other metrics.
     fn repeated_error(&self, hpa: &HorizontalPodAutoscaler, index: usize) -> Option<Text> {
-        let failed_reads = &self.failed_reads;
-        let error = failed_reads.recent_error(hpa, index, self.clock.now_ms())?;
+        let read_pauses = &self.read_pauses;
+        let error = read_pauses.recent_error(hpa, index, self.clock.now_ms())?;
         let period = self.cache.scaled_objects.sync_period(hpa, self.gates)?;
 
-        failed_reads.is_short(period).then_some(error)
+        read_pauses.is_short(period).then_some(error)
     }
 
     fn unlisted_pods(&self, hpa: &HorizontalPodAutoscaler) -> Option<String> {

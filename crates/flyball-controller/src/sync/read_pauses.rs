@@ -224,12 +224,12 @@ impl State {
 
 /// **Bound:** one entry for each autoscaler that has failed in the last nine hours.
 #[derive(Debug)]
-pub(crate) struct FailedReads {
+pub(crate) struct ReadPauses {
     global_period_ms: i64,
     state: Mutex<State>,
 }
 
-impl FailedReads {
+impl ReadPauses {
     pub(crate) fn new(global_period: Duration) -> Self {
         Self {
             global_period_ms: millis(global_period),

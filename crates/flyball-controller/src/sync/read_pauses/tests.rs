@@ -5,7 +5,7 @@ use serde_json::{from_value, json};
 use super::*;
 
 struct Reads {
-    failed_reads: FailedReads,
+    read_pauses: ReadPauses,
     now_ms: UnixMs,
 }
 
@@ -18,13 +18,13 @@ fn hpa(name: &str) -> HorizontalPodAutoscaler {
 impl Reads {
     fn new() -> Self {
         Self {
-            failed_reads: FailedReads::new(Duration::from_secs(15)),
+            read_pauses: ReadPauses::new(Duration::from_secs(15)),
             now_ms: 1_000_000,
         }
     }
 
     fn fail(&self, name: &str) {
-        self.failed_reads
+        self.read_pauses
             .add(&hpa(name), 0, Some(&"refused".into()), self.now_ms);
     }
 
@@ -33,9 +33,9 @@ impl Reads {
         let mut hpa = hpa(name);
         hpa.status = from_value(json!({"currentMetrics": [{"type": ""}]})).unwrap();
 
-        self.failed_reads.built_in_fails(&hpa, self.now_ms);
+        self.read_pauses.built_in_fails(&hpa, self.now_ms);
         self.pass(seconds);
-        self.failed_reads.built_in_recovers(&hpa, self.now_ms);
+        self.read_pauses.built_in_recovers(&hpa, self.now_ms);
     }
 
     fn pass(&mut self, seconds: i64) {
@@ -44,18 +44,18 @@ impl Reads {
 
     fn succeed(&self, name: &str, times: u32) {
         for _ in 0..times {
-            self.failed_reads.add(&hpa(name), 0, None, self.now_ms);
+            self.read_pauses.add(&hpa(name), 0, None, self.now_ms);
         }
     }
 
     fn seconds_left(&self, name: &str) -> i64 {
-        (self.failed_reads.paused_until_ms(&hpa(name)) - self.now_ms).max(0) / 1000
+        (self.read_pauses.paused_until_ms(&hpa(name)) - self.now_ms).max(0) / 1000
     }
 
     /// Lets these reads fail, and then waits until so many seconds after the pause of `web`. Returns that pause in seconds.
     fn outage(&mut self, names: &[&str], error: &str, seconds_after: i64) -> i64 {
         for name in names {
-            self.failed_reads
+            self.read_pauses
                 .add(&hpa(name), 0, Some(&error.into()), self.now_ms);
         }
         let seconds = self.seconds_left("web");
@@ -222,10 +222,10 @@ fn the_error_of_a_removed_metric_is_forgotten() {
         .metric
         .name = "typo".into();
     reads
-        .failed_reads
+        .read_pauses
         .add(&before, 0, Some(&"unknown".into()), reads.now_ms);
 
     reads.succeed("web", 1);
 
-    assert!(!reads.failed_reads.is_failing(&hpa("web")));
+    assert!(!reads.read_pauses.is_failing(&hpa("web")));
 }
