@@ -15,6 +15,7 @@ use flyball_api::json::{annotate, text};
 use flyball_api::options::{SYNC_PERIOD, sync_period_path};
 use flyball_api::{InputError, object};
 use flyball_text::command_line::{CommandLine, patch_argument};
+use serde::Deserialize as _;
 use serde_json::{Value, json};
 
 use crate::field::pointer;
@@ -59,6 +60,20 @@ impl Change {
         let old = old_version::as_current(manifest);
         let new = patched(&old, fields)?;
         Ok(Self { old, new })
+    }
+
+    /// What `kubectl patch` makes of an object; `None` if it would fail.
+    pub fn of_patch(object: &Value, patch: &Patch) -> Option<Self> {
+        let mut new = object.clone();
+        match patch {
+            Patch::Merge(merge) => json_patch::merge(&mut new, merge),
+            Patch::Json(operations) => {
+                let operations = json_patch::Patch::deserialize(operations).ok()?;
+                json_patch::patch(&mut new, &operations).ok()?;
+            }
+        }
+        let old = object.clone();
+        Some(Self { old, new })
     }
 
     /// The object as kubectl names it, such as `hpa/web`.
@@ -148,11 +163,8 @@ impl Change {
             }
             patch => patch,
         };
-        let flags = match patch {
-            Patch::Merge(_) => "--type=merge -p",
-            Patch::Json(_) => "--type=json -p",
-        };
-        command.fixed(flags).arg(patch_argument(patch.value()))
+        let command = command.fixed(patch.flag()).fixed("-p");
+        command.arg(patch_argument(patch.value()))
     }
 }
 

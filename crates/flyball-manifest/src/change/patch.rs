@@ -41,6 +41,14 @@ impl Patch {
         value
     }
 
+    /// The flag of `kubectl patch` for it.
+    pub const fn flag(&self) -> &'static str {
+        match self {
+            Self::Merge(_) => "--type=merge",
+            Self::Json(_) => "--type=json",
+        }
+    }
+
     /// The patch with its type, for a user who has to apply it by hand.
     pub fn sentence(&self) -> String {
         match self {

@@ -2,10 +2,11 @@
 
 use flyball_api::pod::Pod;
 use flyball_api::pod::quota::QuotaRoom;
+use flyball_manifest::change::patch::Patch;
 use serde_json::{Value, json};
 
 use super::refused::refusal;
-use super::subject::{Subject, merge, text};
+use super::subject::{Subject, patch, text};
 use crate::change::Next;
 use crate::input::unread;
 use crate::statement::Id;
@@ -71,9 +72,9 @@ pub(super) fn raise(subject: &Subject<'_>, room: &QuotaRoom, pods: i32) -> Optio
         values.extend(hard.iter().map(|(key, value)| format!("{key}={value}")));
 
         let object = format!("resourcequota/{name}");
-        let patch = json!({"spec": {"hard": hard}});
+        let raised = Patch::Merge(json!({"spec": {"hard": hard}}));
         let next = Next::new(Id::Quota, "");
-        commands = merge(next, subject.namespace(), &object, &patch).after(&commands);
+        commands = patch(next, subject.namespace(), &object, &raised).after(&commands);
     }
 
     let values = values.join(" and ");

@@ -9,6 +9,7 @@ use flyball_core::behavior::bounds::Limit;
 use flyball_core::time::{Instant, Span};
 use flyball_hpa::reading::group_of;
 use flyball_manifest::change::owner::ControllingOwner;
+use flyball_manifest::change::patch::Patch;
 use flyball_manifest::field::pointer;
 use flyball_text::command_line::patch_argument;
 use serde_json::{Value, json};
@@ -288,7 +289,7 @@ impl<'a> Subject<'a> {
         if self.lacks(Gap::Name) {
             return next;
         }
-        merge(next, self.namespace(), &object, &patch)
+        self::patch(next, self.namespace(), &object, &Patch::Merge(patch))
     }
 
     /// The object and the field in which people write a field of the autoscaler.
@@ -321,7 +322,8 @@ impl<'a> Subject<'a> {
         if keda::owner(self.hpa).is_some() || self.lacks(Gap::Name) || self.lacks(Gap::Metrics) {
             return next;
         }
-        patch(next, self.namespace(), &self.itself(), operations)
+        let operations = Patch::Json(operations.into());
+        patch(next, self.namespace(), &self.itself(), &operations)
     }
 
     /// The step with a command that scales the target.
@@ -382,28 +384,14 @@ pub(crate) fn kubectl(mut next: Next, namespace: &str, words: &[&str]) -> Next {
     next.run(&[&["kubectl"], flag, words].concat())
 }
 
-/// The step with a command that merges `patch` into an object.
-pub(crate) fn merge(next: Next, namespace: &str, object: &str, patch: &Value) -> Next {
-    let words = [
-        "patch",
-        object,
-        "--type=merge",
-        "-p",
-        &patch_argument(patch),
-    ];
-    kubectl(next, namespace, &words)
-}
-
-/// The step with a command that applies a JSON patch to an object.
-pub(crate) fn patch(next: Next, namespace: &str, object: &str, operations: Vec<Value>) -> Next {
-    let words = [
-        "patch",
-        object,
-        "--type=json",
-        "-p",
-        &patch_argument(&operations.into()),
-    ];
-    kubectl(next, namespace, &words)
+/// The step with a command that patches an object.
+pub(crate) fn patch(next: Next, namespace: &str, object: &str, patch: &Patch) -> Next {
+    let value = patch_argument(patch.value());
+    kubectl(
+        next,
+        namespace,
+        &["patch", object, patch.flag(), "-p", &value],
+    )
 }
 
 /// The condition of this type in the status of an object; null if there is none.

@@ -1,14 +1,17 @@
 //! Steps that change a ScaledObject. Each is made in a copy first, and checked by the rules with which KEDA refuses one.
+//!
+//! The patches are written out. A diff of both objects would print the triggers after a removed one, with their credentials.
 
 use flyball_api::autoscaling::v2::MetricSpec;
-use flyball_manifest::change::{Change, entry};
+use flyball_manifest::change::Change;
+use flyball_manifest::change::patch::Patch;
 use flyball_manifest::field::pointer;
 use serde_json::{Value, json};
 
 use super::Scaled;
 use crate::change::Next;
 use crate::evidence::keda::{resource, trigger_of};
-use crate::report::trouble::subject::{Subject, merge, patch};
+use crate::report::trouble::subject::{Subject, patch};
 use crate::report::trouble::trial::refused;
 
 /// The step with a command after which the HPA has these metrics, of which one is new. `None` if its trigger is not known.
@@ -57,60 +60,31 @@ pub(in crate::report::trouble) fn remove_trigger(
     let scaled = Scaled::of(subject)?;
     let index = trigger_of(scaled.object, metric)?;
 
-    let mut changed = scaled.object.clone();
-    entry(&mut changed, "spec.triggers")?
-        .as_array_mut()?
-        .remove(index);
-
-    let removal = json!({"op": "remove", "path": format!("/spec/triggers/{index}")});
-    let next = patch(
-        next.clone(),
-        scaled.namespace,
-        &scaled.title(),
-        vec![removal],
-    );
-    Some(scaled.validated(next, "triggers", changed))
+    let removal = json!([{"op": "remove", "path": format!("/spec/triggers/{index}")}]);
+    Some(scaled.patch(next.clone(), "triggers", &Patch::Json(removal)))
 }
 
 impl Scaled<'_> {
     /// The step with a command that sets a field of the spec. Null removes it.
     pub(super) fn set(&self, next: Next, field: &str, value: &Value) -> Next {
-        let mut changed = self.object.clone();
-        if let Some(old) = entry(&mut changed, &format!("spec.{field}")) {
-            old.clone_from(value);
-        }
-
-        let next = merge(
-            next,
-            self.namespace,
-            &self.title(),
-            &json!({"spec": {field: value}}),
-        );
-        self.validated(next, field, changed)
+        self.patch(next, field, &Patch::Merge(json!({"spec": {field: value}})))
     }
 
     /// The step with a command that sets fields of a trigger, such as `metadata.value`.
     pub(super) fn set_in_trigger(&self, next: Next, index: usize, fields: &[(&str, &str)]) -> Next {
         let trigger = format!("triggers[{index}]");
-        let mut changed = self.object.clone();
-        let mut operations = Vec::new();
-
-        for (field, value) in fields {
-            let field = format!("spec.{trigger}.{field}");
-            if let Some(old) = entry(&mut changed, &field).filter(|old| old.as_str() != Some(value))
-            {
-                *old = Value::from(*value);
-                operations.push(json!({"op": "add", "path": pointer(&field), "value": value}));
-            }
-        }
-
-        let next = patch(next, self.namespace, &self.title(), operations);
-        self.validated(next, &trigger, changed)
+        let operations = fields.iter().filter_map(|(field, value)| {
+            let path = pointer(&format!("spec.{trigger}.{field}"));
+            let is_set = self.object.pointer(&path).is_some_and(|old| old == value);
+            (!is_set).then(|| json!({"op": "add", "path": path, "value": value}))
+        });
+        self.patch(next, &trigger, &Patch::Json(operations.collect()))
     }
 
-    fn validated(&self, next: Next, field: &str, new: Value) -> Next {
-        let old = self.object.clone();
-        match (Change { old, new }).refusal() {
+    /// The step with a command for a patch of this field, unless KEDA would refuse the result.
+    fn patch(&self, next: Next, field: &str, with: &Patch) -> Next {
+        let next = patch(next, self.namespace, &self.title(), with);
+        match Change::of_patch(self.object, with).and_then(|it| it.refusal()) {
             Some(_) => refused(&next, &self.field(field)),
             None => next,
         }
