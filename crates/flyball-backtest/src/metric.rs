@@ -1,5 +1,6 @@
 //! The metrics of an autoscaler, as kube-state-metrics names them. It reads no values.
 
+use flyball_sim::scenario::metric;
 use flyball_workloads::object::{items, text};
 use serde_json::Value;
 
@@ -13,7 +14,7 @@ pub(crate) struct Metric {
     pub container: String,
     pub aim: Aim,
     /// The field of the entry that has its settings, such as `resource`.
-    pub part: &'static str,
+    pub part: String,
 }
 
 /// What is measured.
@@ -83,28 +84,21 @@ impl Metric {
     }
 
     fn of(spec: &Value, namespace: &str) -> Result<Self, String> {
-        let part = match text(spec, "/type") {
-            "Resource" => "resource",
-            "ContainerResource" => "containerResource",
-            "Pods" => "pods",
-            "Object" => "object",
-            "External" => "external",
-            other => return Err(format!("the type of metric {other:?} is not known")),
-        };
-
-        let settings = &spec[part];
-        let name = settings["name"].as_str();
-        let name = name.unwrap_or_else(|| text(settings, "/metric/name"));
-        let source = match (part, name) {
+        let written = metric::Metric::of(spec);
+        let name = written.name;
+        let source = match (written.field.as_str(), name) {
             ("pods", _) => MetricType::Pods,
-            ("object", _) => MetricType::Object(object(&settings["describedObject"], namespace)),
+            ("object", _) if written.object().starts_with("Namespace/") => {
+                MetricType::Object(format!("Namespace/{namespace}"))
+            }
+            ("object", _) => MetricType::Object(written.object()),
             ("external", _) => MetricType::External,
-            (_, "cpu") => MetricType::Cpu,
-            (_, "memory") => MetricType::Memory,
+            ("resource" | "containerResource", "cpu") => MetricType::Cpu,
+            ("resource" | "containerResource", "memory") => MetricType::Memory,
             _ => return Err(format!("the usage of {name} is not recorded")),
         };
 
-        let target = &settings["target"];
+        let target = &written.source["target"];
         let aim = match text(target, "/type") {
             "Value" if !target["value"].is_null() => Aim::Value,
             _ if !target["averageValue"].is_null() => Aim::Average,
@@ -115,9 +109,9 @@ impl Metric {
         Ok(Self {
             name: name.to_owned(),
             source,
-            container: text(settings, "/container").to_owned(),
+            container: written.container().unwrap_or_default().to_owned(),
             aim,
-            part,
+            part: written.field,
         })
     }
 
@@ -128,7 +122,7 @@ impl Metric {
             source: MetricType::External,
             container: String::new(),
             aim: Aim::Average,
-            part: "external",
+            part: "external".to_owned(),
         }
     }
 
@@ -155,17 +149,6 @@ impl Metric {
         } else {
             None
         }
-    }
-}
-
-/// The key of an object in a load.
-fn object(described: &Value, namespace: &str) -> String {
-    let kind = text(described, "/kind");
-    let name = text(described, "/name");
-    match text(described, "/apiVersion").split_once('/') {
-        Some((group, _)) => format!("{kind}.{group}/{name}"),
-        None if kind == "Namespace" => format!("{kind}/{namespace}"),
-        None => format!("{kind}/{name}"),
     }
 }
 

@@ -324,7 +324,7 @@ impl Model<'_> {
         }
 
         for (index, metric) in self.metrics.iter().enumerate() {
-            let settings = &mut hpa["spec"]["metrics"][index][metric.part];
+            let settings = &mut hpa["spec"]["metrics"][index][&metric.part];
             if let Some(Value::Object(fields)) = settings.get_mut("metric") {
                 fields.remove("selector");
             }
@@ -341,7 +341,7 @@ impl Model<'_> {
                 hpa["spec"][["minReplicas", "maxReplicas"][index]] = json!(value as i32);
                 continue;
             };
-            let Metric { part, aim, .. } = self.metrics[number];
+            let Metric { part, aim, .. } = &self.metrics[number];
             hpa["spec"]["metrics"][number][part]["target"][aim.field()] = match aim {
                 Aim::Utilization => json!(value as i32),
                 Aim::Average | Aim::Value => quantity(value),

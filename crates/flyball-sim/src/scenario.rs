@@ -15,7 +15,7 @@ pub mod fit;
 pub mod keda;
 pub mod load_argument;
 pub mod measured_cpu;
-mod metric;
+pub mod metric;
 mod model;
 pub mod of_manifests;
 mod place;

@@ -11,17 +11,19 @@ use super::scaled::{thousandths, written};
 use crate::number::float;
 
 /// A metric of an autoscaler.
-pub(super) struct Metric<'m> {
+pub struct Metric<'m> {
     spec: &'m Value,
     /// The part of the manifest that describes what is measured.
     pub source: &'m Value,
     /// The name of this part, such as `resource`.
     pub field: String,
+    /// The name of the resource or metric.
     pub name: &'m str,
 }
 
 impl<'m> Metric<'m> {
-    pub(super) fn of(spec: &'m Value) -> Self {
+    /// Reads an entry of `spec.metrics`, or of `status.currentMetrics`.
+    pub fn of(spec: &'m Value) -> Self {
         let kind = spec["type"].as_str().unwrap_or_default();
         let mut field = kind.to_owned();
         if let Some(first) = field.get_mut(..1) {
@@ -91,13 +93,14 @@ impl<'m> Metric<'m> {
         pod.request(self.name, self.container()).map(float)
     }
 
-    pub(super) fn container(&self) -> Option<&'m str> {
+    /// The only container that is measured.
+    pub fn container(&self) -> Option<&'m str> {
         self.source["container"].as_str()
     }
 
     /// The object that the metric describes, in the form that loads use:
     /// `Ingress.networking.k8s.io/front`.
-    pub(super) fn object(&self) -> String {
+    pub fn object(&self) -> String {
         let object = &self.source["describedObject"];
         let text = |field: &str| object[field].as_str().unwrap_or_default();
         match text("apiVersion").split_once('/') {
