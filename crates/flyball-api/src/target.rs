@@ -35,6 +35,11 @@ impl<'a> Reference<'a> {
         }
     }
 
+    /// The kind in lower case, and the name. Two autoscalers of a namespace have the same target if these are equal.
+    pub fn key(&self) -> (String, String) {
+        (self.kind.to_lowercase(), self.name.to_owned())
+    }
+
     /// The API group in which the controller looks for the workload.
     pub fn group(&self) -> &'a str {
         serving_group(group(self.api_version), self.kind)

@@ -104,7 +104,7 @@ pub struct Scaler {
     pub namespace: Option<String>,
     /// What it scales; `None` if that is not among the objects.
     pub target: Option<Workload>,
-    /// The kind of the target in lower case, and its name.
+    /// The [key](Reference::key) of the target.
     reference: (String, String),
 }
 
@@ -174,7 +174,7 @@ impl Resolved {
                         .filter(|name| !name.is_empty())
                         .map(str::to_owned),
                     target,
-                    reference: (reference.kind.to_lowercase(), reference.name.to_owned()),
+                    reference: reference.key(),
                 }
             });
         let scalers = scalers.collect();

@@ -15,7 +15,7 @@ use crate::words::list;
 
 const TWIN: &str = "autoscaling.flyball.dev/";
 
-/// The object that something scales. Kinds are in lower case, because the API server finds them so, too.
+/// The object that something scales. In a cluster, its group is certain, so that counts, too.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Target {
     namespace: String,
@@ -31,11 +31,12 @@ impl Target {
             core if core.kind == "ReplicationController" => core,
             other => other.with_defaults(),
         };
+        let (kind, name) = reference.key();
         Self {
             namespace: text(&owner["metadata"]["namespace"]).to_owned(),
             group: reference.group().to_owned(),
-            kind: reference.kind.to_lowercase(),
-            name: reference.name.to_owned(),
+            kind,
+            name,
         }
     }
 

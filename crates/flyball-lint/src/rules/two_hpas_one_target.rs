@@ -27,8 +27,8 @@ spec: {minReplicas: 2}
 
 fn check<'r>(subject: &Subject<'r>) -> Vec<Violation<'r>> {
     let reference = |item: &Item| {
-        let reference = Reference::read(&item.value["spec"]["scaleTargetRef"]).with_defaults();
-        (reference.kind.to_lowercase(), reference.name.to_owned())
+        let reference = Reference::read(&item.value["spec"]["scaleTargetRef"]);
+        reference.with_defaults().key()
     };
     let own = reference(subject.item);
 
