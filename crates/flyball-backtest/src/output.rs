@@ -115,7 +115,7 @@ fn notes_of(row: &Row, has_details: bool, is_alone: bool) -> Vec<String> {
             .as_ref()
             .map(|it| format!(" With the change, {it}."));
         format!(
-            "{}, {}.{}",
+            "{}, with today's settings {}.{}",
             Surge::HEADING,
             surge.today,
             changed.unwrap_or_default()

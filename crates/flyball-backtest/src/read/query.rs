@@ -154,13 +154,14 @@ impl<'s> Queries<'s> {
 
     /// The part of the pods' CPU usage that is this container's.
     pub(crate) fn cpu_share(&self, container: &str) -> String {
-        let [own, all] = [container, ""].map(|it| {
-            format!(
-                "sum(max by (pod, container) (rate({}[10m])))",
-                self.of_containers(CPU, it)
-            )
-        });
-        format!("{own} / {all}")
+        let [own, all] = [container, ""].map(|it| self.cpu_of_each_pod(it));
+        format!("sum({own}) / sum({all})")
+    }
+
+    /// The cores of this container in each pod, over ten minutes.
+    pub(crate) fn cpu_of_each_pod(&self, container: &str) -> String {
+        let series = self.of_containers(CPU, container);
+        format!("max by (pod, container) (rate({series}[10m]))")
     }
 
     fn cpu_rates(&self, container: &str, step: i64, rate: CpuRate) -> String {

@@ -1,19 +1,23 @@
-//! Reads what the rules for sizes need besides the load: two weeks of memory, a few starts, and the main container's part of the CPU.
+//! Reads what the rules for sizes need besides the load: two weeks of memory, a few starts, and how the CPU usage is spread.
 
 use std::collections::BTreeMap;
 
 use flyball_client::prometheus::QueryError;
 use flyball_sim::tune::study::sizes::memory::{MemoryRecord, RECORD_HOURS};
 use flyball_sim::tune::study::sizes::record::{Reading, Record};
+use flyball_sim::tune::study::sizes::spread::SpreadRecord;
 use flyball_sim::tune::study::sizes::start::StartRecord;
 
 use super::Reader;
-use super::query::{CPU, CREATED, MEMORY, READY_TIME};
+use super::query::{CPU, CREATED, CpuRate, MEMORY, READY_TIME};
 use super::range::{Grid, Ranges};
 use super::samples::{Labels, label};
 use crate::BacktestError;
 
 const HOUR: i64 = 3600;
+
+/// The seconds between the samples from which the peaks of two weeks are compared.
+const PEAK_STEP: i64 = 300;
 
 /// **Bound:** the latest starts whose samples are read.
 const STARTS_MAX: usize = 5;
@@ -34,6 +38,7 @@ impl Reader<'_> {
     ) -> Result<Record, QueryError> {
         let memory = reading(self.memory(container).await)?;
         let start = reading(self.start(container).await)?;
+        let spread = reading(self.spread(container).await)?;
 
         let has_others = is_shared || matches!(&memory, Reading::Read(it) if it.peaks.len() > 1);
         let main_share = if !has_others {
@@ -47,6 +52,7 @@ impl Reader<'_> {
         Ok(Record {
             memory,
             start,
+            spread,
             main_share,
             ..Record::default()
         })
@@ -102,6 +108,35 @@ impl Reader<'_> {
             .await?;
         record.was_killed = kills.iter().any(|it| *it > 0.0);
         Ok(Some(record))
+    }
+
+    async fn spread(&self, container: &str) -> Result<Option<SpreadRecord>, QueryError> {
+        if !self.inventory.has(CPU) {
+            return Ok(None);
+        }
+
+        let mut moments = BTreeMap::<usize, Vec<f64>>::new();
+        let take = |_: &Labels, step, cores| moments.entry(step).or_default().push(cores);
+        let replayed = self.ranges.grid;
+        let query = self.queries.cpu_of_each_pod(container);
+        let mut ranges = self.ranges.over(replayed);
+        ranges.each(&query, replayed.steps(HOUR), take).await?;
+
+        let seconds = RECORD_HOURS as i64 * HOUR;
+        let weeks = Grid {
+            start: replayed.time(replayed.count) - seconds,
+            step: PEAK_STEP,
+            count: (seconds / PEAK_STEP) as usize,
+        };
+        let mut peaks = [0.0; 2];
+        let take = |_: &Labels, step, cores| {
+            let is_replayed = weeks.time(step) >= replayed.start;
+            raise(&mut peaks[usize::from(is_replayed)], cores);
+        };
+        let query = self.queries.cpu(container, PEAK_STEP, CpuRate::Smoothed);
+        self.ranges.over(weeks).each(&query, 1, take).await?;
+
+        Ok(Some(SpreadRecord::of(moments.into_values(), peaks)))
     }
 
     async fn main_share(&self, container: &str) -> Result<Option<f64>, QueryError> {

@@ -6,7 +6,7 @@
 //! record  ──┘ what holds  candidates, each replayed in a `week`
 //! ```
 //!
-//! `service` has what the objects forbid, `memory` and `start` what the record does, and `policies` the LimitRanges and quotas. `review`
+//! `service` has what the objects forbid, `memory`, `spread` and `start` what the record does, and `policies` the LimitRanges and quotas. `review`
 //! applies the same rules to a change of the user's. `docs/benchmarks.md` has the results of later weeks.
 
 mod larger;
@@ -17,6 +17,7 @@ pub mod record;
 pub mod review;
 mod search;
 pub mod service;
+pub mod spread;
 pub mod start;
 #[cfg(test)]
 mod tests;
@@ -160,6 +161,7 @@ pub enum Hold {
     Start,
     WarmUp,
     IdleUsage,
+    UnevenLoad,
     Overload,
     TwiceTheLoad,
     MorePods,

@@ -198,7 +198,7 @@ impl Service {
     }
 
     /// Fails if a pod with `more` times the recorded load could run out of memory. Pods that are above their request already are
-    /// held to their limit.
+    /// held to their limit, and so are sidecars.
     pub(super) fn check_memory_per_pod(&self, request: i64, more: f64) -> Result<(), Reason> {
         let record = match &self.record.memory {
             Reading::Read(record) if more > MORE_LOAD => record,
@@ -206,17 +206,27 @@ impl Service {
             _ => return Ok(()),
         };
 
-        let peak = RESERVE * record.peak_with(more, record.floor());
+        let check = |who: &str, peak: f64, room: f64| {
+            Hold::MemoryPerPod.refuse_if(RESERVE * peak > room, || {
+                format!(
+                    "a pod would get {:.0}% more load, and {who}might then need {} of memory",
+                    (more - 1.0) * 100.0,
+                    in_words(RESERVE * peak)
+                )
+            })
+        };
+
         let room = match self.memory_limit() {
             Some(limit) if record.peak() > float(request) => limit,
             _ => float(request),
         };
-        Hold::MemoryPerPod.refuse_if(peak > room, || {
-            format!(
-                "a pod would get {:.0}% more load, and might then need {} of memory",
-                (more - 1.0) * 100.0,
-                in_words(peak)
-            )
+        check("", record.peak_with(more, record.floor()), room)?;
+
+        let mut sidecars = record.peaks.iter().filter(|it| *it.0 != self.container);
+        sidecars.try_for_each(|(name, peak)| {
+            let milli = self.pod.limit("memory", Some(name));
+            let limit = milli.map_or(f64::INFINITY, |it| float(it) / 1000.0);
+            check(&format!("its container {name} "), peak * more, limit)
         })
     }
 

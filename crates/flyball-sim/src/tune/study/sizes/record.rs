@@ -5,6 +5,7 @@ use flyball_workloads::load::curve::{Nano, UNIT};
 use serde_json::Value;
 
 use super::memory::MemoryRecord;
+use super::spread::SpreadRecord;
 use super::start::StartRecord;
 use crate::loads::replicas::{RecordedPods, value_at};
 
@@ -27,6 +28,8 @@ pub struct Record {
     pub memory: Reading<MemoryRecord>,
     /// How pods have started.
     pub start: Reading<StartRecord>,
+    /// What the load of a replay leaves out.
+    pub spread: Reading<SpreadRecord>,
     /// The main container's part of the recorded CPU usage, from 0 to 1.
     pub main_share: Option<f64>,
 }

@@ -209,12 +209,14 @@ impl Review {
             }
         }
 
-        let more = new.week(1.0).peak / today.week(1.0).peak.max(1.0);
+        let [old_week, week] = [today, new].map(|it| it.week(1.0));
+        let more = week.peak / old_week.peak.max(1.0);
         self.warn_of(service.check_memory_per_pod(values.memory, more));
         if today.service.check_silent(old, 1.0, &metrics).is_ok() {
             self.warn_of(service.check_silent(values, more, &metrics));
         }
         if old.cpu > 0 && values.cpu > 0 {
+            self.warn_of(service.check_spread((old_week, old.cpu), (week, values.cpu)));
             self.warn_of(new.week(2.0).check_doubled(today.week(2.0)));
         }
     }

@@ -288,7 +288,7 @@ impl Service {
         })
     }
 
-    fn is_jvm(&self) -> bool {
+    pub(super) fn is_jvm(&self) -> bool {
         self.main_containers().any(|main| {
             let words = items(&main["command"]).chain(items(&main["args"]));
             let mut words = words.chain([&main["image"]]).map(text);

@@ -6,6 +6,7 @@ use super::memory::{MIB, MemoryRecord, RECORD_HOURS};
 use super::record::{CpuRecord, Reading, Record};
 use super::review::{Review, Side};
 use super::service::Service;
+use super::spread::SpreadRecord;
 use super::start::StartRecord;
 use super::{Hold, Size, Sizes};
 use crate::engine::world::World;
@@ -134,6 +135,13 @@ impl Case {
             seconds: 30.0,
             cpu_seconds,
             warm_up_cores,
+        });
+    }
+
+    fn set_spread(&mut self, extra_cores: f64, earlier_peak: f64) {
+        self.record.spread = Reading::Read(SpreadRecord {
+            extra_cores,
+            earlier_peak,
         });
     }
 
@@ -336,6 +344,9 @@ fn each_rule_alone_holds_the_cpu_request() {
                 it.workload["spec"]["progressDeadlineSeconds"] = 50.into();
             }),
             (Hold::WarmUp, |it| it.set_start(10.0, 0.6)),
+            (Hold::Unread, |it| it.record.spread = Reading::Failed),
+            (Hold::UnevenLoad, |it| it.set_spread(0.7, 1.0)),
+            (Hold::ShortRecord, |it| it.set_spread(0.0, 2.0)),
             (Hold::Start, |it| {
                 it.set_start(45.0, 0.0);
                 it.app()["livenessProbe"] = json!({"tcpSocket": {"port": 80}, "initialDelaySeconds": 30});
@@ -363,6 +374,23 @@ fn a_target_stays_above_what_a_pod_may_use_without_any_load() {
 
     // Four pods of 500m would share that load, but each may use its 115m by itself.
     assert_eq!(case.sizes().request.unwrap().to, "550m");
+}
+
+#[test]
+fn the_request_has_room_for_the_busiest_pod() {
+    // Each pod uses up to 200m, and the leader 420m more.
+    let case = Case::idle().changed(|it| it.set_spread(0.42, 1.4));
+    assert_eq!(case.sizes().request.unwrap().to, "650m");
+}
+
+#[test]
+fn a_heap_without_a_known_ceiling_is_named_as_not_checked() {
+    let checks = |command: Value| {
+        let case = Case::idle().changed(|it| it.app()["command"] = command.clone());
+        case.sizes().checks.concat()
+    };
+    assert!(checks(json!(["java"])).contains("doesn't show the JVM's flags"));
+    assert!(!checks(json!(["java", "-Xmx600m"])).contains("heap"));
 }
 
 #[test]
@@ -435,7 +463,19 @@ fn each_rule_alone_holds_the_minimum() {
                     RECORD_HOURS,
                 ));
             }),
+            (Hold::MemoryPerPod, |it| {
+                let resources = json!({"requests": {"cpu": "10m"}, "limits": {"memory": "100Mi"}});
+                let proxy = json!({"name": "proxy", "image": "proxy", "resources": resources});
+                let app = it.app().clone();
+                it.workload["spec"]["template"]["spec"]["containers"] = json!([app, proxy]);
+
+                let mut record = memory(|_| 500.0, RECORD_HOURS);
+                record.peaks.insert("proxy".to_owned(), 80.0 * MIB);
+                it.record.memory = Reading::Read(record);
+            }),
             (Hold::MemoryTarget, |it| it.add_memory_target(29, 500)),
+            (Hold::UnevenLoad, |it| it.set_spread(0.96, 1.0)),
+            (Hold::ShortRecord, |it| it.set_spread(0.0, 2.0)),
         ],
     );
 }

@@ -54,6 +54,7 @@ impl Hold {
             Self::Start => "slow starts",
             Self::WarmUp => "the warm-up of new pods",
             Self::IdleUsage => "idle CPU usage",
+            Self::UnevenLoad => "one pod with much of the load",
             Self::Overload => "more overload",
             Self::TwiceTheLoad => "overload with twice the load",
             Self::MorePods => "more pods than today's maximum",
@@ -294,6 +295,10 @@ impl Search<'_> {
             (
                 has_busier_pods && matches!(record.memory, Reading::Absent),
                 "Not checked, because the input has no memory usage: whether fewer, busier pods fit their memory.",
+            ),
+            (
+                new.memory < today.memory && service.is_jvm() && service.heap_ceiling().is_none(),
+                "Not checked, because the pod doesn't show the JVM's flags: whether the heap may grow above the new memory request.",
             ),
             (
                 new.cpu > today.cpu,

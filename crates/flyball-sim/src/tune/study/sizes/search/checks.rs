@@ -143,7 +143,11 @@ impl<'c> Comparisons<'c> {
     fn with_recorded_load(&self, set: &Fields, values: Values) -> Result<Choice, Reason> {
         let world = self.search.world;
         let week = self.search.replay(world, set, self.replayed(values));
-        week.check_recorded(self.old(&self.recorded, world))?;
+        let old = self.old(&self.recorded, world);
+        week.check_recorded(old)?;
+
+        let service = self.search.service;
+        service.check_spread((old, self.values.cpu), (week, values.cpu))?;
 
         Ok(Choice {
             set: set.clone(),

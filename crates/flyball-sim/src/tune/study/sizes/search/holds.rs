@@ -17,7 +17,7 @@ use crate::tune::study::{MAXIMUM, MINIMUM};
 /// A week of which a twentieth may be missing.
 const ALMOST_A_WEEK: f64 = 0.95 * WEEK;
 
-const KEPT: &str = "you asked to keep it";
+const KEPT: &str = "you asked for that";
 
 impl Search<'_> {
     /// Fails if a value can't be lowered, whatever a replay shows.
