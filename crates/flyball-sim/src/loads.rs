@@ -205,6 +205,8 @@ fn check_size(text: &str) -> Result<(), MeasuredError> {
 struct Series {
     name: Name,
     samples: Vec<Sample>,
+    /// The samples of the file, if those with the same time were joined.
+    rows: Vec<Sample>,
     suffix: Suffix,
     /// Why it can't be read. That only matters if it is the load.
     fault: Option<MeasuredError>,
@@ -215,6 +217,7 @@ impl Series {
         Self {
             name,
             samples,
+            rows: Vec::new(),
             suffix: Suffix::None,
             fault: None,
         }

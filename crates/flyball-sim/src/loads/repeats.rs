@@ -36,7 +36,8 @@ pub(super) fn resolve(
             value: values.fold(0, Nano::saturating_add) / Nano::from(divisor),
         }
     });
-    series.samples = joined.collect();
+    let joined = joined.collect();
+    series.rows = std::mem::replace(&mut series.samples, joined);
 
     let how = if is_sum { "added up" } else { "averaged" };
     remarks.note(format!("rows with the same time are {how}"));

@@ -259,9 +259,15 @@ fn an_export_that_may_be_something_else_is_refused_until_a_flag_says_what_it_is(
         metric: "cpu".to_owned(),
         ..Reading::default()
     };
+    let trigger = Reading {
+        metric: "s0-prometheus".to_owned(),
+        ..Reading::default()
+    };
 
     #[rustfmt::skip]
     let rows = [
+        (&trigger, "cpu (millicores)", "30", "does not seem to be s0-prometheus", "factor", "1", 600),
+        (&trigger, "requests", "120", "the requests of 60 s", "unit", "per-minute", 40),
         (&cpu, "requests per second", "30", "is not cpu; add --load-factor N", "factor", "0.1", 60),
         (&cpu, "memory", "30", "does not seem to be cpu", "factor", "1", 600),
         (&cpu, "replicas", "3", "does not seem to be cpu", "factor", "0.5", 30),
@@ -501,6 +507,30 @@ fn a_gap_that_hardly_changes_the_total_needs_no_answer() {
 fn commas_can_group_the_thousands_of_a_time() {
     let text = "seconds,cpu\n900,1\n\"1,200\",1\n";
     assert_eq!(read(text), [(900, 1000), (1200, 1000)]);
+}
+
+#[test]
+fn averaged_rows_need_a_unit_like_the_single_ones() {
+    let cpu = Reading {
+        metric: "cpu".to_owned(),
+        ..Reading::default()
+    };
+    let value = |row: i32| if row == 0 { 30.5 } else { f64::from(row % 2) };
+    let rows = (0..24).map(|row| format!("2026-12-22 10:0{},{}\n", row / 8, value(row)));
+    let text = format!("time,cpu\n{}", rows.collect::<String>());
+
+    let error = read_as(&text, &cpu, &["repeats-mean"]).unwrap_err();
+    assert!(error.contains("up to 30 can mean cores"), "{error}");
+}
+
+#[test]
+fn a_total_that_falls_needs_its_unit_and_may_be_that_of_a_minute() {
+    let rows = (0..20).map(|row| format!("{},{}\n", 1_772_409_600 + 30 * row, 90 + row % 3));
+    let text = format!("time,total_requests\n{}", rows.collect::<String>());
+
+    let error = Measured::read(&text, "http_requests").unwrap_err();
+    let error = error.to_string();
+    assert!(error.contains("--load-unit per-minute"), "{error}");
 }
 
 #[test]

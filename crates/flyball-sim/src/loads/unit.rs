@@ -124,7 +124,8 @@ pub(super) fn convert(
                     reading.option("unit", "counter")
                 ));
             }
-        } else if units.is_empty() {
+        }
+        if units.is_empty() {
             doubts.extend(doubt_interval(&series, &words, reading)?);
             doubts.extend(doubt_cores(&series, reading)?);
             check_fraction(&series, &words, reading)?;
@@ -255,20 +256,26 @@ fn grows_like_counter(series: &Series) -> bool {
 }
 
 pub(super) fn has_plain_integers(series: &Series) -> bool {
-    let mut samples = series.samples.iter();
+    let is_joined = !series.rows.is_empty();
+    let mut samples = if is_joined {
+        &series.rows
+    } else {
+        &series.samples
+    }
+    .iter();
     series.suffix == Suffix::None && samples.all(|sample| sample.value % UNIT == 0)
 }
 
 /// Whether a program has written the series. What people type by hand has the unit of the metric.
 fn is_export(series: &Series) -> bool {
-    series.samples.len() > TYPED_MAX && series.samples[0].at_ms >= DATED_MS
+    series.samples.len().max(series.rows.len()) > TYPED_MAX && series.samples[0].at_ms >= DATED_MS
 }
 
 /// An error if an export of cpu has no unit, and is as high as percent or millicores are. Typed rows get a warning if they have no
 /// fractions, which measured cores always have.
 fn doubt_cores(series: &Series, reading: &Reading) -> Result<Option<String>, MeasuredError> {
     let is_cpu = topic(&reading.metric) == Topic::Cpu && reading.factor.is_none();
-    let most = peak(&series.samples) / UNIT;
+    let most = peak(&series.samples).max(peak(&series.rows)) / UNIT;
     if !is_cpu || most < 10 || series.suffix != Suffix::None {
         return Ok(None);
     }
@@ -344,11 +351,18 @@ fn unclear_count(series: &Series, events: &str, reading: &Reading) -> MeasuredEr
     let name = Some(series.name.metric.as_str()).filter(|it| !it.is_empty());
     let name = name.unwrap_or("a value");
     let seconds = step(&series.samples) / 1000;
-    let [per_second, per_interval, counter] =
-        ["per-second", "per-interval", "counter"].map(|it| reading.option("unit", it));
+    let [per_second, per_minute, per_interval, counter] =
+        ["per-second", "per-minute", "per-interval", "counter"]
+            .map(|it| reading.option("unit", it));
 
+    // A script that polls a cloud's monitoring gets the sum of a minute, however often it asks.
+    let (or_minute, or_per_minute) = match seconds {
+        60 => ("", String::new()),
+        _ => (", of one minute", format!(", {per_minute}")),
+    };
     file(format!(
-        "{name} can mean the {events} of {seconds} s, of one second, or all so far; add {per_interval}, {per_second} or {counter}"
+        "{name} can mean the {events} of {seconds} s{or_minute}, of one second, or all so far; \
+         add {per_interval}{or_per_minute}, {per_second} or {counter}"
     ))
 }
 
@@ -374,7 +388,10 @@ fn check_topic(series: &Series, reading: &Reading) -> Result<(), MeasuredError> 
 
     let why = match (found, Words::of(metric).topic()) {
         _ if reading.factor.is_some() || is_by_chance => return Ok(()),
-        (Topic::Unknown, _) | (_, Topic::Unknown | Topic::Other) => return Ok(()),
+        (Topic::Unknown, _) => return Ok(()),
+        // A name such as `s0-prometheus` can stand for anything, but seldom for a resource.
+        (Topic::Requests | Topic::Other, Topic::Unknown) | (_, Topic::Other) => return Ok(()),
+        _ if metric.is_empty() => return Ok(()),
         (found, wanted) if found == wanted => return Ok(()),
         (Topic::Requests, Topic::Cpu) => {
             format!("{name} is not cpu; add {factor} with the cores for one request per second")
