@@ -361,10 +361,17 @@ impl Editor {
         last.is_some_and(|last| self.source.next(last.range.end, ',').is_some())
     }
 
-    /// Adds lines below an entry, as far indented as it is.
+    /// Adds lines below an entry, as far indented as it is. Comments that are further indented belong to the entry.
     fn put_lines(&mut self, entry: Range<usize>, lines: &str) {
         let margin = self.source.margin(entry.start);
-        let at = self.source.next_line(entry.end);
+        let mut at = self.source.next_line(entry.end);
+        for line in self.source.text[at..].split_inclusive('\n') {
+            let rest = line.trim_start_matches([' ', '\t']);
+            if !rest.starts_with('#') || line.len() - rest.len() <= margin.len() {
+                break;
+            }
+            at += line.len();
+        }
         self.put(at..at, format!("{margin}{}\n", indented(lines, &margin)));
     }
 

@@ -29,6 +29,14 @@ fn check(rows: &[(&str, &str)]) {
 }
 
 #[test]
+fn a_new_field_follows_the_comments_within_the_last_one() {
+    check(&[
+        ("a:\n  - b\n  # - c", "a:\n  - b\n  # - c\nd: 1"),
+        ("a:\n  - b\n# end", "a:\n  - b\nd: 1\n# end"),
+    ]);
+}
+
+#[test]
 fn a_value_keeps_its_quotes_and_its_comment() {
     check(&[
         ("a: x  # ä\nb: 1", "a: z  # ä\nb: 1"),
