@@ -68,12 +68,18 @@ impl Repository {
                 Ok(vec![named(of_files(&file, vec![file.clone()]))])
             }
             None => Err(format!(
-                "it is not known which release has {}",
+                "it is not known which release has {}; name the root folder of the repository, and choose it with --hpa NAMESPACE/NAME",
                 identity.title()
             )),
             Some(first) if found.iter().all(|it| it.is_same_as(first)) => Ok(found),
             Some(_) => {
-                let titles: Vec<_> = found.iter().map(|it| self.title(it)).collect();
+                let titles = found.iter().map(|it| match &it.namespace {
+                    Some(namespace) => format!("{} in the namespace {namespace}", self.title(it)),
+                    None => self.title(it),
+                });
+                let mut titles: Vec<_> = titles.collect();
+                titles.sort();
+                titles.dedup();
                 Err(format!(
                     "{} in {} is deployed by {}; choose one with --hpa NAMESPACE/NAME, or name the file to change all",
                     identity.title(),

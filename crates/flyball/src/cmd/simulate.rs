@@ -203,6 +203,11 @@ fn run_once(args: &Args, source: &Source) -> crate::Result<String> {
                 .map_err(|error| UsageError(format!("--svg {}: {error}", file.display())))?;
         }
         if let Some(other) = &other {
+            if args.svg.is_some() {
+                crate::manifest_files::note(
+                    "the chart shows only the first input, not that of --compare",
+                );
+            }
             compare(args, rated, rate_with(run, other)?, yardstick.price)?;
             return Ok(verdicts);
         }

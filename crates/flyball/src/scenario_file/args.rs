@@ -132,7 +132,9 @@ impl ScenarioArgs {
         }
 
         if !assumed.is_empty() && changes::annotations(&set).len() < set.len() {
-            assumed.push("the notes above are about your manifests, not about --set".to_owned());
+            assumed.push(
+                "where --set gives a value, it replaces the one in the notes above".to_owned(),
+            );
         }
 
         let mut unchanged = Vec::new();

@@ -97,7 +97,7 @@ pub(super) fn cluster_cause(subject: &Subject<'_>, unread: &Unread) -> Option<Cl
 
 /// The step with the command that names the server of an API.
 pub(super) fn sender(mut next: Next, api: &str) -> Next {
-    next.text += " This names the Service of the metrics server, whose log says more:";
+    next.text += " The log of the server behind this API says more. To find its Service:";
     next.run(&[
         "kubectl",
         "get",
