@@ -58,12 +58,13 @@ impl Reader<'_> {
         })
     }
 
-    /// The hours of the two weeks that end with the replay.
+    /// The hours of the two weeks that end with the replay. They are full hours, so that a run a minute later gives the same sizes.
     fn hours(&self) -> Ranges<'_> {
         let grid = self.ranges.grid;
+        let end = (grid.time(grid.count) + HOUR - 1) / HOUR * HOUR;
 
         self.ranges.over(Grid {
-            start: grid.time(grid.count) - (RECORD_HOURS as i64 - 1) * HOUR,
+            start: end - (RECORD_HOURS as i64 - 1) * HOUR,
             step: HOUR,
             count: RECORD_HOURS,
         })
