@@ -1,7 +1,5 @@
 //! Tests of changes.
 
-use serde::Deserialize as _;
-
 use super::patch::merge_patch;
 use super::*;
 use crate::keda::scalers::SCALERS;
