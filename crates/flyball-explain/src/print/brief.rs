@@ -63,10 +63,14 @@ fn unseen(report: &Report) -> String {
     }
 }
 
-/// The last step that is neither relief nor the first for a cause. Those stay on the screen, even if facts must go.
+/// The last step that is neither relief, the first for a cause, nor a command that repairs one. Those stay on the screen, even if facts must go.
 fn further_step(steps: &[&Next]) -> Option<usize> {
+    let repairs =
+        |it: &Next| it.purpose == Purpose::Cause && it.command.is_some() && !it.only_reads;
     let first_cause = steps.iter().position(|it| it.purpose == Purpose::Cause)?;
-    let last = steps.iter().rposition(|it| it.purpose >= Purpose::Cause)?;
+    let last = steps
+        .iter()
+        .rposition(|it| it.purpose >= Purpose::Cause && !repairs(it))?;
     (last > first_cause).then_some(last)
 }
 
@@ -203,5 +207,20 @@ fn last_line(report: &Report, hidden: usize) -> String {
         0 if report.explanation.steps.is_empty() => String::new(),
         0 => "--details shows the arithmetic.\n".to_owned(),
         _ => format!("--details shows {hidden} more, and the arithmetic.\n"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_repair_stays_on_the_screen_after_a_step_that_only_reads() {
+        let step =
+            |verb| Next::new(Id::SeeMore, "").run(&["kubectl", "-n", "shop", verb, "pod/web"]);
+        let [look, repair] = ["describe", "patch"].map(step);
+
+        assert_eq!(further_step(&[&look, &repair]), None);
+        assert_eq!(further_step(&[&look, &look, &repair]), Some(1));
     }
 }

@@ -129,6 +129,47 @@ fn pods_that_have_long_failed_their_probes_in_turn_are_a_problem() {
     }
 }
 
+/// The first `lost` pods have just become unready. All have failed their probes for so many `seconds`.
+fn fail_in_turn(all: &mut Vec<Value>, lost: usize, seconds: i64) {
+    let unready = json!({"type": "Ready", "status": "False", "lastTransitionTime": now(all)});
+    for pod in &mut items(all, "PodList")[..lost] {
+        pod["status"]["conditions"] = json!([unready]);
+    }
+    for pod in items(all, "PodList").clone() {
+        let about = json!({"kind": "Pod", "name": pod["metadata"]["name"]});
+        let first = ago(all, seconds);
+        add_event(
+            all,
+            json!({"reason": "Unhealthy", "count": 9, "firstTimestamp": first, "involvedObject": about}),
+        );
+    }
+}
+
+#[test]
+fn the_loss_of_most_pods_is_a_problem_after_a_minute() {
+    for (lost, seconds, state) in [(3, 100, "failing"), (3, 30, "unknown"), (2, 100, "unknown")] {
+        let text = changed("steady", |all| fail_in_turn(all, lost, seconds));
+        assert_eq!(report(&text)["state"], state, "{lost} pods, {seconds} s");
+    }
+}
+
+#[test]
+fn an_ordered_stateful_set_with_an_unready_pod_gets_no_higher_minimum() {
+    for (policy, has_minimum) in [("Parallel", true), ("OrderedReady", false)] {
+        let text = changed("steady", |all| {
+            fail_in_turn(all, 1, 400);
+            let workload = of_kind(all, "Deployment");
+            workload["spec"]["podManagementPolicy"] = policy.into();
+            workload["kind"] = "StatefulSet".into();
+            all[1]["spec"]["scaleTargetRef"]["kind"] = "StatefulSet".into();
+            for pod in items(all, "PodList") {
+                pod["metadata"]["ownerReferences"].take();
+            }
+        });
+        assert_eq!(commands(&text).contains("minReplicas"), has_minimum);
+    }
+}
+
 #[test]
 fn restarts_are_a_problem_if_they_repeat_and_go_on() {
     for (times, last, state) in [(5, 60, "failing"), (2, 60, "unknown"), (5, 1200, "unknown")] {

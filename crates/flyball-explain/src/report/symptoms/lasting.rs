@@ -9,7 +9,7 @@ use super::mismatch::Mismatch;
 use super::unready::{ready_for, time_to_start};
 use crate::evidence::harm::Effect;
 use crate::evidence::status::End;
-use crate::evidence::symptom::{ABOVE_TARGET_MAX, IDLE_CPU_MAX, LOSS_MIN, START_MAX};
+use crate::evidence::symptom::{ABOVE_TARGET_MAX, IDLE_CPU_MAX, LOSS_MIN, MISSING_MAX, START_MAX};
 use crate::evidence::usage::{self, AtLimit};
 use crate::input::rescales::{LATELY, OFTEN, Why};
 use crate::report::trouble::events;
@@ -76,7 +76,10 @@ fn failing_probes(subject: &Subject<'_>) -> Option<Span> {
             }
         }
     }
-    (began >= LASTS && each_minute >= 1.0).then_some(began)
+    // If most pods have stopped serving, nobody can wait for as long as a start takes.
+    let is_outage = symptoms.among_pods(&lost_pods).share() > 0.5;
+    let lasts = if is_outage { MISSING_MAX } else { LASTS };
+    (began >= lasts && each_minute >= 1.0).then_some(began)
 }
 
 /// Whether one container restarts again and again, or many do so over some time. Those of a pod's start don't count.

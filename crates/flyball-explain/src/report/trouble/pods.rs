@@ -144,6 +144,12 @@ fn starts_pods_in_order(subject: &Subject<'_>) -> bool {
     workload.is_some_and(|it| it["spec"]["podManagementPolicy"] == "OrderedReady")
 }
 
+/// However briefly a pod has been unready, such a target adds none.
+pub(super) fn obstacle_of_order(subject: &Subject<'_>) -> Option<Obstacle> {
+    let is_blocked = starts_pods_in_order(subject) && !subject.symptoms.unready.is_empty();
+    is_blocked.then_some(Obstacle::AddedPodsFail)
+}
+
 /// A sentence if the ready pods are above the target, and the others keep the autoscaler from adding more.
 fn prevented_scale_up(subject: &Subject<'_>) -> Option<String> {
     let view = subject.present;
@@ -163,7 +169,7 @@ fn obstacle(subject: &Subject<'_>, rollout: Option<&StalledRollout<'_>>) -> Opti
 
     let others = failing.filter(|pod| !of_rollout.contains(&pod.name));
 
-    if starts_pods_in_order(subject) || added_pods::would_fail(subject, others) {
+    if added_pods::would_fail(subject, others) {
         Some(Obstacle::AddedPodsFail)
     } else {
         rollout.map(|_| Obstacle::NewRevisionFails)

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use super::choice::{self, Circumstances, Load, Offer, Origin};
 use super::subject::Subject;
-use super::{Finding, Listed, Place, events, metrics, more_pods, pasted, quota, settings, target};
+use super::{
+    Finding, Listed, Place, events, metrics, more_pods, pasted, pods, quota, settings, target,
+};
 use crate::change::Next;
 use crate::evidence::helm::HelmRelease;
 use crate::evidence::keda;
@@ -264,7 +266,7 @@ fn circumstances(subject: &Subject<'_>, findings: &[(Place, Finding)]) -> Circum
     };
 
     Circumstances {
-        obstacles: obstacles.collect(),
+        obstacles: obstacles.chain(pods::obstacle_of_order(subject)).collect(),
         pods: scale.map_or(0, |scale| scale.spec.replicas.min(scale.status.replicas)),
         load,
         is_at_maximum: subject.sync.explanation.state == State::AtMaximum,
