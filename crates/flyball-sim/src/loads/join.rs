@@ -134,6 +134,7 @@ fn total(
         if let Some(fault) = series.fault.take() {
             return Err(fault);
         }
+        repeats::check_clock(&series.samples)?;
         sort(&mut series.samples);
         repeats::resolve(&mut series, context.reading, remarks)?;
         parts.push(context.total(series, remarks)?);

@@ -27,6 +27,8 @@ const SETTINGS: &str = "limit limits quota throttled throttling throttle capacit
 /// Words for the processors that a machine has.
 const PROCESSORS: &str =
     "num-cpu num-cpus num-cores number-of-cpus number-of-cores cpu-count core-count";
+/// Words for what else is measured of a processor.
+const NO_USAGE: &str = "cpu-queue queue-cpu run-queue steal iowait pressure temperature frequency mhz ghz credit credits";
 const REQUESTS: &str = "request requests req reqs rps qps tps rpm throughput hits";
 const OTHERS: &str = "latency duration elapsed error errors failure failures failed user users \
     vus threads replica replicas pods pod-count restarts network disk response";
@@ -99,6 +101,7 @@ impl Words {
         let resource = [(CPU, Topic::Cpu), (MEMORY, Topic::Memory)];
         match resource.into_iter().find(|(words, _)| self.has(words)) {
             _ if self.has(SETTINGS) || self.has(PROCESSORS) => Topic::Other,
+            Some(_) if self.has(NO_USAGE) => Topic::Other,
             Some(_) if self.has("request requests req") && !self.has("of-request of-requests") => {
                 Topic::Other
             }

@@ -2,8 +2,27 @@
 
 use flyball_workloads::load::curve::Nano;
 
+use super::unit::{DATED_MS, TYPED_MAX};
 use super::{Meaning, MeasuredError, Reading, Remarks, Sample, Series, file};
 use crate::number::signed;
+
+/// Fails if times without dates rise and fall all the time, as response times do. The samples are in the order of the file.
+pub(super) fn check_clock(samples: &[Sample]) -> Result<(), MeasuredError> {
+    let pairs = samples.windows(2);
+    let rises = pairs.clone().filter(|it| it[1].at_ms > it[0].at_ms).count();
+    let falls = pairs.filter(|it| it[1].at_ms < it[0].at_ms).count();
+
+    if samples.len() > TYPED_MAX
+        && samples[0].at_ms < DATED_MS
+        && 5 * rises.min(falls) > samples.len()
+    {
+        return Err(file(format!(
+            "the time goes back in {falls} of {} rows, so its column may have durations; export the time of each sample, or sort the rows",
+            samples.len()
+        )));
+    }
+    Ok(())
+}
 
 /// Makes one sample of those with the same time if the user says how. The samples are in the order of time.
 ///
@@ -52,11 +71,14 @@ fn are_many(samples: &[Sample]) -> bool {
     // A step is drawn with two rows, of which the first repeats the value before it.
     let ends = groups.iter().map(|rows| rows.last().map(|row| row.value));
     let with_before = groups.iter().zip(std::iter::once(None).chain(ends));
-    let unclear = with_before.filter(|(rows, before)| {
-        let is_step = rows.len() == 2 && *before == Some(rows[0].value);
-        !is_step && rows.iter().any(|row| row.value != rows[0].value)
+    let repeated = with_before.filter(|(rows, before)| match rows {
+        [_] => false,
+        [first, _] => *before != Some(first.value),
+        _ => true,
     });
+    let differing = repeated
+        .clone()
+        .filter(|(rows, _)| rows.iter().any(|row| row.value != rows[0].value));
 
-    let unclear = unclear.count();
-    unclear > 1 && unclear * 2 > groups.len()
+    differing.count() > 1 && repeated.count() * 2 > groups.len()
 }

@@ -270,6 +270,7 @@ fn an_export_that_may_be_something_else_is_refused_until_a_flag_says_what_it_is(
         (&trigger, "requests", "120", "the requests of 60 s", "unit", "per-minute", 40),
         (&cpu, "requests per second", "30", "is not cpu; add --load-factor N", "factor", "0.1", 60),
         (&cpu, "memory", "30", "does not seem to be cpu", "factor", "1", 600),
+        (&cpu, "QueueCPU", "3", "does not seem to be cpu", "factor", "1", 60),
         (&cpu, "replicas", "3", "does not seem to be cpu", "factor", "0.5", 30),
         (&cpu, "value", "250", "250 can mean cores, millicores or percent", "unit", "millicores", 5),
         (&cpu, "CPU", "35.5", "35 can mean cores, millicores or percent", "unit", "percent", 7),
@@ -531,6 +532,25 @@ fn a_total_that_falls_needs_its_unit_and_may_be_that_of_a_minute() {
     let error = Measured::read(&text, "http_requests").unwrap_err();
     let error = error.to_string();
     assert!(error.contains("--load-unit per-minute"), "{error}");
+}
+
+#[test]
+fn a_time_that_begins_again_or_is_no_clock_is_refused() {
+    let hours = |row: i32| (row % 12, if row % 7 == 0 { 2 } else { 1 });
+    let durations = |row: i32| (row * 5 % 11, 1);
+
+    for (cells, said) in [
+        (
+            &hours as &dyn Fn(i32) -> (i32, i32),
+            "a time in several rows",
+        ),
+        (&durations, "may have durations"),
+    ] {
+        let rows = (0..36).map(cells).map(|(at, cpu)| format!("{at},{cpu}\n"));
+        let text = format!("time,cpu\n{}", rows.collect::<String>());
+        let error = Measured::read(&text, "cpu").unwrap_err().to_string();
+        assert!(error.contains(said), "{error}");
+    }
 }
 
 #[test]

@@ -46,9 +46,9 @@ const fn unit(name: &'static str, words: &'static str, topic: Topic, rule: Rule)
 }
 
 /// So few rows may be typed by hand, as the points at which a rate changes.
-const TYPED_MAX: usize = 10;
+pub(super) const TYPED_MAX: usize = 10;
 /// Times from this one on are dates.
-const DATED_MS: i64 = 100_000_000_000;
+pub(super) const DATED_MS: i64 = 100_000_000_000;
 
 const COUNTER: Unit = unit("counter", "", Topic::Unknown, Rule::Counter);
 
