@@ -16,6 +16,9 @@ use crate::cluster::{is_autoscaler, listed};
 use crate::kustomization::file_in;
 use crate::tree::{self, CHART};
 
+/// Words in the name of a file of values that all installations get.
+const COMMON: [&str; 6] = ["base", "common", "default", "defaults", "global", "shared"];
+
 impl Repository {
     /// The objects of the only release with a wanted autoscaler that the Applications and Kustomizations in a folder deploy.
     pub fn deployed_from(
@@ -81,7 +84,7 @@ impl Repository {
                 titles.sort();
                 titles.dedup();
                 Err(format!(
-                    "{} in {} is deployed by {}; choose one with --hpa NAMESPACE/NAME, or name the file to change all",
+                    "{} in {} is deployed by {}; choose one with --hpa NAMESPACE/NAME, or name its folder, file or chart",
                     identity.title(),
                     object.location(""),
                     listed(&titles)
@@ -104,7 +107,10 @@ impl Repository {
                 .filter(|it| it.ends_with(CHART))
                 .map(|it| tree::parent(it));
             let charts = charts.filter(|it| it == path || self.flags.has_values());
-            all.extend(charts.map(|it| self.of_chart(it, self.flags.clone())));
+            all.extend(charts.map(|it| Release {
+                doubt: self.other_combination(),
+                ..self.of_chart(it, self.flags.clone())
+            }));
 
             if path.is_file() {
                 all.push(of_files(path, vec![path.clone()]));
@@ -119,6 +125,21 @@ impl Repository {
             }
         }
         all.into_iter().map(named).collect()
+    }
+
+    /// A pipeline can combine each cloud with each service, which no file shows. The last file of values is then shared, too.
+    fn other_combination(&self) -> Option<String> {
+        let given: Vec<_> = self.flags.files().collect();
+        let (last, earlier) = given.split_last()?;
+
+        earlier.iter().find_map(|file| {
+            let mut others = self.manifests.iter().filter(|it| !given.contains(it));
+            let other = others.find(|it| can_replace(it, file, last))?;
+            let [last, other, file] = [last, other, file].map(|it| self.name(it));
+            Some(format!(
+                "{last} may also be installed with {other} in place of {file}"
+            ))
+        })
     }
 
     /// Those of the releases that have such an autoscaler. Only those are rendered whose files mention one.
@@ -152,6 +173,21 @@ impl Repository {
         let objects = self.objects(release, &self.texts);
         objects.is_ok_and(|all| all.iter().any(is_it))
     }
+}
+
+/// Whether the `other` file of values looks like an alternative to this `file`, which is given before the `last` one.
+fn can_replace(other: &Path, file: &Path, last: &Path) -> bool {
+    let [folder, of_other] = [file, other].map(tree::parent);
+    if folder == of_other {
+        let name = file.file_stem().unwrap_or_default().to_string_lossy();
+        let mut words = name.split(['-', '_', '.']);
+        return name != "values" && !words.any(|word| COMMON.contains(&word));
+    }
+
+    other.file_name() == file.file_name()
+        && of_other.parent() == folder.parent()
+        && !last.starts_with(folder)
+        && !folder.join(CHART).exists()
 }
 
 fn named(mut release: Release) -> Arc<Release> {
