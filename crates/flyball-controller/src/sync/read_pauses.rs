@@ -189,6 +189,18 @@ impl State {
             if may_be_quota {
                 failures.pause.add_run(failures.began_ms, period_ms, now_ms);
             }
+
+            // The built-in controller often reads a moment before Flyball, and is then refused first.
+            let begins_too =
+                read.is_own && failures.errors.is_empty() && now_ms - failures.began_ms < period_ms;
+            let counts = now_ms >= adapter.pause.until_ms.max(failures.fails_anyway_until_ms);
+            if may_be_quota
+                && begins_too
+                && counts
+                && let Some(began_ms) = adapter.add_read(Some(now_ms), period_ms)
+            {
+                adapter.pause.add_run(began_ms, period_ms, now_ms);
+            }
             return failures;
         }
 

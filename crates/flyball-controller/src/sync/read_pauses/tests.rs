@@ -30,12 +30,15 @@ impl Reads {
 
     /// The status shows a failure of the built-in controller, and so many seconds later a value.
     fn built_in_fails_for(&mut self, name: &str, seconds: i64) {
+        self.built_in_fails(name);
+        self.pass(seconds);
+        self.read_pauses.built_in_recovers(&hpa(name), self.now_ms);
+    }
+
+    fn built_in_fails(&self, name: &str) {
         let mut hpa = hpa(name);
         hpa.status = from_value(json!({"currentMetrics": [{"type": ""}]})).unwrap();
-
         self.read_pauses.built_in_fails(&hpa, self.now_ms);
-        self.pass(seconds);
-        self.read_pauses.built_in_recovers(&hpa, self.now_ms);
     }
 
     fn pass(&mut self, seconds: i64) {
@@ -182,6 +185,24 @@ fn autoscalers_that_begin_to_fail_together_are_a_run() {
 
         let left = ["web", "healthy"].map(|name| reads.seconds_left(name));
         assert_eq!(left, seconds);
+    }
+}
+
+#[test]
+fn they_also_fail_together_if_the_built_in_controller_has_just_been_refused() {
+    for (seconds_before, pause) in [(1, 30), (20, 0)] {
+        let mut reads = Reads::new();
+        let names = ["web", "mail", "shop"];
+
+        for name in names {
+            reads.built_in_fails(name);
+        }
+        reads.pass(seconds_before);
+        for name in names {
+            reads.fail(name);
+        }
+
+        assert_eq!(reads.seconds_left("healthy"), pause);
     }
 }
 
