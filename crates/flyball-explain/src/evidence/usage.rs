@@ -100,17 +100,15 @@ pub(crate) fn near_limit<'a>(
 
 /// Whether a pod uses its whole CPU limit, even if it is not ready.
 pub(crate) fn is_throttled(view: &View<'_>, pod: &Pod) -> bool {
-    let share = || {
-        let samples = view
-            .situation
-            .served
-            .resource
-            .as_ref()?
-            .samples("cpu", None);
-        let used = samples.get(pod.metadata.name.as_str())?.value;
-        Some(used as f64 / limit(pod, "cpu", None)?.max(1) as f64)
-    };
-    share() >= Some(AT_LIMIT)
+    let used = used(view, pod, "cpu").zip(limit(pod, "cpu", None));
+    used.is_some_and(|(used, limit)| used as f64 / limit.max(1) as f64 >= AT_LIMIT)
+}
+
+/// The usage of a whole pod, in thousandths.
+pub(crate) fn used(view: &View<'_>, pod: &Pod, resource: &str) -> Option<i64> {
+    let served = view.situation.served.resource.as_ref()?;
+    let samples = served.samples(resource, None);
+    Some(samples.get(pod.metadata.name.as_str())?.value)
 }
 
 /// The ready pods, without those whose sample shows their start, unless all do. Many programs use all the CPU that they get then.

@@ -115,6 +115,37 @@ fn after_a_rollout_a_higher_maximum_waits_until_the_pods_are_warm() {
 }
 
 #[test]
+fn a_maximum_of_many_times_todays_gets_no_command() {
+    for (cpu, has_command) in [("800m", true), ("40", false)] {
+        let text = changed("maximum-too-low", |all| set_usage(all, cpu));
+
+        assert_eq!(commands(&text).contains("maxReplicas"), has_command);
+        assert_eq!(answer(&text).contains("check the target"), !has_command);
+    }
+}
+
+#[test]
+fn the_maximum_is_not_raised_for_killed_pods_far_above_their_memory_request() {
+    for (request, has_command) in [("100Mi", true), ("40Mi", false)] {
+        let text = changed("maximum-too-low", |all| {
+            let end = json!({"reason": "OOMKilled", "startedAt": LONG_AGO, "finishedAt": now(all)});
+            let status =
+                json!({"name": "app", "restartCount": 4, "lastState": {"terminated": end}});
+            for pod in items(all, "PodList") {
+                pod["spec"]["containers"][0]["resources"]["requests"]["memory"] = request.into();
+                pod["status"]["containerStatuses"] = json!([status]);
+            }
+        });
+        assert_eq!(
+            commands(&text).contains("maxReplicas"),
+            has_command,
+            "{}",
+            answer(&text)
+        );
+    }
+}
+
+#[test]
 fn the_maximum_is_not_raised_while_added_pods_crash() {
     let text = changed("maximum-too-low", |all| {
         set_usage(all, "5");

@@ -28,6 +28,9 @@ pub(super) const WARM_UP: &str = "Pods have just started, and may still be warmi
 const TINY_CPU: i64 = 100;
 /// New pods mislead if they raise the average usage to this multiple of that of the older ones.
 const INFLATED: f64 = 1.5;
+/// A maximum gets no command if it is so many times today's, or that many times [`FEW_PODS`]. Such a figure often comes from a wrong target.
+const LEAP: i32 = 5;
+const FEW_PODS: i32 = 10;
 const AVERAGE: Id = Id::PreferAverageValue;
 
 pub(super) fn finding(subject: &Subject<'_>) -> Option<Finding> {
@@ -138,6 +141,9 @@ enum Doubt {
     WarmUp,
     /// Each higher maximum would fill with more idle pods, and would lead to the next.
     TinyUsage(String),
+    /// The nodes may lack the memory that the pods use beyond their requests.
+    FullNodes,
+    Leap,
 }
 
 fn doubt(subject: &Subject<'_>) -> Option<Doubt> {
@@ -146,9 +152,26 @@ fn doubt(subject: &Subject<'_>) -> Option<Doubt> {
         Some(Doubt::TinyUsage(used))
     } else if matches!(subject.symptoms.mismatch, Some(Mismatch::Idle { .. })) {
         Some(Doubt::IdlePods)
+    } else if winner.unit() == Unit::Cpu && may_be_warming_up(subject) {
+        Some(Doubt::WarmUp)
+    } else if may_fill_nodes(subject) {
+        Some(Doubt::FullNodes)
     } else {
-        (winner.unit() == Unit::Cpu && may_be_warming_up(subject)).then_some(Doubt::WarmUp)
+        let today = subject.hpa.spec.max_replicas.max(FEW_PODS);
+        (needed(subject)?.replicas > today.saturating_mul(LEAP)).then_some(Doubt::Leap)
     }
+}
+
+/// Whether most pods were OOM-killed, and one uses twice the memory that its node has reserved for it.
+fn may_fill_nodes(subject: &Subject<'_>) -> bool {
+    let symptoms = &subject.symptoms;
+    let killed = symptoms.restarts.iter().filter(|it| it.is_out_of_memory());
+
+    symptoms.among_pods(killed.map(|it| it.pod)).share() > 0.5
+        && symptoms.pods.iter().any(|pod| {
+            let request = usage::request(pod, "memory", None).unwrap_or(0);
+            usage::used(subject.present, pod, "memory") > Some(request.saturating_mul(2))
+        })
 }
 
 /// The short finding that goes with the step for a higher maximum.
@@ -157,7 +180,9 @@ pub(crate) fn short_finding(subject: &Subject<'_>) -> Option<String> {
     Some(match doubt(subject) {
         Some(Doubt::IdlePods) => "most pods use almost no CPU".to_owned(),
         Some(Doubt::WarmUp) => "new pods may be warming up".to_owned(),
-        Some(Doubt::TinyUsage(_)) | None => format!("needs at least {replicas}"),
+        Some(Doubt::TinyUsage(_) | Doubt::FullNodes | Doubt::Leap) | None => {
+            format!("needs at least {replicas}")
+        }
     })
 }
 
@@ -184,6 +209,13 @@ fn maximum(subject: &Subject<'_>) -> Option<Next> {
             Some(Doubt::WarmUp) => format!("{WARM_UP} Only if their CPU stays this high, {raise}"),
             Some(Doubt::TinyUsage(used)) => format!(
                 "Each pod uses only {used}. If it uses that even when idle, raise its request. Otherwise {}.{DEPENDENCIES}",
+                needed.advice(field)
+            ),
+            Some(Doubt::FullNodes) => format!(
+                "The pods use far more memory than they request. Only if the nodes have enough, {raise}"
+            ),
+            Some(Doubt::Leap) => format!(
+                "{}.{delay}{otherwise} That is many times today's, so first check the target.{DEPENDENCIES}",
                 needed.advice(field)
             ),
             None => format!("{}.{delay}{otherwise}{DEPENDENCIES}", needed.advice(field)),
