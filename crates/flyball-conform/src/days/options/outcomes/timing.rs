@@ -1,7 +1,7 @@
 //! Does a workload scale when it would without Flyball? Each day runs twice, and the replica counts are compared second by second:
 //!
 //! - No scale-up is more than one global period later.
-//! - Once the load has ended, no scale-down is more than two periods later, or removes more pods.
+//! - Once the load has ended, no scale-down is more than two periods and Flyball's own requests later, or removes more pods.
 //!
 //! Only busy pods, the pause after an undone scale-down, and one window after a manual scale-up or a restart of Flyball are exempt.
 
@@ -27,6 +27,9 @@ const MODES: [Mode; 4] = [
     Mode::ManagedWrite,
 ];
 const PERIOD: usize = 15;
+/// A step can need the next status, and an outage can fail that sync. Flyball then writes a moment after the second period, and the
+/// replicas are only counted each second.
+const SCALE_DOWN_DELAY_MAX: usize = 2 * PERIOD + 2;
 
 /// How the steps of one day differ from those without Flyball.
 #[derive(Default)]
@@ -117,7 +120,7 @@ impl Delays {
             let delay = with.seconds_until(step.second, |replicas| replicas <= step.to);
             let delay = delay.map(|delay| delay.saturating_sub(due - step.second));
             self.downs.extend(delay);
-            if delay.is_none_or(|delay| delay > 2 * PERIOD) {
+            if delay.is_none_or(|delay| delay > SCALE_DOWN_DELAY_MAX) {
                 self.problems.push(format!("{step} comes too late"));
             }
         }

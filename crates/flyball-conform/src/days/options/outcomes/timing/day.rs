@@ -164,9 +164,9 @@ impl Day {
         let mut from = server.cluster().workload.replicas;
 
         for second in 0..self.calms.last().map_or(0, |calm| calm.end) {
-            // Half a second after the syncs, so that the few milliseconds of a request decide nothing.
+            // Late in the second, because requests make the syncs drift by up to 0.7 s in a day. A few milliseconds must decide nothing.
             clock
-                .sleep(Duration::from_millis(if second == 0 { 500 } else { 1000 }))
+                .sleep(Duration::from_millis(if second == 0 { 900 } else { 1000 }))
                 .await;
 
             let to = server.cluster().workload.replicas;
