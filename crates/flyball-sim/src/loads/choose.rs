@@ -62,10 +62,12 @@ pub(super) fn choose(
             } else {
                 "by naming each".to_owned()
             };
+            // A constant one is a size, such as the cores of a machine.
+            let changing = groups.iter().position(|it| it.series.iter().any(changes));
             let likely = percentage
                 .as_ref()
                 .filter(|_| !is_known)
-                .unwrap_or(&left[0]);
+                .unwrap_or_else(|| &left[changing.unwrap_or(0)]);
             return Err(file(format!(
                 "it is not clear which of these is the load of {}: {}; choose one with {}, or add up several {several}",
                 reading.metric,

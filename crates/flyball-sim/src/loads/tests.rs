@@ -224,6 +224,14 @@ fn a_constant_amount_is_not_preferred_to_a_percentage_that_changes() {
 }
 
 #[test]
+fn the_suggested_column_is_one_that_changes() {
+    let rows: [&[&str]; 3] = [&["4,3"], &["4,9"], &["4,5"]];
+    let error = Measured::read(&table("CPU cores,CPU usage [%]", rows), "cpu").unwrap_err();
+    let error = error.to_string();
+    assert!(error.contains("--load-column 'CPU usage [%]'"), "{error}");
+}
+
+#[test]
 fn a_query_is_named_as_in_the_heading_unless_several_are_added_up() {
     let understood = |text: &str| Measured::read(text, "cpu").unwrap().understood;
     let heading = r#""sum(rate(cpu{pod=~""checkout.*""}[2m]))""#;
