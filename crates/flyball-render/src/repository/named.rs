@@ -179,9 +179,7 @@ impl Repository {
 fn can_replace(other: &Path, file: &Path, last: &Path) -> bool {
     let [folder, of_other] = [file, other].map(tree::parent);
     if folder == of_other {
-        let name = file.file_stem().unwrap_or_default().to_string_lossy();
-        let mut words = name.split(['-', '_', '.']);
-        return name != "values" && !words.any(|word| COMMON.contains(&word));
+        return !is_common(file) && !is_common(other) && !other.ends_with(CHART);
     }
 
     other.file_name() == file.file_name()
@@ -190,8 +188,61 @@ fn can_replace(other: &Path, file: &Path, last: &Path) -> bool {
         && !folder.join(CHART).exists()
 }
 
+fn is_common(file: &Path) -> bool {
+    let name = file.file_stem().unwrap_or_default().to_string_lossy();
+    name == "values"
+        || name
+            .split(['-', '_', '.'])
+            .any(|word| COMMON.contains(&word))
+}
+
 fn named(mut release: Release) -> Arc<Release> {
     release.id.insert_str(0, "named ");
     release.is_named = true;
     Arc::new(release)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_file_of_the_same_kind_is_an_alternative() {
+        for (other, file, last, expected) in [
+            ("clouds/aws.yaml", "clouds/gcp.yaml", "apps/web.yaml", true),
+            (
+                "envs/dev/values.yaml",
+                "envs/prod/values.yaml",
+                "apps/web.yaml",
+                true,
+            ),
+            (
+                "envs/dev/values.yaml",
+                "envs/prod/values.yaml",
+                "envs/prod/web.yaml",
+                false,
+            ),
+            ("envs/dev.yaml", "envs/common.yaml", "envs/prod.yaml", false),
+            (
+                "web/values.yaml",
+                "web/values-aws.yaml",
+                "web/values-ha.yaml",
+                false,
+            ),
+            (
+                "web/Chart.yaml",
+                "web/values-aws.yaml",
+                "web/values-ha.yaml",
+                false,
+            ),
+        ] {
+            let [other, file, last] = [other, file, last].map(Path::new);
+            assert_eq!(
+                can_replace(other, file, last),
+                expected,
+                "{}",
+                other.display()
+            );
+        }
+    }
 }
