@@ -13,7 +13,6 @@ use super::symptoms::rollout::Rollout;
 use super::trouble::subject::{Subject, condition};
 use super::trouble::{events, resets};
 use crate::evidence::events::Event;
-use crate::evidence::onset;
 use crate::evidence::writer::Writers;
 use crate::input::rescales::{LATELY, Why};
 use crate::report::impact::age::unready_for;
@@ -274,7 +273,7 @@ fn others<'a>(subject: &Subject<'a>, lacks_events: bool) -> Vec<Change<'a>> {
 /// The age of the oldest sign of the failures that go on; `None` if they began before the last hour.
 fn first_failure(subject: &Subject<'_>) -> Option<Span> {
     let symptoms = &subject.symptoms;
-    let mut ages = vec![subject.time_since(onset::of_failure(subject.hpa))];
+    let mut ages = vec![subject.age_of_failure()];
     ages.extend(symptoms.failing_pods().map(|pod| unready_for(subject, pod)));
     if let Some(Lasting::Unready(age)) = symptoms.lasting {
         ages.push(Some(age));

@@ -152,7 +152,7 @@ fn nodes(subject: &Subject<'_>, report: &Report) -> Vec<String> {
 }
 
 fn failure(subject: &Subject<'_>) -> Option<Impact> {
-    let age = subject.time_since(onset::of_failure(subject.hpa))?;
+    let age = subject.age_of_failure()?;
 
     // Metrics often fail for a moment.
     let effect = if age < MISSING_MAX && !subject.lacks_scale() {

@@ -171,6 +171,26 @@ fn an_ordered_stateful_set_with_an_unready_pod_gets_no_higher_minimum() {
 }
 
 #[test]
+fn a_refused_scale_up_has_failed_since_its_first_event() {
+    let text = changed("steady", |all| {
+        let refused = json!({"type": "AbleToScale", "status": "False", "reason": "FailedUpdateScale", "lastTransitionTime": ago(all, 8)});
+        all[1]["status"]["conditions"][0] = refused;
+        let about = json!({"kind": "HorizontalPodAutoscaler", "name": all[1]["metadata"]["name"]});
+        let first = ago(all, 330);
+        add_event(
+            all,
+            json!({"reason": "FailedRescale", "count": 23, "firstTimestamp": first, "involvedObject": about}),
+        );
+    });
+
+    let answer = unwrapped(&output("explain -f", &text));
+    assert!(
+        answer.contains("first known failure (5 min ago)"),
+        "{answer}"
+    );
+}
+
+#[test]
 fn restarts_are_a_problem_if_they_repeat_and_go_on() {
     for (times, last, state) in [(5, 60, "failing"), (2, 60, "unknown"), (5, 1200, "unknown")] {
         let text = changed("steady", |all| {

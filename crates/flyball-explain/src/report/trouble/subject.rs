@@ -18,6 +18,7 @@ use super::trial::{giving, refused};
 use crate::change::Next;
 use crate::evidence::events::Event;
 use crate::evidence::keda;
+use crate::evidence::onset;
 use crate::evidence::status::Status;
 use crate::input::edit::last_edit;
 use crate::input::gaps::{Gap, Gaps};
@@ -200,6 +201,15 @@ impl<'a> Subject<'a> {
 
     pub(crate) fn time_since(&self, at: Option<Instant>) -> Option<Span> {
         Some(self.now?.since(at?))
+    }
+
+    /// For how long the autoscaler has failed. Each refused write renews the time of its condition, so only the events show the first.
+    pub(crate) fn age_of_failure(&self) -> Option<Span> {
+        let age = self.time_since(onset::of_failure(self.hpa))?;
+        let mut refusals = self.events_of("HorizontalPodAutoscaler", self.name);
+        refusals.retain(|it| it.reason == "FailedRescale" && self.has_reason("FailedUpdateScale"));
+
+        refusals.first().and_then(|it| it.first_age).max(Some(age))
     }
 
     /// How long ago the autoscaler was created or last edited.
