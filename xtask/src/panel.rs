@@ -26,7 +26,7 @@ pub(crate) fn run() -> Result<ExitCode> {
     Ok(own.finish())
 }
 
-/// Both checks, as steps of the full run. It has no time for the browser tests that repeat each view.
+/// Both checks, as steps of the full run. It has no time for the browser tests that repeat each view, or that load the server.
 pub(crate) fn steps(steps: &mut Steps) -> Result<()> {
     steps.step("page", page)?;
     steps.step("browser", |log| browser(log, "test:quick"))

@@ -34,6 +34,9 @@ const FEWER_WORLDS: [&str; 2] = ["12", "1"];
 /// The test programs that compute for a minute or more, in virtual time.
 const VIRTUAL_TIME: [&str; 3] = ["changes", "days", "oracle"];
 
+/// The unit tests that do the same. In the full run they use the time in which other steps wait for servers.
+const BUSY_ADAPTER: &str = "run::tests::busy_adapter::";
+
 /// The test programs with large clusters or a whole day, which only `--long` runs.
 const LARGE: [&str; 3] = ["allocations", "large", "leaks"];
 
@@ -195,7 +198,7 @@ fn with_rust_alone(steps: &mut Steps) -> Result<()> {
         let mut names = project::test_programs()?;
         let others = [&["commands"][..], &VIRTUAL_TIME].concat();
         names.retain(|name| !others.contains(&name.as_str()));
-        log.run(tests(&names).args(["--lib", "--bins"]))
+        log.run(tests(&names).args(["--lib", "--bins", "--", "--skip", BUSY_ADAPTER]))
     })?;
     steps.cargo("doc-tests", &["test", "--workspace", "--doc"])?;
     steps.step("conform", |log| {
@@ -284,7 +287,11 @@ fn computations(steps: &mut Steps) -> Result<()> {
 }
 
 fn virtual_time(steps: &mut Steps) -> Result<()> {
-    steps.step("virtual-time", |log| log.run(&mut tests(&VIRTUAL_TIME)))
+    steps.step("virtual-time", |log| log.run(&mut tests(&VIRTUAL_TIME)))?;
+    steps.step("busy-adapter", |log| {
+        let libraries = ["test", "--workspace", "--no-fail-fast", "--lib"];
+        log.run(&mut selection::tests(&libraries, &[BUSY_ADAPTER])?)
+    })
 }
 
 /// The backtest with a past that the upstream controller has made. Its live run is in `cargo xtask conform neighbours`.
