@@ -387,11 +387,11 @@ fn check_topic(series: &Series, reading: &Reading) -> Result<(), MeasuredError> 
     let is_by_chance = series.name.words().includes(&workload) && workload.topic() == found;
 
     let why = match (found, Words::of(metric).topic()) {
-        _ if reading.factor.is_some() || is_by_chance => return Ok(()),
-        (Topic::Unknown, _) => return Ok(()),
-        // A name such as `s0-prometheus` can stand for anything, but seldom for a resource.
-        (Topic::Requests | Topic::Other, Topic::Unknown) | (_, Topic::Other) => return Ok(()),
-        _ if metric.is_empty() => return Ok(()),
+        _ if reading.factor.is_some() || is_by_chance || metric.is_empty() => return Ok(()),
+        // A metric such as `s0-prometheus` can stand for anything, but seldom for a resource.
+        (Topic::Unknown, _)
+        | (Topic::Requests | Topic::Other, Topic::Unknown)
+        | (_, Topic::Other) => return Ok(()),
         (found, wanted) if found == wanted => return Ok(()),
         (Topic::Requests, Topic::Cpu) => {
             format!("{name} is not cpu; add {factor} with the cores for one request per second")
