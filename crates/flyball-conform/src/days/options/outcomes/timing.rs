@@ -27,9 +27,8 @@ const MODES: [Mode; 4] = [
     Mode::ManagedWrite,
 ];
 const PERIOD: usize = 15;
-/// A step can need the next status, and an outage can fail that sync. Flyball then writes a moment after the second period, and the
-/// replicas are only counted each second.
-const SCALE_DOWN_DELAY_MAX: usize = 2 * PERIOD + 2;
+/// A step can need the next status, and an outage can fail that sync. Flyball then writes a moment after the second period.
+const SCALE_DOWN_DELAY_MAX: usize = 2 * PERIOD + 1;
 
 /// How the steps of one day differ from those without Flyball.
 #[derive(Default)]
@@ -94,13 +93,19 @@ impl Delays {
         }
 
         for calm in &day.calms {
-            delays.compare_scale_downs(calm, alone, with);
+            delays.compare_scale_downs(day, calm, alone, with);
         }
         delays
     }
 
     /// The load has ended for the seconds in `calm`.
-    fn compare_scale_downs(&mut self, calm: &Range<usize>, alone: &Timeline, with: &Timeline) {
+    fn compare_scale_downs(
+        &mut self,
+        day: &Day,
+        calm: &Range<usize>,
+        alone: &Timeline,
+        with: &Timeline,
+    ) {
         let is_scale_down = |step: &&Step| step.to < step.from && calm.contains(&step.second);
 
         let mut first = None;
@@ -112,6 +117,10 @@ impl Delays {
                 if exempt.start <= due + 2 * PERIOD {
                     due += exempt.end.saturating_sub(exempt.start.max(first));
                 }
+            }
+            // An exempt time can move a step into an outage, in which Kubernetes would have lost a sync, too.
+            if due > step.second {
+                due += PERIOD * day.failed_syncs(step.second + 1..due + 2 * PERIOD);
             }
             if due + 2 * PERIOD >= calm.end {
                 continue;

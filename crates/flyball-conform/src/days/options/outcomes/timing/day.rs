@@ -14,6 +14,7 @@ use flyball_sim::engine::world::START;
 use flyball_testkit::Dice;
 use serde_json::{Value, json};
 
+use super::PERIOD;
 use crate::days::checks::clock_time;
 use crate::days::options::cluster::{Cluster, FLYBALL, Resource};
 use crate::days::options::outcomes::case::Mode;
@@ -144,6 +145,16 @@ impl Day {
             self.events.push((start, Event::Jobs { seconds }));
             self.events.push((start + seconds, Event::JobsEnd));
         }
+    }
+
+    /// How many syncs of Kubernetes alone fall into an outage in this time.
+    pub(super) fn failed_syncs(&self, time: Range<usize>) -> usize {
+        let fails = |sync: &usize| {
+            self.events.iter().any(|(at, event)| {
+                matches!(event, Event::Outage { seconds } if (at + 1..=at + seconds).contains(sync))
+            })
+        };
+        time.filter(|it| it % PERIOD == 0).filter(fails).count()
     }
 
     /// Without Flyball, `mode` only gives the release of Kubernetes.
