@@ -89,6 +89,15 @@ impl<'c> Ranges<'c> {
         Self::new(self.client, self.replicas, grid)
     }
 
+    /// The same for a query that is as heavy as the load's. If the server has refused that for a long time, it would refuse this one, too.
+    pub(super) fn as_heavy_over(&self, grid: Grid) -> Self {
+        let mut ranges = self.over(grid);
+        if self.span < self.grid.count {
+            ranges.span = grid.steps(self.span as i64 * self.grid.step);
+        }
+        ranges
+    }
+
     /// A reader of the raw samples in this time, which is in Unix seconds.
     pub(super) fn samples(&self, time: Range<i64>) -> SampleReader<'c> {
         SampleReader::new(self.client, self.replicas, time)

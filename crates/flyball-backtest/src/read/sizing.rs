@@ -120,7 +120,7 @@ impl Reader<'_> {
         let take = |_: &Labels, step, cores| moments.entry(step).or_default().push(cores);
         let replayed = self.ranges.grid;
         let query = self.queries.cpu_of_each_pod(container);
-        let mut ranges = self.ranges.over(replayed);
+        let mut ranges = self.ranges.as_heavy_over(replayed);
         ranges.each(&query, replayed.steps(HOUR), take).await?;
 
         let seconds = RECORD_HOURS as i64 * HOUR;
@@ -135,7 +135,10 @@ impl Reader<'_> {
             raise(&mut peaks[usize::from(is_replayed)], cores);
         };
         let query = self.queries.cpu(container, PEAK_STEP, CpuRate::Smoothed);
-        self.ranges.over(weeks).each(&query, 1, take).await?;
+        self.ranges
+            .as_heavy_over(weeks)
+            .each(&query, 1, take)
+            .await?;
 
         Ok(Some(SpreadRecord::of(moments.into_values(), peaks)))
     }
