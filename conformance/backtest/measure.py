@@ -31,7 +31,8 @@ def prometheus(program: str, folder: Path) -> Iterator[str]:
     log = folder / "log"
     with log.open("w") as file, subprocess.Popen([Path(program).absolute(), *flags], cwd=folder, stderr=file) as server:
         try:
-            while "Server is ready" not in log.read_text():
+            # On a busy machine, either line can come first.
+            while not all(line in log.read_text() for line in ("Server is ready", "Listening on")):
                 assert server.poll() is None, log.read_text()
                 time.sleep(0.1)
             yield "http://" + re.findall(r'"Listening on" address=(\S+)', log.read_text())[0]
