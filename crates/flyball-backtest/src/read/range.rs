@@ -89,7 +89,7 @@ impl<'c> Ranges<'c> {
         Self::new(self.client, self.replicas, grid)
     }
 
-    /// The same for a query that is as heavy as the load's. If the server has refused that for a long time, it would refuse this one, too.
+    /// The same for a query that is as heavy as the load's. If that had to be split into shorter ranges, this one is split alike.
     pub(super) fn as_heavy_over(&self, grid: Grid) -> Self {
         let mut ranges = self.over(grid);
         if self.span < self.grid.count {

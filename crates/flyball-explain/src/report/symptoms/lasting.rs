@@ -76,7 +76,7 @@ fn failing_probes(subject: &Subject<'_>) -> Option<Span> {
             }
         }
     }
-    // If most pods have stopped serving, nobody can wait for as long as a start takes.
+    // If most pods have stopped serving, that is an outage, and a minute of it is a problem.
     let is_outage = symptoms.among_pods(&lost_pods).share() > 0.5;
     let lasts = if is_outage { MISSING_MAX } else { LASTS };
     (began >= lasts && each_minute >= 1.0).then_some(began)

@@ -28,8 +28,9 @@ pub(super) const WARM_UP: &str = "Pods have just started, and may still be warmi
 const TINY_CPU: i64 = 100;
 /// New pods mislead if they raise the average usage to this multiple of that of the older ones.
 const INFLATED: f64 = 1.5;
-/// A maximum gets no command if it is so many times today's, or that many times [`FEW_PODS`]. Such a figure often comes from a wrong target.
+/// A maximum above this multiple of today's gets no command, because it often comes from a wrong target.
 const LEAP: i32 = 5;
+/// For that rule, a lower maximum counts as this one.
 const FEW_PODS: i32 = 10;
 const AVERAGE: Id = Id::PreferAverageValue;
 
