@@ -106,6 +106,7 @@ impl ScaleDownManager {
             self.status_since = now;
             self.unsettled_until = now;
             self.seen.pods = self.last_pods;
+            self.seen.totals.clear();
         }
         if hpa.spec != self.hpa.spec {
             self.unsettled_until = now.plus(longest_gap(self.shared.built_in.sync_period));
@@ -323,6 +324,16 @@ impl ScaleDownManager {
         let is_complete = |timed: &TimedReading| matches!(&timed.gathered, Gathered::PerPod(groups) if groups.missing().count == 0);
         if of_pods.peek().is_some() && of_pods.all(|(_, timed)| is_complete(timed)) {
             self.seen.all_values = began;
+        }
+
+        let status = BuiltInStatus(hpa);
+        let metrics = policy.metrics.iter().zip(report.readings.iter());
+        for (index, (metric, timed)) in metrics.enumerate() {
+            let own = timed.gathered.as_reading();
+            if let Some(total) = status.exact_total(&own, (index, metric), scale.status) {
+                let highest = self.seen.totals.entry(index).or_insert(total);
+                *highest = total.max(*highest);
+            }
         }
 
         self.seen.hpa = managed.used.get().cloned();

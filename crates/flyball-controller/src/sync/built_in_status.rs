@@ -34,6 +34,15 @@ pub(crate) const fn is_per_pod(metric: &Metric) -> bool {
     !(metric.is_external() || metric.is_object())
 }
 
+/// The value of an Object or External metric, in thousandths.
+fn total(reading: &Reading<'_>) -> Option<i128> {
+    match reading {
+        Reading::Object { value, .. } => Some((*value).into()),
+        Reading::External { values, .. } => Some(values.iter().copied().map(i128::from).sum()),
+        _ => None,
+    }
+}
+
 impl BuiltInStatus<'_> {
     /// Whether the sync has read the scale and all metrics that it needed.
     pub(crate) fn is_working(self) -> bool {
@@ -78,19 +87,30 @@ impl BuiltInStatus<'_> {
     }
 
     /// The most pods that the metric with this `index` can have recommended, if the status [recommends fewer](Self::recommends_fewer).
-    pub(crate) fn most_replicas(self, policy: &Policy, index: usize, pods: PodCounts) -> i32 {
+    ///
+    /// `earlier` is a result of [`Self::exact_total`].
+    pub(crate) fn most_replicas(
+        self,
+        policy: &Policy,
+        index: usize,
+        pods: PodCounts,
+        earlier: Option<i128>,
+    ) -> i32 {
         let metric = &policy.metrics[index];
+        let earlier =
+            earlier.filter(|total| self.has_average_of(*total, (index, metric), pods.most));
         let value = self.value(metric, index).map(|value| value as f64);
         let counted = f64::from(pods.most.max(pods.ready));
 
         let exact = match (value, metric.aim()) {
             _ if pods.most == 0 || (is_per_pod(metric) && !pods.have_values) => f64::INFINITY,
-            // The average is rounded up, so the total was no higher than this product.
             (Some(average), Aim::AverageValue(target)) if !is_per_pod(metric) => {
                 if Band::of(policy).contains(average / target as f64) {
                     pods.most.into()
                 } else {
-                    average * f64::from(pods.most) / target as f64
+                    // The average is rounded up, so the total was no higher than this product.
+                    let highest = average * f64::from(pods.most);
+                    earlier.map_or(highest, |total| total as f64) / target as f64
                 }
             }
             (Some(value), Aim::Value(target) | Aim::AverageValue(target)) => {
@@ -102,6 +122,24 @@ impl BuiltInStatus<'_> {
         (exact.ceil() as i32).min(self.0.status.current_replicas - 1)
     }
 
+    /// The total in a reading of Flyball, if the status has its rounded average over so many `pods`.
+    pub(crate) fn exact_total(
+        self,
+        own: &Reading<'_>,
+        metric: (usize, &Metric),
+        pods: i32,
+    ) -> Option<i128> {
+        total(own).filter(|total| self.has_average_of(*total, metric, pods))
+    }
+
+    fn has_average_of(self, total: i128, (index, metric): (usize, &Metric), pods: i32) -> bool {
+        let pods = i128::from(pods);
+        let average = self.value(metric, index).map(i128::from);
+
+        matches!(metric.aim(), Aim::AverageValue(_))
+            && average.is_some_and(|it| total > (it - 1) * pods && total <= it * pods)
+    }
+
     /// Whether a reading of Flyball can take the place of the value in the status, because it is no lower.
     pub(crate) fn is_covered_by(
         self,
@@ -109,11 +147,8 @@ impl BuiltInStatus<'_> {
         (index, metric): (usize, &Metric),
         pods: PodCounts,
     ) -> bool {
-        let total: i128 = match own {
-            Reading::PerPod(_) => return true,
-            Reading::Object { value, .. } => (*value).into(),
-            Reading::External { values, .. } => values.iter().copied().map(i128::from).sum(),
-            _ => return false,
+        let Some(total) = total(own) else {
+            return matches!(own, Reading::PerPod(_));
         };
 
         match (self.value(metric, index).map(i128::from), metric.aim()) {

@@ -49,8 +49,9 @@ pub fn run_sample(out: &mut dyn Write) -> Result<Tally> {
 }
 
 fn with_timing(mut tally: Tally, days: u64, out: &mut dyn Write) -> Result<Tally> {
-    // On this day, reads were paused, and each one came just before the policy allowed the next step.
-    let regressions = [1008];
+    // On the first day, reads are paused, and each one comes just before the policy allows the next step.
+    // On the second, a wake, a rounded average and an outage can each cost a period.
+    let regressions = [1008, 902_037];
     let timing = timing::run(&(0..days).chain(regressions).collect::<Vec<_>>(), out)?;
     tally.passed += timing.passed;
     tally.failed += timing.failed;

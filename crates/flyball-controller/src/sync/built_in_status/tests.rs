@@ -130,7 +130,7 @@ fn a_total_never_means_fewer_pods_than_the_built_in_controller_has_computed() {
             ready,
             have_values: false,
         };
-        let most = BuiltInStatus(&hpa).most_replicas(&policy, 0, pods);
+        let most = BuiltInStatus(&hpa).most_replicas(&policy, 0, pods, None);
         assert!((computed..spec).contains(&most), "seed {seed}: {most}");
 
         // With a usual target, rounding adds at most one pod.
@@ -144,6 +144,35 @@ fn a_total_never_means_fewer_pods_than_the_built_in_controller_has_computed() {
         }
     }
     assert!(compared > 100);
+}
+
+#[test]
+fn an_earlier_read_with_the_same_average_shows_what_was_rounded() {
+    let metric = json!({"type": "External", "external": {"target": {"averageValue": "1"}}});
+    let value = json!({"external": {"current": {"averageValue": "667m"}}});
+    let hpa = hpa(
+        &metric,
+        &json!({"currentReplicas": 9, "currentMetrics": [value]}),
+    );
+    let policy = lower::policy(&hpa, &Settings::default());
+
+    for (earlier, most, expected) in [
+        (None, 9, 7),
+        (Some(6000), 9, 6),
+        (Some(6001), 9, 7),
+        (Some(5994), 9, 7),
+        // The average may have counted the surge of a rollout.
+        (Some(6000), 10, 7),
+    ] {
+        let pods = PodCounts {
+            now: 9,
+            most,
+            ready: 9,
+            have_values: false,
+        };
+        let replicas = BuiltInStatus(&hpa).most_replicas(&policy, 0, pods, earlier);
+        assert_eq!(replicas, expected, "{earlier:?} with {most} pods");
+    }
 }
 
 #[test]
@@ -170,7 +199,7 @@ fn a_value_without_a_bound_means_one_pod_less() {
             have_values: false,
         };
 
-        assert_eq!(BuiltInStatus(&hpa).most_replicas(&policy, 0, pods), 5);
+        assert_eq!(BuiltInStatus(&hpa).most_replicas(&policy, 0, pods, None), 5);
     }
 }
 
@@ -200,7 +229,7 @@ fn an_average_of_pods_has_a_bound_if_all_of_them_have_values() {
             have_values: true,
         };
 
-        assert_eq!(BuiltInStatus(&hpa).most_replicas(&policy, 0, pods), 4);
+        assert_eq!(BuiltInStatus(&hpa).most_replicas(&policy, 0, pods, None), 4);
     }
 }
 

@@ -5,6 +5,7 @@
 //! controller would, and each value in the status enters the window, unless Flyball has read one that is no lower.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
@@ -79,6 +80,8 @@ pub(crate) struct Seen {
     pub(crate) replicas: Option<i32>,
     /// The highest `status.replicas` of the scale since just before the HPA's status has changed. An average is over that many pods.
     pub(crate) pods: i32,
+    /// By the index of a metric, the highest total that Flyball has read since that change and that has the average in the status.
+    pub(crate) totals: BTreeMap<usize, i128>,
     /// When a read has last found a value for each pod.
     pub(crate) all_values: Instant,
     /// The last time at which the window has got an entry that the built-in controller can't have: for a scale-up or a fallback.
@@ -272,7 +275,8 @@ impl ManagedSync {
         let metrics = attempt.policy.metrics.iter().enumerate();
         for (reading, (index, metric)) in readings.iter_mut().zip(metrics) {
             if !status.is_covered_by(reading, (index, metric), pods) {
-                let most = status.most_replicas(&attempt.policy, index, pods);
+                let earlier = self.seen.totals.get(&index).copied();
+                let most = status.most_replicas(&attempt.policy, index, pods, earlier);
                 *reading = Reading::AtMost(most.min(scale.spec));
             }
         }
