@@ -40,10 +40,10 @@ fn of_metric(subject: &Subject<'_>, metric: &MetricView<'_>) -> Option<Finding> 
     let field = format!("spec.metrics[{}]", metric.index);
     let alone = json!({"name": source.name, "container": busy, "target": source.target});
     let alone = json!({"type": "ContainerResource", "containerResource": alone});
-    let now = subject.replicas_needed()?.max(subject.present.from());
-    let needed = subject
-        .replicas_with(&field, &alone)
-        .filter(|needed| *needed > now)?;
+    // Each trial decides again, so a healthy autoscaler only gets the first.
+    let from = subject.present.from();
+    let needed = (subject.replicas_with(&field, &alone)).filter(|needed| *needed > from)?;
+    let now = (subject.replicas_needed().filter(|now| *now < needed)?).max(from);
 
     let own = usage::request(pod, &source.name, Some(busy))? as f64;
     let whole = usage::request(pod, &source.name, None)? as f64;
