@@ -165,7 +165,7 @@ pub(crate) fn compared(one: &Report, other: &Report) -> String {
     let (Some((_, one)), Some((_, other))) = (results(one), results(other)) else {
         return "there is no autoscaler to compare\n".to_owned();
     };
-    let mut text = format!("{:<22} {:>18} {:>18}\n", "", "this", "the other");
+    let mut text = format!("{:<22} {:>18} {:>18}\n", "", "input", "--compare");
     for ((mine, name, _), (theirs, ..)) in one.iter().zip(&other) {
         text.push_str(&side_by_side(name, mine, theirs));
     }
@@ -545,8 +545,8 @@ fn write_log(
     let width = time(start_ms, 0).len().max(8);
     writeln!(
         text,
-        "\n{:>width$}  {:>9}  {:>5}  decision",
-        "time", "reporting", "asked"
+        "\n{:>width$}  {:>9}  {:>11}  decision",
+        "time", "reporting", "recommended"
     )?;
 
     for sync in syncs
@@ -562,7 +562,7 @@ fn write_log(
             .map_or_else(|| "-".to_owned(), |recommended| recommended.to_string());
         writeln!(
             text,
-            "{:>width$}  {pods:>9}  {recommended:>5}  {}",
+            "{:>width$}  {pods:>9}  {recommended:>11}  {}",
             time(start_ms, sync.at),
             harmless(&sync.text)
         )?;

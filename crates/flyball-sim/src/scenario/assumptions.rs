@@ -22,7 +22,7 @@ impl Assumption {
     pub fn of_load(scenario: &Value) -> Option<Self> {
         let of_arrivals = |load: &Value| {
             Some(Self {
-                flag: "--arrivals 2..10@10s sets another time",
+                flag: "for 10 s, add @10s to --arrivals",
                 ..of_curves(&load["queues"])?
             })
         };
@@ -86,14 +86,14 @@ fn of_ramp(ramp: &Value) -> Option<Assumption> {
 
     Some(Assumption {
         text: format!("assuming that the load {verb} within {}", length(ramp)?),
-        flag: "--load x3@10s sets another time",
+        flag: "for 10 s, add @10s to --load",
     })
 }
 
 fn of_spike(spike: &Value) -> Option<Assumption> {
     Some(Assumption {
         text: format!("assuming that the load jumps for {}", length(spike)?),
-        flag: "--load x3..x1@1m sets another time",
+        flag: "for 1 min, add @1m to --load",
     })
 }
 

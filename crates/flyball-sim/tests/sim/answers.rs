@@ -175,7 +175,7 @@ fn a_metric_inside_the_tolerance_asks_for_the_present_size() {
     let report = report("5m", &[workload("riddles", [3, 2, 10], &load, &metrics)]);
     let printed = text::detailed(&report, None, Log::All, 72, 0, 1);
     assert!(
-        printed.contains("0:00        3/3      3  riddles stays at 3"),
+        printed.contains("0:00        3/3            3  riddles stays at 3"),
         "{printed}"
     );
     assert!(printed.contains("within the tolerance"), "{printed}");

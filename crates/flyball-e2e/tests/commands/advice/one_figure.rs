@@ -27,5 +27,5 @@ fn simulate_a_sweep_a_comparison_and_tune_agree_on_a_load_in_short_form() {
     }
 
     let details = printed(&repository, &format!("tune {load} --details"));
-    assert!(!details.contains("    no change"), "{details}");
+    assert!(!details.contains("    none of these"), "{details}");
 }

@@ -83,7 +83,7 @@ impl Study {
 
         // A mean can't be compared with the one run of today's settings.
         if trials.has_means() && !self.trials.has_means() {
-            levers.push(("no change".to_owned(), |_, _| {}));
+            levers.push(("none of these".to_owned(), |_, _| {}));
         }
 
         // No lever helps an autoscaler that is stuck at its maximum.

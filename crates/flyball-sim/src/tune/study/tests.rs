@@ -245,7 +245,7 @@ fn each_lever_reduces_the_overload_of_a_spike() {
         [
             "a sync every 3 s",
             "pods that start in 5 s, not 45 s",
-            "no change"
+            "none of these"
         ]
     );
     let times: Vec<_> = levers.iter().map(|it| it.usage.overload_seconds).collect();
@@ -259,7 +259,7 @@ fn a_cpu_limit_at_the_request_slows_a_scale_up() {
     workload.containers[0].cpu_limit = Some(workload.cpu_capacity());
 
     let levers = Study::new(world, &Goal::default()).unwrap().levers();
-    let [unlimited, today] = ["no CPU limit", "no change"].map(|what| {
+    let [unlimited, today] = ["no CPU limit", "none of these"].map(|what| {
         let lever = levers.iter().find(|it| it.what == what);
         lever.unwrap().usage.overload_seconds
     });
