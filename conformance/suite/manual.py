@@ -26,6 +26,7 @@ GUIDES = {
 """The page and the heading that have each goal's Helm command."""
 
 OWN_RULES = "--set-file podMetrics.rules=adapter.yaml"
+LEAVE_REPLACE = "--set mode=shadow,replace.allowShadow=true"
 
 
 def block(page: str, heading: str, language: str = "sh") -> str:

@@ -5,7 +5,18 @@ import re
 
 from suite.case import Setup, case
 from suite.chart import LONG_LEASE, Release, prepare_release
-from suite.manual import AS_TWINS, COMPARE, MANAGE, REPLACE, SERVE, WAKE, WORKERS, install_command, section
+from suite.manual import (
+    AS_TWINS,
+    COMPARE,
+    LEAVE_REPLACE,
+    MANAGE,
+    REPLACE,
+    SERVE,
+    WAKE,
+    WORKERS,
+    install_command,
+    section,
+)
 from suite.metrics import Queues
 from suite.objects import MANAGED, PREFIX
 from suite.timing import until
@@ -16,7 +27,6 @@ INSTALLS = Setup(prepare_release, sharing="never")
 PERIOD = "2s"
 UPGRADE = "helm upgrade flyball deploy/chart --namespace flyball --wait"
 UNINSTALL = "helm uninstall flyball --namespace flyball"
-LEAVE_REPLACE = "--set mode=shadow,replace.allowShadow=true"
 
 
 class Scene:

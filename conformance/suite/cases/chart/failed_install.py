@@ -5,7 +5,7 @@ from pathlib import Path
 
 from suite.case import Setup, case
 from suite.chart import MISSING_IMAGE, Release, prepare_release, served_apis
-from suite.manual import COMPARE, MANAGE, REPLACE, SERVE, WAKE, WORKERS, block, install_command
+from suite.manual import COMPARE, LEAVE_REPLACE, MANAGE, REPLACE, SERVE, WAKE, WORKERS, block, install_command
 from suite.objects import TWIN, TWINS
 from suite.timing import until
 from suite.workloads.plain import Workload
@@ -56,6 +56,8 @@ def the_manual_has_a_way_out_if_a_check_needs_the_image(release: Release, goal: 
 
     release.cluster.shell(block("upgrade.md", "An install fails"))
     release.cluster.shell(install_command(goal))
+    if goal == REPLACE:
+        release.cluster.shell(f"{install_command(goal)} {LEAVE_REPLACE}")
     release.helm("uninstall")
 
 

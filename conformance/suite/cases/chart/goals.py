@@ -4,7 +4,19 @@ from suite.case import Setup, Subjects, case
 from suite.chart import LONG_LEASE, Release
 from suite.cluster import Cluster
 from suite.kubelet import Kubelet
-from suite.manual import AS_TWINS, COMPARE, REPLACE, SERVE, WAKE, WORKERS, block, blocks, install_command, react_sooner
+from suite.manual import (
+    AS_TWINS,
+    COMPARE,
+    LEAVE_REPLACE,
+    REPLACE,
+    SERVE,
+    WAKE,
+    WORKERS,
+    block,
+    blocks,
+    install_command,
+    react_sooner,
+)
 from suite.objects import DEPLOYMENTS
 from suite.port_forward import forward_port
 
@@ -71,7 +83,7 @@ def a_shadow_is_upgraded_scales_twins_replaces_the_controller_and_is_removed(rel
     follow(release, REPLACE)
     assert "--feature-gates=HPAConfigurableSyncPeriod=true" in flags(release)
 
-    release.cluster.shell(f"{install_command(REPLACE)} --set mode=shadow,replace.allowShadow=true")
+    release.cluster.shell(f"{install_command(REPLACE)} {LEAVE_REPLACE}")
     remove(release)
 
 

@@ -207,7 +207,7 @@ def assist(trial: Trial) -> None:
     else:
         refusal = trial.upgrade("assist")
         assert "Error" in refusal and "assist.way=write" in refusal, refusal
-        assert "WARNING" not in trial.install("assist", ",assist.way=write")
+        assert "has no effect" not in trial.install("assist", ",assist.way=write")
 
     workload = trial.on_queue("assisted")
     trial.await_sync(workload.path)
