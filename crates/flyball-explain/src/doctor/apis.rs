@@ -132,7 +132,7 @@ impl Asked<'_> {
             let text = format!("{group} answers, but has no values for autoscalers.");
             let next = match self.api {
                 Api::Resource => {
-                    "Pods have metrics about a minute after their start; if not, look at the log of metrics-server."
+                    "Only running pods have metrics, about a minute after their start. If those have none, look at the log of metrics-server."
                 }
                 _ => "`flyball explain` shows for each autoscaler which metric is missing.",
             };
