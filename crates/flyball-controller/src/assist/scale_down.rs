@@ -255,6 +255,7 @@ impl ScaleDownManager {
             used: OnceLock::new(),
             reads,
             has_failed: false.into(),
+            built_in_most: i32::MAX.into(),
             changes: self.store.changes().clone(),
             may_announce: self.store.may_announce(),
             announcement: Announcement::NotMade.into(),
@@ -313,6 +314,8 @@ impl ScaleDownManager {
 
         let failing = ConditionKind::Other(METRICS_FAILING.into());
         if managed.has_grown_to(scale.spec, hpa)
+            || (outcome.recommendation.as_ref())
+                .is_some_and(|one| managed.exceeds_status(one.replicas))
             || self.timers.iter().any(|one| one.kind == failing)
         {
             self.seen.own_entry = self.shared.now();

@@ -180,6 +180,23 @@ async fn a_scale_up_of_the_built_in_controller_stays_for_the_window() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_load_that_only_flyball_has_read_keeps_its_pods_for_the_window() {
+    let mut hpa = disabled();
+    let value = json!({"type": "External", "external": {"current": {"averageValue": "3334m"}}});
+    hpa["status"]["currentMetrics"] = json!([value]);
+
+    for (load, replicas) in [(40, Some(4)), (60, None)] {
+        let world = World::managed(hpa.clone(), &[]).await;
+        assert_eq!(world.written(40).await, None);
+        world.set(6, load);
+        assert_eq!(world.written(4).await, None);
+        world.set(6, 20);
+
+        assert_eq!(world.next_write(50).await, replicas, "{load}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn it_waits_until_the_built_in_controller_would_scale_down_too() {
     let mut content = disabled();
     content["status"] = hpa("True")["status"].take();

@@ -6,7 +6,7 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
@@ -65,6 +65,8 @@ pub(crate) struct ManagedSync {
     pub(crate) reads: OwnReads,
     /// Keeps a second attempt from repeating a failed read, which KEDA would count.
     pub(crate) has_failed: AtomicBool,
+    /// The most pods that the built-in controller can have recommended in that version.
+    pub(crate) built_in_most: AtomicI32,
     pub(crate) changes: OwnChanges,
     /// Whether the sync stores its change before it scales, and what became of that.
     pub(crate) may_announce: bool,
@@ -84,7 +86,8 @@ pub(crate) struct Seen {
     pub(crate) totals: BTreeMap<usize, i128>,
     /// When a read has last found a value for each pod.
     pub(crate) all_values: Instant,
-    /// The last time at which the window has got an entry that the built-in controller can't have: for a scale-up or a fallback.
+    /// The last time at which the window has got an entry that the built-in controller can't have: for a scale-up, a fallback,
+    /// or a load that has come between its syncs.
     pub(crate) own_entry: Instant,
 }
 
@@ -250,6 +253,7 @@ impl ManagedSync {
         target: &TargetState,
         readings: &mut [Reading<'_>],
     ) {
+        self.built_in_most.store(i32::MAX, Ordering::Relaxed);
         let status = BuiltInStatus(attempt.hpa);
         let Some(scale) = target.view().ok().filter(|_| status.is_working()) else {
             return;
@@ -272,14 +276,23 @@ impl ManagedSync {
             have_values: age_of_values.0 <= 2 * longest_gap(self.built_in_period).0,
         };
 
+        let mut most_of_all = 0;
         let metrics = attempt.policy.metrics.iter().enumerate();
         for (reading, (index, metric)) in readings.iter_mut().zip(metrics) {
+            let earlier = self.seen.totals.get(&index).copied();
+            let most = status.most_replicas(&attempt.policy, index, pods, earlier);
+            most_of_all = most_of_all.max(most);
+
             if !status.is_covered_by(reading, (index, metric), pods) {
-                let earlier = self.seen.totals.get(&index).copied();
-                let most = status.most_replicas(&attempt.policy, index, pods, earlier);
                 *reading = Reading::AtMost(most.min(scale.spec));
             }
         }
+        self.built_in_most.store(most_of_all, Ordering::Relaxed);
+    }
+
+    /// Whether Flyball has read a load that the built-in controller has not seen, and that needs these `replicas`.
+    pub(crate) fn exceeds_status(&self, replicas: i32) -> bool {
+        replicas > self.built_in_most.load(Ordering::Relaxed)
     }
 
     /// The policy, which allows a scale-down only if the built-in controller would make one.
