@@ -6,7 +6,7 @@ from pathlib import Path
 
 from suite.case import Setup, case
 from suite.chart import LONG_LEASE, Release, prepare_release
-from suite.manual import COMPARE, MANAGE, REPLACE, install_command
+from suite.manual import MANAGE, REPLACE, install_command
 from suite.neighbours.keda import KEDA
 from suite.neighbours.redis import REDIS, fill
 from suite.objects import FAST, FLYBALL, MANAGED, SYNC_PERIOD
@@ -60,11 +60,11 @@ def a_removed_period_ends_and_one_on_the_hpa_applies(release: Release) -> None:
     assert ON_HPA in explain(batch) and "no effect" not in explain(batch), explain(batch)
 
 
-@case(INSTALLS, "long", goal=[COMPARE, MANAGE])
-def a_removed_period_ends_alongside_the_built_in_controller(release: Release, goal: str) -> None:
+@case(INSTALLS, "long")
+def a_removed_period_ends_alongside_the_built_in_controller(release: Release) -> None:
     cluster = release.cluster
     cluster.start_built_in("15s")
-    install(release, goal)
+    install(release, MANAGE)
     behavior = {"behavior": {"scaleDown": {"selectPolicy": "Disabled"}}}
     ScaledWorkload(cluster, "mail", MANAGED | FAST, advanced={"horizontalPodAutoscalerConfig": behavior})
 

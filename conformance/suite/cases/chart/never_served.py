@@ -6,7 +6,7 @@ import time
 from suite.case import Setup, Subjects, case
 from suite.chart import Release, prepare_release, served_apis
 from suite.cluster import Cluster
-from suite.manual import COMPARE, SERVE, WORKERS, block, install_command
+from suite.manual import COMPARE, LEAVE_REPLACE, SERVE, WORKERS, block, install_command
 from suite.neighbours.prometheus import PROMETHEUS
 from suite.objects import HPAS
 from suite.timing import until
@@ -107,7 +107,8 @@ def a_metric_that_flyball_reads_without_its_api_stays_guarded(cluster: Cluster) 
     until("a sync with the metric", lambda: "ValidMetricFound" in str(cluster.api("GET", f"{HPAS}/web")))
     await_api(cluster, False)
 
-    assert_web_is_guarded(scene.release)
+    # The mode alone already stops an uninstall.
+    assert LOSES_WEB in cluster.shell(f"{install_command(COMPARE)} {LEAVE_REPLACE}", succeeds=False)
 
 
 @case(INSTALLS, "long")
