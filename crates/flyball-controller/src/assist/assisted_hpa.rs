@@ -150,6 +150,8 @@ impl AssistedHpa {
             let now = self.shared.now();
             if std::mem::take(&mut is_first) {
                 self.last_turn = now.minus(share_of(period, &self.key));
+                // The first turn can be a period away, and a status that is written until then would be of unknown age.
+                self.start_or_end_scale_down(&hpa, &self.shared.options(&hpa));
             }
 
             let due = self.last_turn.plus(period);
