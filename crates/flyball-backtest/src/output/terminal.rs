@@ -29,7 +29,7 @@ pub fn report_on_screen(
             let room = height.saturating_sub(screen.height(&top) + screen.height(&end));
             first_notes(&notes_of(row, false, true), room, screen)
         }
-        _ => all_notes(report, is_wide, screen),
+        _ => all_notes(report, is_wide, screen) + "\n",
     };
     [
         top,
@@ -68,21 +68,14 @@ fn ending(report: &Report, is_wide: bool, is_short: bool, screen: Screen) -> Str
     }
     lines.extend(legend(report, is_wide));
 
-    let text: String = lines.iter().map(|it| screen.paragraph("", it)).collect();
-    format!("\n{text}")
+    lines.iter().map(|it| screen.paragraph("", it)).collect()
 }
 
-/// As many notes as fit into so many rows.
+/// As many notes as fit into so many rows. The legend says that there is more.
 fn first_notes(notes: &[String], rows: usize, screen: Screen) -> String {
     let with = |count: usize| {
-        let rest = (count < notes.len()).then(|| "--details prints the other notes.".to_owned());
-        let shown = notes[..count].iter().chain(&rest);
-        let text: String = shown.map(|it| screen.paragraph("", it)).collect();
-        if text.is_empty() {
-            text
-        } else {
-            format!("\n{text}")
-        }
+        let text: String = (notes[..count].iter().map(|it| screen.paragraph("", it))).collect();
+        format!("\n{text}")
     };
 
     let fewest = NOTES_MIN.min(notes.len());
@@ -181,13 +174,21 @@ fn queue_commands(report: &Report, is_wide: bool, screen: Screen) -> String {
     all.take(if is_wide { usize::MAX } else { 1 }).collect()
 }
 
-/// A terminal that is too narrow for all columns gets two tables: today's results, and the changes.
+/// If a terminal is too narrow for all columns, a single name moves above the table. If that is not enough, it gets two tables:
+/// today's results, and the changes.
 fn table(rows: &[Vec<String>], screen: Screen) -> String {
     const FIRST_OF_CHANGE: usize = 4;
 
-    let whole = screen.table(rows);
-    if whole.lines().count() == rows.len() {
+    let fitting = |rows: &[Vec<String>]| {
+        Some(screen.table(rows)).filter(|it| it.lines().count() == rows.len())
+    };
+    if let Some(whole) = fitting(rows) {
         return whole;
+    }
+    if let [heads, row] = rows
+        && let Some(rest) = fitting(&[heads[1..].to_vec(), row[1..].to_vec()])
+    {
+        return format!("{}:\n{rest}", row[0]);
     }
 
     let (today, changes): (Vec<_>, Vec<_>) = rows

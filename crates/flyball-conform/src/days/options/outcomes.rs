@@ -51,7 +51,7 @@ pub fn run_sample(out: &mut dyn Write) -> Result<Tally> {
 fn with_timing(mut tally: Tally, days: u64, out: &mut dyn Write) -> Result<Tally> {
     let regressions = [
         // Reads are paused, and each one comes just before the policy allows the next step.
-        1008, // A step is due between a restart and Flyball's first turn.
+        1008,    // A step is due between a restart and Flyball's first turn.
         733_025, // A wake, a rounded average and an outage can each cost a period.
         902_037,
     ];
