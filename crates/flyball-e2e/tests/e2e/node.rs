@@ -264,7 +264,8 @@ fn fill(root: &Path, token: &str, namespace: &str, authority: &str) {
     std::fs::copy(program.get_program(), root.join("flyball")).unwrap();
     // That of a release is static and has none; one that is built for tests needs them.
     let (_, libraries, _) = process::run(Command::new("ldd").arg(program.get_program()));
-    let files = libraries.split_whitespace();
+    // Without its cache, the loader doesn't find those of a compiler outside /usr.
+    let files = libraries.split_whitespace().chain(["/etc/ld.so.cache"]);
     for library in files.filter(|word| word.starts_with('/')) {
         let own = root.join(library.trim_start_matches('/'));
         std::fs::create_dir_all(own.parent().unwrap()).unwrap();
