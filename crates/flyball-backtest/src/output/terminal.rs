@@ -188,7 +188,7 @@ fn table(rows: &[Vec<String>], screen: Screen) -> String {
     if let [heads, row] = rows
         && let Some(rest) = fitting(&[heads[1..].to_vec(), row[1..].to_vec()])
     {
-        return format!("{}:\n{rest}", row[0]);
+        return format!("{}:\n{rest}", harmless(&row[0]));
     }
 
     let (today, changes): (Vec<_>, Vec<_>) = rows
