@@ -207,7 +207,9 @@ def assist(trial: Trial) -> None:
     else:
         refusal = trial.upgrade("assist")
         assert "Error" in refusal and "assist.way=write" in refusal, refusal
-        assert "has no effect" not in trial.install("assist", ",assist.way=write")
+        notes = trial.install("assist", ",assist.way=write")
+        # An earlier case may have left another mode.
+        assert "WARNING" not in notes.replace("WARNING: the mode has changed", ""), notes
 
     workload = trial.on_queue("assisted")
     trial.await_sync(workload.path)

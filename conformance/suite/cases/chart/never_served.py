@@ -107,8 +107,9 @@ def a_metric_that_flyball_reads_without_its_api_stays_guarded(cluster: Cluster) 
     until("a sync with the metric", lambda: "ValidMetricFound" in str(cluster.api("GET", f"{HPAS}/web")))
     await_api(cluster, False)
 
-    # The mode alone already stops an uninstall.
     assert LOSES_WEB in cluster.shell(f"{install_command(COMPARE)} {LEAVE_REPLACE}", succeeds=False)
+    # Its log names only the mode, which is checked first.
+    scene.release.helm("uninstall", code=1)
 
 
 @case(INSTALLS, "long")
