@@ -105,8 +105,12 @@ fn a_quota_limits_pods_and_an_annotation_without_effect_gets_a_warning() {
 #[test]
 fn the_printed_times_show_a_sync_period_and_lint_knows_the_stored_field() {
     let mut cluster = Cluster::empty();
-    // No periodic sync comes by itself during the test.
-    cluster.start(&["up", "--horizontal-pod-autoscaler-sync-period=1h"]);
+    // No periodic sync comes by itself during the test, and each sync gets a line.
+    cluster.start(&[
+        "up",
+        "--details",
+        "--horizontal-pod-autoscaler-sync-period=1h",
+    ]);
     cluster.process().line();
 
     let patch = r#"kubectl patch hpa web -p '{"spec":{"syncPeriodSeconds":3}}'"#;
