@@ -10,12 +10,14 @@ use std::path::{Path, PathBuf};
 use std::{fmt, fs};
 
 use anyhow::{Context as _, Result};
-use flyball_sim::engine::recording::Recording;
+use flyball_sim::Second;
+use flyball_sim::engine::recording::{Decided, Recording};
+use flyball_sim::engine::world::{START, World};
 use flyball_sim::scenario::Scenario;
 use flyball_sim::scenario::read::Document;
 use flyball_sim::scenario::unit::Seconds;
 use flyball_trace::record::DecisionRecord;
-use flyball_trace::step::Step;
+use flyball_trace::step::{Failure, Step};
 use flyball_trace::text;
 use rayon::prelude::*;
 use serde_json::json;
@@ -106,27 +108,28 @@ impl fmt::Display for Case {
 
 /// The first decision that differs.
 fn compare(scenario: &Scenario) -> Result<Verdict> {
-    let fast = Recording::of(&scenario.world()?).syncs;
+    let world = scenario.world()?;
+    let fast = Recording::of(&world).syncs;
     let full = full::run(scenario)?;
-    for (fast, full) in fast.iter().zip(&full) {
-        for (fast, full) in fast.iter().zip(full) {
-            let mine = timeless(fast.record.clone());
-            let theirs = timeless(full.clone());
-            if mine != theirs {
-                let text_of = |record: &DecisionRecord| {
-                    format!(
-                        "{}\n{}{:#}",
-                        text::line(record),
-                        text::steps(record),
-                        json!([record.conditions, record.events])
-                    )
-                };
-                let difference = crate::report::difference(&text_of(&theirs), &text_of(&mine));
-                return Ok(Verdict::Failed(format!(
-                    "differs at {} s (- the controller on the plane, + the simulator)\n{difference}",
-                    fast.at
-                )));
-            }
+
+    let end = first_read_pause(&world, &fast).unwrap_or(Second::MAX);
+    let end_ms = START.0 + i64::from(end) * 1000;
+    let is_compared = |record: &DecisionRecord| record.at_ms <= end_ms;
+
+    for (fast, full) in fast.into_iter().zip(full) {
+        let fast = fast.into_iter().map(|sync| timeless(sync.record));
+        let fast: Vec<_> = fast.take_while(is_compared).collect();
+        let full = full.into_iter().map(timeless);
+        let full: Vec<_> = full.take_while(is_compared).collect();
+
+        if let Some((fast, full)) = fast.iter().zip(&full).find(|(fast, full)| fast != full) {
+            let text_of =
+                |record: &DecisionRecord| format!("{}\n{:#}", text::line(record), json!(record));
+            let difference = crate::report::difference(&text_of(full), &text_of(fast));
+            return Ok(Verdict::Failed(format!(
+                "differs at {} s (- the controller on the plane, + the simulator)\n{difference}",
+                (fast.at_ms - START.0) / 1000
+            )));
         }
         if fast.len() != full.len() {
             return Ok(Verdict::Failed(format!(
@@ -137,6 +140,27 @@ fn compare(scenario: &Scenario) -> Result<Verdict> {
         }
     }
     Ok(Verdict::Passed)
+}
+
+/// When the controller begins to pause short periods, because a read from an adapter has failed. The simulator keeps each period, as KEP-6003 does.
+fn first_read_pause(world: &World, syncs: &[Vec<Decided>]) -> Option<Second> {
+    let mut autoscalers = world.autoscalers.iter();
+    let has_short_period = autoscalers.any(|one| one.period < one.default_period);
+
+    let failed = syncs.iter().flatten();
+    let failed = failed.filter(|sync| has_short_period && has_failed_adapter(&sync.record));
+    failed.map(|sync| sync.at).min()
+}
+
+fn has_failed_adapter(record: &DecisionRecord) -> bool {
+    record.steps.iter().any(|step| match step {
+        Step::Failed {
+            metric,
+            failure: Failure::Fetch,
+            ..
+        } => ["Pods", "Object", "External"].contains(&record.metrics[*metric].kind.as_str()),
+        _ => false,
+    })
 }
 
 /// Times in whole seconds: on the embedded API server a sync runs some milliseconds after the full second, and the API stores only seconds.
