@@ -198,3 +198,27 @@ fn table(rows: &[Vec<String>], screen: Screen) -> String {
         .unzip();
     [screen.table(&today), screen.table(&changes)].join("\n")
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_above_the_table_cannot_control_the_terminal() {
+        let name = format!("\u{1b}[2J{}", "w".repeat(50));
+        let rows = [
+            ["AUTOSCALER", "PODS", "COST", "OVERLOAD", "CHANGE"],
+            [&name, "4", "96", "none", "none"],
+        ];
+        let rows = rows.map(|cells| cells.map(str::to_owned).to_vec());
+        let screen = Screen {
+            columns: Some(60),
+            has_colours: false,
+        };
+
+        let text = table(&rows, screen);
+
+        let above = format!("\u{fffd}[2J{}:", "w".repeat(50));
+        assert_eq!(text.lines().next(), Some(above.as_str()), "{text}");
+    }
+}
