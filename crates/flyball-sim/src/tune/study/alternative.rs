@@ -64,7 +64,6 @@ impl Rule {
             Self::Overload => "more overload",
             Self::Cost => "costs more than it gains",
             Self::Flaps => "more flaps",
-            Self::Changes => "more scaling actions",
             Self::Saving => "the load may be higher",
             Self::SmallGain => "small gain for its cost",
             Self::OtherLoad => "fails the check",
@@ -206,7 +205,7 @@ impl Study {
             Rule::Saving => "the real load may be higher than the recorded one",
             Rule::OtherLoad => "it is worse on some days, or if the load is a little different",
             Rule::Fields => "advice changes at most three fields",
-            Rule::Overload | Rule::Changes | Rule::Reserve => &format!("it has {}", rule.words()),
+            Rule::Overload | Rule::Reserve => &format!("it has {}", rule.words()),
         };
         (reason.to_owned(), String::new())
     }

@@ -41,8 +41,6 @@ pub enum Rule {
     Cost,
     /// They save, but add many flaps.
     Flaps,
-    /// No study gives this reason: the number of scaling actions has no limit.
-    Changes,
     /// They cost less, but the real load may be higher than the given one.
     Saving,
     /// They gain too little.
