@@ -71,19 +71,32 @@ fn random_load(dice: &mut Dice, has_days: bool) -> String {
 }
 
 impl Case {
-    /// `before.yaml` keeps today's settings, and `web.yaml` gets the advice. Without `flags`, they are random.
-    fn new(number: u64, flags: Option<&'static str>) -> Self {
+    /// Without `flags`, they are random, too.
+    fn random(number: u64, flags: Option<&'static str>) -> Self {
         let mut dice = Dice::new(SEED, number);
         let has_days = number.is_multiple_of(2);
 
         let web = random_manifests(&mut dice);
         let load = random_load(&mut dice, has_days);
         let flags = flags.unwrap_or_else(|| *dice.pick(&["", "", "", "--peak 120", KEEP_MAXIMUM]));
-        let repository = Repository::new(&[
-            ("before.yaml", &web),
-            ("web.yaml", &web),
-            ("cpu.csv", &load),
-        ]);
+        Self::new(&web, &load, flags, has_days)
+    }
+
+    /// A shorter scale-down window rarely passes all guards on a random load.
+    fn with_long_window() -> Self {
+        let resources = json!({"requests": {"cpu": "500m"}, "limits": {"cpu": "4"}});
+        let fields = json!({"behavior": {"scaleDown": {"stabilizationWindowSeconds": 3600}}});
+        let load = export("cpu (cores)", 2 * 86_400, 300, |second| {
+            2.0 + 4.0 * wave(second, 6 * 3600)
+        });
+
+        Self::new(&manifests(&resources, 5, &fields), &load, "", true)
+    }
+
+    /// `before.yaml` keeps today's settings, and `web.yaml` gets the advice.
+    fn new(web: &str, load: &str, flags: &'static str, has_days: bool) -> Self {
+        let repository =
+            Repository::new(&[("before.yaml", web), ("web.yaml", web), ("cpu.csv", load)]);
 
         let arguments = format!("web.yaml --load cpu.csv {flags}");
         Self {
@@ -227,8 +240,8 @@ impl Case {
 fn advice_keeps_its_promises_for_generated_manifests_and_loads() {
     let mut seen = BTreeSet::new();
 
-    for number in 0..cases(CASES) {
-        let case = Case::new(number, None);
+    let random = (0..cases(CASES)).map(|number| Case::random(number, None));
+    for (number, case) in random.chain([Case::with_long_window()]).enumerate() {
         println!("seed {SEED}, case {number} {}\n{}", case.flags, case.text);
 
         let fields = case.fields();
@@ -268,7 +281,7 @@ fn an_overload_without_advice_is_named_with_its_remedy() {
 
     // The odd cases have short loads.
     for number in (1..CASES).step_by(2) {
-        let case = Case::new(number, Some(KEEP_MAXIMUM));
+        let case = Case::random(number, Some(KEEP_MAXIMUM));
         println!("seed {SEED}, case {number}\n{}", case.text);
 
         if case.fields().is_empty() && case.check_no_overload_is_hidden() {
