@@ -74,8 +74,6 @@ pub enum FieldErrorKind {
     TooLong,
     /// A list is too long.
     TooMany,
-    /// An internal error: the request itself may be correct.
-    Internal,
     /// A value has the wrong JSON type.
     TypeInvalid,
 }
@@ -92,7 +90,6 @@ impl FieldErrorKind {
             Self::Forbidden => "FieldValueForbidden",
             Self::TooLong => "FieldValueTooLong",
             Self::TooMany => "FieldValueTooMany",
-            Self::Internal => "InternalError",
             Self::TypeInvalid => "FieldValueTypeInvalid",
         }
     }
@@ -108,7 +105,6 @@ impl FieldErrorKind {
             Self::Forbidden => "Forbidden",
             Self::TooLong => "Too long",
             Self::TooMany => "Too many",
-            Self::Internal => "Internal error",
         }
     }
 
@@ -121,7 +117,7 @@ impl FieldErrorKind {
             | Self::NotSupported
             | Self::TooMany
             | Self::TypeInvalid => true,
-            Self::Required | Self::Forbidden | Self::TooLong | Self::Internal => false,
+            Self::Required | Self::Forbidden | Self::TooLong => false,
         }
     }
 }

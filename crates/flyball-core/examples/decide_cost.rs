@@ -66,7 +66,6 @@ fn groups(policy: &Policy) -> Groups {
         groups.add(&Member {
             name: format!("web-{i}").into(),
             class,
-            valid_until: None,
             usage: Some(700 + 20 * i),
             request: Ok(1000),
             running_and_ready: true,

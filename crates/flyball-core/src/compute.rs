@@ -73,9 +73,7 @@ impl<R: Recorder> Pass<'_, R> {
                 Some((Reason::AmbiguousSelector, Reason::AmbiguousSelector, text()))
             }
             // For these two, upstream returns the error and sets neither event nor condition.
-            ComputeError::Deleted { .. }
-            | ComputeError::ListFailed(_)
-            | ComputeError::Metrics { .. } => None,
+            ComputeError::Deleted { .. } | ComputeError::Metrics { .. } => None,
         };
 
         if let Some((event, reason, message)) = condition {

@@ -220,8 +220,6 @@ pub enum ComputeError {
         /// Its name.
         name: Text,
     },
-    /// The pods could not be listed; the client's text.
-    ListFailed(Text),
     /// Several autoscalers select the same pods.
     Ambiguous {
         /// The selector as text.
@@ -255,7 +253,6 @@ impl fmt::Display for ComputeError {
                     "HPA {namespace}/{name} was deleted during reconciliation"
                 )
             }
-            Self::ListFailed(e) => f.write_str(e),
             Self::Ambiguous {
                 selector,
                 autoscalers,

@@ -49,9 +49,6 @@ pub enum ScrapeError {
     /// OpenMetrics without its last line.
     #[error("the response does not end with `# EOF`")]
     Incomplete,
-    /// Too many series match. A scrape reports that for each metric, as [`NoValue::TooManySeries`].
-    #[error("more than {SERIES_MAX} series match; select fewer with labels")]
-    TooManySeries,
 }
 
 #[derive(Clone, Copy, Debug)]

@@ -280,7 +280,6 @@ const fn compute_problem_of(error: &failure::ComputeError) -> ComputeProblem {
         failure::ComputeError::SelectorMissing => ComputeProblem::SelectorMissing,
         failure::ComputeError::SelectorInvalid(_) => ComputeProblem::SelectorInvalid,
         failure::ComputeError::Deleted { .. } => ComputeProblem::Deleted,
-        failure::ComputeError::ListFailed(_) => ComputeProblem::ListFailed,
         failure::ComputeError::Ambiguous { .. } => ComputeProblem::Ambiguous,
         failure::ComputeError::Metrics { .. } => ComputeProblem::Metrics,
     }

@@ -361,7 +361,7 @@ impl GroupCase {
         let mut by_class: BTreeMap<Class, Vec<&str>> = BTreeMap::new();
         for pod in &self.pods {
             let facts = pod.facts(&self.resource);
-            let (class, _) = rule.classify(&facts, samples.get(&facts.name), NOW);
+            let class = rule.classify(Release::DEFAULT, &facts, samples.get(&facts.name), NOW);
             by_class.entry(class).or_default().push(&pod.name);
         }
         let names = |class| by_class.get(&class).cloned().unwrap_or_default();

@@ -198,7 +198,6 @@ fn member(name: &str, usage: Option<i64>, request: i64) -> Member {
         } else {
             Class::Missing
         },
-        valid_until: None,
         usage,
         request: Ok(request),
         running_and_ready: true,

@@ -357,7 +357,6 @@ fn put(groups: &mut Groups, class: Class, count: i64, usage: i64, request: i64) 
     let member = |usage: i64| Member {
         name: "".into(),
         class,
-        valid_until: None,
         usage: Some(usage),
         request: Ok(request),
         running_and_ready: class != Class::Unready,

@@ -87,7 +87,6 @@ impl World {
         let member = Member {
             name: "".into(),
             class: Class::Counted,
-            valid_until: None,
             usage: Some(self.load * 50 / count.max(1)),
             request: Ok(100_000),
             running_and_ready: true,

@@ -87,65 +87,51 @@ impl GroupRule {
         }
     }
 
-    /// Sorts one pod. The second value is the earliest time at which the class may change although
-    /// the pod does not.
+    /// The class of a pod in this Kubernetes release.
     ///
     /// Upstream: replica_calculator.go `groupPods`, 1.37.2. Every comparison there is strict: at
     /// equality the pod is counted.
     pub fn classify(
         &self,
-        pod: &PodFacts,
-        sample: Option<&Sample>,
-        now: Instant,
-    ) -> (Class, Option<Instant>) {
-        self.classify_in(Release::DEFAULT, pod, sample, now)
-    }
-
-    /// The class of a pod in this Kubernetes release, and the time at which it may change by
-    /// itself.
-    pub fn classify_in(
-        &self,
         release: Release,
         pod: &PodFacts,
         sample: Option<&Sample>,
         now: Instant,
-    ) -> (Class, Option<Instant>) {
+    ) -> Class {
         let has_ended = pod.phase == Phase::Failed
             || pod.phase == Phase::Succeeded && release.has(Change::SucceededIgnored);
         if pod.terminating || has_ended {
-            return (Class::Ignored, None);
+            return Class::Ignored;
         }
         if pod.phase == Phase::Pending {
-            return (Class::Unready, None);
+            return Class::Unready;
         }
 
         let Some(sample) = sample else {
-            return (Class::Missing, None);
+            return Class::Missing;
         };
         if !self.readiness {
-            return (Class::Counted, None);
+            return Class::Counted;
         }
 
         let (Some(ready), Some(start)) = (pod.ready, pod.start) else {
-            return (Class::Unready, None);
+            return Class::Unready;
         };
 
         let not_ready = ready.state == ReadyState::False;
-        let warm_at = start.plus(self.cpu_initialization);
-        let (unready, until) = if warm_at > now {
+        let unready = if start.plus(self.cpu_initialization) > now {
             let sampled_too_early = sample.timestamp < ready.since.plus(sample.window);
-            (not_ready || sampled_too_early, Some(warm_at))
+            not_ready || sampled_too_early
         } else {
             let never_ready = start.plus(self.readiness_delay) > ready.since;
-            (not_ready && never_ready, None)
+            not_ready && never_ready
         };
 
-        let class = if unready {
+        if unready {
             Class::Unready
         } else {
             Class::Counted
-        };
-        (class, until)
+        }
     }
 }
 
@@ -156,8 +142,6 @@ pub struct Member {
     pub name: Text,
     /// Its class.
     pub class: Class,
-    /// The earliest time at which the class may change although the pod does not.
-    pub valid_until: Option<Instant>,
     /// Its sample in thousandths, if it has one.
     pub usage: Option<i64>,
     /// Its request in thousandths; zero if the metric needs none.
@@ -175,14 +159,12 @@ impl Member {
         sample: Option<&Sample>,
         now: Instant,
     ) -> Self {
-        let (class, valid_until) = rule.classify_in(release, pod, sample, now);
         let request = (rule.request.as_ref()).map_or(Ok(0), |rule| {
             release::request::of(&pod.requests, rule, release)
         });
         Self {
             name: pod.name.clone(),
-            class,
-            valid_until,
+            class: rule.classify(release, pod, sample, now),
             usage: sample.map(|s| s.value),
             request,
             running_and_ready: pod.is_running_and_ready(),

@@ -230,10 +230,7 @@ impl Inputs {
         };
         let rule = GroupRule::new(metric, &self.policy.settings);
         let release = self.policy.settings.release();
-        let class = |pod: &PodFacts| {
-            rule.classify_in(release, pod, samples.get(&pod.name), self.now)
-                .0
-        };
+        let class = |pod: &PodFacts| rule.classify(release, pod, samples.get(&pod.name), self.now);
         facts.iter().map(class).collect()
     }
 
@@ -341,7 +338,6 @@ fn of_status(
     let member = Member {
         name: "one of the replicas".into(),
         class: Class::Counted,
-        valid_until: None,
         usage,
         request: Ok(100_000),
         running_and_ready: true,

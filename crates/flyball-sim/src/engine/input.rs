@@ -417,7 +417,6 @@ impl<'w> Source<'w> {
                 member: Member {
                     name: name.clone(),
                     class: Class::Counted,
-                    valid_until: None,
                     usage: None,
                     request,
                     running_and_ready: false,

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use flyball_core::groups::{Class, Groups, Member};
 use flyball_core::pod::{Phase, PodFacts, Readiness, ReadyState, Sample};
+use flyball_core::release::Release;
 use flyball_core::time::Span;
 use flyball_workloads::load::curve::{MILLI, Nano, UNIT};
 use flyball_workloads::load::sample::Scrape;
@@ -162,7 +163,9 @@ impl Prototype {
     ) {
         self.fill(pod, terminating, now);
         let Self { member, facts } = self;
-        (member.class, _) = groups.rule().classify(facts, sample.as_ref(), instant(now));
+        // Releases differ only for pods that have succeeded, and no simulated pod does.
+        let rule = groups.rule();
+        member.class = rule.classify(Release::DEFAULT, facts, sample.as_ref(), instant(now));
         member.usage = sample.map(|sample| sample.value);
         member.running_and_ready = facts.is_running_and_ready();
         groups.add(member);
