@@ -24,6 +24,7 @@ import {
   unopened,
   view,
 } from './state'
+import { keep, work } from './work'
 
 /** The view of an address that names none. */
 function home(): View {
@@ -35,7 +36,16 @@ function home(): View {
 /** Shows what the address has, now and whenever it changes. */
 export async function followAddress(): Promise<void> {
   addEventListener('popstate', () => void follow())
+  restoreSceneName()
   await follow()
+}
+
+/** If an address is replaced during a reload, Chromium loads the old one without the name of its scene. It would be read as a link. */
+function restoreSceneName(): void {
+  const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[]
+  const { replaced } = work.value
+  if (navigation?.type !== 'reload' || history.state !== null || replaced?.hash !== location.hash) return
+  history.replaceState({ view: replaced.view, name: replaced.name }, '')
 }
 
 /** Shows what the address has; if that is not possible, the first view and the reason. */
@@ -135,6 +145,7 @@ export function rememberChanges(): void {
       const address = shortAddress(now, of) ?? (await fragment().catch(() => `#${of}`))
       // A link that was just opened is in the address before the browser reports it.
       if (now !== scene.value || before !== location.hash) return
+      if (before !== '') keep({ replaced: { hash: before, ...place.value } })
       if (before !== '' || address !== `#${of}`) history.replaceState(place.value, '', address)
     }, 200)
     return () => clearTimeout(timer)

@@ -23,6 +23,8 @@ export interface Work {
   prices: [string, string]
   /** What kubectl printed. */
   pasted: string
+  /** The address that was last replaced by a newer one, and the scene that was shown. */
+  replaced: { hash: string; view: View; name: string } | null
 }
 
 const NONE: Work = {
@@ -34,6 +36,7 @@ const NONE: Work = {
   unadded: '',
   prices: ['', ''],
   pasted: '',
+  replaced: null,
 }
 
 /** Each part has its own entry, so that a slider doesn't write the files again, and large files don't take the rest with them. */
