@@ -41,13 +41,13 @@ test('pasted manifests stay as they are, and the address only has a link to them
 })
 
 test('a reload that overtakes a change of the address stays in the scene, and the same link opens again', async () => {
-  const earlier = '#scenario=flapping&startup=7'
   const chosen = (/** @type {Page} */ page) => page.locator('#scenario option:checked').textContent()
 
   await visit('#experiment', async (page) => {
     await write(page, MANIFESTS)
-    await page.evaluate((hash) => (location.hash = hash), earlier)
-    await page.locator('#scenario option:checked:not(:text-is("Your scenario"))').waitFor({ state: 'attached' })
+    await page.evaluate(() => (location.hash = '#scenario=flapping&startup=7'))
+    await page.waitForURL(/check=.*scenario=flapping/)
+    const earlier = new URL(page.url()).hash
     const linked = await chosen(page)
     await page.locator('#scenario').selectOption('Your scenario')
     await page.waitForURL(/text=/)
@@ -56,6 +56,7 @@ test('a reload that overtakes a change of the address stays in the scene, and th
     await page.evaluate((hash) => history.replaceState(null, '', hash), earlier)
     await reload(page)
     assert.equal(await chosen(page), 'Your scenario')
+    await page.waitForURL(/text=/)
 
     await page.evaluate((hash) => (location.hash = hash), earlier)
     await page.locator('#scenario option:checked:not(:text-is("Your scenario"))').waitFor({ state: 'attached' })
