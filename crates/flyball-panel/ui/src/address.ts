@@ -24,7 +24,11 @@ import {
   unopened,
   view,
 } from './state'
-import { keep, work } from './work'
+import { store, stored } from './work'
+
+/** The address that was last replaced by a newer one, and the scene that was shown. */
+type Replaced = { hash: string; place: typeof place.value }
+const REPLACED = 'replaced-address'
 
 /** The view of an address that names none. */
 function home(): View {
@@ -43,9 +47,9 @@ export async function followAddress(): Promise<void> {
 /** If an address is replaced during a reload, Chromium loads the old one without the name of its scene. It would be read as a link. */
 function restoreSceneName(): void {
   const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[]
-  const { replaced } = work.value
+  const replaced = stored(REPLACED) as Replaced | null
   if (navigation?.type !== 'reload' || history.state !== null || replaced?.hash !== location.hash) return
-  history.replaceState({ view: replaced.view, name: replaced.name }, '')
+  history.replaceState(replaced.place, '')
 }
 
 /** Shows what the address has; if that is not possible, the first view and the reason. */
@@ -145,7 +149,8 @@ export function rememberChanges(): void {
       const address = shortAddress(now, of) ?? (await fragment().catch(() => `#${of}`))
       // A link that was just opened is in the address before the browser reports it.
       if (now !== scene.value || before !== location.hash) return
-      if (before !== '') keep({ replaced: { hash: before, ...place.value } })
+      // An empty address is no link. It is also what a new token leaves, and then the command's scenario has to open.
+      if (before !== '') store(REPLACED, { hash: before, place: place.value } satisfies Replaced)
       if (before !== '' || address !== `#${of}`) history.replaceState(place.value, '', address)
     }, 200)
     return () => clearTimeout(timer)

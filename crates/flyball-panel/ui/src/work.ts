@@ -23,8 +23,6 @@ export interface Work {
   prices: [string, string]
   /** What kubectl printed. */
   pasted: string
-  /** The address that was last replaced by a newer one, and the scene that was shown. */
-  replaced: { hash: string; view: View; name: string } | null
 }
 
 const NONE: Work = {
@@ -36,13 +34,12 @@ const NONE: Work = {
   unadded: '',
   prices: ['', ''],
   pasted: '',
-  replaced: null,
 }
 
 /** Each part has its own entry, so that a slider doesn't write the files again, and large files don't take the rest with them. */
 const keyOf = (part: string) => `flyball-${part}`
 
-function stored(part: string): unknown {
+export function stored(part: string): unknown {
   try {
     return JSON.parse(sessionStorage.getItem(keyOf(part)) ?? 'null')
   } catch {
@@ -51,7 +48,7 @@ function stored(part: string): unknown {
 }
 
 /** Returns whether the browser has stored it. It refuses more than a few MB, and its storage may be turned off. */
-function store(part: string, value: unknown): boolean {
+export function store(part: string, value: unknown): boolean {
   try {
     // If the new value doesn't fit, the old one must not come back.
     sessionStorage.removeItem(keyOf(part))
