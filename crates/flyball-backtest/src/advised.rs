@@ -1,7 +1,7 @@
 //! The advice of a report with the live objects that it is for, so that it can be written into their sources.
 
-use flyball_sim::tune::study::Fields;
-use flyball_sim::tune::study::sizes::Sizes;
+use flyball_advice::study::Fields;
+use flyball_advice::study::sizes::Sizes;
 use flyball_workloads::object::text;
 use serde_json::Value;
 

@@ -2,8 +2,8 @@
 
 use flyball_api::autoscaling::v2::HpaScalingRules;
 use flyball_api::time;
-use flyball_sim::engine::world::World;
-use flyball_sim::scenario::fit::is_near;
+use flyball_scenario::scenario::fit::is_near;
+use flyball_sim::world::World;
 
 use crate::fit::{Comparison, RECORDED_MIN};
 use crate::metric::Metric;

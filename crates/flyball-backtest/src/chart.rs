@@ -1,6 +1,6 @@
 //! The lines of the charts of one autoscaler: its replicas, and its utilization against the target. It draws nothing.
 
-use flyball_sim::engine::run::Replay;
+use flyball_sim::run::Replay;
 use serde::{Deserialize, Serialize};
 
 use crate::fit::tenths;

@@ -2,7 +2,7 @@
 
 use std::iter::Sum;
 
-use flyball_sim::engine::figures::cost::{MONTH_HOURS, PodSize};
+use flyball_sim::figures::cost::{MONTH_HOURS, PodSize};
 use serde::{Deserialize, Serialize};
 
 use crate::judge::Judge;

@@ -1,23 +1,24 @@
 //! Makes the row of an autoscaler from its past: first the replay, and only if that agrees with the record, advice or the verdict on
 //! a proposal. It reads nothing.
 
+use flyball_advice::study::backlog::assumed_kind;
+use flyball_advice::study::minimum::warning_on_minimum;
+use flyball_advice::study::queue::QueueSummary;
+use flyball_advice::study::sizes::review::{Review, Side};
+use flyball_advice::study::sizes::service::Service;
+use flyball_advice::study::verdict::Verdict;
+use flyball_advice::study::{Goal, Rule, Study};
 use flyball_api::options::names::SCHEDULE;
 use flyball_api::pod::admitted::{AdmittedPod, ResourceBound};
 use flyball_manifest::change::Change;
-use flyball_sim::engine::figures::capacity::{Basis, Capacity, without_queues};
-use flyball_sim::engine::figures::cost::PodSize;
-use flyball_sim::engine::figures::usage::{Usage, waits};
-use flyball_sim::engine::queue::assumed_count;
-use flyball_sim::engine::run::Replay;
-use flyball_sim::engine::start::start_at_target;
-use flyball_sim::engine::world::World;
-use flyball_sim::tune::study::backlog::assumed_kind;
-use flyball_sim::tune::study::minimum::warning_on_minimum;
-use flyball_sim::tune::study::queue::QueueSummary;
-use flyball_sim::tune::study::sizes::review::{Review, Side};
-use flyball_sim::tune::study::sizes::service::Service;
-use flyball_sim::tune::study::verdict::Verdict;
-use flyball_sim::tune::study::{Goal, Rule, Study};
+use flyball_scenario::output::text::compare_requested;
+use flyball_sim::figures::capacity::{Basis, Capacity, without_queues};
+use flyball_sim::figures::cost::PodSize;
+use flyball_sim::figures::usage::{Usage, waits};
+use flyball_sim::queue::assumed_count;
+use flyball_sim::run::Replay;
+use flyball_sim::start::start_at_target;
+use flyball_sim::world::World;
 use flyball_text::screen::duration::duration_in_words;
 
 use crate::cause::{Causes, Reach};
@@ -384,7 +385,7 @@ impl Judge<'_> {
         let old_cost = old_size.requested(before.pod_hours(), old_size);
         let new_cost = new_size.requested(after.pod_hours(), old_size);
         if new_size != old_size {
-            row.notes.insert(0, new_cost.compared_with(old_cost));
+            row.notes.insert(0, compare_requested(old_cost, new_cost));
         }
 
         if let Some(chart) = &mut row.chart {

@@ -1,6 +1,6 @@
 //! The metrics of an autoscaler, as kube-state-metrics names them. It reads no values.
 
-use flyball_sim::scenario::metric;
+use flyball_scenario::scenario::metric;
 use flyball_workloads::object::{items, text};
 use serde_json::Value;
 

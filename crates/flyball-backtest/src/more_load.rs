@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use flyball_advice::study::{Fields, Study};
 use flyball_api::pod::quota::QuotaRoom;
 use flyball_manifest::change::Change;
-use flyball_sim::engine::figures::cost::PodSize;
-use flyball_sim::engine::figures::usage::Usage;
-use flyball_sim::engine::run::Replay;
-use flyball_sim::engine::start::start_at_target;
-use flyball_sim::engine::world::World;
-use flyball_sim::tune::study::{Fields, Study};
+use flyball_sim::figures::cost::PodSize;
+use flyball_sim::figures::usage::Usage;
+use flyball_sim::run::Replay;
+use flyball_sim::start::start_at_target;
+use flyball_sim::world::World;
 use serde::{Deserialize, Serialize};
 
 use crate::fit::tenths;

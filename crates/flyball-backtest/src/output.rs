@@ -5,8 +5,8 @@ mod summary;
 mod svg;
 pub mod terminal;
 
-use flyball_sim::tune::study::Surge;
-use flyball_sim::tune::study::sizes::Sizes;
+use flyball_advice::study::Surge;
+use flyball_advice::study::sizes::Sizes;
 use flyball_text::screen::duration::duration_in_words;
 use flyball_text::words::{grouped, harmless};
 
@@ -170,7 +170,7 @@ fn cells(row: &Row) -> [String; 6] {
 
 fn cost(figures: &Figures) -> String {
     let hours = match figures.waits {
-        Some(_) => flyball_sim::output::text::amount(figures.pod_hours),
+        Some(_) => flyball_scenario::output::text::amount(figures.pod_hours),
         None => grouped(figures.pod_hours.round()),
     };
     match figures.cost {

@@ -2,7 +2,7 @@
 //! They follow each other without the times between them. It simulates nothing.
 
 use flyball_api::pod::admitted::AdmittedPod;
-use flyball_sim::engine::run::Replay;
+use flyball_sim::run::Replay;
 
 use crate::metric::{Metric, MetricType};
 use crate::pod::Amount;

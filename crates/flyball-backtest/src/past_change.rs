@@ -5,10 +5,10 @@ use std::ops::Range;
 
 use flyball_api::pod::admitted::AdmittedPod;
 use flyball_api::time;
-use flyball_sim::engine::figures::capacity::{Capacity, Line, without_queues};
-use flyball_sim::engine::figures::cost::PodSize;
-use flyball_sim::engine::run::Replay;
-use flyball_sim::output::text::amount;
+use flyball_scenario::output::text::amount;
+use flyball_sim::figures::capacity::{Capacity, Line, without_queues};
+use flyball_sim::figures::cost::PodSize;
+use flyball_sim::run::Replay;
 use flyball_text::screen::duration::duration_in_words;
 use serde::{Deserialize, Serialize};
 

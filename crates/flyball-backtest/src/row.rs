@@ -2,13 +2,13 @@
 
 use std::cmp::Ordering;
 
+use flyball_advice::study::Fields;
+use flyball_advice::study::sizes::Sizes;
 use flyball_manifest::change::patch::{Patch, has_private_list};
-use flyball_sim::engine::figures::capacity::Line;
-use flyball_sim::engine::figures::cost::Requested;
-use flyball_sim::engine::figures::usage::{Usage, waits};
-use flyball_sim::engine::figures::waits::Waits;
-use flyball_sim::tune::study::Fields;
-use flyball_sim::tune::study::sizes::Sizes;
+use flyball_sim::figures::capacity::Line;
+use flyball_sim::figures::cost::Requested;
+use flyball_sim::figures::usage::{Usage, waits};
+use flyball_sim::figures::waits::Waits;
 use flyball_workloads::object::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

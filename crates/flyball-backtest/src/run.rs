@@ -8,16 +8,16 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use flyball_advice::study::sizes::service::Service;
 use flyball_api::time;
 use flyball_client::prometheus::{Prometheus, QueryError};
 use flyball_clock::Clock;
 use flyball_cluster::client::Cluster;
 use flyball_explain::input::export::messages::without_secrets;
 use flyball_explain::input::unread::unread_resource;
-use flyball_sim::engine::figures::yardstick::Yardstick;
-use flyball_sim::scenario::Controller;
-use flyball_sim::scenario::unit::Seconds;
-use flyball_sim::tune::study::sizes::service::Service;
+use flyball_scenario::scenario::Controller;
+use flyball_scenario::scenario::unit::Seconds;
+use flyball_sim::figures::yardstick::Yardstick;
 use futures::{StreamExt as _, stream};
 use serde_json::Value;
 

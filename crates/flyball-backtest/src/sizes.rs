@@ -1,10 +1,10 @@
 //! Gives the rules for sizes what the record adds to the manifests, and turns their result into a patch for each object.
 
+use flyball_advice::study::sizes::Sizes;
+use flyball_advice::study::sizes::record::{CpuRecord, Record};
+use flyball_advice::study::sizes::service::Service;
 use flyball_api::pod::admitted::AdmittedPod;
 use flyball_manifest::change::Change;
-use flyball_sim::tune::study::sizes::Sizes;
-use flyball_sim::tune::study::sizes::record::{CpuRecord, Record};
-use flyball_sim::tune::study::sizes::service::Service;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use flyball_advice::study::sizes::service::{REQUEST_POLICIES, Service};
 use flyball_api::autoscaling::{self, TWIN};
 use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
 use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
@@ -17,8 +18,7 @@ use flyball_manifest::change::owner::ControllingOwner;
 use flyball_manifest::keda::{Operator, SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::AUTOSCALER;
 use flyball_manifest::resolve::{Entry, Resolved};
-use flyball_sim::scenario::of_manifests::shown::{Shown, drop_ignored_options};
-use flyball_sim::tune::study::sizes::service::{REQUEST_POLICIES, Service};
+use flyball_scenario::scenario::of_manifests::shown::{Shown, drop_ignored_options};
 use flyball_workloads::object::text;
 use serde::Serialize;
 use serde_json::{Value, json};

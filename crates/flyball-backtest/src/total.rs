@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use flyball_sim::tune::study::sizes::Hold;
+use flyball_advice::study::sizes::Hold;
 use serde::Serialize;
 
 use crate::cost::Cost;

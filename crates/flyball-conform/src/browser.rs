@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 use std::thread;
 
 use anyhow::{Context as _, Result, ensure};
-use flyball_sim::scenario::Scenario;
+use flyball_scenario::scenario::Scenario;
 use serde_json::{Value, json};
 
 use crate::report::{Tally, Verdict, difference};

@@ -16,10 +16,10 @@ use flyball_core::outcome::Action;
 use flyball_core::pod::{Phase, ReadyState};
 use flyball_core::step::Silent;
 use flyball_core::time::Instant;
-use flyball_sim::engine::run::{Sync, Watcher, run as simulate};
-use flyball_sim::engine::seen::{Seen, SeenPod};
-use flyball_sim::engine::world::{Autoscaler, START, World};
-use flyball_sim::scenario::{MissingPods, Profile, Scenario};
+use flyball_scenario::scenario::{MissingPods, Profile, Scenario};
+use flyball_sim::run::{Sync, Watcher, run as simulate};
+use flyball_sim::seen::{Seen, SeenPod};
+use flyball_sim::world::{Autoscaler, START, World};
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
@@ -134,7 +134,8 @@ fn questions(name: &str, scenario: &Scenario) -> Result<Vec<Question>> {
         syncs,
     };
     simulate(&world, &mut notes);
-    let seconds = |value: Option<flyball_sim::scenario::unit::Seconds>| value.map(|value| value.0);
+    let seconds =
+        |value: Option<flyball_scenario::scenario::unit::Seconds>| value.map(|value| value.0);
     let mut questions = Vec::new();
     for (autoscaler, (steps, ours)) in world.autoscalers.iter().zip(notes.syncs) {
         if !is_alone(&world, autoscaler) {

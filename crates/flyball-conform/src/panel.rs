@@ -6,10 +6,10 @@ use std::io::Write;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
-use flyball_sim::engine::recording::Recording;
-use flyball_sim::output::report::{AutoscalerReport, FiguresReport, Report, SyncReport};
-use flyball_sim::scenario::Scenario;
-use flyball_sim::scenario::read::Document;
+use flyball_scenario::output::report::{AutoscalerReport, FiguresReport, Report, SyncReport};
+use flyball_scenario::scenario::Scenario;
+use flyball_scenario::scenario::read::Document;
+use flyball_sim::recording::Recording;
 use serde_json::{Map, Value, json};
 
 use crate::report::{Tally, Verdict};

@@ -10,12 +10,12 @@ use std::path::{Path, PathBuf};
 use std::{fmt, fs};
 
 use anyhow::{Context as _, Result};
+use flyball_scenario::scenario::Scenario;
+use flyball_scenario::scenario::read::Document;
+use flyball_scenario::scenario::unit::Seconds;
 use flyball_sim::Second;
-use flyball_sim::engine::recording::{Decided, Recording};
-use flyball_sim::engine::world::{START, World};
-use flyball_sim::scenario::Scenario;
-use flyball_sim::scenario::read::Document;
-use flyball_sim::scenario::unit::Seconds;
+use flyball_sim::recording::{Decided, Recording};
+use flyball_sim::world::{START, World};
 use flyball_trace::record::DecisionRecord;
 use flyball_trace::step::{Failure, Step};
 use flyball_trace::text;

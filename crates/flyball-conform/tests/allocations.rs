@@ -5,8 +5,8 @@ use std::alloc::System;
 use flyball_conform::large::{Cluster, Population};
 use flyball_controller::config::Config;
 use flyball_core::step::Silent;
-use flyball_sim::engine::run::{Watcher, run};
-use flyball_sim::scenario::read::Document;
+use flyball_scenario::scenario::read::Document;
+use flyball_sim::run::{Watcher, run};
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 
 #[global_allocator]

@@ -5,20 +5,20 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use flyball_advice::study::backlog::FixedBacklog;
 use flyball_api::json::items;
 use flyball_manifest::{Problem, yaml};
-use flyball_sim::engine::figures::capacity::{Capacity, overload_words};
-use flyball_sim::engine::figures::usage::{Usage, stays_overloaded, waits};
-use flyball_sim::engine::figures::yardstick::Yardstick;
-use flyball_sim::engine::recording::Recording;
-use flyball_sim::engine::run::Replay;
-use flyball_sim::engine::world::World;
-use flyball_sim::output::pod_details;
-use flyball_sim::output::pod_details::Alike;
-use flyball_sim::output::report::{Report, SyncReport};
-use flyball_sim::scenario::assumptions::Assumption;
-use flyball_sim::scenario::read::Document;
-use flyball_sim::tune::study::backlog::FixedBacklog;
+use flyball_scenario::output::report::{Report, SyncReport};
+use flyball_scenario::scenario::assumptions::Assumption;
+use flyball_scenario::scenario::read::Document;
+use flyball_sim::figures::capacity::{Capacity, overload_words};
+use flyball_sim::figures::usage::{Usage, stays_overloaded, waits};
+use flyball_sim::figures::yardstick::Yardstick;
+use flyball_sim::pod_details;
+use flyball_sim::pod_details::Alike;
+use flyball_sim::recording::Recording;
+use flyball_sim::run::Replay;
+use flyball_sim::world::World;
 use flyball_trace::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -170,10 +170,11 @@ impl Question {
     }
 
     pub(crate) fn yardstick(&self, prepared: &Prepared) -> Yardstick {
-        let mut yardstick = Yardstick::default();
-        yardstick.is_recorded = self.recorded;
-        yardstick.old_targets.clone_from(&prepared.old_targets);
-        yardstick
+        Yardstick {
+            is_recorded: self.recorded,
+            old_targets: prepared.old_targets.clone(),
+            ..Yardstick::default()
+        }
     }
 }
 

@@ -1,11 +1,11 @@
 //! What `flyball tune` knows about a service besides its scenario. The search needs it to give the same advice.
 
+use flyball_advice::load_facts::LoadFacts;
 use flyball_api::InputError;
 use flyball_manifest::objects::Object;
-use flyball_sim::scenario::load_argument::Wish;
-use flyball_sim::scenario::read::Document;
-use flyball_sim::scenario::unit::Seconds;
-use flyball_sim::tune::load_facts::LoadFacts;
+use flyball_scenario::scenario::load_argument::Wish;
+use flyball_scenario::scenario::read::Document;
+use flyball_scenario::scenario::unit::Seconds;
 use serde::Deserialize as _;
 
 /// The longest run in a chart.

@@ -1,27 +1,26 @@
 //! Gives the inputs of `flyball tune` to its search, and returns the result as changes that the web UI can show, with patches for the user's
 //! manifests. It decides nothing itself.
 
+use flyball_advice::load_facts::LoadFacts;
+use flyball_advice::selection::full_name;
+use flyball_advice::study::levers::note_on_levers;
+use flyball_advice::study::sizes::service::Service;
+use flyball_advice::study::sizes::{Sizes, UNSEEN};
+use flyball_advice::study::start::Start;
+use flyball_advice::study::verdict::Verdict;
+use flyball_advice::study::{Fields, Goal, SEEDS, Study};
 use flyball_api::InputError;
 use flyball_api::json::items;
 use flyball_manifest::change::{Change, patched};
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::Resolved;
-use flyball_sim::engine::figures::cost::{MONTH_HOURS, PodSize, UnitPrices};
-use flyball_sim::engine::figures::old_targets::OldTargets;
-use flyball_sim::engine::figures::usage::Usage;
-use flyball_sim::engine::figures::yardstick::Yardstick;
-use flyball_sim::engine::world::World;
-use flyball_sim::scenario::Scenario;
-use flyball_sim::scenario::load_argument::doubts::UnitDoubt;
-use flyball_sim::scenario::read::Document;
-use flyball_sim::tune::load_facts::LoadFacts;
-use flyball_sim::tune::selection::full_name;
-use flyball_sim::tune::study::levers::note_on_levers;
-use flyball_sim::tune::study::sizes::service::Service;
-use flyball_sim::tune::study::sizes::{Sizes, UNSEEN};
-use flyball_sim::tune::study::start::Start;
-use flyball_sim::tune::study::verdict::Verdict;
-use flyball_sim::tune::study::{Fields, Goal, SEEDS, Study};
+use flyball_scenario::scenario::Scenario;
+use flyball_scenario::scenario::load_argument::doubts::UnitDoubt;
+use flyball_scenario::scenario::read::Document;
+use flyball_sim::figures::cost::{MONTH_HOURS, PodSize, UnitPrices};
+use flyball_sim::figures::usage::Usage;
+use flyball_sim::figures::yardstick::Yardstick;
+use flyball_sim::world::World;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -265,13 +264,13 @@ impl<'q> Today<'q> {
     }
 
     fn yardstick(&self) -> Yardstick {
-        let mut yardstick = Yardstick::default();
-        yardstick.is_recorded = self.question.run.recorded;
-        yardstick.old_targets = OldTargets::of(&self.written);
-        yardstick.unit_prices = self
-            .question
-            .prices
-            .map(|[core, gib]| UnitPrices { core, gib });
+        let prices = self.question.prices;
+        let mut yardstick = Yardstick {
+            is_recorded: self.question.run.recorded,
+            old_targets: self.written.old_targets(),
+            unit_prices: prices.map(|[core, gib]| UnitPrices { core, gib }),
+            ..Yardstick::default()
+        };
         self.loads.apply_to(&mut yardstick);
         yardstick
     }

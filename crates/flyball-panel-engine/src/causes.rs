@@ -6,12 +6,12 @@ use std::ops::Range;
 
 use flyball_core::final_reason::FinalReason;
 use flyball_core::step::Hold;
+use flyball_scenario::output::report::{Report, SyncReport};
 use flyball_sim::Second;
-use flyball_sim::engine::figures::usage::above_target;
-use flyball_sim::engine::recording::Recording;
-use flyball_sim::engine::run::Pods;
-use flyball_sim::engine::world::World;
-use flyball_sim::output::report::{Report, SyncReport};
+use flyball_sim::figures::usage::above_target;
+use flyball_sim::recording::Recording;
+use flyball_sim::run::Pods;
+use flyball_sim::world::World;
 use flyball_trace::step::Limit;
 use serde::Serialize;
 
@@ -206,7 +206,7 @@ fn of_sync(sync: &SyncReport, is_current: bool, line: f64) -> Cause {
 
 #[cfg(test)]
 mod tests {
-    use flyball_sim::scenario::read::Document;
+    use flyball_scenario::scenario::read::Document;
     use serde_json::{Value, json};
 
     use super::*;

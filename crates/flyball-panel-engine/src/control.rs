@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use flyball_api::InputError;
 use flyball_manifest::{field, keda};
-use flyball_sim::scenario::read::{Document, FIELDS};
-use flyball_sim::scenario::scaled::{scaled, written};
-use flyball_sim::scenario::unit::Seconds;
+use flyball_scenario::scenario::read::{Document, FIELDS};
+use flyball_scenario::scenario::scaled::{scaled, written};
+use flyball_scenario::scenario::unit::Seconds;
 use flyball_workloads::load::curve::amount;
 use serde::Serialize;
 use serde_json::{Value, json};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use flyball_sim::engine::figures::usage::mean::mean_usage;
-use flyball_sim::engine::run::Replay;
+use flyball_sim::figures::usage::mean::mean_usage;
+use flyball_sim::run::Replay;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

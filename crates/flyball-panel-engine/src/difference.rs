@@ -1,7 +1,7 @@
 //! The differences between two runs, for each of their autoscalers: the results, and the syncs with
 //! another replica count or reason. The web UI itself computes nothing.
 
-use flyball_sim::output::report::{AutoscalerReport, Report, SyncReport};
+use flyball_scenario::output::report::{AutoscalerReport, Report, SyncReport};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 

@@ -5,7 +5,7 @@ use flyball_api::metric_kind::kind::{METRIC_KIND, MetricKind};
 use flyball_api::simulation::annotations::METRIC_NAMES;
 use flyball_explain::input::export::{OMITTED, share_scenario};
 use flyball_manifest::{keda, yaml};
-use flyball_sim::scenario::read::Document;
+use flyball_scenario::scenario::read::Document;
 use serde_json::{Value, json};
 
 use crate::answer::Question;

@@ -1,11 +1,11 @@
 //! The results that compare two sync periods. One run can't do that, because a change of the load may fall on a sync by luck.
 
 use flyball_api::json::items;
-use flyball_sim::engine::figures::capacity::Capacity;
-use flyball_sim::engine::figures::usage::mean::mean_usage;
-use flyball_sim::engine::timing::{TIMINGS, have_different_periods, is_period, needs_timings};
-use flyball_sim::engine::world::World;
-use flyball_sim::scenario::read::Document;
+use flyball_scenario::scenario::read::Document;
+use flyball_sim::figures::capacity::Capacity;
+use flyball_sim::figures::usage::mean::mean_usage;
+use flyball_sim::timing::{TIMINGS, have_different_periods, is_period, needs_timings};
+use flyball_sim::world::World;
 use serde::Serialize;
 use serde_json::Value;
 

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use flyball_core::final_reason::FinalReason;
 use flyball_core::step::Hold;
-use flyball_sim::output::report::SyncReport;
+use flyball_scenario::output::report::SyncReport;
 use flyball_trace::record::DecisionRecord;
 use flyball_trace::step::{Limit, Step};
 use serde::Serialize;
@@ -175,7 +175,7 @@ fn replicas_without_options(record: &DecisionRecord) -> Option<i32> {
 
 #[cfg(test)]
 mod tests {
-    use flyball_sim::scenario::read::Document;
+    use flyball_scenario::scenario::read::Document;
     use serde_json::{Value, json};
 
     use crate::{respond, scenario_data, scenarios};

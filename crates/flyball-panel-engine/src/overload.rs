@@ -1,12 +1,12 @@
 //! What explains the overload of the headline: its causes, and its line in the chart.
 
-use flyball_sim::engine::figures::capacity::Capacity;
-use flyball_sim::engine::figures::overload::{line_percent, load_by_line};
-use flyball_sim::engine::figures::usage::{Usage, overload_before_settling};
-use flyball_sim::engine::recording::Recording;
-use flyball_sim::engine::run::Replay;
-use flyball_sim::engine::world::World;
-use flyball_sim::output::report::Report;
+use flyball_scenario::output::report::Report;
+use flyball_sim::figures::capacity::Capacity;
+use flyball_sim::figures::overload::{line_percent, load_by_line};
+use flyball_sim::figures::usage::{Usage, overload_before_settling};
+use flyball_sim::recording::Recording;
+use flyball_sim::run::Replay;
+use flyball_sim::world::World;
 use serde::Serialize;
 
 use crate::causes::{Causes, Times};

@@ -4,7 +4,7 @@ use flyball_manifest::change::Change;
 use flyball_manifest::change::keda::KedaMetrics;
 use flyball_manifest::change::patch::has_private_list;
 use flyball_manifest::yaml;
-use flyball_sim::scenario::keda::is_of_scaled_object;
+use flyball_scenario::scenario::keda::is_of_scaled_object;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 

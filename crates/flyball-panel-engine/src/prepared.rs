@@ -4,14 +4,14 @@
 use flyball_api::InputError;
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::{Fault, Node, Problem, yaml};
-use flyball_sim::engine::figures::old_targets::OldTargets;
-use flyball_sim::engine::timing::without_means;
-use flyball_sim::engine::world::{Autoscaler, World};
-use flyball_sim::scenario::load_argument::Wish;
-use flyball_sim::scenario::of_manifests::problems::placed;
-use flyball_sim::scenario::of_manifests::{self, Missing};
-use flyball_sim::scenario::read::Document;
-use flyball_sim::scenario::{BuildError, Scenario};
+use flyball_scenario::scenario::load_argument::Wish;
+use flyball_scenario::scenario::of_manifests::problems::placed;
+use flyball_scenario::scenario::of_manifests::{self, Missing};
+use flyball_scenario::scenario::read::Document;
+use flyball_scenario::scenario::{BuildError, Scenario};
+use flyball_sim::figures::old_targets::OldTargets;
+use flyball_sim::timing::without_means;
+use flyball_sim::world::{Autoscaler, World};
 use serde_json::Value;
 
 use crate::background::Background;
@@ -68,7 +68,7 @@ impl Prepared {
     fn changed(text: &str, changes: &Changes) -> Result<Self, Problems> {
         let (mut document, pasted) = scenario_or_manifests(text)?;
         let targets = Target::all(document.value());
-        let old_targets = OldTargets::of(&document);
+        let old_targets = document.old_targets();
         control::apply(&mut document, changes).map_err(|why| problem("", why.0))?;
 
         let text = pasted

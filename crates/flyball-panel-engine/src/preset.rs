@@ -1,7 +1,7 @@
 //! The scenarios that the web UI offers: those of `scenarios/`, and the one that was passed to the
 //! command.
 
-use flyball_sim::scenario::read::Document;
+use flyball_scenario::scenario::read::Document;
 use serde::Serialize;
 
 /// A scenario with a name.

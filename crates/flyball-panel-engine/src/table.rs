@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use flyball_sim::output::report::{Report, SyncReport};
+use flyball_scenario::output::report::{Report, SyncReport};
 
 const HEAD: &str =
     "autoscaler,second,from,to,recommendation,asked,ratio,ratio_refilled,reporting,existing,hold\n";

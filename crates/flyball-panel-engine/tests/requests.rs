@@ -160,8 +160,10 @@ fn a_link_keeps_the_two_lines_that_leave_scale_down_to_flyball() {
         let annotation = "autoscaling.flyball.dev/manage-scale-down";
         let spike = include_str!("../../../scenarios/article-spike.yaml");
         let mut scenario =
-            flyball_sim::scenario::read::Document::read(spike.as_bytes(), &|_| Err(String::new()))
-                .unwrap();
+            flyball_scenario::scenario::read::Document::read(spike.as_bytes(), &|_| {
+                Err(String::new())
+            })
+            .unwrap();
         scenario
             .set(
                 &format!("hpa.metadata.annotations.{annotation}"),

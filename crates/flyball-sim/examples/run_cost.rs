@@ -4,9 +4,9 @@
 use std::hint::black_box;
 
 use flyball_core::step::Steps;
-use flyball_sim::engine::run::{Nobody, Sync, Watcher, run};
-use flyball_sim::scenario::read::Document;
-use flyball_sim::sweep::scalar;
+use flyball_scenario::scenario::read::Document;
+use flyball_scenario::sweep::scalar;
+use flyball_sim::run::{Nobody, Sync, Watcher, run};
 
 /// Keeps the steps of every decision.
 #[derive(Default)]

@@ -10,7 +10,7 @@ use crate::Second;
     clippy::cast_precision_loss,
     reason = "loads are limited to 2^53, see `table`, and results are rounded when they are printed"
 )]
-pub(crate) const fn float(x: i64) -> f64 {
+pub const fn float(x: i64) -> f64 {
     x as f64
 }
 
@@ -19,7 +19,7 @@ pub(crate) const fn float(x: i64) -> f64 {
     clippy::cast_precision_loss,
     reason = "results are rounded when they are printed"
 )]
-pub(crate) const fn units(nano: Nano) -> f64 {
+pub const fn units(nano: Nano) -> f64 {
     nano as f64 / 1e9
 }
 
@@ -28,7 +28,7 @@ pub(crate) const fn units(nano: Nano) -> f64 {
     clippy::cast_possible_truncation,
     reason = "the fraction is not wanted"
 )]
-pub(crate) const fn integer(x: f64) -> i64 {
+pub const fn integer(x: f64) -> i64 {
     x as i64
 }
 
@@ -37,7 +37,7 @@ pub(crate) const fn integer(x: f64) -> i64 {
     clippy::cast_possible_truncation,
     reason = "the fraction is not wanted"
 )]
-pub(crate) const fn integer32(x: f64) -> i32 {
+pub const fn integer32(x: f64) -> i32 {
     x as i32
 }
 
@@ -46,7 +46,7 @@ pub(crate) const fn integer32(x: f64) -> i32 {
     clippy::cast_possible_truncation,
     reason = "durations in scenarios are limited to 35 days"
 )]
-pub(crate) const fn second(x: i64) -> Second {
+pub const fn second(x: i64) -> Second {
     x as Second
 }
 
@@ -56,17 +56,17 @@ pub(crate) const fn second(x: i64) -> Second {
     clippy::cast_possible_wrap,
     reason = "there are at most 150,000 pods and 35 days"
 )]
-pub(crate) const fn count(length: usize) -> i32 {
+pub const fn count(length: usize) -> i32 {
     length as i32
 }
 
 /// A length as a signed number.
 #[expect(clippy::cast_possible_wrap, reason = "no list in memory is that long")]
-pub(crate) const fn signed(length: usize) -> i64 {
+pub const fn signed(length: usize) -> i64 {
     length as i64
 }
 
 /// An index or a length; 0 if the number is negative.
-pub(crate) fn index(x: impl TryInto<usize>) -> usize {
+pub fn index(x: impl TryInto<usize>) -> usize {
     x.try_into().unwrap_or(0)
 }

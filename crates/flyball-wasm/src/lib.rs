@@ -6,9 +6,9 @@ use std::cell::RefCell;
 
 use flyball_api::InputError;
 use flyball_panel_engine::{Background, respond_with};
-use flyball_sim::engine::recording::Recording;
-use flyball_sim::output::report::Report;
-use flyball_sim::scenario::read::Document;
+use flyball_scenario::output::report::Report;
+use flyball_scenario::scenario::read::Document;
+use flyball_sim::recording::Recording;
 use serde_json::json;
 
 thread_local! {
@@ -87,7 +87,7 @@ pub fn answer(scenario: &[u8]) -> String {
 
 fn report(scenario: &[u8]) -> Result<Report, InputError> {
     let open = |name: &str| Err(format!("{name} cannot be opened in a browser"));
-    let refused = |refused: flyball_sim::scenario::read::Refused| {
+    let refused = |refused: flyball_scenario::scenario::read::Refused| {
         let problems = refused.0.iter().map(|problem| {
             let line = problem.line;
             let column = problem.column;

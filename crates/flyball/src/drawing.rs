@@ -1,7 +1,7 @@
 //! Draws a run as an SVG file: utilization and target at the top, pods below. All numbers come from the report.
 
-use flyball_sim::output::report::{AutoscalerReport, Report};
-use flyball_sim::output::text::clock;
+use flyball_scenario::output::report::{AutoscalerReport, Report};
+use flyball_scenario::output::text::clock;
 use plotters::prelude::*;
 
 /// The width of the picture, and the height for each autoscaler.

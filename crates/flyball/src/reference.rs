@@ -89,7 +89,7 @@ fn page(text: &str) -> String {
 
 /// The JSON schema of scenarios, for editors.
 fn scenarios() -> String {
-    let schema = schemars::schema_for!(flyball_sim::scenario::Scenario);
+    let schema = schemars::schema_for!(flyball_scenario::scenario::Scenario);
     format!("{:#}\n", schema.to_value())
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use flyball_api::time::Time;
 use flyball_cluster::client::{Cluster, ClusterError};
-use flyball_sim::scenario::{Placed, Scenario};
+use flyball_scenario::scenario::{Placed, Scenario};
 use serde_json::{Value, json};
 
 /// Most pods need about two seconds; if some take much longer, the scenario starts without them.
@@ -125,7 +125,7 @@ mod tests {
     use flyball_apiserver::{Config, Plane};
     use flyball_client::transport::Transport;
     use flyball_clock::Clock;
-    use flyball_sim::scenario::read::Document;
+    use flyball_scenario::scenario::read::Document;
 
     use super::*;
 

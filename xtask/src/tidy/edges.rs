@@ -27,8 +27,8 @@ const NO_CLUSTER: &[&str] = &[
 const NO_SERVER: &[&str] = &[
     "kube", "tokio", "hyper", "tower", "http", "rustls", "ring", "redb", "clap",
 ];
-/// The most packages that the simulator may be built from, itself included.
-const SIMULATOR_PACKAGES_MAX: usize = 81;
+/// The most packages that the simulator and its advice may be built from, themselves included.
+const SIMULATOR_PACKAGES_MAX: usize = 83;
 const ALL: &[&str] = &[
     "flyball-core",
     "flyball-text",
@@ -44,6 +44,8 @@ const ALL: &[&str] = &[
     "flyball-client",
     "flyball-controller",
     "flyball-sim",
+    "flyball-scenario",
+    "flyball-advice",
     "flyball-panel-engine",
     "flyball-wasm",
     "flyball-panel",
@@ -157,6 +159,19 @@ const RULES: &[Rule] = &[
         name: "flyball-sim",
         may: &[
             "flyball-text",
+            "flyball-core",
+            "flyball-api",
+            "flyball-hpa",
+            "flyball-trace",
+            "flyball-manifest",
+            "flyball-workloads",
+        ],
+        never: NO_SERVER,
+    },
+    Rule {
+        name: "flyball-scenario",
+        may: &[
+            "flyball-text",
             "flyball-series",
             "flyball-core",
             "flyball-api",
@@ -164,6 +179,20 @@ const RULES: &[Rule] = &[
             "flyball-trace",
             "flyball-manifest",
             "flyball-workloads",
+            "flyball-sim",
+        ],
+        never: NO_SERVER,
+    },
+    Rule {
+        name: "flyball-advice",
+        may: &[
+            "flyball-text",
+            "flyball-core",
+            "flyball-api",
+            "flyball-manifest",
+            "flyball-workloads",
+            "flyball-sim",
+            "flyball-scenario",
         ],
         never: NO_SERVER,
     },
@@ -209,6 +238,8 @@ const RULES: &[Rule] = &[
             "flyball-explain",
             "flyball-lint",
             "flyball-sim",
+            "flyball-scenario",
+            "flyball-advice",
         ],
         never: NO_SERVER,
     },
@@ -223,6 +254,8 @@ const RULES: &[Rule] = &[
             "flyball-client",
             "flyball-hpa",
             "flyball-sim",
+            "flyball-scenario",
+            "flyball-advice",
             "flyball-explain",
             "flyball-cluster",
         ],
@@ -230,7 +263,12 @@ const RULES: &[Rule] = &[
     },
     Rule {
         name: "flyball-wasm",
-        may: &["flyball-api", "flyball-sim", "flyball-panel-engine"],
+        may: &[
+            "flyball-api",
+            "flyball-sim",
+            "flyball-scenario",
+            "flyball-panel-engine",
+        ],
         never: NO_SERVER,
     },
     Rule {
@@ -242,6 +280,7 @@ const RULES: &[Rule] = &[
             "flyball-manifest",
             "flyball-apiserver",
             "flyball-sim",
+            "flyball-scenario",
             "flyball-explain",
             "flyball-panel-engine",
         ],
@@ -271,6 +310,7 @@ const RULES: &[Rule] = &[
             "flyball-lint",
             "flyball-apiserver",
             "flyball-sim",
+            "flyball-scenario",
             "flyball-testkit",
             "flyball-trace",
             "flyball-wasm",
@@ -330,7 +370,7 @@ pub(super) fn core_stands_alone() -> Result<Option<String>> {
 pub(super) fn simulator_is_small() -> Result<Option<String>> {
     let mut tree = project::cargo(&[
         "tree",
-        "--package=flyball-sim",
+        "--package=flyball-advice",
         "--edges=normal",
         "--prefix=none",
         "--no-dedupe",
@@ -339,7 +379,7 @@ pub(super) fn simulator_is_small() -> Result<Option<String>> {
     let packages = tree.lines().collect::<BTreeSet<_>>().len();
     Ok((packages > SIMULATOR_PACKAGES_MAX).then(|| {
         format!(
-            "flyball-sim: uses {packages} packages, at most {SIMULATOR_PACKAGES_MAX} are allowed"
+            "flyball-advice: uses {packages} packages, at most {SIMULATOR_PACKAGES_MAX} are allowed"
         )
     }))
 }

@@ -8,7 +8,7 @@ use super::Files;
 const CRATES: [&str; 3] = [
     "crates/flyball-controller/src",
     "crates/flyball-explain/src",
-    "crates/flyball-sim/src",
+    "crates/flyball-scenario/src",
 ];
 const TOP_FILES_MAX: usize = 16;
 

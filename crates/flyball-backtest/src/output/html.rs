@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use flyball_manifest::yaml;
-use flyball_sim::output::text::amount;
+use flyball_scenario::output::text::amount;
 use flyball_text::words::harmless;
 use serde_json::Value;
 

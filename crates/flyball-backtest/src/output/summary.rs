@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use flyball_sim::output::text::amount;
-use flyball_sim::tune::study::sizes::UNSEEN;
+use flyball_advice::study::sizes::UNSEEN;
+use flyball_scenario::output::text::amount;
 use flyball_text::words::harmless;
 
 use super::{NAMED_MAX, overload};

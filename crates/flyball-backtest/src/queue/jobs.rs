@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use flyball_api::metric_kind::jobs::CountedJobs;
-use flyball_sim::scenario::queues::shutdown_seconds;
+use flyball_scenario::scenario::queues::shutdown_seconds;
 use flyball_text::screen::duration::duration_in_words;
 use flyball_text::words::{grouped, harmless};
 use flyball_workloads::draw::{Purpose, draw};
@@ -179,7 +179,7 @@ impl Jobs {
     pub(crate) fn notes(&self) -> Vec<String> {
         let summary = &self.summary;
         let time = match summary.job_seconds {
-            seconds @ ..60.0 => format!("{} s", flyball_sim::output::text::amount(seconds)),
+            seconds @ ..60.0 => format!("{} s", flyball_scenario::output::text::amount(seconds)),
             seconds => duration_in_words(seconds.round() as i64),
         };
         let basis = if self.queue.job_ms.is_some() {
@@ -365,7 +365,7 @@ impl<'r> Record<'r> {
 
 #[cfg(test)]
 mod tests {
-    use flyball_sim::scenario::workers::GivenWorkers;
+    use flyball_scenario::scenario::workers::GivenWorkers;
 
     use super::*;
     use crate::metric::Metric;

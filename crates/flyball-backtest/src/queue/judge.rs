@@ -1,9 +1,9 @@
 //! The parts of a row that differ for a queue: whether its model fits the record, the verdict on a proposal, and what to do without a
 //! counter of finished jobs.
 
-use flyball_sim::engine::figures::usage::{Usage, waits};
-use flyball_sim::engine::world::World;
-use flyball_sim::tune::study::backlog::FixedBacklog;
+use flyball_advice::study::backlog::FixedBacklog;
+use flyball_sim::figures::usage::{Usage, waits};
+use flyball_sim::world::World;
 use flyball_text::command_line::CommandLine;
 
 use super::jobs::Jobs;

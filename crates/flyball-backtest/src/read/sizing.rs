@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use flyball_advice::study::sizes::memory::{MemoryRecord, RECORD_HOURS};
+use flyball_advice::study::sizes::record::{Reading, Record};
+use flyball_advice::study::sizes::spread::SpreadRecord;
+use flyball_advice::study::sizes::start::StartRecord;
 use flyball_client::prometheus::QueryError;
-use flyball_sim::tune::study::sizes::memory::{MemoryRecord, RECORD_HOURS};
-use flyball_sim::tune::study::sizes::record::{Reading, Record};
-use flyball_sim::tune::study::sizes::spread::SpreadRecord;
-use flyball_sim::tune::study::sizes::start::StartRecord;
 
 use super::Reader;
 use super::query::{CPU, CREATED, CpuRate, MEMORY, READY_TIME};

@@ -26,7 +26,7 @@ use flyball_controller::leader::lifecycle::run_replica;
 use flyball_controller::run::Surroundings;
 use flyball_core::release::{Change, Release};
 use flyball_hpa::assist::Way;
-use flyball_sim::engine::world::START;
+use flyball_sim::world::START;
 use flyball_testkit::Dice;
 use prometheus::Registry;
 use rayon::prelude::*;

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use flyball_clock::Clock;
-use flyball_sim::engine::world::START;
+use flyball_sim::world::START;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
 

@@ -4,9 +4,9 @@ use std::collections::VecDeque;
 
 use anyhow::{Result, ensure};
 use flyball_api::time::Time;
-use flyball_sim::engine::world::START;
-use flyball_sim::scenario::Placed;
-use flyball_sim::scenario::read::Document;
+use flyball_scenario::scenario::Placed;
+use flyball_scenario::scenario::read::Document;
+use flyball_sim::world::START;
 use flyball_testkit::Dice;
 use http::Method;
 use serde_json::{Value, json};

@@ -2,8 +2,8 @@
 //! allows.
 
 use anyhow::Result;
-use flyball_sim::scenario::Scenario;
-use flyball_sim::scenario::read::Document;
+use flyball_scenario::scenario::Scenario;
+use flyball_scenario::scenario::read::Document;
 use flyball_testkit::Dice;
 use serde_json::{Value, json};
 

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use flyball_api::InputError;
 use flyball_core::policy::Settings;
 use flyball_manifest::change::owner::copy_owner;
-use flyball_sim::scenario::of_manifests::measured::{MeasuredLoad, Readings};
+use flyball_scenario::scenario::of_manifests::measured::{MeasuredLoad, Readings};
 use flyball_trace::record::DecisionRecord;
 use flyball_trace::step::{Band, Measure, Step};
 use serde_json::{Map, Value, json};

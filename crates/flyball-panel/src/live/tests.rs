@@ -1,8 +1,8 @@
 //! Tests with the decisions of a simulated run, passed on as those of a controller.
 
-use flyball_sim::engine::recording::Recording;
-use flyball_sim::output::report::Report;
-use flyball_sim::scenario::read::Document;
+use flyball_scenario::output::report::Report;
+use flyball_scenario::scenario::read::Document;
+use flyball_sim::recording::Recording;
 use serde_json::json;
 
 use super::*;

@@ -6,7 +6,7 @@ use std::path::Path;
 use axum::body::Body;
 use axum::http::Request;
 use axum::http::header::{HOST, ORIGIN};
-use flyball_sim::scenario::read::Document;
+use flyball_scenario::scenario::read::Document;
 use http_body_util::BodyExt as _;
 use tower::ServiceExt as _;
 

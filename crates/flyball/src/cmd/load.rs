@@ -9,7 +9,7 @@ use clap::ArgGroup;
 use flyball_api::quantity::Quantity;
 use flyball_client::path::segment;
 use flyball_cluster::client::{Cluster, ClusterError};
-use flyball_sim::scenario::scaled::scaled;
+use flyball_scenario::scenario::scaled::scaled;
 use flyball_workloads::load::LOAD;
 use serde_json::{Map, Value, json};
 use thiserror::Error;

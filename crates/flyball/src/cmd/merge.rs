@@ -1,6 +1,6 @@
 //! `flyball merge`: combines the parts of a search or sweep that was split.
 
-use flyball_sim::merge::merge;
+use flyball_advice::merge::merge;
 use serde_json::Value;
 
 use crate::exit::FileError;

@@ -1,5 +1,5 @@
 //! `flyball tune`: finds better settings for the autoscaler of a scenario. The search is in
-//! `flyball_sim::tune`.
+//! `flyball-advice`.
 
 mod comments;
 mod delivery;
@@ -11,21 +11,21 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
 use clap::ValueEnum;
+use flyball_advice::full_search::problem::{Options, Problem};
+use flyball_advice::full_search::{Found, Pain, search};
+use flyball_advice::study::backlog::FixedBacklog;
+use flyball_advice::study::kept::keeps_a_field;
+use flyball_advice::study::queue::QueueSummary;
+use flyball_advice::study::sizes::{ALL_RESOURCES, Sizes, UNSEEN, keeps_a_resource};
+use flyball_advice::study::text::{DetailedVerdict, FirstScreen, use_names_of};
+use flyball_advice::study::verdict::Verdict;
+use flyball_advice::study::{Fields, Goal, SEEDS, Study};
 use flyball_api::gates::{Gate, Gates};
 use flyball_lint::diff::unified_diff;
-use flyball_sim::engine::figures::capacity::Burst;
-use flyball_sim::part::{Part, WHOLE};
-use flyball_sim::scenario::Scenario;
-use flyball_sim::scenario::load_argument::doubts::UnitDoubt;
-use flyball_sim::tune::full_search::problem::{Options, Problem};
-use flyball_sim::tune::full_search::{Found, Pain, search};
-use flyball_sim::tune::study::backlog::FixedBacklog;
-use flyball_sim::tune::study::kept::keeps_a_field;
-use flyball_sim::tune::study::queue::QueueSummary;
-use flyball_sim::tune::study::sizes::{ALL_RESOURCES, Sizes, UNSEEN, keeps_a_resource};
-use flyball_sim::tune::study::text::{DetailedVerdict, FirstScreen, use_names_of};
-use flyball_sim::tune::study::verdict::Verdict;
-use flyball_sim::tune::study::{Fields, Goal, SEEDS, Study};
+use flyball_scenario::part::{Part, WHOLE};
+use flyball_scenario::scenario::Scenario;
+use flyball_scenario::scenario::load_argument::doubts::UnitDoubt;
+use flyball_sim::figures::capacity::Burst;
 use serde_json::Value;
 
 use self::delivery::Delivery;
@@ -540,7 +540,7 @@ fn full_search(
         return Ok(None);
     }
     let problem = problem(args, scenarios, hpa)?;
-    flyball_sim::tune::full_search::problem::note_on_search(&problem)
+    flyball_advice::full_search::problem::note_on_search(&problem)
         .into_iter()
         .for_each(output::to_stderr);
 
@@ -598,10 +598,8 @@ mod tests {
         run(&args(&format!("{line} --point 1 --write"))).unwrap();
 
         let scenario = scenario_file::scenario(&path, &load).unwrap();
-        let figures = flyball_sim::engine::run::run(
-            &scenario.world().unwrap(),
-            &mut flyball_sim::engine::run::Nobody,
-        );
+        let figures =
+            flyball_sim::run::run(&scenario.world().unwrap(), &mut flyball_sim::run::Nobody);
         assert_eq!(figures[0].pod_seconds, cheapest.pod_seconds);
     }
 }

@@ -22,8 +22,8 @@ use flyball_controller::sync::report::{Observer, SyncReport};
 use flyball_controller::telemetry::admin::Readers;
 use flyball_core::release::Release;
 use flyball_panel::Live;
+use flyball_scenario::scenario::Scenario;
 use flyball_sim::Second;
-use flyball_sim::scenario::Scenario;
 use flyball_text::command_line::export_commands;
 use flyball_text::screen::Screen;
 use flyball_trace::record::DecisionRecord;
@@ -238,7 +238,7 @@ async fn print(
         }
 
         let second = Second::try_from((record.at_ms - start_ms) / 1000).unwrap_or(Second::MAX);
-        let time = format!("{}  ", flyball_sim::output::text::clock(second));
+        let time = format!("{}  ", flyball_scenario::output::text::clock(second));
         let line = output::screen().line(&time, &text::line(&record).to_string());
         if let Err(closed) = output::text(&line) {
             return closed;

@@ -2,6 +2,8 @@
 
 use std::io;
 
+use flyball_advice::error::TuneError;
+use flyball_advice::study::StudyError;
 use flyball_apiserver::adapter::AdapterError;
 use flyball_apiserver::metrics_server::MetricsServerError;
 use flyball_apiserver::{ListenError, PlaneError};
@@ -16,12 +18,10 @@ use flyball_controller::leader::lease::UnsafeTimes;
 use flyball_explain::input::bundle::BundleError;
 use flyball_explain::replay::ReplayError;
 use flyball_lint::config::ConfigError;
-use flyball_sim::part::MergeError;
-use flyball_sim::scenario::BuildError;
-use flyball_sim::scenario::load_argument::WishError;
-use flyball_sim::scenario::of_manifests::Missing;
-use flyball_sim::tune::error::TuneError;
-use flyball_sim::tune::study::StudyError;
+use flyball_scenario::part::MergeError;
+use flyball_scenario::scenario::BuildError;
+use flyball_scenario::scenario::load_argument::WishError;
+use flyball_scenario::scenario::of_manifests::Missing;
 
 use super::{Exit, HasExitCode, exit_code};
 

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use flyball_advice::selection::is_selected;
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::resolve::read::{keep_complete, mentions_autoscaler, why_incomplete};
 use flyball_render::Reading;
 use flyball_render::cluster::{Cluster, choose_application, is_autoscaler, title};
 use flyball_render::repository::Repository;
-use flyball_sim::tune::selection::is_selected;
 
 use super::{RenderArgs, may_be_input, notes, read};
 use crate::exit::UsageError;

@@ -3,12 +3,12 @@
 use std::path::Path;
 
 use flyball_hpa::assist::Way;
-use flyball_sim::engine::figures::yardstick::Yardstick;
-use flyball_sim::scenario::Scenario;
-use flyball_sim::scenario::read::Document;
-use flyball_sim::scenario::same_load::{is_note_on_load, share_load};
-use flyball_sim::sweep::Axis;
-use flyball_sim::sweep::variants::Variants;
+use flyball_scenario::scenario::Scenario;
+use flyball_scenario::scenario::read::Document;
+use flyball_scenario::scenario::same_load::{is_note_on_load, share_load};
+use flyball_scenario::sweep::Axis;
+use flyball_scenario::sweep::variants::Variants;
+use flyball_sim::figures::yardstick::Yardstick;
 
 use super::annotations::AnnotationPath;
 use super::load::Loads;

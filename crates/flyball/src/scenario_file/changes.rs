@@ -1,11 +1,11 @@
 //! Applies `--set` to a scenario, and reports the problems that `--set` or `--sweep` cause.
 
+use flyball_advice::study::start::Start;
 use flyball_manifest::Problem;
 use flyball_manifest::keda::SCALED_OBJECT;
-use flyball_sim::engine::figures::cost::PodSize;
-use flyball_sim::scenario::read::Refused;
-use flyball_sim::sweep::{self, Axis};
-use flyball_sim::tune::study::start::Start;
+use flyball_scenario::scenario::read::Refused;
+use flyball_scenario::sweep::{self, Axis};
+use flyball_sim::figures::cost::PodSize;
 
 use super::annotations::{AnnotationPath, Tried};
 use super::{Source, fields, names, units};

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use flyball_manifest::resolve::read::is_scenario;
 use flyball_manifest::{Fault, Problem, Report};
-use flyball_sim::scenario::read::Refused;
+use flyball_scenario::scenario::read::Refused;
 
 use super::files::document;
 use super::load::{LoadArgs, Loads};

@@ -8,12 +8,11 @@ use flyball_explain::input::export::manifests::manifests_of_bundle;
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::resolve::read::{FileOrigin, Manifests, is_scenario};
 use flyball_manifest::resolve::{Entry, Resolved, read as reader};
-use flyball_sim::engine::figures::old_targets::OldTargets;
-use flyball_sim::scenario::Scenario;
-use flyball_sim::scenario::load_argument::Wish;
-use flyball_sim::scenario::of_manifests::Missing;
-use flyball_sim::scenario::read::{Document, Refused};
-use flyball_sim::sweep::variants::Variants;
+use flyball_scenario::scenario::Scenario;
+use flyball_scenario::scenario::load_argument::Wish;
+use flyball_scenario::scenario::of_manifests::Missing;
+use flyball_scenario::scenario::read::{Document, Refused};
+use flyball_scenario::sweep::variants::Variants;
 
 use super::annotations::Tried;
 use super::built_in::{built_in, help_for_missing};
@@ -159,7 +158,7 @@ fn read_files(
             let source = Source {
                 export: loads.finish(&mut document, &[], &wishes)?,
                 sizes_before_set: Vec::new(),
-                old_targets: OldTargets::of(&document),
+                old_targets: document.old_targets(),
                 hpa: hpa
                     .map(|word| names::in_scenario(word, &document))
                     .transpose()?,

@@ -4,17 +4,17 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use flyball_advice::load_facts::LoadFacts;
 use flyball_manifest::objects::Object;
-use flyball_sim::loads::{FORMATS, Meaning, Reading};
-use flyball_sim::scenario::load_argument::arrivals::QueueArgument;
-use flyball_sim::scenario::load_argument::doubts::{LoadDoubts, UnitDoubt};
-use flyball_sim::scenario::load_argument::{self, Wish, WishError, Wishes};
-use flyball_sim::scenario::read::Document;
-use flyball_sim::scenario::recorded::recorded_pods;
-use flyball_sim::scenario::resolution::set_metric_resolution;
-use flyball_sim::scenario::unit::Seconds;
-use flyball_sim::scenario::workers::GivenWorkers;
-use flyball_sim::tune::load_facts::LoadFacts;
+use flyball_scenario::loads::{FORMATS, Meaning, Reading};
+use flyball_scenario::scenario::load_argument::arrivals::QueueArgument;
+use flyball_scenario::scenario::load_argument::doubts::{LoadDoubts, UnitDoubt};
+use flyball_scenario::scenario::load_argument::{self, Wish, WishError, Wishes};
+use flyball_scenario::scenario::read::Document;
+use flyball_scenario::scenario::recorded::recorded_pods;
+use flyball_scenario::scenario::resolution::set_metric_resolution;
+use flyball_scenario::scenario::unit::Seconds;
+use flyball_scenario::scenario::workers::GivenWorkers;
 use serde_json::Value;
 
 use super::JobArgs;

@@ -5,10 +5,10 @@ use std::path::Path;
 use flyball_api::metric_kind::kind::MetricKind;
 use flyball_manifest::keda;
 use flyball_manifest::objects::Object;
-use flyball_sim::scenario::load_argument::Wish;
-use flyball_sim::scenario::of_manifests::problems::MADE;
-use flyball_sim::scenario::of_manifests::{self, Made, Missing};
-use flyball_sim::scenario::read::Document;
+use flyball_scenario::scenario::load_argument::Wish;
+use flyball_scenario::scenario::of_manifests::problems::MADE;
+use flyball_scenario::scenario::of_manifests::{self, Made, Missing};
+use flyball_scenario::scenario::read::Document;
 use flyball_text::command_line::CommandLine;
 
 use super::load::Loads;

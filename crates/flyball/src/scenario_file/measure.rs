@@ -1,11 +1,11 @@
 //! The flags that say what overload is and what pods cost.
 
+use flyball_advice::study::score::OVERLOAD_WEIGHT;
 use flyball_api::simulation::values::parse_wait;
-use flyball_sim::engine::figures::capacity::Given;
-use flyball_sim::engine::figures::cost::UnitPrices;
-use flyball_sim::engine::figures::yardstick::Yardstick;
-use flyball_sim::scenario::measured_cpu::MeasuredCpu;
-use flyball_sim::tune::study::score::OVERLOAD_WEIGHT;
+use flyball_scenario::scenario::measured_cpu::MeasuredCpu;
+use flyball_sim::figures::capacity::Given;
+use flyball_sim::figures::cost::UnitPrices;
+use flyball_sim::figures::yardstick::Yardstick;
 
 /// What a pod can serve, and its price.
 #[derive(Clone, Debug, Default, clap::Args)]

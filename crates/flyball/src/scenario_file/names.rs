@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use flyball_advice::selection::is_selected;
 use flyball_api::keda::HPA_PREFIX;
 use flyball_manifest::keda::SCALED_OBJECT;
 use flyball_manifest::objects::Object;
 use flyball_manifest::resolve::{Resolved, Scaler};
 use flyball_render::cluster::is_autoscaler;
-use flyball_sim::scenario::read::Document;
-use flyball_sim::tune::selection::is_selected;
+use flyball_scenario::scenario::read::Document;
 use serde_json::Value;
 
 use super::Source;

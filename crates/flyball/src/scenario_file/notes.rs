@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use flyball_sim::scenario::read::Refused;
+use flyball_scenario::scenario::read::Refused;
 
 use crate::{manifest_files, output};
 

@@ -1,7 +1,7 @@
 //! The flags that describe the jobs of a queue.
 
 use flyball_api::simulation::values::{parse_job_time, parse_jobs_per_pod};
-use flyball_sim::scenario::workers::GivenWorkers;
+use flyball_scenario::scenario::workers::GivenWorkers;
 use flyball_workloads::load::jobs::JobVariation;
 
 /// The time of a job, and how the pods work on the jobs.

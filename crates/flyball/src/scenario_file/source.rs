@@ -2,19 +2,19 @@
 
 use std::path::PathBuf;
 
+use flyball_advice::error::TuneError;
+use flyball_advice::load_facts::LoadFacts;
 use flyball_explain::evidence::period::unused::UnusedPeriods;
 use flyball_manifest::Problem;
 use flyball_manifest::objects::Object;
-use flyball_sim::engine::figures::cost::PodSize;
-use flyball_sim::engine::figures::old_targets::OldTargets;
-use flyball_sim::scenario::Scenario;
-use flyball_sim::scenario::assumptions::Assumption;
-use flyball_sim::scenario::load_argument::Wish;
-use flyball_sim::scenario::of_manifests::problems::placed;
-use flyball_sim::scenario::read::{Document, Refused};
-use flyball_sim::sweep::variants::Variants;
-use flyball_sim::tune::error::TuneError;
-use flyball_sim::tune::load_facts::LoadFacts;
+use flyball_scenario::scenario::Scenario;
+use flyball_scenario::scenario::assumptions::Assumption;
+use flyball_scenario::scenario::load_argument::Wish;
+use flyball_scenario::scenario::of_manifests::problems::placed;
+use flyball_scenario::scenario::read::{Document, Refused};
+use flyball_scenario::sweep::variants::Variants;
+use flyball_sim::figures::cost::PodSize;
+use flyball_sim::figures::old_targets::OldTargets;
 use serde_json::Value;
 
 use super::annotations::{self, Tried};
@@ -79,7 +79,7 @@ impl Source {
         let export = loads.finish(&mut document, simulated, &wishes)?;
 
         let source = Self {
-            old_targets: OldTargets::of(&document),
+            old_targets: document.old_targets(),
             document,
             origin: Origin::Manifests(objects),
             export,

@@ -1,7 +1,7 @@
 //! Lets `--set` and `--sweep` take `10m` or `5%` for a field that stores a plain number.
 
 use flyball_manifest::Problem;
-use flyball_sim::scenario::unit::Seconds;
+use flyball_scenario::scenario::unit::Seconds;
 use serde_json::{Number, Value};
 
 /// What the number in a field means.

@@ -16,7 +16,7 @@ use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
 use flyball_api::{duration, time};
 use flyball_controller::sync::report::SyncReport;
 use flyball_core::condition::ConditionKind;
-use flyball_sim::engine::world::START;
+use flyball_sim::world::START;
 use serde_json::{Value, json};
 
 use super::Report;

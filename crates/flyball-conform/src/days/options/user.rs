@@ -2,7 +2,7 @@
 
 use flyball_api::options::PREFIX;
 use flyball_api::time;
-use flyball_sim::engine::world::START;
+use flyball_sim::world::START;
 use flyball_testkit::Dice;
 use serde_json::{Value, json};
 

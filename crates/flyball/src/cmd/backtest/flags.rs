@@ -4,15 +4,15 @@ use std::env;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use flyball_advice::study::sizes::ALL_RESOURCES;
 use flyball_api::time::Time;
 use flyball_backtest::Options;
 use flyball_backtest::queue::GivenJobs;
 use flyball_backtest::read::jobs::Counter;
 use flyball_clock::Clock;
 use flyball_core::time::Instant;
-use flyball_sim::scenario::measured_cpu::MeasuredCpu;
-use flyball_sim::scenario::unit::{SECONDS_MAX, Seconds};
-use flyball_sim::tune::study::sizes::ALL_RESOURCES;
+use flyball_scenario::scenario::measured_cpu::MeasuredCpu;
+use flyball_scenario::scenario::unit::{SECONDS_MAX, Seconds};
 
 use crate::connection::ClusterArgs;
 use crate::exit::UsageError;

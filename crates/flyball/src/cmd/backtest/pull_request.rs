@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use flyball_advice::study::sizes::UNSEEN;
 use flyball_backtest::Report;
 use flyball_backtest::advised::Advised;
 use flyball_render::repository::place::{Placed, PlacedField};
-use flyball_sim::output::text::amount;
-use flyball_sim::tune::study::sizes::UNSEEN;
+use flyball_scenario::output::text::amount;
 use serde_json::Value;
 
 use crate::output::harmless;

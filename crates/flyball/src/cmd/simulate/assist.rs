@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use flyball_api::options::SYNC_PERIOD;
-use flyball_sim::engine::timing::{TIMINGS, needs_timings};
-use flyball_sim::engine::world::World;
-use flyball_sim::output::report::Report;
-use flyball_sim::scenario::Scenario;
+use flyball_scenario::output::report::Report;
+use flyball_scenario::scenario::Scenario;
+use flyball_sim::timing::{TIMINGS, needs_timings};
+use flyball_sim::world::World;
 
 use crate::output;
 

@@ -3,6 +3,8 @@
 
 use std::path::{Path, PathBuf};
 
+use flyball_advice::selection::is_manifest_of;
+use flyball_advice::study::Fields;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_lint::fix::difference;
 use flyball_lint::fix::valid::new_problem;
@@ -11,9 +13,7 @@ use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::Object;
 use flyball_manifest::{Node, Report};
 use flyball_render::repository::place::Wanted;
-use flyball_sim::scenario::read::Refused;
-use flyball_sim::tune::selection::is_manifest_of;
-use flyball_sim::tune::study::Fields;
+use flyball_scenario::scenario::read::Refused;
 use serde_json::Value;
 
 use super::Changes;

@@ -1,11 +1,11 @@
 //! Sizes the workload of `flyball tune`, and puts new requests into its manifest.
 
+use flyball_advice::study::sizes::Sizes;
+use flyball_advice::study::sizes::service::Service;
+use flyball_advice::study::verdict::Verdict;
+use flyball_advice::study::{Fields, Study};
 use flyball_manifest::change::Change;
 use flyball_manifest::objects::Object;
-use flyball_sim::tune::study::sizes::Sizes;
-use flyball_sim::tune::study::sizes::service::Service;
-use flyball_sim::tune::study::verdict::Verdict;
-use flyball_sim::tune::study::{Fields, Study};
 
 use super::Changes;
 use super::delivery::{Delivery, in_files, needs_command, workload_of};

@@ -6,7 +6,7 @@ use anyhow::Result;
 use flyball_api::autoscaling::TWIN;
 use flyball_clock::Clock;
 use flyball_core::release::{Change, Release};
-use flyball_sim::engine::world::START;
+use flyball_sim::world::START;
 use flyball_testkit::Dice;
 use serde_json::{Value, json};
 

@@ -10,7 +10,7 @@ use std::time::Duration;
 use anyhow::Result;
 use flyball_clock::Clock;
 use flyball_core::release::Change;
-use flyball_sim::engine::world::START;
+use flyball_sim::world::START;
 use flyball_testkit::Dice;
 use serde_json::{Value, json};
 

@@ -1,0 +1,3 @@
+//! Tests of the simulator and its advice, through public functions.
+
+mod answers;

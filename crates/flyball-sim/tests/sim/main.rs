@@ -1,4 +1,0 @@
-//! Tests of the simulator through its public functions.
-
-mod answers;
-mod scenarios;
