@@ -1,9 +1,9 @@
 //! Finds metrics that call for more pods than `maxReplicas` allows.
 
-use flyball_core::metric::{Aim, Metric};
 use flyball_sim::demand::Demand;
 use flyball_sim::figures;
-use flyball_sim::number::{float, integer, integer32};
+use flyball_sim::number::integer;
+use flyball_sim::recommendations::recommendation;
 use flyball_sim::world::World;
 
 /// A metric that calls for more pods than allowed.
@@ -19,29 +19,6 @@ pub(super) struct Ceiling {
     pub(super) wanted: i32,
     /// The target for one pod, in thousandths, with which `maxReplicas` is enough.
     pub(super) fitting: i64,
-}
-
-/// The ratio to the target if so many `pods` share a `load`, and the replicas for it. Both are rounded as in a sync.
-pub(super) fn recommendation(
-    metric: &Metric,
-    demand: &Demand<'_>,
-    load: f64,
-    pods: i32,
-) -> (f64, i32) {
-    let pods = f64::from(pods);
-
-    let (ratio, replicas) = if let Aim::Utilization(target) = metric.aim() {
-        let percent = (load * 100.0 / (float(demand.whole) * pods)).floor();
-        let ratio = percent / f64::from(target);
-        (ratio, ratio * pods)
-    } else {
-        let replicas = load / demand.limit(1);
-        (replicas / pods, replicas)
-    };
-    (
-        ratio,
-        integer32(replicas.ceil().min(f64::from(i32::MAX / 8))),
-    )
 }
 
 impl Ceiling {

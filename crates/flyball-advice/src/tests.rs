@@ -7,7 +7,6 @@ use flyball_manifest::Node;
 use flyball_scenario::part::{Part, WHOLE};
 use flyball_scenario::scenario::Scenario;
 use flyball_scenario::scenario::read::Document;
-use flyball_sim::run::Nobody;
 use serde_json::{Value, json};
 
 use super::full_search::score::Score;
@@ -127,7 +126,7 @@ fn the_changed_file_has_the_printed_results() {
                 }
                 .world()
                 .unwrap();
-                flyball_sim::run::run(&world, &mut Nobody).remove(0)
+                flyball_sim::run::results(&world).remove(0)
             });
             let mut days: Vec<_> = days.collect();
             if point

@@ -2,7 +2,7 @@
 
 use flyball_api::autoscaling::v2::HpaScalingRules;
 use flyball_api::time;
-use flyball_scenario::scenario::fit::is_near;
+use flyball_sim::recorded_pods::is_near;
 use flyball_sim::world::World;
 
 use crate::fit::{Comparison, RECORDED_MIN};

@@ -1,6 +1,6 @@
 //! Compares replayed replica counts with recorded ones. It runs no simulation.
 
-use flyball_scenario::scenario::fit::is_near;
+use flyball_sim::recorded_pods::is_near;
 use serde::{Deserialize, Serialize};
 
 use crate::past::Past;

@@ -11,7 +11,7 @@ use flyball_api::InputError;
 use flyball_sim::figures::Figures;
 use flyball_sim::figures::mean::mean_figures;
 use flyball_sim::number::{integer, integer32};
-use flyball_sim::run::{Nobody, run};
+use flyball_sim::run;
 use flyball_sim::timing::is_period;
 use flyball_sim::world::World;
 use rayon::prelude::*;
@@ -232,7 +232,7 @@ impl<'d> Sweep<'d> {
             figures: if self.compares_periods() {
                 mean_figures(world)
             } else {
-                run(world, &mut Nobody)
+                run::results(world)
             },
         })
     }

@@ -8,6 +8,7 @@ pub mod mean;
 pub mod measured_cpu;
 pub mod old_targets;
 pub mod overload;
+pub mod request_usage;
 pub mod usage;
 pub mod utilization;
 pub mod waits;
@@ -283,6 +284,6 @@ impl<'w> Meter<'w> {
 
 /// The larger of two numbers. It compiles to one instruction; `f64::max` needs six, because it also
 /// handles NaN.
-pub const fn larger(one: f64, other: f64) -> f64 {
+pub(crate) const fn larger(one: f64, other: f64) -> f64 {
     if one > other { one } else { other }
 }

@@ -16,10 +16,14 @@ use serde_json::{Value, json};
 
 use self::single_jobs::SingleJobs;
 use crate::Second;
+use crate::number::{self, units};
 use crate::world::{Autoscaler, Workload, World};
 
 /// The grace period of a pod that sets none, in seconds.
 const USUAL_GRACE: i64 = 30;
+
+/// The seed of the jobs that are added for twice the load.
+const ADDED_SEED: u64 = 0x2000_0000;
 
 /// A queue of an autoscaler's target that one of its metrics reads.
 #[derive(Clone, Copy, Debug)]
@@ -125,6 +129,33 @@ pub fn tabulate(load: &mut Load, end: Second, seed: u64) {
         let drawn = |second| i64::try_from(queue.drawn(second, seed)).ok();
         queue.table = (0..=i64::from(end)).map(drawn).collect();
     }
+}
+
+/// The pods that keep up with the arrivals of each minute, or of the time of a job if that is longer.
+pub fn needed_pods(world: &World, at: usize) -> Vec<f64> {
+    let Some(queue) = ReadQueue::all(world, at).into_iter().next() else {
+        return Vec::new();
+    };
+    let length = number::second(queue.jobs.job_ms / 1000).max(60);
+
+    let needed = |from: Second| {
+        let time = from..(from + length).min(world.end + 1);
+        let jobs = units(time.map(|second| queue.arrivals(second)).sum());
+        jobs / f64::from(length) / units(queue.jobs.serves.max(1))
+    };
+    (0..world.end)
+        .step_by(number::index(length))
+        .map(needed)
+        .collect()
+}
+
+/// Adds as many jobs again up to second `end`, which arrive independently of the queue's own.
+pub fn double_arrivals(queue: &mut JobQueue, end: Second) {
+    let both = |second| {
+        let jobs = queue.arrivals(second, 0) + queue.drawn(second, ADDED_SEED);
+        i64::try_from(jobs).unwrap_or(i64::MAX)
+    };
+    queue.table = Some((0..=i64::from(end)).map(both).collect());
 }
 
 impl World {

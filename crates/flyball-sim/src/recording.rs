@@ -54,19 +54,20 @@ impl Recording {
     /// Runs a world and records everything.
     pub fn of(world: &World) -> Self {
         let mut syncs = vec![Vec::new(); world.autoscalers.len()];
-        let rest =
-            Self::without_syncs(world, |autoscaler, decided| syncs[autoscaler].push(decided));
+        let rest = Self::without_syncs(world, &mut |autoscaler, decided| {
+            syncs[autoscaler].push(decided);
+        });
         Self { syncs, ..rest }
     }
 
     /// Runs a world, and passes each sync to `synced` with the index of its autoscaler, instead of
     /// keeping it.
-    pub fn without_syncs(world: &World, mut synced: impl FnMut(usize, Decided)) -> Self {
+    pub fn without_syncs(world: &World, synced: &mut dyn FnMut(usize, Decided)) -> Self {
         let mut notes = Notes {
             world,
             pods: vec![Vec::new(); world.workloads.len()],
             carried: vec![None; world.workloads.len()],
-            synced: &mut synced,
+            synced,
         };
         Self {
             figures: run(world, &mut notes),

@@ -120,6 +120,11 @@ pub fn run<W: Watcher>(world: &World, watcher: &mut W) -> Vec<Figures> {
         .collect()
 }
 
+/// The same without a watcher. Other crates call this, because they would compile [`run`] themselves, and not for speed.
+pub fn results(world: &World) -> Vec<Figures> {
+    run(world, &mut Nobody)
+}
+
 /// Runs a world to its end, but skips the syncs that can't change anything. That leaves no results, because they need every sync.
 pub fn run_without_quiet_syncs<W: Watcher>(world: &World, watcher: &mut W) {
     let mut run = Run::new(world, watcher);

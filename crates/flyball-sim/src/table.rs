@@ -4,11 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use flyball_workloads::draw::{GOLDEN_GAMMA, SplitMix};
-use flyball_workloads::load::curve::{MILLI, Nano};
+use flyball_workloads::load::curve::{Curve, MILLI, Nano};
+use flyball_workloads::load::{self, Load};
 use serde_json::{Map, Value};
 
 use crate::Second;
 use crate::number::{self, float, integer};
+use crate::world::instant;
 
 /// Values in thousandths for each second of a scenario, and for some time before it, because
 /// samples look back.
@@ -55,10 +57,10 @@ impl Table {
         pairs.any(|pair| pair[0].total_cmp(&pair[1]).is_ne())
     }
 
-    /// A copy in which each value is replaced, and rounded to an integer.
+    /// A copy in which each value is so many times as high, and rounded to an integer.
     #[must_use]
-    pub fn map(&self, change: impl Fn(f64) -> f64) -> Self {
-        let changed = |value: &f64| change(*value).round().min(float(WHOLE_MAX));
+    pub fn times(&self, factor: f64) -> Self {
+        let changed = |value: &f64| (factor * value).round().min(float(WHOLE_MAX));
         Self::of_values(self.from, self.values.iter().map(changed).collect())
     }
 
@@ -170,6 +172,78 @@ pub struct Loads {
 }
 
 impl Loads {
+    /// The tables of a load, from `past` seconds before the start up to `end`.
+    pub fn of(load: &Load, past: Second, end: Second) -> Self {
+        let table = |curve: &Curve| {
+            Arc::new(Table::of(
+                |second| load.value(curve, instant(second).0),
+                -past,
+                end,
+            ))
+        };
+        let tables = |curves: &BTreeMap<String, Curve>| {
+            curves
+                .iter()
+                .map(|(name, curve)| (name.clone(), table(curve)))
+                .collect()
+        };
+        let all_series = |metrics: &BTreeMap<String, Vec<load::Series>>| {
+            let series = |one: &load::Series| Series {
+                labels: one.labels.clone(),
+                table: table(&one.curve),
+            };
+            metrics
+                .iter()
+                .map(|(name, list)| (name.clone(), list.iter().map(series).collect()))
+                .collect()
+        };
+
+        Self {
+            resources: tables(&load.resources),
+            each: tables(&load.each),
+            idle: load
+                .idle
+                .iter()
+                .map(|(name, idle)| (name.clone(), i64::try_from(idle / MILLI).unwrap_or(0)))
+                .collect(),
+            pods: all_series(&load.pods),
+            objects: load
+                .objects
+                .iter()
+                .map(|(object, metrics)| (object.clone(), all_series(metrics)))
+                .collect(),
+            external: all_series(&load.external),
+        }
+    }
+
+    /// For each load, the highest total in each `step` seconds.
+    pub fn peaks(&self, end: Second, step: Second) -> BTreeMap<String, Vec<i64>> {
+        let resources = self
+            .resources
+            .iter()
+            .map(|(name, table)| (name, vec![table]));
+        let metrics = self
+            .pods
+            .iter()
+            .chain(&self.external)
+            .map(|(name, series)| (name, series.iter().map(|one| &one.table).collect()));
+
+        let sum = |tables: &[&Arc<Table>], at| tables.iter().map(|table| table.at(at)).sum::<i64>();
+        let most =
+            |tables: &[_], at: Second| (at..at + step).map(|at| sum(tables, at)).max().unwrap_or(0);
+        let series = |tables: Vec<_>| {
+            (0..=end)
+                .step_by(number::index(step))
+                .map(|at| most(&tables, at))
+                .collect()
+        };
+
+        resources
+            .chain(metrics)
+            .map(|(name, tables)| (name.clone(), series(tables)))
+            .collect()
+    }
+
     /// All tables.
     pub fn tables(&self) -> impl Iterator<Item = &Table> {
         let metrics = self.pods.values().chain(self.external.values());

@@ -214,7 +214,7 @@ impl World {
         let mut copy = self.clone();
         for workload in &mut copy.workloads {
             let loads = &mut Arc::make_mut(workload).loads;
-            loads.change(|table| table.map(|load| factor * load));
+            loads.change(|table| table.times(factor));
         }
         copy
     }

@@ -7,7 +7,7 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_scenario::scenario::Scenario;
 use flyball_sim::figures::Figures;
 use flyball_sim::figures::mean::mean_figures;
-use flyball_sim::run::{Nobody, run};
+use flyball_sim::run;
 use flyball_sim::world::World;
 
 use super::problem::Options;
@@ -78,7 +78,7 @@ impl Days {
             let mut all = if self.compares_periods {
                 mean_figures(world)
             } else {
-                run(world, &mut Nobody)
+                run::results(world)
             };
             all.swap_remove(*at)
         });

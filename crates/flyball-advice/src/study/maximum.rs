@@ -6,18 +6,19 @@
 mod outcome;
 mod sufficient;
 
+use std::collections::BTreeMap;
+
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::metric_kind::kind::MetricKind;
 use flyball_api::metric_kind::names_time;
 use flyball_core::metric::Aim;
-use flyball_core::ratio::Band;
-use flyball_sim::demand::Demand;
 use flyball_sim::figures;
 use flyball_sim::figures::usage::Usage;
+use flyball_sim::recommendations::{Recommended, count_at_maximum};
 
 use super::trials::Trials;
 use super::{Fields, MAXIMUM, Study, Tested};
-use crate::ceiling::{Ceiling, recommendation};
+use crate::ceiling::Ceiling;
 
 pub(super) use outcome::MaximumOutcome;
 
@@ -32,13 +33,6 @@ const SPIKE_FACTOR: f64 = 1.2;
 
 /// New pods add their idle usage, which can call for yet more. If so many rounds don't end that, more pods don't help.
 const ROUNDS_MAX: usize = 3;
-
-/// A replica count, and the index of the metric that recommends it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Recommended {
-    pub replicas: i32,
-    metric: usize,
-}
 
 impl Study {
     /// Today's settings with the maximum that they need. The search for the other fields begins there.
@@ -135,60 +129,31 @@ impl Study {
         trials: &Trials,
         hpa: &HorizontalPodAutoscaler,
     ) -> Option<Recommended> {
-        let mut limited = self.recommendations_at_maximum(trials, hpa);
-        let seconds = limited.len();
-        limited.retain(|it| it.replicas > hpa.spec.max_replicas);
-        if limited.len() * OFTEN < seconds {
+        let metrics = 0..self.kinds.len();
+        let is_known = |index: &usize| !self.goal.is_unknown(&format!("spec.metrics[{index}]"));
+        let metrics: Vec<_> = metrics
+            .filter(|index| is_known(index) && self.falls_with_more_pods(*index))
+            .collect();
+
+        let mut limited = BTreeMap::new();
+        for (world, at) in trials.given_worlds(hpa) {
+            count_at_maximum(&world, at, &metrics, &mut limited);
+        }
+        let seconds: usize = limited.values().sum();
+        limited.retain(|it, _| it.replicas > hpa.spec.max_replicas);
+        let limited_seconds: usize = limited.values().sum();
+        if limited_seconds * OFTEN < seconds {
             return None;
         }
 
-        limited.sort_unstable_by(|one, other| other.cmp(one));
-        let usual = limited.get(limited.len() / SPIKE_RARITY)?.replicas;
+        let mut as_high = 0;
+        let (usual, _) = limited.iter().rev().find(|(_, seconds)| {
+            as_high += **seconds;
+            as_high > limited_seconds / SPIKE_RARITY
+        })?;
         let is_no_spike =
-            |it: &Recommended| f64::from(it.replicas) <= SPIKE_FACTOR * f64::from(usual);
-        limited.into_iter().find(is_no_spike)
-    }
-
-    /// For each second of the given load, the replicas that an autoscaler at its maximum would scale up to.
-    fn recommendations_at_maximum(
-        &self,
-        trials: &Trials,
-        hpa: &HorizontalPodAutoscaler,
-    ) -> Vec<Recommended> {
-        let maximum = hpa.spec.max_replicas;
-        let mut all = Vec::new();
-
-        for (world, at) in trials.given_worlds(hpa) {
-            let autoscaler = &world.autoscalers[at];
-            let band = Band::of(&autoscaler.policy);
-            let first = all.len();
-            all.extend((0..=world.end).map(|_| Recommended {
-                replicas: maximum,
-                metric: 0,
-            }));
-
-            for (index, demand) in Demand::all(autoscaler, &world.workloads[autoscaler.target]) {
-                let metric = &autoscaler.policy.metrics[index];
-                let is_unknown = self.goal.is_unknown(&format!("spec.metrics[{index}]"));
-                let is_within_target = demand.most(maximum.into()) <= demand.limit(maximum.into());
-                if is_unknown || is_within_target || !self.falls_with_more_pods(index) {
-                    continue;
-                }
-
-                let loads = demand.between(None, maximum, 0, world.end + 1);
-                for (highest, load) in all[first..].iter_mut().zip(&*loads) {
-                    let (ratio, replicas) = recommendation(metric, &demand, *load, maximum);
-                    if !band.contains(ratio) {
-                        *highest = Recommended {
-                            replicas,
-                            metric: index,
-                        }
-                        .max(*highest);
-                    }
-                }
-            }
-        }
-        all
+            |it: &Recommended| f64::from(it.replicas) <= SPIKE_FACTOR * f64::from(usual.replicas);
+        limited.keys().rev().copied().find(is_no_spike)
     }
 
     /// Whether twice as many pods have half the value of the metric with this index.

@@ -18,7 +18,8 @@ use flyball_api::metric_kind::kind::MetricKind;
 use flyball_sim::Second;
 use flyball_sim::figures::usage::Usage;
 use flyball_sim::figures::waits::USUAL_WAIT;
-use flyball_sim::number::{float, units};
+use flyball_sim::number::float;
+use flyball_sim::queue::needed_pods;
 use flyball_sim::queue::{ReadQueue, tabulate};
 use flyball_sim::world::World;
 use flyball_text::words::harmless;
@@ -96,7 +97,10 @@ impl QueueStudy {
         let queue = *ReadQueue::all(world, *at).first()?;
 
         let seconds = worlds.iter().map(|(it, _)| i64::from(it.end) + 1).sum();
-        let needs: Vec<_> = worlds.iter().flat_map(needed_pods).collect();
+        let needs: Vec<_> = worlds
+            .iter()
+            .flat_map(|(world, at)| needed_pods(world, *at))
+            .collect();
         let origins = Origins::of(&queue, &world.workloads[autoscaler.target], &goal.manifest);
         let obstacle = obstacle(&queue, &goal.manifest);
 
@@ -151,24 +155,6 @@ impl QueueStudy {
 fn obstacle(queue: &ReadQueue<'_>, manifest: &Value) -> Option<QueueObstacle> {
     let obstacle = MetricKind::unlike_a_queue(&queue.metric_spec(), manifest)?;
     (obstacle.is_certain() || queue.jobs.counts_running.is_none()).then_some(obstacle)
-}
-
-/// The pods that keep up with the arrivals of each minute, or of the time of a job if that is longer.
-fn needed_pods((world, at): &(World, usize)) -> Vec<f64> {
-    let Some(queue) = ReadQueue::all(world, *at).into_iter().next() else {
-        return Vec::new();
-    };
-    let length = flyball_sim::number::second(queue.jobs.job_ms / 1000).max(60);
-
-    let needed = |from: Second| {
-        let time = from..(from + length).min(world.end + 1);
-        let jobs = units(time.map(|second| queue.arrivals(second)).sum());
-        jobs / f64::from(length) / units(queue.jobs.serves.max(1))
-    };
-    (0..world.end)
-        .step_by(flyball_sim::number::index(length))
-        .map(needed)
-        .collect()
 }
 
 fn redrawn(worlds: &[(World, usize)], seconds: i64) -> impl Iterator<Item = (World, usize)> {

@@ -7,7 +7,6 @@ mod sync;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::sync::Arc;
 
 use flyball_core::final_reason::FinalReason;
 use flyball_core::metric::{Metric, Source};
@@ -20,10 +19,9 @@ use flyball_sim::figures::usage::Usage;
 use flyball_sim::figures::usage::mean::mean_usage;
 use flyball_sim::figures::utilization::Utilization;
 use flyball_sim::figures::yardstick::Yardstick;
-use flyball_sim::number::{float, index};
+use flyball_sim::number::float;
 use flyball_sim::recording::Recording;
 use flyball_sim::run::{Pods, Replay};
-use flyball_sim::table::Table;
 use flyball_sim::timing::has_means;
 use flyball_sim::world::{Workload, World};
 use serde::Serialize;
@@ -192,7 +190,7 @@ impl Report {
     /// capacity.
     fn run_with(world: &World, capacities: &[Capacity]) -> (Self, Vec<Usage>) {
         let mut syncs = vec![Syncs::default(); world.autoscalers.len()];
-        let recording = Recording::without_syncs(world, |autoscaler, decided| {
+        let recording = Recording::without_syncs(world, &mut |autoscaler, decided| {
             syncs[autoscaler].push(&decided, &world.autoscalers[autoscaler]);
         });
         Self::with_syncs(world, &recording, syncs, capacities)
@@ -270,7 +268,7 @@ impl WorkloadReport {
 
         Self {
             name: workload.name.to_string(),
-            demand_milli: demand(workload, end, step),
+            demand_milli: workload.loads.peaks(end, step),
             pods: spans.collect(),
             request_milli,
         }
@@ -324,34 +322,6 @@ fn autoscaler(
         band_percent: utilization.target_percent.and_then(edges),
         syncs: syncs.reports,
     }
-}
-
-fn demand(workload: &Workload, end: Second, step: Second) -> BTreeMap<String, Vec<i64>> {
-    let loads = &workload.loads;
-    let resources = loads
-        .resources
-        .iter()
-        .map(|(name, table)| (name, vec![table]));
-    let metrics = loads
-        .pods
-        .iter()
-        .chain(&loads.external)
-        .map(|(name, series)| (name, series.iter().map(|one| &one.table).collect()));
-
-    let sum = |tables: &[&Arc<Table>], at| tables.iter().map(|table| table.at(at)).sum::<i64>();
-    let most =
-        |tables: &[_], at: Second| (at..at + step).map(|at| sum(tables, at)).max().unwrap_or(0);
-    let series = |tables: Vec<_>| {
-        (0..=end)
-            .step_by(index(step))
-            .map(|at| most(&tables, at))
-            .collect()
-    };
-
-    resources
-        .chain(metrics)
-        .map(|(name, tables)| (name.clone(), series(tables)))
-        .collect()
 }
 
 fn load(metric: &Metric) -> Option<String> {

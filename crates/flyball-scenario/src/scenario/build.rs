@@ -19,11 +19,10 @@ use flyball_sim::figures::old_targets::OldTargets;
 use flyball_sim::number::second;
 use flyball_sim::queue::tabulate;
 use flyball_sim::setup::Setup;
-use flyball_sim::table::{Loads, Series, Table};
+use flyball_sim::table::Loads;
 use flyball_sim::timing::Timing;
-use flyball_sim::world::{Autoscaler, Container, Workload, World, instant};
-use flyball_workloads::load::curve::{Curve, MILLI};
-use flyball_workloads::load::{self, Load, LoadError};
+use flyball_sim::world::{Autoscaler, Container, Workload, World};
+use flyball_workloads::load::LoadError;
 use flyball_workloads::pod_life::pace::Pace;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -388,50 +387,7 @@ fn workload(
                 tabulate(&mut load, end, seed);
                 Arc::new(load)
             }),
-        loads: load.map_or_default(|load| loads(&load, second(scrape.past_seconds()), end)),
+        loads: load.map_or_default(|load| Loads::of(&load, second(scrape.past_seconds()), end)),
         scrape,
     })
-}
-
-fn loads(load: &Load, past: Second, end: Second) -> Loads {
-    let table = |curve: &Curve| {
-        Arc::new(Table::of(
-            |second| load.value(curve, instant(second).0),
-            -past,
-            end,
-        ))
-    };
-    let tables = |curves: &BTreeMap<String, Curve>| {
-        curves
-            .iter()
-            .map(|(name, curve)| (name.clone(), table(curve)))
-            .collect()
-    };
-    let all_series = |metrics: &BTreeMap<String, Vec<load::Series>>| {
-        let series = |one: &load::Series| Series {
-            labels: one.labels.clone(),
-            table: table(&one.curve),
-        };
-        metrics
-            .iter()
-            .map(|(name, list)| (name.clone(), list.iter().map(series).collect()))
-            .collect()
-    };
-
-    Loads {
-        resources: tables(&load.resources),
-        each: tables(&load.each),
-        idle: load
-            .idle
-            .iter()
-            .map(|(name, idle)| (name.clone(), i64::try_from(idle / MILLI).unwrap_or(0)))
-            .collect(),
-        pods: all_series(&load.pods),
-        objects: load
-            .objects
-            .iter()
-            .map(|(object, metrics)| (object.clone(), all_series(metrics)))
-            .collect(),
-        external: all_series(&load.external),
-    }
 }

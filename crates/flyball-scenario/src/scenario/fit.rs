@@ -4,22 +4,15 @@ use std::fmt;
 
 use flyball_sim::demand::Demand;
 use flyball_sim::number::{float, integer};
-use flyball_sim::recorded_pods::{RecordedPods, value_at};
+use flyball_sim::recorded_pods::{Agreement, RecordedPods};
 use flyball_sim::run::Replay;
 use flyball_sim::world::World;
-
-use super::scaled::thousandths;
 
 /// A recording contradicts a simulation whose replicas are near its own for a smaller percentage of the time,
 const NEAR_MIN: f64 = 50.0;
 
 /// or whose pod-hours differ by a larger percentage. Most real load tests miss the stricter limits of a backtest.
 const POD_HOURS_MAX: i64 = 25;
-
-/// Whether a replica count is within one pod or 10% of the recorded one.
-pub fn is_near(replicas: f64, recorded: f64) -> bool {
-    (replicas - recorded).abs() <= (recorded / 10.0).max(1.0)
-}
 
 /// A simulation next to its recording.
 #[derive(Clone, Copy, Debug)]
@@ -35,28 +28,19 @@ pub struct RecordingFit {
 impl RecordingFit {
     /// The fit of the first autoscaler of a world; `None` if the replicas can't be compared.
     pub fn of(pods: &RecordedPods, world: &World) -> Option<Self> {
-        let recorded = pods.replicas.as_ref()?;
-        let last_ms = recorded.last()?.at_ms;
+        let recorded = pods.replicas.as_ref().filter(|it| !it.is_empty())?;
         let autoscaler = world.autoscalers.first()?;
 
         let replay = Replay::of(world, 0, &[]);
         let sizes = replay.sizes();
 
-        let mut seconds = 0;
-        let mut near = 0;
-        let mut simulated_sum = 0.0;
-        let mut recorded_sum = 0.0;
-        let mut recorded_peak = 0.0;
-        for second in (0..=world.end).take_while(|at| i64::from(*at) * 1000 <= last_ms) {
-            let simulated = f64::from(sizes[sizes.partition_point(|(at, _)| *at <= second) - 1].1);
-            let real = thousandths(value_at(recorded, i64::from(second) * 1000)) / 1000.0;
-
-            seconds += 1;
-            near += i64::from(is_near(simulated, real));
-            simulated_sum += simulated;
-            recorded_sum += real;
-            recorded_peak = real.max(recorded_peak);
-        }
+        let Agreement {
+            seconds,
+            near,
+            simulated_sum,
+            recorded_sum,
+            recorded_peak,
+        } = Agreement::of(sizes, recorded, world.end);
 
         let maximum = autoscaler.policy.replicas_max;
         let demands = Demand::all(autoscaler, &world.workloads[autoscaler.target]);

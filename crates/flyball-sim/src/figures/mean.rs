@@ -2,7 +2,7 @@
 
 use super::Figures;
 use crate::number::{float, integer, second, signed};
-use crate::run::{Nobody, run};
+use crate::run;
 use crate::timing::timings;
 use crate::world::World;
 
@@ -23,10 +23,7 @@ pub fn mean_size<T>(all: &[T], value: impl Fn(&T) -> i32) -> i32 {
 
 /// The mean results of each autoscaler over all timings.
 pub fn mean_figures(world: &World) -> Vec<Figures> {
-    let runs: Vec<_> = timings(world)
-        .iter()
-        .map(|timed| run(timed, &mut Nobody))
-        .collect();
+    let runs: Vec<_> = timings(world).iter().map(run::results).collect();
 
     let of_autoscaler = |at: usize| {
         let all: Vec<_> = runs.iter().map(|run| &run[at]).collect();

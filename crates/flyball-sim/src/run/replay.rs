@@ -112,7 +112,7 @@ impl Replay {
     }
 
     /// The queues and retried requests of the target; `None` if its load has neither.
-    pub const fn carried(&self) -> Option<&Carried> {
+    pub(crate) const fn carried(&self) -> Option<&Carried> {
         self.carried.as_ref()
     }
 

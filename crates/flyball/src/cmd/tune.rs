@@ -598,8 +598,7 @@ mod tests {
         run(&args(&format!("{line} --point 1 --write"))).unwrap();
 
         let scenario = scenario_file::scenario(&path, &load).unwrap();
-        let figures =
-            flyball_sim::run::run(&scenario.world().unwrap(), &mut flyball_sim::run::Nobody);
+        let figures = flyball_sim::run::results(&scenario.world().unwrap());
         assert_eq!(figures[0].pod_seconds, cheapest.pod_seconds);
     }
 }

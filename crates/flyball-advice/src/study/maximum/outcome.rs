@@ -1,14 +1,10 @@
 //! Checks in a run whether a higher maximum brings each metric to its target. A policy, a quota or another metric can prevent that.
 
-use flyball_core::ratio::Band;
-use flyball_sim::demand::Demand;
 use flyball_sim::figures;
-use flyball_sim::number::signed;
-use flyball_sim::run::Replay;
+use flyball_sim::recommendations::count_beyond_tolerance;
 use flyball_text::screen::duration::duration_in_words;
 use flyball_text::words::harmless;
 
-use crate::ceiling::recommendation;
 use crate::study::{Fields, MAXIMUM, Study, Tested};
 
 /// Each scale-up takes time, so a target counts as reached if the time beyond its tolerance is this many times shorter than today.
@@ -58,22 +54,7 @@ impl Study {
         let mut seconds = vec![0; self.autoscaler.policy.metrics.len()];
 
         for (world, at) in self.trials.given_worlds(&self.with(set)) {
-            let autoscaler = &world.autoscalers[at];
-            let edge = 1.0 + Band::of(&autoscaler.policy).up;
-            let replay = Replay::of(&world, at, &[]);
-
-            for (index, demand) in Demand::all(autoscaler, &world.workloads[autoscaler.target]) {
-                let metric = &autoscaler.policy.metrics[index];
-                for (time, pods) in replay.pods() {
-                    let sharers = i32::try_from(demand.sharers(pods.ready.into())).unwrap_or(1);
-                    let loads = demand.between(replay.carried(), pods.ready, time.start, time.end);
-                    let ratios = loads
-                        .iter()
-                        .map(|load| recommendation(metric, &demand, *load, sharers).0);
-
-                    seconds[index] += signed(ratios.filter(|ratio| *ratio > edge).count());
-                }
-            }
+            count_beyond_tolerance(&world, at, &mut seconds);
         }
         seconds
     }

@@ -45,9 +45,7 @@ impl Study {
             .filter(|_| !self.goal.may_save)
             .unwrap_or(maximum + 1);
 
-        let higher = self
-            .trials
-            .with_loads(|table| table.map(|load| load * reserve));
+        let higher = self.trials.with_loads(|table| table.times(reserve));
         let for_higher = lowest_between(&higher, &hpa, lowest, highest);
         Some(lowest_between(&self.trials, &hpa, for_higher, highest))
     }

@@ -6,6 +6,7 @@ use flyball_sim::Second;
 use flyball_sim::figures::capacity::{Capacity, without_queues};
 use flyball_sim::figures::usage::Usage;
 use flyball_sim::figures::waits::Waits;
+use flyball_sim::queue::double_arrivals;
 use flyball_sim::run::Replay;
 use flyball_sim::timing::timings;
 use flyball_sim::world::World;
@@ -14,9 +15,6 @@ use flyball_workloads::load::jobs::{JobQueue, JobVariation};
 use super::QueueStudy;
 use super::facts::Guess;
 use crate::study::{Fields, Study};
-
-/// The seed of the jobs that are added for twice the load.
-const ADDED_SEED: u64 = 0x2000_0000;
 
 #[derive(Clone, Copy)]
 pub(super) struct Runs<'s> {
@@ -130,12 +128,6 @@ pub(super) fn change_queues(world: &mut World, at: usize, change: impl Fn(&mut J
 pub(super) fn with_twice_the_jobs((world, at): &(World, usize)) -> (World, usize) {
     let mut doubled = world.clone();
 
-    change_queues(&mut doubled, *at, |queue| {
-        let both = |second| {
-            let jobs = queue.arrivals(second, 0) + queue.drawn(second, ADDED_SEED);
-            i64::try_from(jobs).unwrap_or(i64::MAX)
-        };
-        queue.table = Some((0..=i64::from(world.end)).map(both).collect());
-    });
+    change_queues(&mut doubled, *at, |queue| double_arrivals(queue, world.end));
     (doubled, *at)
 }

@@ -1,6 +1,7 @@
 //! Applies the rules for sizes to a change of the user's. Only certain harm that the change itself causes is a failure.
 
 use flyball_core::metric::Aim;
+use flyball_sim::figures::request_usage::RequestUsage;
 use flyball_sim::number::float;
 use flyball_sim::start::start_at_target;
 use flyball_sim::world::World;
@@ -8,7 +9,7 @@ use flyball_text::words::harmless;
 
 use super::memory::in_words;
 use super::service::Service;
-use super::week::Week;
+use super::week::check_doubled;
 use super::{CPU_REQUEST, MEMORY_REQUEST, Reason, Values};
 use crate::study::minimum::reads;
 
@@ -36,13 +37,13 @@ impl Side<'_> {
         self.service.values(policy.min(), policy.replicas_max)
     }
 
-    fn week(self, factor: f64) -> Week {
+    fn week(self, factor: f64) -> RequestUsage {
         let mut world = self.world.with_load_times(factor);
         start_at_target(&mut world, 0);
 
         let Values { cpu, cpu_limit, .. } = self.values();
         let share = self.service.record.main_share.unwrap_or(1.0).max(0.01);
-        Week::of(
+        RequestUsage::of(
             &world,
             0,
             float(cpu) / share,
@@ -217,7 +218,7 @@ impl Review {
         }
         if old.cpu > 0 && values.cpu > 0 {
             self.warn_of(service.check_spread((old_week, old.cpu), (week, values.cpu)));
-            self.warn_of(new.week(2.0).check_doubled(today.week(2.0)));
+            self.warn_of(check_doubled(new.week(2.0), today.week(2.0)));
         }
     }
 }

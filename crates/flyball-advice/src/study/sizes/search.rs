@@ -8,6 +8,8 @@ use std::cell::OnceCell;
 use flyball_api::defaults;
 use flyball_core::metric::Metric;
 use flyball_sim::demand::Demand;
+use flyball_sim::figures::request_usage::RequestUsage;
+use flyball_sim::idle_usage::make_lowest_usage_idle;
 use flyball_sim::number::{float, integer, integer32, signed};
 use flyball_sim::world::{Container, World};
 use flyball_text::screen::duration::duration_in_words;
@@ -17,11 +19,12 @@ use super::memory::{MORE_LOAD, MemoryRecord, in_words, rounded};
 use super::pods;
 use super::record::Reading;
 use super::service::Service;
-use super::week::Week;
+use super::week::exceeds;
 use super::{CPU_LIMIT, Hold, LowerTarget, Reason, Size, Values};
 use crate::knob::{Part, Way};
 use crate::study::choices::amount;
 use crate::study::minimum::{LOWEST, reads};
+use crate::study::surge::BEFORE;
 use crate::study::trials::cpu_target_milli;
 use crate::study::{Fields, MAXIMUM, MINIMUM, Study};
 
@@ -55,7 +58,7 @@ pub(super) struct Search<'s> {
     pub metrics: Vec<&'s Metric>,
     pub today: Values,
     /// The replay of today's settings as they ran.
-    pub real: Week,
+    pub real: RequestUsage,
     /// Whether there is a day of measured CPU usage that other pods would get, too.
     pub has_usage: bool,
     /// The pod-seconds without the memory metric, if that holds idle pods.
@@ -69,7 +72,7 @@ pub(super) struct Search<'s> {
 pub(super) struct Choice {
     pub set: Fields,
     pub values: Values,
-    pub week: Week,
+    pub week: RequestUsage,
     /// The seconds above the request that it adds with the recorded load and with twice as much, if that was checked.
     pub added: Option<[i64; 2]>,
 }
@@ -115,7 +118,7 @@ impl<'s> Search<'s> {
             at,
             metrics: policy.metrics.iter().map(|it| &**it).collect(),
             today: service.values(policy.min(), policy.replicas_max),
-            real: Week::default(),
+            real: RequestUsage::default(),
             has_usage: false,
             without_memory: None,
             doubled: OnceCell::new(),
@@ -371,7 +374,7 @@ impl<'s> Search<'s> {
     }
 
     pub(super) fn is_at_limit(&self) -> bool {
-        self.has_usage && self.real.exceeds(self.real.at_limit, THROTTLED_SECONDS)
+        self.has_usage && exceeds(self.real, self.real.at_limit, THROTTLED_SECONDS)
     }
 
     fn check_may_save(&self) -> Result<(), Reason> {
@@ -598,7 +601,7 @@ impl<'s> Search<'s> {
     }
 
     /// Replays a load with pods that start with no more CPU than they request.
-    pub(super) fn replay(&self, world: &World, set: &Fields, values: Values) -> Week {
+    pub(super) fn replay(&self, world: &World, set: &Fields, values: Values) -> RequestUsage {
         let mut world = self.configured(world, set, values);
 
         let start = self.service.record.start.read();
@@ -609,7 +612,7 @@ impl<'s> Search<'s> {
         self.measure(&world, values)
     }
 
-    fn measure(&self, world: &World, values: Values) -> Week {
+    fn measure(&self, world: &World, values: Values) -> RequestUsage {
         let containers = &world.workloads[world.autoscalers[self.at].target].containers;
         let assumed = Container::pod_factor(containers, Some(&self.service.container));
         let recorded = self
@@ -628,7 +631,7 @@ impl<'s> Search<'s> {
             .cpu_limit
             .map_or(f64::INFINITY, |it| AT_LIMIT * float(it));
 
-        Week::of(
+        RequestUsage::of(
             world,
             self.at,
             of_request * float(values.cpu),
@@ -644,7 +647,7 @@ impl<'s> Search<'s> {
     fn idle(&self) -> &World {
         self.idle.get_or_init(|| {
             let mut world = self.world.clone();
-            pods::make_lowest_usage_idle(&mut world, self.at);
+            make_lowest_usage_idle(&mut world, self.at, BEFORE);
             world
         })
     }

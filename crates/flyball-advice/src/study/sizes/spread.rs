@@ -1,11 +1,11 @@
 //! The rules for CPU usage that a replay doesn't show. It gives each pod the same load, and only has the replayed time.
 
 use flyball_scenario::scenario::scaled::written;
+use flyball_sim::figures::request_usage::RequestUsage;
 use flyball_sim::number::float;
 
 use super::record::Reading;
 use super::service::Service;
-use super::week::Week;
 use super::{Hold, Reason};
 
 /// A load is uneven if the busiest pod mostly uses this many times as much as the median one. Round robin stays far below that.
@@ -52,7 +52,11 @@ impl SpreadRecord {
 
 impl Service {
     /// Fails if the replay of a change says too little. Each of `today` and `new` is a replay with its CPU request.
-    pub(super) fn check_spread(&self, today: (Week, i64), new: (Week, i64)) -> Result<(), Reason> {
+    pub(super) fn check_spread(
+        &self,
+        today: (RequestUsage, i64),
+        new: (RequestUsage, i64),
+    ) -> Result<(), Reason> {
         let record = match self.record.spread {
             Reading::Read(record) => record,
             Reading::Absent => return Ok(()),

@@ -4,6 +4,7 @@ use flyball_scenario::output::text::amount;
 use flyball_scenario::output::text::compare_requested;
 use flyball_scenario::scenario::scaled::written;
 use flyball_sim::figures::cost::MONTH_HOURS;
+use flyball_sim::figures::request_usage::RequestUsage;
 use flyball_sim::figures::usage::Usage;
 use flyball_sim::number::{float, integer};
 use flyball_text::screen::duration::duration_in_words;
@@ -12,7 +13,6 @@ use flyball_text::words::harmless;
 use super::memory::in_words;
 use super::record::Reading;
 use super::search::{Choice, Found, Search};
-use super::week::Week;
 use super::{FromTo, Held, Hold, Size, Sizes, Values};
 use crate::study::difference::Difference;
 use crate::study::minimum::availability;
@@ -120,7 +120,7 @@ impl Sizes {
 }
 
 /// Such as `2 to 5`.
-fn replicas(week: Week) -> String {
+fn replicas(week: RequestUsage) -> String {
     if week.fewest < week.most {
         format!("{} to {}", week.fewest, week.most)
     } else {

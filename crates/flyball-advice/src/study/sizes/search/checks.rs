@@ -3,13 +3,14 @@
 use std::cell::OnceCell;
 
 use flyball_core::metric::Aim;
+use flyball_sim::figures::request_usage::RequestUsage;
 use flyball_sim::number::float;
 use flyball_sim::world::World;
 
 use super::{Choice, Search};
 use crate::study::Fields;
 use crate::study::minimum::reads;
-use crate::study::sizes::week::Week;
+use crate::study::sizes::week::{check_bursts, check_doubled, check_recorded};
 use crate::study::sizes::{Hold, Reason, Values};
 
 /// The replays with which candidates are compared. If the advice removes overload, they must not bring that back.
@@ -18,9 +19,9 @@ pub(super) struct Comparisons<'c> {
     /// The advice without its cheaper fields, with today's requests.
     set: &'c Fields,
     values: Values,
-    recorded: OnceCell<Week>,
-    doubled: OnceCell<Week>,
-    idle: OnceCell<Week>,
+    recorded: OnceCell<RequestUsage>,
+    doubled: OnceCell<RequestUsage>,
+    idle: OnceCell<RequestUsage>,
 }
 
 impl Search<'_> {
@@ -144,7 +145,7 @@ impl<'c> Comparisons<'c> {
         let world = self.search.world;
         let week = self.search.replay(world, set, self.replayed(values));
         let old = self.old(&self.recorded, world);
-        week.check_recorded(old)?;
+        check_recorded(week, old)?;
 
         let service = self.search.service;
         service.check_spread((old, self.values.cpu), (week, values.cpu))?;
@@ -163,9 +164,9 @@ impl<'c> Comparisons<'c> {
             .search
             .replay(world, &choice.set, self.replayed(choice.values));
         let old = self.old(&self.doubled, world);
-        week.check_doubled(old)?;
+        check_doubled(week, old)?;
         if choice.values.minimum < self.values.minimum {
-            week.check_bursts(old)?;
+            check_bursts(week, old)?;
         }
 
         let recorded = self.old(&self.recorded, self.search.world);
@@ -182,7 +183,7 @@ impl<'c> Comparisons<'c> {
 
         let runs_away = week.most >= choice.values.maximum && old.most < self.values.maximum;
         let saves = week.pod_seconds * search.weight(choice.values) < old.pod_seconds;
-        Hold::IdleUsage.refuse_if(runs_away || !saves || week.check_recorded(old).is_err(), || {
+        Hold::IdleUsage.refuse_if(runs_away || !saves || check_recorded(week, old).is_err(), || {
             "a pod may use much of a smaller target without any load, and more pods don't lower that".to_owned()
         })
     }
@@ -195,7 +196,7 @@ impl<'c> Comparisons<'c> {
         }
     }
 
-    fn old(&self, known: &OnceCell<Week>, world: &World) -> Week {
+    fn old(&self, known: &OnceCell<RequestUsage>, world: &World) -> RequestUsage {
         *known.get_or_init(|| self.search.replay(world, self.set, self.values))
     }
 }

@@ -1,0 +1,77 @@
+//! One replay of the recorded load, measured against the main container's own request and limit. An idle sidecar's request would hide
+//! a busy main container.
+
+use super::larger;
+use crate::demand::Demand;
+use crate::number::signed;
+use crate::run::Replay;
+use crate::world::World;
+
+/// The results of a replay.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct RequestUsage {
+    /// Its length.
+    pub seconds: f64,
+    /// The time of all pods, also of those that start or end.
+    pub pod_seconds: f64,
+    /// The seconds above the request.
+    pub above: i64,
+    /// The seconds at the limit.
+    pub at_limit: i64,
+    /// Those of the seconds above the request in which more pods could still come.
+    pub above_before_maximum: i64,
+    /// The pods that would have been needed for the load above the request, summed over all seconds.
+    pub missing: f64,
+    /// The highest load of a pod, in thousandths of a core.
+    pub peak: f64,
+    /// The lowest replica count.
+    pub fewest: i32,
+    /// The highest replica count.
+    pub most: i32,
+}
+
+impl RequestUsage {
+    /// The `request` and the `limit` are the loads of a whole pod with which its main container reaches them.
+    pub fn of(world: &World, at: usize, request: f64, limit: f64) -> Self {
+        let replay = Replay::of(world, at, &[]);
+        let demand = Demand::of_resource("cpu", &world.workloads[world.autoscalers[at].target]);
+        let maximum = world.autoscalers[at].policy.replicas_max;
+        let sizes = replay.sizes().iter().map(|(_, size)| *size);
+
+        let mut usage = Self {
+            seconds: f64::from(world.end) + 1.0,
+            fewest: sizes.clone().min().unwrap_or(0),
+            most: sizes.max().unwrap_or(0),
+            ..Self::default()
+        };
+        for (time, pods) in replay.pods() {
+            usage.pod_seconds +=
+                f64::from(pods.existing + pods.leaving) * f64::from(time.end - time.start);
+
+            let Some(demand) = &demand else {
+                continue;
+            };
+            let ready = f64::from(pods.ready.max(1));
+            let loads = demand.between(replay.carried(), pods.ready, time.start, time.end);
+            let most = loads.iter().fold(0.0, |most, load| larger(*load, most));
+            let seconds_above = |line: f64| {
+                let all = line * ready;
+                let loads = if most > all { &*loads } else { &[] };
+                signed(loads.iter().filter(|load| **load > all).count())
+            };
+
+            usage.peak = usage.peak.max(most / ready);
+            let above = seconds_above(request);
+            usage.above += above;
+            if pods.ready < maximum {
+                usage.above_before_maximum += above;
+            }
+            if request > 0.0 && most > request * ready {
+                let missing = loads.iter().map(|load| (load / request - ready).max(0.0));
+                usage.missing += missing.sum::<f64>();
+            }
+            usage.at_limit += seconds_above(limit);
+        }
+        usage
+    }
+}
