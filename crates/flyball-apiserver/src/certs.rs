@@ -153,7 +153,7 @@ fn params(name: &str, now_ms: UnixMs) -> CertificateParams {
         let second = now_ms.div_euclid(1000).saturating_add(days * 86_400);
         let date = Timestamp::from_second(second)
             .unwrap_or(Timestamp::UNIX_EPOCH)
-            .to_zoned(TimeZone::UTC)
+            .to_zoned_datetime(TimeZone::UTC)
             .date();
         // Month and day are small numbers, so the casts are safe.
         rcgen::date_time_ymd(date.year().into(), date.month() as u8, date.day() as u8)

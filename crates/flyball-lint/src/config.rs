@@ -132,7 +132,7 @@ impl Config {
         {
             return Ok(Self::default());
         }
-        let options = serde_saphyr::options! { with_snippet: false };
+        let options = serde_saphyr::options! { with_snippet: false, coerce_quoted_scalars: true };
         let config: Self = serde_saphyr::from_str_with_options(text, options)
             .map_err(|error| ConfigError::Unreadable(error.to_string()))?;
         let unknown = config.rules.keys().find(|name| Rule::named(name).is_none());
@@ -244,6 +244,12 @@ mod tests {
         assert_eq!(severity("no-room-to-scale"), Some(Severity::Error));
         assert_eq!(severity("readiness-probe-missing"), None);
         assert!(config.excludes("./vendor/a.yaml") && !config.excludes("vendors/a.yaml"));
+    }
+
+    #[test]
+    fn a_number_may_have_quotes() {
+        let config = Config::parse("controller: {tolerance: '0.25'}").unwrap();
+        assert_eq!(config.controller.tolerance, Some(0.25));
     }
 
     #[test]

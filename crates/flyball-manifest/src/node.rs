@@ -4,7 +4,7 @@ mod syntax;
 
 use std::fmt;
 
-use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
+use serde::de::{self, Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 use serde_saphyr::{Location, Spanned};
@@ -382,6 +382,14 @@ impl<'de> Visitor<'de> for Reader {
 
     fn visit_u64<E>(self, value: u64) -> Result<Written, E> {
         Ok(Written::Scalar(value.into()))
+    }
+
+    fn visit_i128<E: de::Error>(self, value: i128) -> Result<Written, E> {
+        self.visit_f64(value as f64)
+    }
+
+    fn visit_u128<E: de::Error>(self, value: u128) -> Result<Written, E> {
+        self.visit_f64(value as f64)
     }
 
     /// kubectl converts YAML to JSON first, in which `1.0` becomes `1`.

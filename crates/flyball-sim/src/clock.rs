@@ -5,7 +5,7 @@ use flyball_api::options::Annotated;
 use flyball_api::options::schedule::{Schedule, time_zone};
 use flyball_api::simulation::annotations::START_TIME;
 use flyball_api::simulation::values::parse_start_time;
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use jiff::civil::date;
 use jiff::tz::TimeZone;
 
@@ -17,7 +17,7 @@ pub fn zone(name: &str) -> TimeZone {
 }
 
 /// Reads a value of [`START_TIME`]. Without an offset, it is a time in `zone`.
-pub fn parse(text: &str, zone: TimeZone) -> Option<Zoned> {
+pub fn parse(text: &str, zone: TimeZone) -> Option<ZonedDateTime> {
     parse_start_time(text, zone).ok()
 }
 
@@ -27,7 +27,7 @@ pub fn start_time(
     hpa: &HorizontalPodAutoscaler,
     keda: Option<&Plan>,
     options: &Annotated,
-) -> Zoned {
+) -> ZonedDateTime {
     let schedule = options.schedule.as_ref();
     let zone = zone(schedule.map_or("UTC", Schedule::zone));
 
@@ -43,5 +43,5 @@ pub fn start_time(
     let new_year = date(2026, 1, 1).at(0, 0, 0, 0);
     let opening = schedule.and_then(|it| it.first_opening(new_year));
     let midnight = opening.unwrap_or(new_year).start_of_day();
-    midnight.to_zoned(zone).unwrap_or_default()
+    midnight.to_zoned_datetime(zone).unwrap_or_default()
 }

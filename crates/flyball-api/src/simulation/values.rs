@@ -2,7 +2,7 @@
 
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, Zoned};
+use jiff::{Timestamp, ZonedDateTime};
 
 use crate::InputError;
 use crate::duration::written::parse_duration;
@@ -59,10 +59,12 @@ pub fn parse_counter(text: &str) -> Result<(&str, &str), InputError> {
 }
 
 /// Reads a date and a time. Without an offset, it is a time in `zone`.
-pub fn parse_start_time(text: &str, zone: TimeZone) -> Result<Zoned, InputError> {
+pub fn parse_start_time(text: &str, zone: TimeZone) -> Result<ZonedDateTime, InputError> {
     let time = match text.parse::<Timestamp>() {
-        Ok(instant) => Ok(instant.to_zoned(zone)),
-        Err(_) => text.parse::<DateTime>().and_then(|it| it.to_zoned(zone)),
+        Ok(instant) => Ok(instant.to_zoned_datetime(zone)),
+        Err(_) => text
+            .parse::<DateTime>()
+            .and_then(|it| it.to_zoned_datetime(zone)),
     };
     time.map_err(|_| "write a date and a time, such as 2026-03-02T06:30".into())
 }

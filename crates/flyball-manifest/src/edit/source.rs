@@ -55,13 +55,16 @@ impl DocumentText {
             let written = text[start..end].trim_end();
             match event {
                 // A value that is left out.
-                Event::Scalar(value, ScalarStyle::Plain, ..)
-                    if value.is_empty() || value == "~" && written != "~" => {}
-                Event::Scalar(..) | Event::Alias(_) => {
+                Event::Scalar {
+                    value,
+                    style: ScalarStyle::Plain { .. },
+                    ..
+                } if value.is_empty() || value == "~" && written != "~" => {}
+                Event::Scalar { .. } | Event::Alias { .. } => {
                     self.scalars.insert(start, start + written.len());
                 }
-                Event::MappingStart(..) | Event::SequenceStart(..) => open.push(start),
-                Event::MappingEnd | Event::SequenceEnd => {
+                Event::MappingStart { .. } | Event::SequenceStart { .. } => open.push(start),
+                Event::MappingEnd { .. } | Event::SequenceEnd { .. } => {
                     // Ends of blocks have no text.
                     let first = open.pop().filter(|_| written.starts_with([']', '}']));
                     self.brackets.extend(first.map(|first| (first, start + 1)));

@@ -57,11 +57,7 @@ fn parse(text: &str, depth: usize) -> Result<Spanned<Written>, Box<Error>> {
 }
 
 fn is_too_deep(error: &Error) -> bool {
-    match error {
-        Error::AliasError { error, .. } => is_too_deep(error),
-        Error::Budget { breach, .. } => matches!(breach, BudgetBreach::Depth { .. }),
-        _ => false,
-    }
+    matches!(error.budget_breach(), Some(BudgetBreach::Depth { .. }))
 }
 
 /// The first no-break space up to this line of the document, if it is in this line or the one
@@ -78,12 +74,7 @@ pub(super) fn space(document: &Document<'_>, line: usize) -> Option<Place> {
 
 /// The reason without its position, which is relative to the start of the document, and what to do.
 pub(super) fn explained(error: &Error) -> (String, &'static str) {
-    let mut cause = error;
-    while let Error::AliasError { error, .. } = cause {
-        cause = error;
-    }
-
-    match cause {
+    match error.original_error() {
         Error::AliasReplayLimitExceeded { .. } => {
             let why = format!("aliases repeat more than {REPEATED_MAX} values");
             (why, "replace aliases with their values")

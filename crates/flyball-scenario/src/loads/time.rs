@@ -393,7 +393,7 @@ fn date_time(pattern: &str, cell: &str) -> Option<i64> {
     if at.year() < 1970 || pattern.starts_with("%y") && at.year() < FIRST_SHORT_YEAR {
         return None;
     }
-    at.to_zoned(TimeZone::UTC)
+    at.to_zoned_datetime(TimeZone::UTC)
         .ok()
         .map(|at| at.timestamp().as_millisecond())
 }

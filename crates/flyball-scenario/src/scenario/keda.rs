@@ -15,7 +15,7 @@ use flyball_sim::clock;
 use flyball_sim::keda::Plan;
 use flyball_sim::number::{float, integer};
 use flyball_sim::setup::Setup;
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use jiff::civil::{DateTime, date};
 use serde_json::{Map, Value, json};
 
@@ -32,7 +32,7 @@ pub(super) type Note = (String, String, String);
 pub(super) struct Managed {
     scaled: ScaledObject,
     /// In the time zone of the first cron trigger.
-    start: Zoned,
+    start: ZonedDateTime,
     /// The annotations that count for its autoscaler.
     options: Map<String, Value>,
     /// See [`Plan::needs_cache`].
@@ -183,7 +183,9 @@ impl Managed {
                 let field = format!("metadata.annotations.{START_TIME}");
                 (field, format!("{text:?} is not a time"), advice.0)
             })?,
-            None => first_day(&scaled).to_zoned(zone).unwrap_or_default(),
+            None => first_day(&scaled)
+                .to_zoned_datetime(zone)
+                .unwrap_or_default(),
         };
 
         let mut options = annotations_for(manifest, Purpose::is_simulated);

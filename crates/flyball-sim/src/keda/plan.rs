@@ -5,7 +5,7 @@ use std::sync::Arc;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_manifest::keda::{COMPOSITE_METRIC, Operator};
 use flyball_workloads::load::curve::{MILLI, Nano};
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use serde::{Deserialize, Serialize};
 
 use super::Source;
@@ -66,7 +66,7 @@ impl Plan {
     }
 
     /// Second 0 in the time zone of the first cron trigger; `None` if there is none.
-    pub(crate) fn start_of_timetables(&self) -> Option<Zoned> {
+    pub(crate) fn start_of_timetables(&self) -> Option<ZonedDateTime> {
         let mut triggers = self.operator.triggers.iter();
         let first = triggers.find_map(|trigger| trigger.timetable.as_ref())?;
 

@@ -1,7 +1,7 @@
 //! Where the values of a trigger come from: a timetable, or the load of the target.
 
 use flyball_manifest::keda::{Timetable, Trigger};
-use jiff::{SignedDuration, Timestamp, Zoned};
+use jiff::{SignedDuration, Timestamp, ZonedDateTime};
 
 use crate::Second;
 use crate::clock;
@@ -16,7 +16,7 @@ pub(super) enum Source<'w> {
     Timetable {
         timetable: Timetable,
         /// The time of second 0 in its zone.
-        start: Zoned,
+        start: ZonedDateTime,
         /// The last value, and the second up to which it holds.
         known: (i64, i64),
     },
@@ -25,7 +25,7 @@ pub(super) enum Source<'w> {
 impl<'w> Source<'w> {
     /// Labels don't matter, because KEDA finds a trigger by its ScaledObject and the name of its
     /// metric.
-    pub(super) fn of(trigger: &Trigger, workload: &'w Workload, start: &Zoned) -> Self {
+    pub(super) fn of(trigger: &Trigger, workload: &'w Workload, start: &ZonedDateTime) -> Self {
         if let Some(timetable) = trigger.timetable.clone() {
             return Self::Timetable {
                 start: start.with_time_zone(clock::zone(&timetable.zone)),
@@ -87,7 +87,7 @@ impl<'w> Source<'w> {
 }
 
 /// Whether a timetable is active, and until when at least that stays so.
-fn state(timetable: &Timetable, now: &Zoned) -> (bool, Option<Timestamp>) {
+fn state(timetable: &Timetable, now: &ZonedDateTime) -> (bool, Option<Timestamp>) {
     let zone = now.time_zone();
     let (is_active, until) = timetable.at(now.datetime());
 

@@ -48,19 +48,19 @@ pub(super) fn read(path: &Path) -> io::Result<Vec<Document>> {
         duplicate_keys: DuplicateKeyPolicy::LastWins,
         strict_booleans: true,
         leading_zero_numbers_as_strings: true,
-        underscored_numbers_as_strings: true,
+        allow_numeric_underscores: false,
+        lowercase_radix_prefixes_only: true,
         with_snippet: false,
     };
-    let contents: Vec<Value> = serde_saphyr::from_slice_multiple_with_options(&text, options)
-        .map_err(|error| {
-            let position = error
-                .location()
-                .map(|at| format!(" at line {}, column {}", at.line(), at.column()));
-            invalid(format!(
-                "it is not valid YAML{}",
-                position.unwrap_or_default()
-            ))
-        })?;
+    let contents = flyball_manifest::yaml::read_all(&text, options).map_err(|error| {
+        let position = error
+            .location()
+            .map(|at| format!(" at line {}, column {}", at.line(), at.column()));
+        invalid(format!(
+            "it is not valid YAML{}",
+            position.unwrap_or_default()
+        ))
+    })?;
 
     let mut documents = Vec::new();
     for mut content in contents {
