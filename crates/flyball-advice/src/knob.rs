@@ -86,7 +86,7 @@ pub(super) fn knobs(autoscaler: &Autoscaler, room: Room<'_>) -> Vec<Knob> {
         Part::Target(2),
         Part::Target(3),
     ];
-    debug_assert_eq!(parts.len(), KNOBS);
+    assert_eq!(parts.len(), KNOBS);
     parts
         .into_iter()
         .map(|part| part.of(autoscaler, room))

@@ -67,6 +67,10 @@ impl Inventory {
     }
 
     /// Whether the cluster had this series at the last time with a record.
+    #[expect(
+        clippy::disallowed_macros,
+        reason = "Cargo.toml turns them on for this crate"
+    )]
     pub(crate) fn has(&self, series: &str) -> bool {
         debug_assert!(ASKED.contains(&series), "{series} was not asked for");
         !self.absent.contains(&series)

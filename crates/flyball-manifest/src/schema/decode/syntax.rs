@@ -183,7 +183,7 @@ impl Scanner<'_> {
         for (index, expected) in word.bytes().enumerate() {
             let byte = self.take()?;
             if byte != expected {
-                debug_assert!(index > 0, "the first byte chose the word");
+                assert!(index > 0, "the first byte chose the word");
                 return wrong(
                     byte,
                     &format!("in literal {word} (expecting {})", quoted(expected)),
