@@ -21,17 +21,17 @@ const LIMITS: [Limit; 4] = [
     Limit {
         what: "ten minutes of the reference scenario",
         arguments: &["scenarios/article-ramp.yaml", "sizes"],
-        most: Some(320_000),
+        most: Some(195_000),
     },
     Limit {
         what: "the same with the steps of each decision",
         arguments: &["scenarios/article-ramp.yaml", "log"],
-        most: Some(505_000),
+        most: Some(326_000),
     },
     Limit {
         what: "a week at 15 s with some fifty pods",
         arguments: &["scenarios/diurnal-week.yaml", "sizes"],
-        most: Some(585_000_000),
+        most: Some(257_000_000),
     },
     Limit {
         what: "ten minutes at 3 s with a hundred pods",

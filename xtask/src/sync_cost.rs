@@ -17,7 +17,7 @@ use crate::{instructions, project};
 /// Largest accepted difference, in thousandths.
 const LIMIT_MILLI: u64 = 5;
 /// Instructions of a sync of ten pods with steady load, in the debug build. It is about 4% above the count.
-const STEADY_MAX: u64 = 1_095_000;
+const STEADY_MAX: u64 = 975_000;
 const TIMELINES: &str = "fixtures/oracle/external.jsonl";
 /// Number of timelines. With 40 syncs each, starting the program hardly counts.
 const PLAYED: usize = 3;
