@@ -18,12 +18,16 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+import decisions
+from decisions import Controller
+
 Json = dict[str, Any]
 Labels = dict[str, str]
 # The name of a series, its labels, and its samples: seconds from the start, and a value.
 Series = tuple[str, Labels, list[tuple[int, float]]]
 
 END = 1_772_409_600  # 2026-03-02T00:00:00Z
+HOURS = 12
 PERIOD = 15
 NODES = 5
 ALPHABET = "bcdfghjklmnpqrstvwxz2456789"
@@ -157,7 +161,7 @@ def resize(past: Past, pods: list[Pod], size: int, now: int, dice: random.Random
         past.pods.append(pods[-1])
 
 
-def play(case: Json, seconds: int, oracle: str) -> Past:
+def play(case: Json, seconds: int, controller: Controller) -> Past:
     """Runs the upstream controller on a case."""
     past, load, dice = Past(case), load_of(case), random.Random(case["name"])
     target = {"apiVersion": "apps/v1", "kind": case.get("kind", "Deployment"), "name": case["name"]}
@@ -166,9 +170,7 @@ def play(case: Json, seconds: int, oracle: str) -> Past:
     resize(past, pods, case.get("replicas", spec["minReplicas"]), -3600, dice)
     for pod in pods[: case.get("unready", {}).get("pods", 0)]:
         pod.failing = range(*case["unready"]["time"])
-    with subprocess.Popen([oracle, "drive"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
-        assert process.stdin and process.stdout
-        print(json.dumps({"name": case["name"], "spec": spec, "r": len(pods)}), file=process.stdin)
+    with controller({"name": case["name"], "spec": spec, "r": len(pods)}, seconds) as sync:
         active = 0
         for now in range(0, seconds + 1, PERIOD):
             step: Json = {}
@@ -186,8 +188,7 @@ def play(case: Json, seconds: int, oracle: str) -> Past:
             resize(past, pods, step.get("to", len(pods)), now - 1, dice)
             step["pods"] = groups(past, pods, now, request)
             step["ext"] = {"s0-prometheus": [round(load(max(0, now - 10)) * 1000)]}
-            print(json.dumps(step), file=process.stdin, flush=True)
-            answer = json.loads(process.stdout.readline())
+            answer = sync(step)
             resize(past, pods, answer["replicas"], now, dice)
             past.syncs.append(Sync(spec, request, answer["status"], sum(pod.is_ready(now) for pod in pods)))
             starting = [pod.ready for pod in pods if pod.ready > now]
@@ -337,13 +338,13 @@ def manifests(past: Past, name: str) -> list[Json]:
     return [workload, {"apiVersion": "keda.sh/v1alpha1", "kind": "ScaledObject", "metadata": metadata, "spec": scaled}]
 
 
-def write(cases: list[Json], hours: int, oracle: str, promtool: str, out: Path) -> None:
+def write(cases: list[Json], hours: int, oracle: str | None, promtool: str, out: Path) -> None:
     """Writes `out/samples.txt`, its blocks for Prometheus into `out/data`, and each workload into `out/manifests`."""
     (out / "manifests").mkdir(parents=True)
     samples, seconds = out / "samples.txt", hours * 3600
     with samples.open("w") as file:
         for case in cases:
-            past = play(case, seconds, oracle)
+            past = play(case, seconds, decisions.controller(oracle))
             for name in case.get("names", [case["name"]]):
                 objects = {"apiVersion": "v1", "kind": "List", "items": manifests(past, name)}
                 (out / "manifests" / f"{name}.json").write_text(json.dumps(objects, indent=1))
@@ -359,8 +360,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("cases", type=Path)
     parser.add_argument("out", type=Path)
-    parser.add_argument("--hours", type=int, default=12)
-    parser.add_argument("--oracle", default="target/oracle/oracle")
+    parser.add_argument("--hours", type=int, default=HOURS)
+    parser.add_argument("--oracle", help="such as target/oracle/oracle; without it, only the recorded cases work")
     parser.add_argument("--promtool", default="target/tools/bin/promtool")
     parser.add_argument("--keep-samples", action="store_true", help="leave samples.txt, for another server")
     args = parser.parse_args()

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 import history
 import scraping
+from decisions import Controller
 from history import HPA, Pod
 from measure import SPEC
 from scraping import Sample
@@ -45,10 +46,11 @@ def rolled_out(pods: list[Pod]) -> Iterator[Pod]:
 
 
 class Night:
-    def __init__(self, oracle: str) -> None:
+    def __init__(self, controller: Controller) -> None:
         self.spec = SPEC | {"maxReplicas": 12} | scraping.target("web")
         load = {"low": 3, "high": 10, "period": SECONDS}
-        self.past = history.play({"name": "web", "load": load, "spec": self.spec, "replicas": 5}, SECONDS, oracle)
+        case = {"name": "web", "load": load, "spec": self.spec, "replicas": 5}
+        self.past = history.play(case, SECONDS, controller)
 
         self.running = list(rolled_out(self.past.pods))
         self.waiting = Pod(f"{NEW_SET}-zzzzz", 0, WAIT.start, SECONDS, WAIT.stop)

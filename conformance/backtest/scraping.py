@@ -83,7 +83,7 @@ def command_line(description: str | None, flyball: str) -> argparse.ArgumentPars
     """A parser with the flags that name the programs."""
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--flyball", default=os.environ.get("FLYBALL_BINARY", flyball))
-    parser.add_argument("--oracle", default="target/oracle/oracle")
+    parser.add_argument("--oracle", help="such as target/oracle/oracle; without it, only the recorded cases work")
     parser.add_argument("--tools", type=Path, default="target/tools/bin", help="has kubectl, prometheus and promtool")
     return parser
 

@@ -15,6 +15,7 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
+import decisions
 import history
 import scraping
 from history import HPA, Labels
@@ -169,7 +170,7 @@ def main() -> None:
 
     by_name = {stack.name: stack for stack in STACKS}
     stacks = [by_name[name] for name in args.names or by_name]
-    night = Night(args.oracle)
+    night = Night(decisions.controller(args.oracle))
     samples = (line for stack in stacks for line in lines(night, stack))
 
     store = scraping.in_victoria_metrics if args.victoria_metrics else scraping.in_prometheus

@@ -13,13 +13,17 @@ import sys
 import time
 from collections.abc import Iterator
 
+import decisions
 import history
 import scraping
 from measure import SPEC
 
 LOAD = {"low": 3, "high": 22, "period": 86_400}
+MAXIMUM = 50
 WORKLOADS = 10
 ROLLOUT_SECONDS = 360
+# The first hour lets the workloads settle, and is not asked about.
+SETTLING_SECONDS = 3600
 # A child's peak memory begins at that of its parent, so the command is started by a small process.
 MEASURE = """
 import os, sys
@@ -71,23 +75,27 @@ def lines(past: history.Past, aliases: list[str], seconds: int) -> Iterator[str]
         yield from scraping.open_metrics(samples, history.END - seconds + at)
 
 
+def play(name: str, maximum: int, hours: int, controller: decisions.Controller) -> history.Past:
+    case = {"name": name, "load": LOAD, "spec": SPEC | {"maxReplicas": maximum}}
+    return history.play(case, SETTLING_SECONDS + hours * 3600, controller)
+
+
 def main() -> None:
     parser = scraping.command_line(__doc__, "target/release/flyball")
     parser.add_argument("--hours", type=int, default=168)
     parser.add_argument("--runs", type=int, default=5)
-    parser.add_argument("--max", type=int, default=50, help="maxReplicas; the wave needs about 35")
+    parser.add_argument("--max", type=int, default=MAXIMUM, help="maxReplicas; the wave needs about 35")
     parser.add_argument("--autoscalers", type=int, help="measure `timeline -A` with so many")
     args = parser.parse_args()
 
-    # The first hour lets the workloads settle, and is not asked about.
-    seconds = (1 + args.hours) * 3600
+    seconds = SETTLING_SECONDS + args.hours * 3600
     names = [f"web{index or ''}" for index in range(args.autoscalers or 1)]
     spec = SPEC | {"maxReplicas": args.max}
     specs = {name: spec | scraping.target(names[index % WORKLOADS]) for index, name in enumerate(names)}
 
     samples = []
     for index, name in enumerate(names[:WORKLOADS]):
-        past = history.play({"name": name, "load": LOAD, "spec": spec}, seconds, args.oracle)
+        past = play(name, args.max, args.hours, decisions.controller(args.oracle))
         samples.append(lines(past, names[index + WORKLOADS :: WORKLOADS], seconds))
 
     which = "-A" if args.autoscalers else "hpa/web"

@@ -15,12 +15,11 @@ import random
 import re
 import subprocess
 import sys
-import tempfile
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from pathlib import Path
 
+import decisions
 import scraping
 
 # isort: split
@@ -197,11 +196,7 @@ class Verdict:
 
 
 def generate(args: argparse.Namespace) -> list[Scenario]:
-    with tempfile.TemporaryDirectory() as folder:
-        command = [args.oracle, "gen", f"-seed={args.seed}", f"-count={args.count}", f"-out={folder}"]
-        subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
-        lines = [line for file in sorted(Path(folder).glob("*.jsonl")) for line in file.read_text().splitlines()]
-
+    lines = decisions.timelines(args.oracle, args.seed, args.count).splitlines()
     scenarios = (Scenario(f"web-{index}", line) for index, line in enumerate(lines))
     return [scenario for scenario in scenarios if scenario.is_usable()]
 

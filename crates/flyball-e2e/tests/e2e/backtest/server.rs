@@ -21,7 +21,7 @@ const NOT_FOUND: &str = r#"{"kind": "Status", "status": "Failure", "reason": "No
 
 pub(super) const SOON: Duration = Duration::from_mins(1);
 
-/// The folder with `data`, `manifests` and `samples.txt`. The upstream controller plays the cases once for all tests.
+/// The folder with `data`, `manifests` and `samples.txt`. It is made once for all tests, from the recorded decisions of the upstream controller.
 pub(super) fn history() -> &'static Path {
     static FOLDER: OnceLock<PathBuf> = OnceLock::new();
     FOLDER.get_or_init(|| {
@@ -29,12 +29,13 @@ pub(super) fn history() -> &'static Path {
         let _ = fs::remove_dir_all(&folder);
         let mut script = Command::new("python3");
         script.current_dir(workspace()).args([
+            "-B",
             "conformance/backtest/history.py",
             "conformance/backtest/cases.json",
             "--keep-samples",
         ]);
         let (code, _, error) = run(script.arg(&folder));
-        let help = "`cargo xtask test backtest` builds the programs that it needs";
+        let help = "`cargo xtask test backtest` installs the programs that it needs";
         assert_eq!(code, Some(0), "{error}\n{help}");
         folder
     })
