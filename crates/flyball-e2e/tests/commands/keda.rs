@@ -35,6 +35,12 @@ fn scaled(spec: &str) -> String {
     format!("{head}\nspec:\n  scaleTargetRef: {{name: web}}\n  {spec}\n")
 }
 
+/// The same with annotations, separated by commas.
+fn annotated(spec: &str, annotations: &str) -> String {
+    let metadata = format!("{{name: web, annotations: {{{annotations}}}}}");
+    scaled(spec).replacen("{name: web}", &metadata, 1)
+}
+
 /// Runs a command on a file with this text: exit code, stdout, stderr.
 fn on_file(text: &str, words: &str) -> (Option<i32>, String, String) {
     let file = tempfile::Builder::new().suffix(".yaml").tempfile().unwrap();
@@ -89,6 +95,63 @@ fn the_target_of_pulsar_is_its_backlog() {
     );
     let (_, notes) = lint(&text);
     assert!(!notes.contains("not checked"), "{notes}");
+}
+
+#[test]
+fn a_scaled_object_gets_as_many_pods_as_with_keda() {
+    let jobs =
+        "triggers: [{type: prometheus, name: jobs, metadata: {query: sum(jobs), threshold: '10'}}]";
+    let formula =
+        format!("advanced: {{scalingModifiers: {{formula: jobs, target: '50'}}}}\n  {jobs}");
+    let kafka = "triggers: [{type: kafka, metadata: {topic: jobs}}]";
+    let activemq = "triggers: [{type: activemq, metadata: {targetQueueSize: '20'}}]";
+    let workload = DEPLOYMENT.replace("  selector:", "  replicas: 2\n  selector:");
+
+    for (spec, annotations, with_keda) in [
+        (jobs, "", 20.0),
+        (&formula, "", 4.0),
+        (jobs, "autoscaling.keda.sh/paused-scale-out: 'true'", 2.0),
+        (kafka, "", 20.0),
+        (activemq, "", 10.0),
+    ] {
+        let scaled = annotated(&format!("minReplicaCount: 2\n  {spec}"), annotations);
+        let (report, _) = simulate(&format!("{workload}{scaled}"), "--load 20..200");
+
+        // The tolerance can leave a tenth fewer.
+        let most = &report["autoscalers"][0]["figures"]["max_replicas"];
+        let right = with_keda / 1.1..=with_keda;
+        assert!(right.contains(&most.as_f64().unwrap()), "{most}: {scaled}");
+    }
+}
+
+#[test]
+fn lint_warns_if_keda_scales_to_zero_in_spite_of_an_option_and_only_then() {
+    let busy = "autoscaling.flyball.dev/scale-down-order: least-loaded, \
+        autoscaling.flyball.dev/scale-down-metric: jobs, autoscaling.flyball.dev/busy-above: '0'";
+    let schedule = "autoscaling.flyball.dev/schedule: 9 from 0 0 * * * to 0 18 * * * in UTC";
+    let trigger = "{type: redis, name: waiting, metadata: {address: 'r:1', listName: mail, listLength: '10'}}";
+    // The queue runs empty, and three workers stay busy.
+    let load = "{external: {waiting: {steps: [[0, 80], [1m, 0]]}}, pods: {jobs: 3}}";
+    let workload = DEPLOYMENT.replace("---\n", "").replace('\n', "\n    ");
+
+    for option in [busy, schedule] {
+        for (minimum, goes_to_zero) in [("", true), ("minReplicaCount: 1\n  ", false)] {
+            let annotations = format!("{option}, flyball.dev/start-time: '2026-03-02T08:00'");
+            let scaled = annotated(&format!("{minimum}triggers: [{trigger}]"), &annotations);
+            let hpa = scaled.replace('\n', "\n    ");
+            let scenario = format!(
+                "duration: 12m\nworkloads:\n- load: {load}\n  deployment:\n    {workload}\n  hpa:\n    {hpa}\n"
+            );
+
+            let (report, _) = simulate(&scenario, "");
+            let left = &report["autoscalers"][0]["figures"]["final_replicas"];
+            assert_eq!(left == 0, goes_to_zero, "{left}: {scaled}");
+
+            let (_, out, _) = on_file(&format!("{DEPLOYMENT}{scaled}"), "lint");
+            let warns = out.contains("warning[option-bypassed-by-keda]");
+            assert_eq!(warns, goes_to_zero, "{out}");
+        }
+    }
 }
 
 #[test]
