@@ -1,3 +1,4 @@
 //! Tests of the simulator and its advice, through public functions.
 
 mod answers;
+mod rules;

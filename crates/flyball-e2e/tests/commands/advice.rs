@@ -1,4 +1,6 @@
 //! The advice of `flyball tune` for known questions. `properties` checks its rules for generated ones, and `changes` what it writes.
+//!
+//! These tests are about flags, files and output. A rule by itself is tested in `flyball-advice`, which needs no build of the binary.
 
 mod capacity;
 mod changes;

@@ -4,7 +4,7 @@ use flyball_e2e::repository::Repository;
 use flyball_testkit::{Dice, cases};
 use serde_json::{Value, json};
 
-use super::{TARGET, advice, cpu_target, export, manifests, number, printed, simulated, wave};
+use super::{advice, cpu_target, export, manifests, number, printed, simulated, wave};
 
 const SEED: u64 = 1;
 
@@ -107,43 +107,4 @@ fn a_limit_never_turns_advice_against_overload_into_keep_your_settings() {
         }
     }
     assert!(advised > 0);
-}
-
-#[test]
-fn a_short_spike_never_raises_the_advised_target() {
-    for case in 0..cases(20) {
-        let mut dice = Dice::new(SEED, case);
-        let today = *dice.pick(&[40, 50, 70, 80, 95]);
-        let fields = json!({
-            "minReplicas": dice.pick(&[2, 6]),
-            "maxReplicas": dice.pick(&[12, 100]),
-            "metrics": cpu_target(today),
-        });
-        let web = with_limit(*dice.pick(&[None, Some("500m"), Some("2")]), &fields);
-
-        let height = *dice.pick(&[1.0, 3.0, 8.0]);
-        let start = 3600 * *dice.pick(&[1, 7, 12, 25, 40]);
-        let spike = *dice.pick(&[2.0, 4.0, 8.0]);
-
-        let [calm, with_spike] = [1.0, spike].map(|spike| {
-            let load = export("cpu (cores)", 2 * 86_400, 60, |second| {
-                let factor = if (start..start + 120).contains(&second) {
-                    spike
-                } else {
-                    1.0
-                };
-                factor * (0.5 + height * wave(second, 86_400))
-            });
-            let repository = Repository::new(&[("web.yaml", &web), ("cpu.csv", &load)]);
-
-            advice(&repository, "web.yaml --load cpu.csv")["set"][TARGET]
-                .as_i64()
-                .unwrap_or(today)
-        });
-
-        assert!(
-            with_spike <= calm && calm <= today.max(75),
-            "seed {SEED}, case {case}: {today}, {calm}, {with_spike}"
-        );
-    }
 }

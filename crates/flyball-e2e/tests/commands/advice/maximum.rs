@@ -1,9 +1,9 @@
-//! When `tune` raises the maximum, and how far.
+//! What `tune` says about a higher maximum.
 
 use flyball_e2e::repository::Repository;
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::{MAXIMUM, advice, cpu_target, export, manifests, printed};
+use super::{cpu_target, manifests, printed};
 
 /// Each pod aims at half a core.
 fn with_maximum(max: i32) -> Repository {
@@ -12,27 +12,6 @@ fn with_maximum(max: i32) -> Repository {
         "web.yaml",
         &manifests(&json!({"requests": {"cpu": "1"}}), 30, &fields),
     )])
-}
-
-#[test]
-fn it_follows_the_target_if_it_limits_the_autoscaler_for_a_tenth_of_the_time() {
-    for (why, busy_minutes, spike, flags, expected) in [
-        ("often", 40, 7.0, "", json!(14)),
-        ("rarely", 20, 7.0, "", Value::Null),
-        ("a spike that needs 19", 120, 9.5, "", json!(16)),
-        ("a budget", 40, 7.0, "--keep spec.maxReplicas", Value::Null),
-    ] {
-        let repository = with_maximum(10);
-        let load = export("cpu (cores)", 300 * 60, 60, |second| match second / 60 {
-            10 => spike,
-            minute if minute < busy_minutes => 7.0,
-            _ => 4.0,
-        });
-        repository.write("cpu.csv", &load);
-
-        let advice = advice(&repository, &format!("web.yaml --load cpu.csv {flags}"));
-        assert_eq!(advice["set"][MAXIMUM], expected, "{why}");
-    }
 }
 
 #[test]

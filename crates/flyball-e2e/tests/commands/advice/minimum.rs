@@ -58,33 +58,6 @@ fn only_its_own_flag_writes_the_minimum_and_simulate_confirms_the_saving() {
 }
 
 #[test]
-fn a_budget_still_lets_one_pod_go() {
-    let repository = with_week(&with_budget(8), daily_wave);
-    assert_eq!(advice(&repository, LOAD)["minimum"]["to"], 9);
-}
-
-#[test]
-fn a_rollout_still_leaves_the_pods_for_the_peak() {
-    let strategy = r#""strategy": {"rollingUpdate": {"maxUnavailable": 6}}, "template":"#;
-    let web = idle_service().replace(r#""template":"#, strategy);
-
-    // One core fills two pods.
-    assert_eq!(
-        advice(&with_week(&web, daily_wave), LOAD)["minimum"]["to"],
-        8
-    );
-}
-
-#[test]
-fn a_minimum_must_bear_bursts_of_twice_the_size() {
-    let bursts = |second| if second % 14_400 > 13_800 { 2.2 } else { 0.5 };
-    let repository = with_week(&idle_service(), bursts);
-
-    // 4.4 cores fill nine pods.
-    assert_eq!(advice(&repository, LOAD)["minimum"]["to"], 9);
-}
-
-#[test]
 fn even_a_slight_overload_with_twice_the_load_is_named() {
     let one_burst = |second| {
         if (400_000..400_600).contains(&second) {
@@ -133,21 +106,6 @@ fn a_line_names_the_rule_that_prevents_a_saving() {
         let (_, why) = text.split_once("The minimum stays, because").expect(&text);
         assert!(why.contains(expected), "{text}");
     }
-}
-
-#[test]
-fn a_kept_minimum_gives_the_request_instead() {
-    let resources = json!({"requests": {"cpu": "500m", "memory": "256Mi"}});
-    let web = manifests(&resources, 30, &json!({"minReplicas": 12}));
-
-    let kept = advice(
-        &with_week(&web, daily_wave),
-        &format!("{FILES} --keep spec.minReplicas"),
-    );
-    assert!(
-        kept["minimum"].is_null() && kept["request"].is_object(),
-        "{kept:#}"
-    );
 }
 
 #[test]

@@ -3,9 +3,7 @@
 use flyball_e2e::repository::Repository;
 use serde_json::{Value, json};
 
-use super::{DOWN_WINDOW, MAXIMUM, advice, number, printed, simulated};
-
-const MINIMUM: &str = "spec.minReplicas";
+use super::{advice, number, printed, simulated};
 
 /// Workers without probes, and from 1 to 30 replicas unless the `fields` of the ScaledObject say otherwise.
 fn manifests(trigger: &Value, grace_seconds: i64, fields: &Value) -> String {
@@ -64,46 +62,6 @@ fn the_advice_meets_three_quarters_of_the_wait_and_the_whole_one_with_twice_the_
 }
 
 #[test]
-fn the_maximum_rises_only_as_far_as_twice_the_load_needs_and_the_quota_allows() {
-    // Twice the load keeps 20 pods busy.
-    let queue = "web.yaml --arrivals 1 --job-time 10s --wait 60s";
-
-    for (today, flags, expected) in [
-        (30, "", 30.0..=30.0),
-        (14, "", 20.0..=28.0),
-        (12, "--set quota=16", 16.0..=16.0),
-    ] {
-        let repository = workers(&sqs("1"), &json!({"maxReplicaCount": today}));
-        let advice = advice(&repository, &format!("{queue} {flags}"));
-
-        let maximum = advice["set"][MAXIMUM]
-            .as_f64()
-            .unwrap_or_else(|| today.into());
-        assert!(expected.contains(&maximum), "{advice}");
-        assert_eq!(
-            advice["notes"].to_string().contains("quota allows"),
-            !flags.is_empty(),
-            "{advice}"
-        );
-    }
-}
-
-#[test]
-fn a_growing_queue_gets_enough_pods_although_no_setting_meets_the_wait() {
-    let repository = workers(&list("5"), &json!({"maxReplicaCount": 8}));
-    let advice = advice(&repository, "web.yaml --arrivals 6/min --job-time 4m");
-
-    assert!(
-        number(&advice["advised"]["waits"]["late_percent"]) > 5.0,
-        "{advice}"
-    );
-    assert!(
-        (24.0..=72.0).contains(&number(&advice["set"][MAXIMUM])),
-        "{advice}"
-    );
-}
-
-#[test]
 fn a_saving_holds_with_each_guess_and_stating_the_facts_allows_more() {
     let queue = "--arrivals 2..4 --job-time 10s --jobs-per-pod 4 --wait 40s";
     let repository = workers(&list("2"), &json!({"minReplicaCount": 2}));
@@ -142,25 +100,6 @@ fn prefetched_jobs_wait_unseen_whether_a_flag_or_the_annotation_names_them() {
 }
 
 #[test]
-fn a_target_for_pending_entries_stays_below_the_jobs_of_a_pod() {
-    let metadata = json!({"stream": "jobs", "consumerGroup": "web", "pendingEntriesCount": "3"});
-    let repository = workers(
-        &json!({"type": "redis-streams", "metadata": metadata}),
-        &json!({}),
-    );
-
-    let advice = advice(
-        &repository,
-        "web.yaml --arrivals 4..12 --job-time 10s --jobs-per-pod 10 --wait 30s",
-    );
-    let target = &advice["set"]["spec.metrics[0].external.target.averageValue"];
-    assert!(
-        (4..10).contains(&target.as_str().unwrap().parse::<i64>().unwrap()),
-        "{advice}"
-    );
-}
-
-#[test]
 fn the_metric_of_pub_sub_is_minutes_old() {
     let trigger =
         json!({"type": "gcp-pubsub", "metadata": {"subscriptionName": "jobs", "value": "50"}});
@@ -175,18 +114,6 @@ fn the_metric_of_pub_sub_is_minutes_old() {
         ended.error.contains("delays of Cloud Monitoring"),
         "{ended:?}"
     );
-}
-
-#[test]
-fn the_window_is_only_shortened_if_the_grace_period_saves_the_jobs() {
-    for (grace_seconds, is_shortened) in [(3600, true), (30, false)] {
-        let web = manifests(&sqs("1"), grace_seconds, &json!({"maxReplicaCount": 100}));
-        let queue = "web.yaml --arrivals 0.2..3..0.2 --job-time 15s --wait 5m --keep spec.triggers";
-        let advice = advice(&Repository::new(&[("web.yaml", &web)]), queue);
-
-        let window = advice["set"][DOWN_WINDOW].as_i64();
-        assert_eq!(window.is_some_and(|it| it < 300), is_shortened, "{advice}");
-    }
 }
 
 #[test]
@@ -208,24 +135,6 @@ fn settings_that_kill_the_jobs_are_not_called_good() {
         );
         assert!(!(kills && out.contains("keep your settings")), "{out}");
     }
-}
-
-#[test]
-fn a_higher_minimum_is_no_saving_without_a_day_of_load() {
-    let repository = workers(
-        &list("5"),
-        &json!({"minReplicaCount": 2, "maxReplicaCount": 40}),
-    );
-    let queue = "--arrivals 2..18 --job-time 8s --jobs-per-pod 10 --wait 10s";
-
-    let advice = advice(&repository, &format!("web.yaml {queue}"));
-    assert!(number(&advice["set"][MINIMUM]) > 4.0, "{advice}");
-
-    let out = tuned(&repository, queue);
-    assert!(
-        out.contains("more cost at the lowest load") && !out.contains("less cost"),
-        "{out}"
-    );
 }
 
 #[test]

@@ -92,54 +92,6 @@ fn set_and_sweep_take_the_request_and_print_what_the_pods_reserve() {
 }
 
 #[test]
-fn a_request_is_only_suggested_within_what_the_load_and_the_manifests_allow() {
-    let vertical = "{apiVersion: autoscaling.k8s.io/v1, kind: VerticalPodAutoscaler, metadata: {name: v}, spec: {targetRef: {kind: Deployment, name: web}}}";
-    let range = "{apiVersion: v1, kind: LimitRange, metadata: {name: r}, spec: {limits: [{type: Container, min: {cpu: 1200m}}]}}";
-    let guaranteed = json!({"limits": {"cpu": "2", "memory": "1Gi"}});
-    let limited = json!({"requests": {"cpu": "100m", "memory": "4Gi"}, "limits": {"cpu": "200m", "memory": "4Gi"}});
-
-    for (why, resources, target, other, [low, high], expected) in [
-        ("half", requests("2"), 70, "", [0.05, 0.1], Some("1")),
-        (
-            "idle usage",
-            requests("2"),
-            20,
-            "",
-            [0.48, 0.49],
-            Some("1200m"),
-        ),
-        ("a VPA", requests("2"), 70, vertical, [0.05, 0.1], None),
-        (
-            "a LimitRange",
-            requests("2"),
-            70,
-            range,
-            [0.05, 0.1],
-            Some("1200m"),
-        ),
-        (
-            "an unknown start",
-            json!({"requests": {"cpu": "150m"}}),
-            70,
-            "",
-            [0.01, 0.02],
-            Some("100m"),
-        ),
-        ("the QoS class", guaranteed, 70, "", [0.05, 0.1], None),
-        ("the limit", limited, 75, "", [1.0, 2.0], Some("150m")),
-    ] {
-        let web = manifests(&resources, 30, &json!({"metrics": cpu_target(target)}));
-        let repository = with_day(&format!("{web}---\n{other}"), low, high);
-
-        assert_eq!(
-            advice(&repository, DAY)["request"]["to"].as_str(),
-            expected,
-            "{why}"
-        );
-    }
-}
-
-#[test]
 fn a_smaller_request_needs_a_day_of_measured_cpu_and_says_what_that_does_not_show() {
     let repository = with_day(&manifests(&requests("2"), 5, &json!({})), 0.1, 0.2);
 

@@ -21,18 +21,3 @@ fn pods_still_scale_up_below_one_core_unless_their_capacity_is_given() {
         75
     );
 }
-
-#[test]
-fn a_larger_request_leaves_several_pods_and_says_how_many() {
-    let web = manifests(
-        &json!({"requests": {"cpu": "100m", "memory": "8Gi"}}),
-        5,
-        &json!({"minReplicas": 1, "metrics": cpu_target(75)}),
-    );
-
-    let notes = advice(&with_day(&web, 0.2, 0.28), DAY)["request"]["notes"].to_string();
-    assert!(
-        notes.contains("The replica count is then 2 (today 3 to 4)."),
-        "{notes}"
-    );
-}
