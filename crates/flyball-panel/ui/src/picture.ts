@@ -1,8 +1,16 @@
 // Exports what is shown as one picture: the sentence, the chart, its legend and the figures, in the colours of the page.
 
 const PAINT = [
-  ...['fill', 'fill-opacity', 'stroke', 'stroke-width', 'stroke-dasharray', 'stroke-linejoin', 'paint-order'],
-  ...['opacity', 'font-size', 'font-weight'],
+  'fill',
+  'fill-opacity',
+  'stroke',
+  'stroke-width',
+  'stroke-dasharray',
+  'stroke-linejoin',
+  'paint-order',
+  'opacity',
+  'font-size',
+  'font-weight',
 ]
 const GAP = 24
 /** The signs of the legend, by the selectors of its marks. */

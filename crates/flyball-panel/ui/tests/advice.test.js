@@ -6,7 +6,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { after, test } from 'node:test'
 
-import { PLACES, answered, give, link, shows, visit, words } from './browser.js'
+import { answered, give, link, shows, testBothPages, visit, words } from './browser.js'
 import { end, panel, printed } from './program.js'
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -64,15 +64,13 @@ async function searched(page) {
 }
 
 for (const [name, files] of Object.entries(CASES)) {
-  test(`the advice for ${name} is that of tune`, async () => {
+  testBothPages(`the advice for ${name} is that of tune`, 'disk', async (at) => {
     const advice = tuned(...argumentsFor(files))
-    for (const at of [PLACES.panel, PLACES.disk]) {
-      const look = async (/** @type {Page} */ page) => {
-        await give(page, files)
-        assert.deepEqual(await searched(page), advice)
-      }
-      await visit('#service', look, { at })
+    const look = async (/** @type {Page} */ page) => {
+      await give(page, files)
+      assert.deepEqual(await searched(page), advice)
     }
+    await visit('#service', look, { at })
   })
 }
 

@@ -6,7 +6,7 @@ import fs from 'node:fs'
 import http from 'node:http'
 import { createRequire } from 'node:module'
 import path from 'node:path'
-import { after, before } from 'node:test'
+import { after, before, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 
 import { chromium } from 'playwright-core'
@@ -44,6 +44,19 @@ const files = http.createServer((request, response) => {
 /** Where the page is: in the program, on disk, and on plain HTTP under a name that browsers don't trust as they do localhost. */
 export const PLACES = { panel: '', disk: pathToFileURL(path.join(SITE, 'index.html')).href, web: '' }
 export const EVERYWHERE = /** @type {const} */ (['panel', 'disk', 'web'])
+
+/**
+ * Declares a test for the CLI's server, and one for the static page. The quick run doesn't build that page, and leaves out each test that
+ * has "static page" in its name.
+ *
+ * @param {string} name
+ * @param {'disk' | 'web'} place
+ * @param {(at: string) => Promise<void>} check
+ */
+export function testBothPages(name, place, check) {
+  test(name, () => check(PLACES.panel))
+  test(`${name} (static page)`, () => check(PLACES[place]))
+}
 
 before(async () => {
   const started = await panel()

@@ -5,7 +5,7 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { test } from 'node:test'
 
-import { PHONE, PLACES, answered, editor, give, reload, set, shows, visit, words, write } from './browser.js'
+import { PHONE, answered, editor, give, reload, set, shows, testBothPages, visit, words, write } from './browser.js'
 import { end, panel, quietPort, root } from './program.js'
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -111,7 +111,7 @@ const isUncovered = (locator) =>
     return element.contains(tree.elementFromPoint(x + Math.min(width, 80) / 2, y + height / 2))
   })
 
-test('on a phone, nothing covers the line of an error, or the controls', async () => {
+testBothPages('on a phone, nothing covers the line of an error, or the controls', 'disk', async (at) => {
   const look = async (/** @type {Page} */ page) => {
     await page.locator('.moment').waitFor()
     const tabs = page.getByRole('button', { name: 'Controls', exact: true })
@@ -124,5 +124,5 @@ test('on a phone, nothing covers the line of an error, or the controls', async (
     await answered(page)
     assert(await isUncovered(page.locator('.cm-activeLine')))
   }
-  await visit('#scenario=article-ramp&at=120', look, { ...PHONE, at: PLACES.disk })
+  await visit('#scenario=article-ramp&at=120', look, { ...PHONE, at })
 })

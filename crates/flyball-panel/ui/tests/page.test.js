@@ -16,6 +16,7 @@ import {
   more,
   set,
   shows,
+  testBothPages,
   visit,
   words,
 } from './browser.js'
@@ -190,7 +191,7 @@ test('the target of a queue has a slider, whose range stays while it moves', asy
   })
 })
 
-test('on a phone, the chart stays in view while any slider moves', async () => {
+testBothPages('on a phone, the chart stays in view while any slider moves', 'disk', async (at) => {
   const look = async (/** @type {import('playwright-core').Page} */ page) => {
     const first = await page.locator('#target').boundingBox()
     assert(first && first.y < PHONE.viewport.height, `the first slider is at ${first?.y}`)
@@ -204,7 +205,7 @@ test('on a phone, the chart stays in view while any slider moves', async () => {
       assert.notEqual(await page.locator('.chart').innerHTML(), line)
     }
   }
-  await visit('#scenario=article-spike', look, { ...PHONE, at: PLACES.disk })
+  await visit('#scenario=article-spike', look, { ...PHONE, at })
 })
 
 test('on a phone, the summary of a service is not cut off', async () => {
@@ -216,7 +217,7 @@ test('on a phone, the summary of a service is not cut off', async () => {
   await visit('#service', look, PHONE)
 })
 
-test('everything can be done with the keyboard', async () => {
+testBothPages('everything can be done with the keyboard', 'disk', async (at) => {
   const look = async (/** @type {import('playwright-core').Page} */ page) => {
     /** @param {string} selector */
     const tabTo = async (selector, key = 'Tab') => {
@@ -251,7 +252,7 @@ test('everything can be done with the keyboard', async () => {
     await page.keyboard.press('Escape')
     await page.locator('.actions > button:last-child:focus').waitFor()
   }
-  await visit('#step=3', look, { at: PLACES.disk })
+  await visit('#step=3', look, { at })
 })
 
 test('the page is served with a policy that lets nothing in', async () => {

@@ -7,7 +7,7 @@ import path from 'node:path'
 import { test } from 'node:test'
 import { inflateRawSync } from 'node:zlib'
 
-import { PLACES, answered, give, link, set, visit, words } from './browser.js'
+import { PLACES, answered, give, link, set, testBothPages, visit, words } from './browser.js'
 import { end, panel, root } from './program.js'
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -19,7 +19,7 @@ const PRIVATE = RAMP.replace('image: example/web:1', '$&\n            env: [{nam
 const carried = (address) =>
   inflateRawSync(Buffer.from(/text=([\w-]+)/.exec(address)?.[1] ?? '', 'base64url')).toString()
 
-test('a link from disk opens the same picture on a web server and in the panel, and has nothing private', async () => {
+test('a link from the static page on disk opens the same picture on a web server and in the panel, and has nothing private', async () => {
   let [address, picture] = ['', '']
   const make = async (/** @type {Page} */ page) => {
     await give(page, { 'own.yaml': PRIVATE })
@@ -55,7 +55,7 @@ test('a link from disk opens the same picture on a web server and in the panel, 
   })
 })
 
-test('with the address of a hosted page, the link of a file leads there and has its scenario', async () => {
+test('with the address of a hosted static page, the link of a file leads there and has its scenario', async () => {
   const own = await panel('--page-url', PLACES.web, path.join(root, 'scenarios/slow-jvm.yaml'))
   let [address, sentence] = ['', '']
   try {
@@ -72,7 +72,7 @@ test('with the address of a hosted page, the link of a file leads there and has 
   await visit(new URL(address).hash, look, { at: PLACES.web })
 })
 
-test('a load that is too large for a link says so', async () => {
+testBothPages('a load that is too large for a link says so', 'disk', async (at) => {
   const digits = (/** @type {number} */ at) => createHash('sha256').update(String(at)).digest().readUInt32BE()
   const points = Array.from({ length: 7000 }, (_, at) => [at, `${digits(at)}n`])
   const text = RAMP.replace(/cpu: .ramp.*/, `cpu: {points: ${JSON.stringify(points)}}`)
@@ -81,10 +81,10 @@ test('a load that is too large for a link says so', async () => {
     await page.getByRole('button', { name: 'Share' }).click()
     await page.getByText('too large for a link').waitFor()
   }
-  await visit('#service', look, { at: PLACES.disk })
+  await visit('#service', look, { at })
 })
 
-test('a damaged link says so, and stays in the address until something is set', async () => {
+testBothPages('a damaged link says so, and stays in the address until something is set', 'web', async (at) => {
   const damaged = '#check=0badf00d&scenario=article-spike&tolerance=0.2'
   const look = async (/** @type {Page} */ page) => {
     const message = page.getByText('This link is damaged')
@@ -97,10 +97,10 @@ test('a damaged link says so, and stays in the address until something is set', 
     await page.evaluate(() => (location.hash = '#scenario=article-sp'))
     await page.getByText('There is no scenario article-sp here').waitFor()
   }
-  await visit(damaged, look, { at: PLACES.web })
+  await visit(damaged, look, { at })
 })
 
-test('a link opens although the page was about to write its own address', async () => {
+testBothPages('a link opens although the page was about to write its own address', 'web', async (at) => {
   const look = async (/** @type {Page} */ page) => {
     await page.evaluate(async () => {
       location.hash = '#why'
@@ -112,7 +112,7 @@ test('a link opens although the page was about to write its own address', async 
     await page.locator('main[data-view=experiment]').waitFor()
     assert.equal(await page.locator('#tolerance').inputValue(), '0.2')
   }
-  await visit('#service', look, { at: PLACES.web })
+  await visit('#service', look, { at })
 })
 
 test('no saved file has the environment of the manifests', async () => {
@@ -128,7 +128,7 @@ test('no saved file has the environment of the manifests', async () => {
   })
 })
 
-test('what is shown can be saved', async () => {
+testBothPages('what is shown can be saved', 'disk', async (at) => {
   const look = async (/** @type {Page} */ page) => {
     await link(page)
     for (const [name, wanted] of /** @type {const} */ ([
@@ -143,5 +143,5 @@ test('what is shown can be saved', async () => {
       if (name.length === 3) await saved.saveAs(path.join(root, 'target/screenshots', saved.suggestedFilename()))
     }
   }
-  await visit('#scenario=article-ramp&tolerance=0.2', look, { at: PLACES.disk })
+  await visit('#scenario=article-ramp&tolerance=0.2', look, { at })
 })

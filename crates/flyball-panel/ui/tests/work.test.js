@@ -5,7 +5,20 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { test } from 'node:test'
 
-import { PLACES, answered, editor, give, link, reload, set, shows, visit, words, write, written } from './browser.js'
+import {
+  answered,
+  editor,
+  give,
+  link,
+  reload,
+  set,
+  shows,
+  testBothPages,
+  visit,
+  words,
+  write,
+  written,
+} from './browser.js'
 import { root } from './program.js'
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -209,7 +222,7 @@ const ACTIONS = {
 
 const SEED = Number(process.env['SEED'] ?? 1)
 
-test(`random edits, errors, navigations and reloads lose nothing (SEED=${SEED})`, async () => {
+testBothPages(`random edits, errors, navigations and reloads lose nothing (SEED=${SEED})`, 'web', async (at) => {
   let state = SEED
   const random = (/** @type {number} */ below) => (state = (state * 48_271) % 2_147_483_647) % below
   // Whether the text has the slider's value depends on whether it could be read when the slider moved.
@@ -232,5 +245,5 @@ test(`random edits, errors, navigations and reloads lose nothing (SEED=${SEED})`
       assert.equal(await valueOf(page, 'startup'), String(done.startup), names.join(', '))
     }
   }
-  await visit('#experiment', look, { at: PLACES.web })
+  await visit('#experiment', look, { at })
 })
