@@ -1,6 +1,6 @@
 module adapter
 
-go 1.26.0
+go 1.27.0
 
 require sigs.k8s.io/prometheus-adapter v0.12.0
 

@@ -6,6 +6,7 @@ use std::process::{Command, ExitCode};
 
 use anyhow::{Context as _, Result};
 
+use crate::step::Log;
 use crate::{conform, project, tools};
 
 const TARGET: &str = "wasm32-unknown-unknown";
@@ -20,6 +21,17 @@ pub(crate) fn run() -> Result<ExitCode> {
     } else {
         ExitCode::FAILURE
     })
+}
+
+/// Checks that the engine compiles for browsers. That takes a fraction of the time of a build.
+pub(crate) fn check(log: &Log) -> Result<()> {
+    tools::rust_target(TARGET)?;
+    log.run(&mut project::check(&[
+        "check",
+        "--package=flyball-wasm",
+        "--target",
+        TARGET,
+    ]))
 }
 
 /// Builds the module as the static page has it, and returns its path.

@@ -27,6 +27,8 @@ fn ended(status: ExitStatus) -> ExitCode {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Referee {
     asks: Asks,
+    /// The release of Kubernetes.
+    release: &'static str,
     /// The controllers of kube-controller-manager to run, separated by commas; empty for only an API server.
     controllers: &'static str,
 }
@@ -43,12 +45,14 @@ enum Asks {
 /// The same requests to the real kube-apiserver and to the embedded API server.
 pub(crate) const PLANE: Referee = Referee {
     asks: Asks::Conform("plane"),
+    release: realplane::NEWEST,
     controllers: "",
 };
 
 /// The same objects for the real kube-controller-manager and for the embedded API server's workload controllers.
 pub(crate) const CONTROLLERS: Referee = Referee {
     asks: Asks::Conform("controllers"),
+    release: realplane::NEWEST,
     controllers: "deployment-controller,replicaset-controller,statefulset-controller,\
         replicationcontroller-controller,garbage-collector-controller,namespace-controller,\
         serviceaccount-controller",
@@ -57,6 +61,7 @@ pub(crate) const CONTROLLERS: Referee = Referee {
 /// The transcripts of stock kubectl, which other tests compare with the embedded API server.
 pub(crate) const KUBECTL: Referee = Referee {
     asks: Asks::Tests(&["transcript::"]),
+    release: realplane::NEWEST,
     controllers: "deployment-controller,replicaset-controller,statefulset-controller,\
         replicationcontroller-controller,garbage-collector-controller,namespace-controller,\
         serviceaccount-controller",
@@ -65,6 +70,7 @@ pub(crate) const KUBECTL: Referee = Referee {
 /// The metrics server behind the real aggregator, the upstream autoscaler with its metrics, and a shadow.
 pub(crate) const AGGREGATOR: Referee = Referee {
     asks: Asks::Tests(&["aggregator::", "shadowing::", "--test-threads=1"]),
+    release: realplane::RELEASED,
     controllers: "deployment-controller,replicaset-controller,garbage-collector-controller,namespace-controller,\
         serviceaccount-controller,horizontal-pod-autoscaler-controller",
 };
@@ -72,6 +78,7 @@ pub(crate) const AGGREGATOR: Referee = Referee {
 /// The controller instead of the upstream autoscaler: its syncs, elections and permissions.
 pub(crate) const NATIVE: Referee = Referee {
     asks: Asks::Tests(&["native::", "elections::", "rights::", "--test-threads=1"]),
+    release: realplane::RELEASED,
     controllers: "deployment-controller,replicaset-controller,garbage-collector-controller,namespace-controller,\
         serviceaccount-controller",
 };
@@ -79,6 +86,7 @@ pub(crate) const NATIVE: Referee = Referee {
 /// The chart's pods in an empty root directory, alongside the upstream autoscaler.
 pub(crate) const INSTALL: Referee = Referee {
     asks: Asks::Tests(&["install::", "--test-threads=1"]),
+    release: realplane::NEWEST,
     controllers: "deployment-controller,replicaset-controller,garbage-collector-controller,namespace-controller,\
         serviceaccount-controller,job-controller,horizontal-pod-autoscaler-controller",
 };
@@ -86,29 +94,38 @@ pub(crate) const INSTALL: Referee = Referee {
 /// Scrapes and queries of MetricSources. The tests mostly wait, so they all run at the same time.
 pub(crate) const SCRAPING: Referee = Referee {
     asks: Asks::Tests(&["scraping::", "--test-threads=9"]),
+    release: realplane::RELEASED,
     controllers: "serviceaccount-controller",
 };
 
 /// The commands of the README and the other pages.
 pub(crate) const MANUAL: Referee = Referee {
     asks: Asks::Tests(&["manual::", "--test-threads=1"]),
+    release: realplane::RELEASED,
     ..INSTALL
 };
 
 /// The benchmark of which pods a scale-down removes. Its tests mostly wait, so they all run at the same time.
 pub(crate) const IDLE_PODS: Referee = Referee {
     asks: Asks::Tests(&["idle_pods::", "--test-threads=8", "--nocapture"]),
+    release: realplane::NEWEST,
     ..AGGREGATOR
 };
 
 /// The controller while the servers fail. The tests mostly wait, so they all run at the same time.
 pub(crate) const OUTAGES: Referee = Referee {
     asks: Asks::Tests(&["outages::", "--test-threads=12"]),
+    release: realplane::NEWEST,
     controllers: "deployment-controller,replicaset-controller,garbage-collector-controller,namespace-controller,\
         serviceaccount-controller",
 };
 
 impl Referee {
+    /// The same comparison with the servers of another release.
+    pub(crate) const fn on(self, release: &'static str) -> Self {
+        Self { release, ..self }
+    }
+
     /// Runs the comparison in the foreground.
     pub(crate) fn run(self, args: &[&str]) -> Result<ExitCode> {
         self.compare(args, status).map(ended)
@@ -120,7 +137,7 @@ impl Referee {
         args: &[&str],
         ask: impl FnOnce(&mut Command) -> Result<T>,
     ) -> Result<T> {
-        realplane::with(self.controllers, |state| match self.asks {
+        realplane::with(self.release, self.controllers, |state| match self.asks {
             Asks::Conform(run) => {
                 let mut command = vectors(&[run, "--real"])?;
                 ask(command.arg(state).args(args))

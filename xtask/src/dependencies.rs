@@ -6,17 +6,11 @@ use std::process::{Command, ExitCode};
 use anyhow::{Result, ensure};
 
 use crate::dist::parts;
-use crate::step::{Log, Steps};
+use crate::step::Log;
 use crate::{project, tools};
 
 /// The licences that an npm package may have. `deny.toml` has those for crates.
 const NPM_LICENCES: [&str; 3] = ["ISC", "MIT", "OFL-1.1"];
-
-pub(crate) fn run() -> Result<ExitCode> {
-    let mut steps = Steps::only(&[])?;
-    steps.step("dependencies", check)?;
-    Ok(steps.finish())
-}
 
 /// Fails on a licence or a source that isn't allowed, and on a crate that appears in a second version.
 pub(crate) fn check(log: &Log) -> Result<()> {

@@ -17,7 +17,7 @@ use crate::{project, tools};
 /// Leaves the faults out. Then every script must print `ok`.
 const WITHOUT_FAULT: &str = "--without-fault";
 /// Scripts that run at the same time. They mostly wait, so there are more than processors.
-const AT_ONCE: usize = 4;
+const AT_ONCE: usize = 12;
 /// The time between two checks of a script.
 const PAUSE: Duration = Duration::from_millis(100);
 /// Number of checks before a script is interrupted: seven minutes. A script ends by itself before that.

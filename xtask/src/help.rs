@@ -8,7 +8,7 @@ usage: cargo xtask COMMAND
   test STEP...            run only these steps, such as clippy unit
   test -p CRATE [FILTER]  run the tests of one crate
   test --full             run what continuous integration runs; installs tools
-  test --long[=PART]      run what continuous integration has no time for
+  test --long[=PART]      run the slow steps; they build Kubernetes
 
   suite --list            list the cases with real servers, KEDA and Argo CD
   suite NAME...           run some of them; suite --help has the flags
@@ -43,6 +43,7 @@ Comparisons with Kubernetes:
   conform scraping      test MetricSources with the real API server and Prometheus
   conform outages       test the controller while the real etcd and API server fail
   oracle [SEED [COUNT]] record new runs of the upstream controller and compare them
+  oracle record         record the upstream controller for the tests of backtest and timeline
   realplane COMMAND     build, up, down or run: start the real control plane on this machine
   node [COMMAND]        as root: try image and chart on a real kubelet, in an emulated machine
 

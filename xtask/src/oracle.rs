@@ -13,7 +13,7 @@ use crate::{conform, golang, project};
 
 /// The default number of scenarios.
 const COUNT: u32 = 200;
-/// The seed in `cargo xtask test --full`.
+/// The seed in `cargo xtask test --long`.
 const KEPT_SEED: u32 = 1;
 /// Number of random scenarios of the simulator that are compared as well. About half of them are possible for the upstream controller, and take some seconds.
 const SIMULATED: u32 = 300;
@@ -41,13 +41,33 @@ pub(crate) fn run(args: &[&str]) -> Result<ExitCode> {
     })
 }
 
-/// The step of `cargo xtask test --full`. It compares the same scenarios each time, so that it fails because of a change and not by luck.
+/// The step of `cargo xtask test --long`. It compares the same scenarios each time, so that it fails because of a change and not by luck.
 pub(crate) fn check(log: &Log) -> Result<()> {
     for mut command in [compare(KEPT_SEED, COUNT)?, simulated(KEPT_SEED)?] {
         log.run(&mut command)
             .with_context(|| format!("`cargo xtask oracle {KEPT_SEED}` repeats the comparison"))?;
     }
     Ok(())
+}
+
+/// Records the upstream controller's decisions for the tests of `backtest` and `timeline`.
+pub(crate) fn record() -> Result<ExitCode> {
+    project::stdout(&mut recorder()?)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Checks that the upstream controller still makes those decisions.
+pub(crate) fn check_recordings(log: &Log) -> Result<()> {
+    log.run(recorder()?.arg("--check"))
+}
+
+fn recorder() -> Result<Command> {
+    let mut python = Command::new("python3");
+    python.current_dir(project::root());
+    python
+        .args(["-B", "conformance/backtest/record_decisions.py"])
+        .arg(build()?);
+    Ok(python)
 }
 
 /// Gives the upstream controller the inputs of simulated syncs: from the published runs, the project's scenarios and random ones.

@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode};
+use std::process::Command;
 
 use anyhow::{Result, ensure};
 
-use crate::step::{Log, Steps};
+use crate::step::Log;
 use crate::{project, site, tools};
 
 /// **Bound:** everything that a browser has to load, compressed, in bytes.
@@ -19,25 +19,13 @@ pub(crate) fn ui() -> PathBuf {
     project::root().join("crates/flyball-panel/ui")
 }
 
-pub(crate) fn run() -> Result<ExitCode> {
-    let mut own = Steps::only(&[])?;
-    own.step("page", page)?;
-    all_browser_tests(&mut own)?;
-    Ok(own.finish())
-}
-
-/// Both checks, as steps of the full run. It has no time for the browser tests that repeat each view, or that load the server.
-pub(crate) fn steps(steps: &mut Steps) -> Result<()> {
-    steps.step("page", page)?;
-    steps.step("browser", |log| browser(log, "test:quick"))
-}
-
-pub(crate) fn all_browser_tests(steps: &mut Steps) -> Result<()> {
-    steps.step("browser-all", |log| browser(log, "test"))
+/// Runs oxlint on all TypeScript and JavaScript of the project. `.oxlintrc.json` has its settings.
+pub(crate) fn lint(log: &Log) -> Result<()> {
+    log.run(&mut Npm::installed()?.run(&["run", "lint"]))
 }
 
 /// Builds the page and compares it with the one in the repository.
-fn page(log: &Log) -> Result<()> {
+pub(crate) fn page(log: &Log) -> Result<()> {
     let npm = Npm::installed()?;
     let fresh = project::root().join("target/panel");
     let out = format!("--outDir={}", fresh.display());
@@ -56,10 +44,20 @@ fn page(log: &Log) -> Result<()> {
     Ok(())
 }
 
-/// Tests both builds of the page in Chromium. Screenshots are in `target/screenshots`.
+/// The tests on the CLI's server, without those that repeat each view, or that load the server.
+pub(crate) fn quick_browser_tests(log: &Log) -> Result<()> {
+    browser(log, "test:quick")
+}
+
+/// All tests, also those of the static page, which needs the engine as WebAssembly.
+pub(crate) fn all_browser_tests(log: &Log) -> Result<()> {
+    site::build("")?;
+    browser(log, "test")
+}
+
+/// Tests the page in Chromium. Screenshots are in `target/screenshots`.
 fn browser(log: &Log, script: &str) -> Result<()> {
     project::program("flyball")?;
-    site::build("")?;
     log.run(
         Npm::installed()?
             .run(&["run", script])

@@ -11,6 +11,12 @@ pub(crate) fn root() -> PathBuf {
     own.parent().unwrap_or(own).to_path_buf()
 }
 
+/// The path of this program. `current_exe` names a deleted file if cargo has built xtask again during a long run.
+pub(crate) fn xtask() -> Result<PathBuf> {
+    let path = std::env::args_os().next().context("xtask has no path")?;
+    Ok(std::path::absolute(path)?)
+}
+
 /// A cargo call for this workspace that keeps the caller's working directory.
 ///
 /// Note: cargo sets environment variables about the package `xtask` for this process. Build scripts
@@ -19,7 +25,14 @@ pub(crate) fn cargo(args: &[&str]) -> Command {
     like_cargo("cargo".as_ref(), args)
 }
 
-/// The same with a program that wraps cargo.
+/// A cargo call that only checks code. Cargo locks its folder meanwhile, so this one has its own, and tests can start alongside it.
+pub(crate) fn check(args: &[&str]) -> Command {
+    let mut command = cargo(args);
+    command.arg("--target-dir").arg(root().join("target/check"));
+    command
+}
+
+/// A call like [`cargo`] with a program that wraps it.
 pub(crate) fn like_cargo(program: &Path, args: &[&str]) -> Command {
     let mut command = Command::new(program);
     let (name, rest) = args.split_first().unwrap_or((&"help", &[]));

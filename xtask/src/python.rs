@@ -1,10 +1,10 @@
 //! `cargo xtask python`: linter, format and types of the project's Python.
 
-use std::process::{Command, ExitCode};
+use std::process::Command;
 
 use anyhow::Result;
 
-use crate::step::{Log, Steps};
+use crate::step::Log;
 use crate::{project, tools};
 
 /// The folders with Python files.
@@ -17,15 +17,9 @@ const FOLDERS: [&str; 6] = [
     "conformance/suite",
 ];
 
-pub(crate) fn run() -> Result<ExitCode> {
-    let mut steps = Steps::only(&[])?;
-    steps.step("python", check)?;
-    Ok(steps.finish())
-}
-
 /// `ruff.toml` has the settings of the linter.
 pub(crate) fn check(log: &Log) -> Result<()> {
-    let ruff = tools::wheel("ruff", "0.17.8", "ruff")?;
+    let ruff = tools::wheel("ruff", "0.17.9", "ruff")?;
     let mypy = tools::wheel("mypy", "2.5.0", "mypy")?;
     for (program, flags) in [
         (&ruff, &["check"][..]),

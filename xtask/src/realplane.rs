@@ -16,6 +16,10 @@ pub(crate) use processes::Processes;
 pub(crate) use servers::free_ports;
 
 pub(crate) const KUBERNETES_VERSION: &str = "v1.37.2";
+/// Its release, whose servers have to be built.
+pub(crate) const NEWEST: &str = "1.37";
+/// The newest release whose servers can be downloaded.
+pub(crate) const RELEASED: &str = "1.34";
 /// The older releases of Kubernetes that conda-forge has, and its etcd.
 const OLDER: [&str; 4] = ["1.31.4", "1.32.3", "1.33.4", "1.34.3"];
 const RELEASED_ETCD: &str = "etcd=3.4.16";
@@ -114,11 +118,15 @@ fn build_key(bin: &Path) -> Result<()> {
     golang::build(&modules().join("etcd"), "./key", "-s -w", &bin.join("key"))
 }
 
-/// Runs `work` while the real servers are running; with `controllers` (names, separated by
+/// Runs `work` while the real servers of a release are running; with `controllers` (names, separated by
 /// commas) also kube-controller-manager. `work` gets the state file with the servers' addresses. If
 /// it fails, the servers' logs are kept.
-pub(crate) fn with<T>(controllers: &str, work: impl FnOnce(&Path) -> Result<T>) -> Result<T> {
-    serve(&build()?, controllers, &[], |_, run| {
+pub(crate) fn with<T>(
+    release: &str,
+    controllers: &str,
+    work: impl FnOnce(&Path) -> Result<T>,
+) -> Result<T> {
+    serve(&of_release(release)?, controllers, &[], |_, run| {
         work(&run.join("state.json"))
     })
 }

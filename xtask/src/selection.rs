@@ -1,14 +1,17 @@
 //! Selects tests by their names. Cargo accepts a filter that matches nothing, so a renamed module would silently lose its step.
 
+use std::collections::BTreeSet;
 use std::process::Command;
 
 use anyhow::{Result, ensure};
 
 use crate::project;
+use crate::tidy::Files;
 
 /// The tests that need tools or servers. They are selected from the whole workspace, so that third-party crates
 /// are compiled only once for all tests.
-const WHOLE_PROCESSES: [&str; 4] = ["test", "--workspace", "--features=servers", "--test=e2e"];
+pub(crate) const WHOLE_PROCESSES: [&str; 4] =
+    ["test", "--workspace", "--features=servers", "--test=e2e"];
 
 /// Like [`tests`], for the tests that need tools or servers.
 pub(crate) fn e2e(arguments: &[&str]) -> Result<Command> {
@@ -49,6 +52,31 @@ pub(crate) fn of_crate(name: &str) -> Result<Command> {
     Ok(command)
 }
 
+/// The command that runs the examples in the documentation. It selects only the crates that have one, because rustdoc needs seconds to
+/// read each crate.
+pub(crate) fn examples() -> Result<Command> {
+    let files = Files::read(&project::root().join("crates"))?;
+    let sources = files.iter().filter(|(_, text)| has_example(text));
+    let crates: BTreeSet<_> = sources.filter_map(|(path, _)| path.iter().next()).collect();
+
+    let mut command = project::cargo(&["test", "--doc", "--no-fail-fast", ALL_FEATURES]);
+    for name in crates {
+        command.arg("--package").arg(name);
+    }
+    Ok(command)
+}
+
+/// Whether the documentation in a source file has a block of code that isn't marked as another language.
+fn has_example(source: &str) -> bool {
+    let lines = source.lines().map(str::trim_start);
+    let documentation =
+        lines.filter_map(|it| it.strip_prefix("//!").or_else(|| it.strip_prefix("///")));
+    let fences = documentation.filter_map(|line| line.trim().strip_prefix("```"));
+
+    let mut opening = fences.step_by(2);
+    opening.any(|language| !["text", "yaml", "json"].contains(&language))
+}
+
 /// The arguments that select or skip nothing in `list`, which is the output of `--list`.
 fn unmatched<'a>(arguments: &[&'a str], list: &str) -> Vec<&'a str> {
     let names = || list.lines().filter_map(|line| line.strip_suffix(": test"));
@@ -78,6 +106,15 @@ mod tests {
 
     const LIST: &str =
         "native::scales: test\nbacktest::live::agrees: test\n\n2 tests, 0 benchmarks\n";
+
+    #[test]
+    fn the_end_of_a_block_of_text_is_no_example() {
+        let text = "//! ```text\n//! a -> b\n//! ```\n";
+        assert!(!has_example(text));
+        assert!(has_example(&format!(
+            "{text}    /// ```\n    /// run();\n    /// ```\n"
+        )));
+    }
 
     #[test]
     fn one_outdated_filter_among_several_is_found() {

@@ -1,80 +1,124 @@
-//! Runs a list of steps and prints one line for each: name, result, time. The output of a step goes
-//! to a log file. If a step fails, the messages of its failed tests are printed, or else the end of the
+//! Runs steps and prints one line for each: name, result, wall time and CPU time. Each step is a process of its own, `xtask step NAME`, so
+//! that it has its own CPU time and priority while others run.
+//!
+//! The output of a step goes to a log file. If a step fails, the messages of its failed tests are printed, or else the end of the
 //! log. A long step shows twice a minute how far it is. Later steps still run after a failure.
 
-use std::fs::{self, File};
-use std::path::PathBuf;
+mod log;
+
 use std::process::{Command, ExitCode, Stdio};
 use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result};
+use wait4::Wait4 as _;
 
 use crate::project;
-
-/// Most lines of a failing step's log that are shown.
-const SHOWN_LINES: usize = 80;
+pub(crate) use log::Log;
+use log::{excerpt, failed_tests, passed_tests};
 
 /// The time between two lines of progress.
 const PROGRESS: Duration = Duration::from_secs(30);
 
+/// Steps that run one after another.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Lane<'n> {
+    /// With the usual priority.
+    Usual(&'n [&'n str]),
+    /// With only the processor time that other lanes leave, so that they can't delay tests that depend on real time. These steps must not
+    /// depend on real time themselves.
+    Spare(&'n [&'n str]),
+}
+
 /// Runs steps and remembers how they ended.
 pub(crate) struct Steps {
-    /// The steps to run; empty for all.
-    only: Vec<String>,
-    logs: PathBuf,
-    ended: Vec<Ended>,
+    /// Variables for all programs that the steps start.
+    environment: Vec<(&'static str, &'static str)>,
+    start: Instant,
+    ended: Mutex<Vec<Ended>>,
 }
 
 struct Ended {
-    name: &'static str,
+    name: String,
     /// Why it failed; `None` if it passed.
     error: Option<String>,
-    seconds: f64,
+    time: Duration,
+    cpu_time: Duration,
     /// The number of tests and comparisons that passed.
     passed_tests: usize,
     /// Names of the tests that failed.
     failed_tests: Vec<String>,
 }
 
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the time of a step is only printed"
+)]
 impl Steps {
-    /// Runs only the steps with these names; without names, all of them.
-    pub(crate) fn only(names: &[&str]) -> Result<Self> {
-        let logs = project::root().join("target/xtask-logs");
-        fs::create_dir_all(&logs).with_context(|| format!("cannot create {}", logs.display()))?;
-        Ok(Self {
-            only: names.iter().map(|name| (*name).to_owned()).collect(),
-            logs,
-            ended: Vec::new(),
+    pub(crate) fn new(environment: Vec<(&'static str, &'static str)>) -> Self {
+        Self {
+            environment,
+            start: Instant::now(),
+            ended: Mutex::default(),
+        }
+    }
+
+    /// Runs these steps one after another. A step that fails is no error here; one that can't be started is.
+    pub(crate) fn in_turn(&self, names: &[&str]) -> Result<()> {
+        self.lane(Lane::Usual(names))
+    }
+
+    /// Runs a lane while `work` runs, and returns when both have ended.
+    pub(crate) fn alongside(
+        &self,
+        lane: Lane<'_>,
+        work: impl FnOnce() -> Result<()>,
+    ) -> Result<()> {
+        thread::scope(|scope| {
+            let lane = scope.spawn(|| self.lane(lane));
+            work()?;
+            lane.join().expect("a lane does not panic")
         })
     }
 
-    /// Runs cargo with these arguments as one step.
-    pub(crate) fn cargo(&mut self, name: &'static str, args: &[&str]) -> Result<()> {
-        self.step(name, |log| log.run(&mut project::cargo(args)))
+    /// Runs the steps of `first` in turn, and meanwhile another lane.
+    pub(crate) fn together(&self, first: &[&str], second: Lane<'_>) -> Result<()> {
+        self.alongside(second, || self.in_turn(first))
     }
 
-    /// Runs `work` as one step; only a problem with the log file itself is returned as an error.
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "the time of a step is only printed"
-    )]
-    pub(crate) fn step(
-        &mut self,
-        name: &'static str,
-        work: impl FnOnce(&Log) -> Result<()>,
-    ) -> Result<()> {
-        if !self.only.is_empty() && !self.only.iter().any(|only| only == name) {
-            return Ok(());
-        }
-        let log = Log {
-            path: self.logs.join(format!("{name}.log")),
+    fn lane(&self, lane: Lane<'_>) -> Result<()> {
+        let (names, niceness) = match lane {
+            Lane::Usual(names) => (names, "0"),
+            Lane::Spare(names) => (names, "19"),
         };
-        File::create(&log.path)?;
+
+        for name in names {
+            let ended = self.step(name, niceness)?;
+            self.ended().push(ended);
+        }
+        Ok(())
+    }
+
+    fn step(&self, name: &str, niceness: &str) -> Result<Ended> {
+        let log = Log::of(name);
+        log.clear()?;
+
         let start = Instant::now();
-        let result = thread::scope(|scope| {
-            let (running, ended) = mpsc::channel::<()>();
+        let process = Command::new("nice")
+            .args(["-n", niceness])
+            .arg(project::xtask()?)
+            .args(["step", name])
+            .envs(self.environment.iter().copied())
+            .stdin(Stdio::null())
+            .stdout(log.file()?)
+            .stderr(log.file()?)
+            .spawn()
+            .context("cannot start nice")?;
+
+        let end = thread::scope(|scope| {
+            let (_running, ended) = mpsc::channel::<()>();
             let log = &log;
             scope.spawn(move || {
                 while ended.recv_timeout(PROGRESS) == Err(RecvTimeoutError::Timeout) {
@@ -82,99 +126,65 @@ impl Steps {
                     println!("  {name}, {seconds} s: {}", log.last_line());
                 }
             });
-            let result = work(log);
-            drop(running);
-            result
-        });
+            process.wait4()
+        })?;
+
         let text = log.text()?;
-        let seconds = start.elapsed().as_secs_f64();
-        let mut ended = Ended {
-            name,
-            error: result.as_ref().err().map(|error| format!("{error:#}")),
-            seconds,
+        let error = text.lines().rev().find_map(|it| it.strip_prefix("xtask: "));
+        let error = error.map_or_else(|| end.status.to_string(), str::to_owned);
+        let ended = Ended {
+            name: name.to_owned(),
+            error: (!end.status.success()).then_some(error),
+            time: start.elapsed(),
+            cpu_time: end.rusage.utime + end.rusage.stime,
             passed_tests: passed_tests(&text).unwrap_or(0),
-            failed_tests: Vec::new(),
+            failed_tests: failed_tests(&text).map(str::to_owned).collect(),
         };
+
         println!("{}", ended.line());
-        if let Some(error) = &ended.error {
-            println!(
-                "{}{error}
-(complete log: {})",
-                excerpt(&text),
-                log.path.display()
-            );
-            ended.failed_tests = failed_tests(&text).map(str::to_owned).collect();
+        if ended.error.is_some() {
+            println!("{}(complete log: {})", excerpt(&text), log.path.display());
         }
-        self.ended.push(ended);
-        Ok(())
+        Ok(ended)
     }
 
-    /// Runs two lists of steps at the same time. `spare` gets only the processor time that `first` leaves, so that it can't delay
-    /// tests that depend on real time. Its own steps must not depend on real time.
-    pub(crate) fn alongside(
-        &mut self,
-        first: impl FnOnce(&mut Self) -> Result<()>,
-        spare: impl FnOnce(&mut Self) -> Result<()> + Send,
-    ) -> Result<()> {
-        let mut others = Self {
-            only: self.only.clone(),
-            logs: self.logs.clone(),
-            ended: Vec::new(),
-        };
-        let (first, spare) = thread::scope(|scope| {
-            let spare = scope.spawn(|| lower_priority().and_then(|()| spare(&mut others)));
-            (first(self), spare.join().expect("a step does not panic"))
-        });
-        self.ended.append(&mut others.ended);
-        first.and(spare)
+    fn ended(&self) -> MutexGuard<'_, Vec<Ended>> {
+        self.ended.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether a step has failed so far.
-    pub(crate) fn failed(&self) -> bool {
-        self.ended.iter().any(|ended| ended.error.is_some())
+    /// Whether each of these steps has run and passed.
+    pub(crate) fn passed(&self, names: &[&str]) -> bool {
+        let ended = self.ended();
+        let has_passed = |name| ended.iter().any(|it| it.name == name && it.error.is_none());
+        names.iter().copied().all(has_passed)
     }
 
     /// Prints every step again in one line, and the counts; returns the exit code.
     pub(crate) fn finish(self) -> ExitCode {
-        let has_run = |name: &String| self.ended.iter().any(|ended| ended.name == name);
-        // A failed step can end the run before the others.
-        if !self.failed()
-            && let Some(unknown) = self.only.iter().find(|name| !has_run(name))
-        {
-            println!("there is no step {unknown}");
-            return ExitCode::FAILURE;
-        }
+        let all = self.ended();
 
         println!("---");
-        for ended in &self.ended {
+        for ended in all.iter() {
             println!("{}", ended.line());
         }
-        for ended in &self.ended {
+        let cpu_time = all.iter().map(|it| it.cpu_time).sum();
+        println!("{}", line("together", "", self.start.elapsed(), cpu_time));
+
+        for ended in all.iter() {
             if let Some(error) = &ended.error {
-                let first = error.lines().next().unwrap_or_default();
-                println!("failed: {}: {first}", ended.name);
+                println!("failed: {}: {error}", ended.name);
             }
             for test in &ended.failed_tests {
                 println!("failed in {}: {test}", ended.name);
             }
         }
-        let failed = self
-            .ended
-            .iter()
-            .filter(|ended| ended.error.is_some())
-            .count();
-        let tests = self.ended.iter();
-        let (passed, failed_tests) = tests.fold((0, 0), |(passed, failed), ended| {
-            (
-                passed + ended.passed_tests,
-                failed + ended.failed_tests.len(),
-            )
-        });
-        println!("tests: {passed} passed, {failed_tests} failed");
-        println!(
-            "steps: {} passed, {failed} failed",
-            self.ended.len() - failed
-        );
+
+        let passed_tests: usize = all.iter().map(|it| it.passed_tests).sum();
+        let failed_tests: usize = all.iter().map(|it| it.failed_tests.len()).sum();
+        let failed = all.iter().filter(|it| it.error.is_some()).count();
+        println!("tests: {passed_tests} passed, {failed_tests} failed");
+        println!("steps: {} passed, {failed} failed", all.len() - failed);
+
         if failed == 0 {
             ExitCode::SUCCESS
         } else {
@@ -185,154 +195,12 @@ impl Steps {
 
 impl Ended {
     fn line(&self) -> String {
-        let word = if self.error.is_none() { "ok" } else { "FAILED" };
-        format!("{:<12} {word:<6} {:>7.1} s", self.name, self.seconds)
+        let result = if self.error.is_none() { "ok" } else { "FAILED" };
+        line(&self.name, result, self.time, self.cpu_time)
     }
 }
 
-/// The log of one step.
-pub(crate) struct Log {
-    path: PathBuf,
-}
-
-impl Log {
-    /// Runs a command with both outputs appended to the log. A command that counts tests fails if it has run none.
-    pub(crate) fn run(&self, command: &mut Command) -> Result<()> {
-        let file = self.file()?;
-        let typed = project::typed(command);
-        let earlier_bytes = file.metadata()?.len() as usize;
-
-        command
-            .stdin(Stdio::null())
-            .stdout(file.try_clone()?)
-            .stderr(file);
-        let status = command
-            .status()
-            .with_context(|| format!("cannot start `{typed}`"))?;
-        ensure!(status.success(), "`{typed}` ended with {status}");
-
-        let log = fs::read(&self.path)?;
-        let output = String::from_utf8_lossy(&log[earlier_bytes..]);
-        ensure!(passed_tests(&output) != Some(0), "`{typed}` ran no test");
-        Ok(())
-    }
-
-    /// The log file, to append to.
-    pub(crate) fn file(&self) -> Result<File> {
-        Ok(File::options().append(true).open(&self.path)?)
-    }
-
-    /// The start of the last line, without the folder that cargo names.
-    fn last_line(&self) -> String {
-        let text = self.text().unwrap_or_default();
-        let line = text.lines().map(str::trim).rfind(|line| !line.is_empty());
-        let line = line.and_then(|line| line.split(" (").next());
-        line.unwrap_or("running").chars().take(80).collect()
-    }
-
-    fn text(&self) -> Result<String> {
-        Ok(String::from_utf8_lossy(&fs::read(&self.path)?).into_owned())
-    }
-}
-
-/// Gives this thread the lowest priority. On Linux, the programs that it starts inherit that.
-fn lower_priority() -> Result<()> {
-    // Elsewhere, all threads of a process have the same priority.
-    let Ok(thread) = fs::read_link("/proc/thread-self") else {
-        return Ok(());
-    };
-    let mut renice = Command::new("renice");
-    project::stdout(renice.args(["19", "-p"]).args(thread.file_name())).map(drop)
-}
-
-/// The sum of the closing lines of cargo's tests and of `flyball-conform`; `None` without such a line.
-fn passed_tests(log: &str) -> Option<usize> {
-    let count = |line: &str| {
-        let line = match line.strip_prefix("test result: ") {
-            Some(result) => result.split_once(". ")?.1,
-            None => line,
-        };
-        line.split_once(" passed")?.0.parse::<usize>().ok()
-    };
-    log.lines()
-        .filter_map(count)
-        .reduce(|sum, count| sum + count)
-}
-
-/// Names of the tests that a log of cargo reports as failed.
-fn failed_tests(log: &str) -> impl Iterator<Item = &str> {
-    log.lines()
-        .filter_map(|line| line.strip_prefix("test ")?.strip_suffix(" ... FAILED"))
-}
-
-/// What the failed tests printed; without any, the end of the log.
-fn excerpt(log: &str) -> String {
-    // Later test programs write over a hundred lines after the one that failed.
-    let mut is_output = false;
-    let output = log.lines().filter(|line| {
-        is_output = match *line {
-            "failures:" => true,
-            line if line.starts_with("test result:") => false,
-            _ => is_output,
-        };
-        is_output
-    });
-    let mut shown: Vec<&str> = output.take(SHOWN_LINES).collect();
-    if shown.is_empty() {
-        // The comparisons with Kubernetes print a long table after their differences.
-        let differences = log.lines().skip_while(|line| !line.starts_with("FAILED "));
-        shown = differences.take(SHOWN_LINES).collect();
-    }
-    if shown.is_empty() {
-        let lines: Vec<&str> = log.lines().collect();
-        shown = lines[lines.len().saturating_sub(SHOWN_LINES)..].to_vec();
-    }
-    shown.join("\n") + "\n"
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_failed_test_is_shown_though_other_programs_ran_after_it() {
-        let passed = "running 1 test\ntest other ... ok\n\ntest result: ok. 1 passed\n".repeat(100);
-        let failed = "running 2 tests\ntest good ... ok\ntest bad ... FAILED\n\nfailures:\n\n---- bad stdout ----\n1 is not 2\n\n\
-                      failures:\n    bad\n\ntest result: FAILED. 1 passed; 1 failed\n";
-        let log = format!("{passed}{failed}{passed}");
-        assert_eq!(failed_tests(&log).collect::<Vec<_>>(), ["bad"]);
-        assert_eq!(
-            excerpt(&log),
-            "failures:\n\n---- bad stdout ----\n1 is not 2\n\nfailures:\n    bad\n\n"
-        );
-    }
-
-    #[test]
-    fn tests_are_counted_once() {
-        let log = "test result: ok. 3 passed; 0 failed\ntest result: FAILED. 1 passed; 1 failed\n\
-                   zero.jsonl: 7 passed, 0 failed\n20 passed, 0 failed\n";
-        assert_eq!(passed_tests(log), Some(24));
-    }
-
-    #[test]
-    fn a_command_that_runs_no_test_fails_though_an_earlier_one_ran_some() {
-        let file = tempfile::NamedTempFile::new().unwrap();
-        let log = Log {
-            path: file.path().to_owned(),
-        };
-        let print = |line| log.run(Command::new("echo").arg(line));
-
-        print("Finished").unwrap();
-        print("test result: ok. 3 passed; 0 failed").unwrap();
-
-        let error = print("test result: ok. 0 passed; 0 failed").unwrap_err();
-        assert!(error.to_string().ends_with("ran no test"), "{error}");
-    }
-
-    #[test]
-    fn without_a_failed_test_the_end_of_the_log_is_shown() {
-        let lines: Vec<String> = (0..100).map(|number| format!("line {number}")).collect();
-        let shown = excerpt(&(lines.join("\n") + "\n"));
-        assert_eq!(shown, lines[100 - SHOWN_LINES..].join("\n") + "\n");
-    }
+fn line(name: &str, result: &str, time: Duration, cpu_time: Duration) -> String {
+    let [seconds, cpu_seconds] = [time, cpu_time].map(|it| it.as_secs_f64());
+    format!("{name:<14} {result:<6} {seconds:>7.1} s {cpu_seconds:>7.1} s of CPU")
 }

@@ -19,11 +19,9 @@ pub(crate) fn run(args: &[impl AsRef<OsStr>]) -> Result<ExitCode> {
     Err(command(args)?.exec()).context("cannot start python3")
 }
 
-/// Runs the cases of continuous integration. Those that it leaves out are named on the terminal.
+/// Runs the cases of continuous integration. The log first names those that it leaves out.
 pub(crate) fn check(log: &Log) -> Result<()> {
-    let left_out = project::stdout(&mut command(&["--ci", "--left-out"])?)?;
-    print!("{left_out}");
-
+    log.run(&mut command(&["--ci", "--left-out"])?)?;
     log.run(&mut command(&["--ci"])?)
 }
 
@@ -33,13 +31,10 @@ pub(crate) fn check_long(log: &Log) -> Result<()> {
 }
 
 fn command(args: &[impl AsRef<OsStr>]) -> Result<Command> {
-    // `current_exe` names a deleted file if cargo has built xtask again during a long run.
-    let xtask = std::env::args_os().next().context("xtask has no path")?;
-
     let mut python = Command::new("python3");
     python
         .current_dir(project::root().join("conformance"))
-        .env("XTASK", std::path::absolute(xtask)?)
+        .env("XTASK", project::xtask()?)
         .env("XTASK_STARTED_IN", std::env::current_dir()?)
         .args(["-B", "-u", "-m", "suite"])
         .args(args);

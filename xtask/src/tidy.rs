@@ -56,7 +56,7 @@ const SKIPPED: [&str; 6] = [
 ];
 
 impl Files {
-    fn read(root: &Path) -> Result<Self> {
+    pub(crate) fn read(root: &Path) -> Result<Self> {
         let mut files = Vec::new();
         read_folder(root, Path::new(""), &mut files)?;
         files.sort();

@@ -107,8 +107,7 @@ def a_mark_in_the_metrics_is_a_difference(assist: Assist, self_heal: bool) -> No
     assert is_seen or syncs
 
 
-@case(WAKING, "ci", neighbours=[ARGO_CD], apply=["client-side", "server-side"], self_heal=[True])
-@case(WAKING, "long", neighbours=[ARGO_CD], apply=["client-side", "server-side"], self_heal=[False])
+@case(WAKING, "long", neighbours=[ARGO_CD], apply=["client-side", "server-side"], self_heal=[False, True])
 def argo_cd_sees_nothing(assist: Assist, apply: str, self_heal: bool) -> None:
     application = synced(assist, apply, self_heal, {}, behavior=window(60))
     assert application.wake(assist.queues) == (False, 0, 0)

@@ -81,7 +81,7 @@ def managers_of_metrics(hpa: Object) -> list[str]:
     return [entry["manager"] for entry in entries if "f:metrics" in entry["fieldsV1"].get("f:spec", {})]
 
 
-@case(WAKING, "ci", request=REQUESTS)
+@case(WAKING, "long", request=REQUESTS)
 def the_next_start_cleans_up_after_a_kill(assist: Assist, request: int) -> None:
     wake = Interrupted(assist, f"killed-{request}")
     wake.jump("after", request, wake.flyball.kill)
@@ -97,7 +97,7 @@ def the_next_start_cleans_up_after_a_kill(assist: Assist, request: int) -> None:
     wake.flyball.kill()
 
 
-@case(WAKING, "ci", request=REQUESTS)
+@case(WAKING, "long", request=REQUESTS)
 def an_edit_before_a_request_is_kept(assist: Assist, request: int) -> None:
     wake = Interrupted(assist, f"edited-{request}")
 
@@ -116,7 +116,7 @@ def an_edit_before_a_request_is_kept(assist: Assist, request: int) -> None:
     wake.flyball.kill()
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def an_orderly_stop_leaves_no_mark(assist: Assist) -> None:
     wake = Interrupted(assist, "stopped")
     wake.jump("after", 4, wake.flyball.terminate)

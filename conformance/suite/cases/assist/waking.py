@@ -27,7 +27,7 @@ def assisted(assist: Assist, name: str, **spec: Any) -> tuple[Workload, Object]:
     return workload, created
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def a_jump_gets_its_pods_and_leaves_the_autoscaler_as_it_was(assist: Assist) -> None:
     workload, created = assisted(assist, "step", behavior={})
     assist.queues["step"] = 60
@@ -41,7 +41,7 @@ def a_jump_gets_its_pods_and_leaves_the_autoscaler_as_it_was(assist: Assist) -> 
     assert "Flyball assists with a period of 3 s" in " ".join(explained.stdout.split()), explained
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def the_window_keeps_the_pods_of_a_blip(assist: Assist) -> None:
     workload, _ = assisted(assist, "blip", behavior={})
     assist.queues["blip"] = 60
@@ -64,7 +64,7 @@ def doubles_once_in_a_period(workload: Workload, jump: float) -> None:
     workload.await_tidy()
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def without_behavior_there_is_one_step_in_a_period(assist: Assist) -> None:
     workload, _ = assisted(assist, "plain")
     # Just before the next look, so that a second step would come before the period ends.
@@ -74,7 +74,7 @@ def without_behavior_there_is_one_step_in_a_period(assist: Assist) -> None:
     doubles_once_in_a_period(workload, jump)
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def with_a_value_target_only_the_first_step_comes_early(assist: Assist) -> None:
     workload = Workload(assist.cluster, "value")
 
@@ -102,7 +102,7 @@ def with_a_value_target_only_the_first_step_comes_early(assist: Assist) -> None:
     workload.await_tidy()
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def a_steady_load_causes_no_write(assist: Assist) -> None:
     workload, _ = assisted(assist, "steady")
     before = workload.hpa()
@@ -111,7 +111,7 @@ def a_steady_load_causes_no_write(assist: Assist) -> None:
     assert workload.hpa() == before
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def a_window_causes_no_wake(assist: Assist) -> None:
     workload, _ = assisted(assist, "window", behavior={"scaleUp": {"stabilizationWindowSeconds": 300}})
     assist.queues["window"] = 200
@@ -119,7 +119,7 @@ def a_window_causes_no_wake(assist: Assist) -> None:
     assert (workload.size(), workload.hpa()["metadata"]["generation"]) == (2, 1)
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def a_policy_holds_and_causes_no_second_wake(assist: Assist) -> None:
     workload, _ = assisted(assist, "policy", behavior=TWO_PODS_IN_HALF_AN_HOUR)
     assist.queues["policy"] = 200
@@ -128,7 +128,7 @@ def a_policy_holds_and_causes_no_second_wake(assist: Assist) -> None:
     assert (workload.size(), workload.hpa()["metadata"]["generation"]) == (4, 3)
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def wakes_that_an_unseen_step_makes_useless_back_off(assist: Assist) -> None:
     workload = Workload(assist.cluster, "unseen")
     assist.queues["unseen"] = 200
@@ -160,7 +160,7 @@ def applies_without_conflict(assist: Assist, name: str, apply: Callable[[Object]
     assert workload.hpa()["spec"]["metrics"] == changed["spec"]["metrics"]
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def kubectl_can_apply_other_metrics_afterwards(assist: Assist) -> None:
     def apply(manifest: Object) -> None:
         assist.cluster.tool("kubectl", "apply", "--server-side", "-f-", text=json.dumps(manifest))
@@ -168,7 +168,7 @@ def kubectl_can_apply_other_metrics_afterwards(assist: Assist) -> None:
     applies_without_conflict(assist, "applied", apply)
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def helm_can_apply_other_metrics_afterwards(assist: Assist) -> None:
     chart = assist.cluster.folder / "shop"
     (chart / "templates").mkdir(parents=True)
@@ -181,7 +181,7 @@ def helm_can_apply_other_metrics_afterwards(assist: Assist) -> None:
     applies_without_conflict(assist, "charted", apply)
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def under_argo_cd_the_mark_is_a_tolerance_or_needs_an_opt_in(assist: Assist) -> None:
     def tracked(name: str, **spec: Any) -> tuple[Workload, Object]:
         workload = Workload(assist.cluster, name)
@@ -223,7 +223,7 @@ def may_patch(assist: Assist, path: str, patch: Object) -> bool:
     return True
 
 
-@case(WAKING, "ci")
+@case(WAKING, "long")
 def the_account_may_set_the_mark_and_change_nothing_else(assist: Assist) -> None:
     workload = Workload(assist.cluster, "guarded")
     name = {"name": "hits"}

@@ -27,8 +27,9 @@ const NAMESPACE: &str = "shadowed";
 /// Causes that the shadow must not report: both controllers have the same settings and rules.
 const WRONG_CAUSES: [&str; 3] = ["unexplained", "tolerance", "downscale-stabilization"];
 
-/// The flags of the upstream autoscaler in these runs.
-const FLAGS: [&str; 5] = [
+/// The release and the flags of the upstream autoscaler in these runs.
+const FLAGS: [&str; 6] = [
+    "--profile=cluster",
     "--horizontal-pod-autoscaler-sync-period=1s",
     "--horizontal-pod-autoscaler-downscale-stabilization=2s",
     "--horizontal-pod-autoscaler-initial-readiness-delay=0s",

@@ -6,6 +6,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::process::Command;
 
 use flyball_e2e::process::{flyball, run, workspace};
+use flyball_testkit::cases;
 use serde_json::Value;
 
 use crate::kubectl::Cluster;
@@ -20,8 +21,12 @@ fn judged(cluster: &Cluster, program: &str, flags: &str) -> (bool, String) {
 
 #[test]
 fn no_answer_contradicts_the_genuine_controller_and_most_are_complete() {
-    let flags = "--count 300 --forms json,describe,get,pods,edited,next --kubeconfig $KUBECONFIG";
-    let (is_accepted, printed) = judged(&Cluster::plane(), "flyball", flags);
+    let forms = "json,describe,get,pods,edited,next";
+    let flags = format!(
+        "--count {} --forms {forms} --kubeconfig $KUBECONFIG",
+        cases(300)
+    );
+    let (is_accepted, printed) = judged(&Cluster::plane(), "flyball", &flags);
     assert!(is_accepted, "{printed}");
 }
 

@@ -1,0 +1,282 @@
+//! What each step of the tests does.
+
+use std::process::Command;
+
+use anyhow::{Context as _, Result};
+
+use crate::conform::{self, Referee};
+use crate::step::Log;
+use crate::{
+    browser, chart, dependencies, faults, golang, input_cost, oracle, panel, project, python,
+    realplane, recorder, selection, sim_cost, suite, sync_cost, tidy, tools, workflows,
+};
+
+type Work = fn(&Log) -> Result<()>;
+
+pub(super) const ALL: &[(&str, Work)] = &[
+    // For every day.
+    ("format", |log| {
+        log.run(&mut project::cargo(&["fmt", "--all", "--check"]))
+    }),
+    ("tidy", |_| tidy::check()),
+    ("build", build),
+    ("unit", |log| {
+        libraries(log, &[], &[&SLOW_MODULES[..], &LONG_UNIT].concat())
+    }),
+    ("commands", |log| log.run(&mut tests(&["commands"]))),
+    ("conform", recorded_results),
+    ("doc-tests", |log| log.run(&mut selection::examples()?)),
+    // The full run.
+    ("tools", |_| tools::install_for_full_run()),
+    ("build-full", build_full),
+    ("clippy", clippy),
+    ("python", python::check),
+    ("go", golang::check),
+    ("javascript", panel::lint),
+    ("dependencies", dependencies::check),
+    ("workflows", workflows::check),
+    ("page", panel::page),
+    ("wasm-check", browser::check),
+    ("virtual-time", |log| {
+        selected(log, &programs(&VIRTUAL_TIME), &[], &LONG_VIRTUAL_TIME)
+    }),
+    ("slow-unit", |log| libraries(log, &SLOW_MODULES, &[])),
+    ("worlds", |log| worlds(log, "12")),
+    ("chart", |_| chart::check()),
+    ("e2e", |log| e2e(log, &LONG_E2E)),
+    ("backtest", |log| backtest(log, &LONG_BACKTEST)),
+    ("faults", |log| faults::check(&[], &mut log.file()?)),
+    ("aggregator", |log| compare(log, conform::AGGREGATOR, &[])),
+    ("native", |log| compare(log, conform::NATIVE, &[])),
+    ("scraping", |log| compare(log, conform::SCRAPING, &[])),
+    ("manual", |log| compare(log, conform::MANUAL, &[])),
+    ("suite", suite::check),
+    ("browser", panel::quick_browser_tests),
+    // The long run.
+    ("all-cases", |log| log.run(&mut tests(&[]))),
+    ("recorder", |_| recorder::run().map(drop)),
+    ("sync-cost", |_| sync_cost::run().map(drop)),
+    ("sim-cost", |_| sim_cost::run().map(drop)),
+    ("input-cost", |_| input_cost::run().map(drop)),
+    ("worlds-all", |log| worlds(log, "60")),
+    ("large", |log| log.run(tests(&LARGE).arg("--features=long"))),
+    ("outcomes", |log| {
+        log.run(&mut conform::vectors(&["outcomes"])?)
+    }),
+    ("oracle", |log| log.run(&mut conform::all_timelines()?)),
+    ("timelines", oracle::check),
+    ("recordings", oracle::check_recordings),
+    ("generated", generated),
+    ("go-vet", golang::vet_with_servers),
+    ("fuzz", fuzz),
+    ("wasm", |log| log.run(&mut browser::compare()?)),
+    ("e2e-all", |log| {
+        e2e(log, &[]).and_then(|()| backtest(log, &[]))
+    }),
+    ("plane", |log| {
+        compare(log, conform::PLANE, &RANDOM_REQUESTS)
+    }),
+    ("controllers", |log| {
+        compare(log, conform::CONTROLLERS, &RANDOM_SCRIPTS)
+    }),
+    ("kubectl", |log| compare(log, conform::KUBECTL, &[])),
+    ("install", |log| compare(log, conform::INSTALL, &[])),
+    ("outages", |log| compare(log, conform::OUTAGES, &[])),
+    ("newest-servers", newest_servers),
+    ("neighbours", neighbours),
+    ("browser-all", panel::all_browser_tests),
+    ("suite-long", suite::check_long),
+];
+
+// The random cases have fixed seeds, so they must always agree. New seeds can find differences that are not fixed yet; use
+// `cargo xtask conform plane` and the like for them.
+
+/// Random requests to the real and the embedded API server.
+const RANDOM_REQUESTS: [&str; 4] = ["--seed", "5", "--random", "10000"];
+/// Random scripts for the workload controllers.
+const RANDOM_SCRIPTS: [&str; 4] = ["--seed", "1", "--random", "20"];
+
+/// The test programs that compute for a minute or more, in virtual time.
+const VIRTUAL_TIME: [&str; 3] = ["changes", "days", "oracle"];
+
+/// The modules of other programs that compute for half a minute or more. They don't depend on real time either.
+const SLOW_MODULES: [&str; 7] = [
+    "run::tests::backends::",
+    "run::tests::pod_metrics::",
+    "run::tests::shared_reads::",
+    "collect::tests::own_trouble::",
+    "collect::tests::same_verdict::",
+    "overload::short_periods::",
+    "overview::size::",
+];
+
+// The tests for which the full run has no time, by the steps that skip them. `all-cases` and `e2e-all` run them.
+
+const LONG_UNIT: [&str; 1] = ["run::tests::busy_adapter::"];
+const LONG_VIRTUAL_TIME: [&str; 3] = [
+    "planted_bugs",
+    "the_same_seed_gives_the_same_day",
+    "outcomes_are_worse_exactly_where",
+];
+const LONG_E2E: [&str; 6] = [
+    "adoption::a_hundred_loaded_targets",
+    "every_name::each_command_takes_each_name_in_a_cluster",
+    "options::every_command_agrees_on_each_option",
+    "random_fixes::",
+    "same_simulation::each_kind_and_each_annotation",
+    "written_results::",
+];
+const LONG_BACKTEST: [&str; 2] = [
+    "timeline::no_certain_cause_contradicts",
+    "timeline::a_healthy_day_with_a_rollout",
+];
+
+/// The test programs with large clusters or a whole day.
+const LARGE: [&str; 3] = ["allocations", "large", "leaks"];
+
+pub(super) fn named(name: &str) -> Result<Work> {
+    let found = ALL.iter().find(|(known, _)| *known == name);
+    found.map(|(_, work)| *work).with_context(|| {
+        let names: Vec<_> = ALL.iter().map(|(name, _)| *name).collect();
+        format!(
+            "there is no step {name}; the steps are {}",
+            names.join(", ")
+        )
+    })
+}
+
+/// Cargo's arguments for the test programs with these names, or for all tests if there is no name.
+fn programs(names: &[impl AsRef<str>]) -> Vec<String> {
+    let cargo = ["test", "--workspace", "--no-fail-fast"].map(str::to_owned);
+    let flags = names.iter().map(|name| format!("--test={}", name.as_ref()));
+    cargo.into_iter().chain(flags).collect()
+}
+
+/// The same for the unit tests, and for the test programs except those with these names.
+fn programs_without(others: &[&str]) -> Result<Vec<String>> {
+    let mut names = project::test_programs()?;
+    names.retain(|name| !others.contains(&name.as_str()));
+    Ok([
+        programs(&names),
+        vec!["--lib".to_owned(), "--bins".to_owned()],
+    ]
+    .concat())
+}
+
+fn tests(names: &[&str]) -> Command {
+    project::cargo(&words(&programs(names)))
+}
+
+/// Runs those tests of the `programs` that the `arguments` select, apart from the `skipped` ones.
+fn selected(
+    log: &Log,
+    programs: &[impl AsRef<str>],
+    arguments: &[&str],
+    skipped: &[&str],
+) -> Result<()> {
+    let skips: Vec<_> = skipped
+        .iter()
+        .map(|name| format!("--skip={name}"))
+        .collect();
+    let arguments = [arguments, &words(&skips)].concat();
+    log.run(&mut selection::tests(&words(programs), &arguments)?)
+}
+
+fn words(texts: &[impl AsRef<str>]) -> Vec<&str> {
+    texts.iter().map(AsRef::as_ref).collect()
+}
+
+fn build(log: &Log) -> Result<()> {
+    let programs = programs_without(&VIRTUAL_TIME)?;
+    log.run(project::cargo(&words(&programs)).arg("--no-run"))?;
+    project::program("flyball").map(drop)
+}
+
+/// A build locks `target`, and would hold up the steps that run alongside it. So all that they need is built before.
+fn build_full(log: &Log) -> Result<()> {
+    log.run(tests(&VIRTUAL_TIME).arg("--no-run"))?;
+    selection::e2e(&[]).map(drop)
+}
+
+fn libraries(log: &Log, filters: &[&str], skipped: &[&str]) -> Result<()> {
+    let programs = programs_without(&[&["commands"][..], &VIRTUAL_TIME].concat())?;
+    selected(log, &programs, filters, skipped)
+}
+
+/// Compares with the recorded results of Kubernetes and of the article.
+fn recorded_results(log: &Log) -> Result<()> {
+    for arguments in [&[][..], &["cases"], &["lint"], &["panel"]] {
+        log.run(&mut conform::vectors(arguments)?)?;
+    }
+    Ok(())
+}
+
+fn clippy(log: &Log) -> Result<()> {
+    let mut clippy = project::check(&["clippy", "--all-features", "--all-targets"]);
+    log.run(clippy.args(["--", "-Dwarnings"]))
+}
+
+/// Runs so many random scenarios in both engines of the simulator. Each takes almost a second of one processor.
+fn worlds(log: &Log, count: &str) -> Result<()> {
+    log.run(&mut conform::vectors(&["worlds", count, "1"])?)
+}
+
+/// The tests with kubectl and Helm. Some of them wait for minutes without using a processor.
+fn e2e(log: &Log, skipped: &[&str]) -> Result<()> {
+    let arguments = ["tools::", "--skip=tools::neighbours::", "--test-threads=4"];
+    selected(log, &selection::WHOLE_PROCESSES, &arguments, skipped)
+}
+
+/// The backtest with a past that the upstream controller has made. Its live run is in `cargo xtask conform neighbours`.
+fn backtest(log: &Log, skipped: &[&str]) -> Result<()> {
+    tools::kubectl()?;
+    tools::prometheus()?;
+    tools::victoria_metrics()?;
+    tools::botocore()?;
+
+    let arguments = ["backtest::", "--skip=backtest::live::"];
+    selected(log, &selection::WHOLE_PROCESSES, &arguments, skipped)
+}
+
+fn compare(log: &Log, referee: Referee, arguments: &[&str]) -> Result<()> {
+    referee.compare(arguments, |command| log.run(command))
+}
+
+/// Repeats what the full run tries on released servers.
+fn newest_servers(log: &Log) -> Result<()> {
+    [
+        conform::AGGREGATOR,
+        conform::NATIVE,
+        conform::SCRAPING,
+        conform::MANUAL,
+    ]
+    .into_iter()
+    .try_for_each(|referee| compare(log, referee.on(realplane::NEWEST), &[]))
+}
+
+/// Argo CD's health checks. Building kube-state-metrics takes minutes, so only `cargo xtask conform neighbours` has its test.
+fn neighbours(log: &Log) -> Result<()> {
+    tools::argocd_health()?;
+    log.run(&mut selection::e2e(&["neighbours::argo_cd"])?)
+}
+
+/// Only fuzzing itself needs a nightly compiler.
+fn fuzz(log: &Log) -> Result<()> {
+    let mut cargo = Command::new("cargo");
+    cargo.current_dir(project::root().join("fuzz"));
+    log.run(cargo.args(["clippy", "--target-dir=../target/fuzz", "--", "-Dwarnings"]))
+}
+
+/// Checks that the files generated from Kubernetes' sources are up to date.
+fn generated(log: &Log) -> Result<()> {
+    for generator in ["gen-schema.py", "gen-go-types.py", "gen-protobuf.py"] {
+        let mut check = Command::new("python3");
+        check
+            .arg(project::root().join("tools").join(generator))
+            .arg("--check")
+            .env("PATH", golang::path()?)
+            .env("GOTOOLCHAIN", golang::TOOLCHAIN);
+        log.run(&mut check)?;
+    }
+    Ok(())
+}
