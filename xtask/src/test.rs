@@ -131,7 +131,7 @@ fn with_rust_alone(steps: &Steps) -> Result<()> {
     )
 }
 
-/// Most of these wait for servers, so they wait together. The fault scripts measure short times, and need the machine for themselves.
+/// Most of these wait for servers, so they wait together. The fault scripts measure short times, so only the spare lane runs alongside them.
 fn with_tools(steps: &Steps) -> Result<()> {
     steps.together(&["e2e"], Lane::Usual(&["chart", "backtest"]))?;
     steps.in_turn(&["faults"])?;

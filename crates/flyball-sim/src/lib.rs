@@ -12,7 +12,8 @@
 //! decision and reads no clock.
 //!
 //! Sweeps and searches run this code millions of times, so it must not parse, format or allocate in each second. It is optimized in
-//! every build, and has all loops over the seconds of a run. A generic function is compiled in the crate that calls it, and loses that.
+//! every build, so a loop over the seconds of a run belongs here. A generic function is compiled in the crate that calls it, and is
+//! only as fast as that crate.
 //!
 //! **Invariant:** the same world gives the same results on any machine.
 //!

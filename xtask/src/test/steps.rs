@@ -99,7 +99,7 @@ const RANDOM_SCRIPTS: [&str; 4] = ["--seed", "1", "--random", "20"];
 /// The test programs that compute for a minute or more, in virtual time.
 const VIRTUAL_TIME: [&str; 3] = ["changes", "days", "oracle"];
 
-/// The modules of other programs that compute for half a minute or more. They don't depend on real time either.
+/// The slowest modules of the other test programs. Only the full run has them, in a spare lane, so they must not depend on real time.
 const SLOW_MODULES: [&str; 7] = [
     "run::tests::backends::",
     "run::tests::pod_metrics::",
