@@ -5,13 +5,12 @@
 //! This file starts one loop for each HPA; `flyball_hpa::assist` has the rules that
 //! other commands share.
 //!
-//! `assisted_hpa` and `backoff` decide when to read and act, and `turn` lets the reads wait for the scheduler. `wake` and `managers` write, and `zero` says when that is safe. The permissions
+//! `assisted_hpa` decides when to read and act, and `turn` lets the reads wait for the scheduler. `wake` and `managers` write, and `zero` says when that is safe. The permissions
 //! are in `deploy/chart/templates/assist.yaml`.
 //!
 //! **Bound:** one task for each HPA with an option, and one change of the HPA's spec in each period.
 
 mod assisted_hpa;
-mod backoff;
 mod delays;
 mod estimate;
 mod hpa_task;

@@ -3,6 +3,7 @@
 //! The rules are state machines that take the time as an argument. They must not read an
 //! autoscaler's metrics or replica count.
 
+pub(crate) mod adapter_budget;
 pub(crate) mod lanes;
 pub(crate) mod lateness;
 pub(crate) mod limit;

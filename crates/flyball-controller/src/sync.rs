@@ -3,7 +3,6 @@
 //! Only `act` writes to the cluster, and with their flags `idle` and `history`. No rule of the decision belongs here.
 
 pub mod act;
-pub(crate) mod adapter_reads;
 mod all_metrics;
 pub(crate) mod built_in_status;
 pub(crate) mod built_in_syncs;
@@ -13,7 +12,6 @@ pub(crate) mod idle;
 pub(crate) mod other_controller;
 pub(crate) mod own_changes;
 pub(crate) mod period_events;
-pub(crate) mod read_pauses;
 pub mod reconcile;
 pub mod remembered;
 pub mod report;

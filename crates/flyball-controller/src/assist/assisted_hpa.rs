@@ -26,7 +26,6 @@ use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 use super::Assistant;
-use super::backoff::{RetryBackoff, UnansweredWakes};
 use super::estimate::{EstimatedHistory, EstimatedSync, NoEstimate};
 use super::metrics::{AssistState, EarlyScaleUpResult};
 use super::scale_down::ScaleDownManager;
@@ -36,6 +35,7 @@ use crate::cache::hpa_cache::key_of;
 use crate::events::event::{Event, EventType};
 use crate::events::reminders::Reminders;
 use crate::key::ObjectKey;
+use crate::schedule::adapter_budget::wake_backoff::{RetryBackoff, UnansweredWakes};
 use crate::schedule::lanes::Yielding;
 use crate::sync::act::regarding;
 use crate::sync::built_in_status::BuiltInStatus;
@@ -372,7 +372,7 @@ impl AssistedHpa {
             {
                 return;
             }
-            Some((estimate, Some(due))) if self.backoff.may_wake(now) => {
+            Some((estimate, Some(due))) if self.backoff.admits(now) => {
                 self.last_turn = now;
                 return self.act(hpa, policy, estimate.size, due, period).await;
             }

@@ -24,7 +24,7 @@ use flyball_hpa::lower;
 
 use super::Assistant;
 use crate::scale::client::ScaleTarget;
-use crate::sync::gather::{FoundScale, TimedReading, first_failure};
+use crate::sync::gather::{FoundScale, TimedReading, failure, first_failure};
 
 /// **Bound:** attempts to write a scale that others change at the same time.
 const SCALE_ATTEMPTS: u32 = 5;
@@ -128,7 +128,7 @@ impl Assistant {
             Vec::new()
         };
         let read_pauses = &self.reconciler.read_pauses;
-        read_pauses.add_all(hpa, &readings, self.clock.now_ms());
+        read_pauses.observe_all(hpa, readings.iter().map(failure), self.clock.now_ms());
 
         // The built-in controller may have scaled while the reads waited for their turn.
         let took: Duration = readings.iter().map(|timed| timed.took).sum();

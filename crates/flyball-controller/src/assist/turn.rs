@@ -6,11 +6,11 @@ use flyball_core::time::Span;
 
 use super::Assistant;
 use crate::cache::hpa_cache::key_of;
+use crate::schedule::adapter_budget::reads::reads_of_sync;
 use crate::schedule::lanes::{self, Backend, MetricsApi, Unfinished, Yielding};
 use crate::schedule::overdue::Due;
 use crate::schedule::queue::PeriodSource;
 use crate::sync::act::regarding;
-use crate::sync::adapter_reads::reads_of_sync;
 
 impl Assistant {
     /// Runs `reads`, which belong to the turn of an HPA with this `period`. They first wait for the end of a pause, as far as `yielding` allows.

@@ -3,8 +3,8 @@
 use flyball_hpa::kind::Kind;
 
 use super::Parts;
+use crate::schedule::adapter_budget::reads::reads_of_sync;
 use crate::schedule::lanes::{Lanes, MetricsApi};
-use crate::sync::adapter_reads::reads_of_sync;
 
 impl Parts {
     /// A function that counts the reads; `None` if Flyball replaces the built-in controller.

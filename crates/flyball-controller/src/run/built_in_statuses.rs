@@ -6,8 +6,8 @@ use std::sync::Arc;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 
 use crate::cache::watch::Change;
+use crate::schedule::adapter_budget::reads::{reads_of_sync, reports_failed_read};
 use crate::schedule::lanes::Lanes;
-use crate::sync::adapter_reads::{reads_of_sync, reports_failed_read};
 use crate::sync::built_in_syncs::BuiltInSyncTimes;
 use crate::sync::reconcile::Reconciler;
 

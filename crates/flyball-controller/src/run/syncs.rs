@@ -13,13 +13,13 @@ use super::rounds::earliest_sync;
 use crate::cache::hpa_cache::HpaHandler;
 use crate::config::Mode;
 use crate::key::ObjectKey;
+use crate::schedule::adapter_budget::reads::{adapters, schedule_adds_pods};
 use crate::schedule::lanes::{Lanes, Seat, Unfinished, Yielding};
 use crate::schedule::lateness::Lateness;
 use crate::schedule::overdue::Due;
 use crate::schedule::queue::{Origin, Run};
 use crate::schedule::workqueue::Next;
 use crate::sync::act::regarding;
-use crate::sync::adapter_reads::{adapters, schedule_adds_pods};
 use crate::sync::reconcile::Reconciler;
 
 pub(super) struct Syncs {

@@ -17,7 +17,6 @@ mod line;
 mod place;
 mod record;
 mod schedule;
-mod spare;
 
 use std::fmt;
 use std::sync::atomic::{AtomicI64, Ordering};
@@ -31,13 +30,13 @@ use thiserror::Error;
 use tokio::sync::{Notify, Semaphore, SemaphorePermit};
 use tokio_util::sync::CancellationToken;
 
+pub(crate) use super::adapter_budget::spare_capacity::{MetricId, Slowdown};
 use crate::schedule::limit::Rates;
 use crate::schedule::overdue::Due;
 use crate::schedule::queue::millis;
 use crate::schedule::waits::Waits;
 use place::Place;
 use schedule::{Answer, Schedule, SyncId};
-pub(crate) use spare::{MetricId, Slowdown};
 
 /// The time limit for all attempts of a request together. The API server itself ends requests after 60 s. Waiting for a seat
 /// doesn't count, because it says nothing about the backend.

@@ -17,13 +17,13 @@ use flyball_core::time::{Instant, Span};
 use flyball_hpa::reading::Gathered;
 
 use crate::metrics::totals::{self, KnownTotal};
+use crate::schedule::adapter_budget::reads::reported_error;
 use crate::shadow::cause::Cause;
 use crate::shadow::past::{self, Past};
 use crate::shadow::published::{self, Published};
 use crate::shadow::release;
 use crate::shadow::replay::{Question, Sight};
 use crate::shadow::settings::Evidence;
-use crate::sync::adapter_reads::reported_error;
 use skips::SkippedSyncs;
 
 /// **Bound:** by how many seconds a status can be late on a busy cluster.

@@ -28,8 +28,8 @@ use crate::metrics::apis::{Described, MetricsClient, MetricsError, Query};
 use crate::metrics::rules::values::RuleValues;
 use crate::metrics::sources::{KeptValues, Sources};
 use crate::scale::client::{ScaleClient, ScaleTarget};
+use crate::schedule::adapter_budget::reads::metric_id;
 use crate::schedule::lanes::{self, Backend, MetricsApi};
-use crate::sync::adapter_reads::metric_id;
 use crate::sync::all_metrics::read_all;
 
 pub(crate) use flyball_hpa::reading::{group_of, needs_pods};

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use flyball_api::time::UnixMs;
 
 use super::schedule::SyncId;
-use super::spare::{MetricId, Response, SpareCapacity};
+use crate::schedule::adapter_budget::spare_capacity::{MetricId, Response, SpareCapacity};
 
 /// A read that takes longer leaves its place in the window to others, because one metric can hang while the others work.
 const HANGING_MS: i64 = 5_000;
@@ -144,7 +144,7 @@ impl Adapter {
         let starts = self.in_progress.values();
         let recent = starts.filter(|at_ms| now_ms - **at_ms < HANGING_MS);
 
-        self.capacity.has_room(recent.count(), now_ms)
+        self.capacity.admits(recent.count(), now_ms)
     }
 
     fn stop_waiting(&mut self, id: SyncId) -> Option<Waiter> {

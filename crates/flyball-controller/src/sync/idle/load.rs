@@ -22,9 +22,9 @@ use crate::events::sink::EventRecorder;
 use crate::metrics::apis::Query;
 use crate::metrics::rules::values::RuleValues;
 use crate::metrics::sources::{Freshness, LoadValues};
+use crate::schedule::adapter_budget::reads::metric_id;
 use crate::schedule::lanes::{self, Backend, MetricsApi};
 use crate::sync::act::regarding;
-use crate::sync::adapter_reads::metric_id;
 use crate::sync::gather::Gatherer;
 
 /// A metrics API can't be made to measure again. Its values are fresh up to this age, which is twice the usual longest resolution.

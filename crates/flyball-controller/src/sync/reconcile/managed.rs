@@ -228,7 +228,7 @@ impl ManagedSync {
             let gatherer = &reconciler.gatherer;
             let mut timed = gatherer.reading_in_lane(hpa, policy, selector, index).await;
             let now_ms = reconciler.clock.now_ms();
-            (reconciler.read_pauses).add(hpa, index, failure(&timed), now_ms);
+            (reconciler.read_pauses).observe(hpa, index, failure(&timed), now_ms);
 
             if let Some(error) = failure(&timed) {
                 tracing::info!(hpa = %key_of(hpa), %error, "a metric has no value, so the one in the status is used");

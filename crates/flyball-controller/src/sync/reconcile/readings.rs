@@ -75,7 +75,7 @@ impl Reconciler {
 
         let reading = gatherer.reading_in_lane(hpa, policy, selector, index).await;
         self.read_pauses
-            .add(hpa, index, failure(&reading), self.clock.now_ms());
+            .observe(hpa, index, failure(&reading), self.clock.now_ms());
         reading
     }
 

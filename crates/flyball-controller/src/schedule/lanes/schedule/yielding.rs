@@ -4,9 +4,9 @@ use flyball_api::time::UnixMs;
 
 use super::super::adapter::{Adapter, Released};
 use super::super::place::Place;
-use super::super::spare::{Response, Slowdown};
 use super::super::{MetricRead, MetricsApi, Yielding};
 use super::{Schedule, Sync, SyncId};
+use crate::schedule::adapter_budget::spare_capacity::{Response, Slowdown};
 
 /// Why the first read of a sync could go to an adapter. Its other metrics follow without a wait, or that read would be wasted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -25,7 +25,7 @@ impl Reads {
 
     fn fail(&self, name: &str) {
         self.read_pauses
-            .add(&hpa(name), 0, Some(&"refused".into()), self.now_ms);
+            .observe(&hpa(name), 0, Some(&"refused".into()), self.now_ms);
     }
 
     /// The status shows a failure of the built-in controller, and so many seconds later a value.
@@ -47,7 +47,7 @@ impl Reads {
 
     fn succeed(&self, name: &str, times: u32) {
         for _ in 0..times {
-            self.read_pauses.add(&hpa(name), 0, None, self.now_ms);
+            self.read_pauses.observe(&hpa(name), 0, None, self.now_ms);
         }
     }
 
@@ -59,7 +59,7 @@ impl Reads {
     fn outage(&mut self, names: &[&str], error: &str, seconds_after: i64) -> i64 {
         for name in names {
             self.read_pauses
-                .add(&hpa(name), 0, Some(&error.into()), self.now_ms);
+                .observe(&hpa(name), 0, Some(&error.into()), self.now_ms);
         }
         let seconds = self.seconds_left("web");
 
@@ -244,7 +244,7 @@ fn the_error_of_a_removed_metric_is_forgotten() {
         .name = "typo".into();
     reads
         .read_pauses
-        .add(&before, 0, Some(&"unknown".into()), reads.now_ms);
+        .observe(&before, 0, Some(&"unknown".into()), reads.now_ms);
 
     reads.succeed("web", 1);
 

@@ -10,54 +10,54 @@ const GIVEN_UP: Span = Span::seconds(3600);
 
 /// The pause of one HPA after useless wakes.
 #[derive(Debug, Default)]
-pub(super) struct RetryBackoff {
+pub(crate) struct RetryBackoff {
     no_wake_until: Instant,
     /// The last wait after a useless wake; zero if there was none lately.
     rest: Span,
 }
 
 impl RetryBackoff {
-    pub(super) fn may_wake(&self, now: Instant) -> bool {
+    pub(crate) fn admits(&self, now: Instant) -> bool {
         now >= self.no_wake_until
     }
 
     /// A wake has added no pod. The wait doubles with each one.
-    pub(super) fn useless(&mut self, period: Span, now: Instant) {
+    pub(crate) fn useless(&mut self, period: Span, now: Instant) {
         self.rest = Span(2 * self.rest.max(period).0).min(REST_MAX);
         self.no_wake_until = now.plus(self.rest);
     }
 
     /// No scale-up is due. If that lasts beyond the wait, earlier useless wakes are forgotten.
-    pub(super) fn calm(&mut self, now: Instant) {
+    pub(crate) fn calm(&mut self, now: Instant) {
         if now >= self.no_wake_until.plus(self.rest) {
             self.rest = Span(0);
         }
     }
 
     /// The workload was scaled up, so whatever prevented that has ended.
-    pub(super) fn grown(&mut self) {
+    pub(crate) fn grown(&mut self) {
         *self = Self::default();
     }
 }
 
 /// Whether wakes cause syncs of one HPA. Others may be fine, as when only this one has a slow metric.
 #[derive(Debug, Default)]
-pub(super) struct UnansweredWakes {
+pub(crate) struct UnansweredWakes {
     misses: u32,
     last_miss: Instant,
 }
 
 impl UnansweredWakes {
-    pub(super) fn allow_more(&self, now: Instant) -> bool {
+    pub(crate) fn allow_more(&self, now: Instant) -> bool {
         self.misses < MISSES_MAX || now >= self.last_miss.plus(GIVEN_UP)
     }
 
-    pub(super) fn synced(&mut self) {
+    pub(crate) fn synced(&mut self) {
         self.misses = 0;
     }
 
     /// A wake has caused no sync. Those within one period of the built-in controller count as one, since it may just be restarting.
-    pub(super) fn missed(&mut self, built_in: Span, now: Instant) {
+    pub(crate) fn missed(&mut self, built_in: Span, now: Instant) {
         if self.misses == 0 || now >= self.last_miss.plus(built_in) {
             self.misses = self.misses.saturating_add(1);
             self.last_miss = now;
@@ -82,14 +82,14 @@ mod tests {
         for second in (0..1000).step_by(3) {
             if second % 2 == 1 {
                 backoff.calm(at(second));
-            } else if backoff.may_wake(at(second)) {
+            } else if backoff.admits(at(second)) {
                 wakes.push(second);
                 backoff.useless(Span::seconds(3), at(second));
             }
         }
         assert_eq!(wakes, [0, 6, 18, 42, 90, 186, 378, 678, 978]);
         backoff.grown();
-        assert!(backoff.may_wake(at(1000)));
+        assert!(backoff.admits(at(1000)));
     }
 
     #[test]

@@ -45,7 +45,7 @@ impl Reader {
     }
 
     fn is_paused(&self) -> bool {
-        !self.capacity.has_room(0, self.now_ms)
+        !self.capacity.admits(0, self.now_ms)
     }
 
     fn is_busy(&self) -> bool {

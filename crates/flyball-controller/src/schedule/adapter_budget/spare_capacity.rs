@@ -46,10 +46,10 @@ const BUSY_FOR_MS: i64 = 300_000;
 
 /// A read that has ended.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Response {
-    pub(super) metric: MetricId,
-    pub(super) sent_ms: UnixMs,
-    pub(super) has_value: bool,
+pub(crate) struct Response {
+    pub(crate) metric: MetricId,
+    pub(crate) sent_ms: UnixMs,
+    pub(crate) has_value: bool,
 }
 
 /// The mean times of an adapter's responses, when they were last too slow.
@@ -68,7 +68,7 @@ struct DelayedResponses {
 
 /// What is known about one adapter.
 #[derive(Debug)]
-pub(super) struct SpareCapacity {
+pub(crate) struct SpareCapacity {
     built_in: BuiltInController,
     times: ResponseTimes,
     delayed: Option<DelayedResponses>,
@@ -83,7 +83,7 @@ pub(super) struct SpareCapacity {
 }
 
 impl SpareCapacity {
-    pub(super) fn new(global_period_ms: i64) -> Self {
+    pub(crate) fn new(global_period_ms: i64) -> Self {
         Self {
             built_in: BuiltInController::new(global_period_ms),
             times: ResponseTimes::default(),
@@ -98,51 +98,51 @@ impl SpareCapacity {
     }
 
     /// Sets the number of reads that the built-in controller sends to this adapter in each period.
-    pub(super) fn set_built_in_reads(&mut self, reads: usize) {
+    pub(crate) fn set_built_in_reads(&mut self, reads: usize) {
         self.built_in.reads = reads;
     }
 
     /// Takes the time between two syncs of an HPA by the built-in controller, without the time of that HPA's own reads.
-    pub(super) fn add_built_in_interval(&mut self, interval_ms: i64, own_ms: f64, now_ms: UnixMs) {
+    pub(crate) fn add_built_in_interval(&mut self, interval_ms: i64, own_ms: f64, now_ms: UnixMs) {
         self.built_in.add_interval(interval_ms, own_ms, now_ms);
     }
 
     /// How long so many reads take at present, one after the other.
-    pub(super) fn usual_time_ms(&self, reads: usize) -> f64 {
+    pub(crate) fn usual_time_ms(&self, reads: usize) -> f64 {
         reads as f64 * self.times.usual_ms()
     }
 
-    pub(super) fn built_in_waits_for_workers(&self, now_ms: UnixMs) -> bool {
+    pub(crate) fn built_in_waits_for_workers(&self, now_ms: UnixMs) -> bool {
         self.built_in.waits_for_workers(now_ms)
     }
 
     /// Whether one more read may join `in_progress` others.
-    pub(super) fn has_room(&self, in_progress: usize, now_ms: UnixMs) -> bool {
+    pub(crate) fn admits(&self, in_progress: usize, now_ms: UnixMs) -> bool {
         now_ms >= self.paused_until_ms && in_progress < (self.window as usize).max(1)
     }
 
-    pub(super) const fn paused_until_ms(&self) -> UnixMs {
+    pub(crate) const fn paused_until_ms(&self) -> UnixMs {
         self.paused_until_ms
     }
 
     /// When a metric last had a value; `None` if its best time is unknown.
-    pub(super) fn last_read_ms(&self, metric: MetricId) -> Option<UnixMs> {
+    pub(crate) fn last_read_ms(&self, metric: MetricId) -> Option<UnixMs> {
         self.times.last_read_ms(metric)
     }
 
     /// `None` unless responses were too slow lately.
-    pub(super) fn slowdown(&self, now_ms: UnixMs) -> Option<Slowdown> {
+    pub(crate) fn slowdown(&self, now_ms: UnixMs) -> Option<Slowdown> {
         let (slowdown, at_ms) = self.slowdown?;
         (now_ms - at_ms < BUSY_FOR_MS).then_some(slowdown)
     }
 
     /// How long the syncs of the built-in controller are seen to wait for a worker; at most one global period.
-    pub(super) fn built_in_lateness_ms(&self, now_ms: UnixMs) -> i64 {
+    pub(crate) fn built_in_lateness_ms(&self, now_ms: UnixMs) -> i64 {
         self.built_in.lateness_ms(now_ms).unwrap_or_default() as i64
     }
 
     /// Counts reads that Flyball has made the built-in controller send.
-    pub(super) fn count_caused_reads(&mut self, reads: usize, now_ms: UnixMs) {
+    pub(crate) fn count_caused_reads(&mut self, reads: usize, now_ms: UnixMs) {
         let pause_ms = self.time_for_read_ms(self.last_ms) * reads as i64;
         let until_ms = self.paused_until_ms.max(now_ms) + pause_ms;
 
@@ -150,7 +150,7 @@ impl SpareCapacity {
     }
 
     /// Learns from the response to any read. For a spare read, `spare_reads` is the number of those in progress, including itself.
-    pub(super) fn observe(
+    pub(crate) fn observe(
         &mut self,
         response: Response,
         spare_reads: Option<usize>,

@@ -18,10 +18,9 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::time::UnixMs;
 use flyball_core::policy::Text;
 
+use crate::schedule::adapter_budget::reads::{adapters, metric_id, reported_error};
 use crate::schedule::lanes::{MetricId, MetricsApi};
 use crate::schedule::queue::millis;
-use crate::sync::adapter_reads::{adapters, metric_id, reported_error};
-use crate::sync::gather::{TimedReading, failure};
 
 /// The pause after the first run and after each further one, in global periods. Each return to a used-up quota costs the other
 /// autoscalers most of a minute, so it has to be rare.
@@ -250,7 +249,7 @@ impl ReadPauses {
     }
 
     /// Takes the result of a request for the metric with this `index` in the spec: its `error`, if it has no value.
-    pub(crate) fn add(
+    pub(crate) fn observe(
         &self,
         hpa: &HorizontalPodAutoscaler,
         index: usize,
@@ -298,15 +297,15 @@ impl ReadPauses {
         }
     }
 
-    /// Like [`Self::add`], for all metrics of the spec.
-    pub(crate) fn add_all(
+    /// Like [`Self::observe`], with the `errors` of all metrics of the spec.
+    pub(crate) fn observe_all<'e>(
         &self,
         hpa: &HorizontalPodAutoscaler,
-        readings: &[TimedReading],
+        errors: impl Iterator<Item = Option<&'e Text>>,
         now_ms: UnixMs,
     ) {
-        for (index, reading) in readings.iter().enumerate() {
-            self.add(hpa, index, failure(reading), now_ms);
+        for (index, error) in errors.enumerate() {
+            self.observe(hpa, index, error, now_ms);
         }
     }
 
