@@ -222,6 +222,21 @@ tests:
           - labels: ALERTS{alertname="FlyballScaleDownNotManaged",alertstate="firing",hpa_name="mail",hpa_namespace="bank",job="flyball",severity="warning"}
             value: 1
 
+  - name: a held scale-down is reported until its option is corrected
+    interval: 1m
+    input_series:
+      - series: horizontal_pod_autoscaler_controller_scale_down_held{job="flyball",hpa_namespace="shop",hpa_name="mail"}
+        values: 1x20 stale
+    promql_expr_test:
+      - expr: ALERTS{alertname="FlyballScaleDownHeld",alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - labels: ALERTS{alertname="FlyballScaleDownHeld",alertstate="firing",hpa_name="mail",hpa_namespace="shop",job="flyball",severity="warning"}
+            value: 1
+      - expr: ALERTS{alertname="FlyballScaleDownHeld"}
+        eval_time: 22m
+        exp_samples: []
+
   - name: broken rules, a lost Prometheus and a pod that can't start are reported until they are corrected
     interval: 1m
     input_series:

@@ -4,3 +4,7 @@ mode: replace
 
 replace:
   syncPeriods: true
+
+# With this, busy-above removes the idle pods while others are still busy. Flyball gets the permission to patch pods.
+idlePodsFirst:
+  enabled: true

@@ -1,12 +1,13 @@
 //! What an autoscaler asks of Flyball beyond Kubernetes, in fields or in annotations under `autoscaling.flyball.dev/`.
 //!
 //! Every command reads options here, so that a field and its annotation always mean the same. No API server checks an
-//! annotation: a wrong value must never stop an autoscaler, which goes on without that option.
+//! annotation: a wrong value must never stop a scale-up, and must not cost the pods that its option was meant to protect.
 //!
 //! `problem` has the warnings about annotations without an effect, and `flyball-hpa` adds those that KEDA causes.
 
 mod annotated;
 mod doubts;
+mod hold;
 pub mod names;
 mod problem;
 pub mod scale_down;
@@ -17,6 +18,7 @@ use std::ops::RangeInclusive;
 use crate::autoscaling::v2::HorizontalPodAutoscaler;
 
 pub use annotated::{Annotated, BusyPods, LeastLoaded};
+pub use hold::ScaleDownHold;
 pub use problem::Problem;
 
 /// The start of the name of every annotation that sets an option.

@@ -210,19 +210,19 @@ impl<'a> Handover<'a> {
             .await)
     }
 
-    /// The result for an outdated twin. It scales nothing, but an HPA with its spec would.
+    /// The result for an outdated twin. It removes no pod, but an HPA with its spec would.
     fn skip_outdated(&self, old: &Value) -> Option<Done> {
         is_outdated(old).then(|| Done {
             line: format!("{} is not handed over", self.id(self.from)),
             warning: Some(format!(
-                "it scales nothing, because an HPA with a newer spec had replaced it; \
+                "its spec is outdated, because an HPA with a newer spec had replaced it; \
                  `kubectl delete fhpa {} -n {}` removes it",
                 self.name, self.namespace
             )),
         })
     }
 
-    /// Lets an outdated twin scale again.
+    /// Lets an outdated twin scale down again.
     async fn confirm_outdated(&self) -> Result<(), HandoverError> {
         if let Some(twin) = self.find(self.to).await?.filter(is_outdated) {
             self.renew(&twin, &twin).await?;

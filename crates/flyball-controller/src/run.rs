@@ -235,9 +235,8 @@ impl Parts {
                 ApiClient::new(transport.clone(), clock.clone(), config.rate, metrics)
             };
             let manages_scale_down = assisting.as_ref().is_some_and(|it| it.manages_scale_down);
-            if config.idle_pods_first || manages_scale_down {
-                reconciler.marker = Some(Marker::new(client(), clock.clone(), stop.clone()));
-            }
+            let may_mark = config.idle_pods_first || manages_scale_down;
+            reconciler.marker = Some(Marker::new(client(), clock.clone(), may_mark, stop.clone()));
             if let Some(place) = &config.history {
                 reconciler.keeper = Some(Keeper::new(place, &client(), &clock));
             }

@@ -3,5 +3,6 @@
 //! Nothing here may delay or change a sync.
 
 pub mod admin;
+pub(crate) mod held_scale_downs;
 pub mod monitor;
 mod scale_downs;

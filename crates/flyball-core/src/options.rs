@@ -3,7 +3,7 @@
 //! is.
 //!
 //! ```text
-//! decide ──► schedule ─► fallback ─► busy pods ─► pause ──► (write) ──► conclude
+//! decide ──► schedule ─► fallback ─► busy pods ─► hold ─► pause ──► (write) ──► conclude
 //! ```
 //!
 //! An option's timer is the transition time of a condition in the status. So every record has it,
@@ -15,6 +15,7 @@
 pub mod busy;
 mod conditions;
 mod fallback;
+mod hold;
 pub mod messages;
 mod minimum;
 mod pause;
@@ -34,6 +35,7 @@ pub use conditions::{
     METRICS_FAILING, OVERRIDDEN, Override, PODS_BUSY, SAFER_RULES, is_memory, overridden,
 };
 pub use fallback::Fallback;
+pub use hold::HeldReplicas;
 pub use minimum::Minimum;
 pub use pause::Pause;
 
@@ -49,6 +51,8 @@ pub struct InForce {
     pub fallback: Option<Fallback>,
     /// The busy pods, if a scale-down waits for them.
     pub busy: Option<Busy>,
+    /// What takes the place of an option that can't work.
+    pub held: Option<HeldReplicas>,
     /// A pause that has not ended.
     pub pause: Option<Pause>,
 }
@@ -126,6 +130,7 @@ pub fn apply(
     minimum::apply(options.minimum.as_ref(), policy, &mut size);
     let fallback = fallback::apply(options.fallback, policy, &mut decision, now, &mut size);
     busy::apply(options.busy, policy, &mut decision, now, &mut size);
+    hold::apply(options.held.as_ref(), policy, &mut size);
     pause::apply(options.pause.as_ref(), &mut size);
 
     if let Some(replicas) = fallback {

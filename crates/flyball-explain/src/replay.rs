@@ -141,7 +141,9 @@ fn verdict(
         None => WriteResult::Written,
     };
     // The settings of a record have the autoscaler's safer rules already.
-    let options = in_force(&Annotated::of(autoscaler), inputs.now, then.busy_pods());
+    let mut options = Annotated::of(autoscaler);
+    flyball_hpa::outdated::hold_scale_downs(autoscaler, &mut options);
+    let options = in_force(&options, inputs.now, then.busy_pods());
     let options = options.with_safe_replicas(then.safe_replicas());
     let options = options.with_unknown_pods(then.unknown_pods());
     let verdict = inputs.verdict(Some(&options), &written, then.written_at);

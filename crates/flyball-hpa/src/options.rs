@@ -1,10 +1,11 @@
 //! Turns the options in the annotations of an autoscaler into inputs of the core. Every command that decides uses both functions:
 //! [`add_rules`] before the metrics are read, and [`in_force`] for `flyball_core::options::apply` after the decision.
 
-use flyball_api::options::Annotated;
+use flyball_api::options::names::{BUSY_ABOVE, SCHEDULE};
+use flyball_api::options::{Annotated, ScaleDownHold};
 use flyball_api::time;
 use flyball_core::options::busy::Busy;
-use flyball_core::options::{Fallback, InForce, Minimum, Pause};
+use flyball_core::options::{Fallback, HeldReplicas, InForce, Minimum, Override, Pause};
 use flyball_core::policy::Settings;
 use flyball_core::safer::{SaferRule, SaferRules};
 use flyball_core::time::{Instant, Span};
@@ -51,7 +52,20 @@ pub fn in_force(options: &Annotated, now: Instant, busy_pods: Option<i32>) -> In
         minimum,
         fallback,
         busy,
+        held: options.hold.as_ref().map(held_replicas),
         pause,
+    }
+}
+
+fn held_replicas(hold: &ScaleDownHold) -> HeldReplicas {
+    HeldReplicas {
+        replicas: hold.replicas,
+        option: match hold.option {
+            SCHEDULE => Override::Schedule,
+            BUSY_ABOVE => Override::Busy,
+            _ => Override::Pause,
+        },
+        message: hold.describe().into(),
     }
 }
 

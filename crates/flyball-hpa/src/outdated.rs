@@ -1,4 +1,4 @@
-//! A twin that has given way to an HPA with a newer spec does not take over when that HPA is deleted: its old `maxReplicas` could
+//! A twin that has given way to an HPA with a newer spec only scales up when that HPA is deleted: its old `maxReplicas` could
 //! remove pods at once. A condition remembers this over restarts, until the twin's spec changes or `flyball adopt` confirms it.
 
 use std::sync::Arc;
@@ -7,8 +7,10 @@ use crate::trial;
 use flyball_api::autoscaling::v2::{
     HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition, HorizontalPodAutoscalerSpec,
 };
+use flyball_api::options::names::PAUSED;
+use flyball_api::options::{Annotated, ScaleDownHold};
 use flyball_api::time::Time;
-use flyball_core::failure::ScaleProblem;
+use flyball_core::options::OVERRIDDEN;
 
 const CONDITION: &str = "Outdated";
 
@@ -18,18 +20,27 @@ pub fn is_outdated(twin: &HorizontalPodAutoscaler) -> bool {
     conditions.any(|one| one.r#type == CONDITION && one.message == message(twin))
 }
 
-/// Fails if `hpa` is an outdated twin.
-pub fn check(hpa: &HorizontalPodAutoscaler) -> Result<(), ScaleProblem> {
-    if !is_outdated(hpa) {
-        return Ok(());
-    }
+/// Whether this twin is outdated, and has not begun to scale in the place of a deleted HPA.
+pub fn scales_nothing(twin: &HorizontalPodAutoscaler) -> bool {
+    is_outdated(twin) && !has_condition(twin, OVERRIDDEN)
+}
 
-    // The core completes the sentence.
-    let text = format!(
-        "an HPA with a newer spec had replaced this twin. Until you edit the twin or run `flyball adopt hpa/{}`, Flyball assumes that a user",
-        hpa.metadata.name
-    );
-    Err(ScaleProblem::Taken(text.into()))
+/// Adds the hold of an outdated twin to its `options`. The condition alone counts: a sync has just brought it up to date, and a
+/// record of that sync lacks the annotation that [`is_outdated`] reads.
+pub fn hold_scale_downs(twin: &HorizontalPodAutoscaler, options: &mut Annotated) {
+    if has_condition(twin, CONDITION) {
+        let name = &twin.metadata.name;
+        options.hold = Some(ScaleDownHold {
+            option: PAUSED,
+            replicas: ScaleDownHold::ALL_REPLICAS,
+            cause: "an HPA with a newer spec had replaced this twin".to_owned(),
+            advice: format!("edit the twin's spec, or confirm it with `flyball adopt hpa/{name}`"),
+        });
+    }
+}
+
+fn has_condition(twin: &HorizontalPodAutoscaler, kind: &str) -> bool {
+    twin.status.conditions.iter().any(|one| one.r#type == kind)
 }
 
 /// `twin` with the condition set or removed. `acting` is the HPA to which it gives way now.
@@ -44,12 +55,7 @@ pub fn marked(
     let is_now = acting.map_or(was_outdated, |hpa| {
         has_other_spec(hpa, twin) && (was_outdated || !is_newer(twin, hpa))
     });
-    let has_condition = twin
-        .status
-        .conditions
-        .iter()
-        .any(|one| one.r#type == CONDITION);
-    if is_now == was_outdated && is_now == has_condition {
+    if is_now == was_outdated && is_now == has_condition(twin, CONDITION) {
         return twin.clone();
     }
 

@@ -2,10 +2,10 @@
 
 use flyball_api::options::BusyPods;
 
-/// What is known about the work of a ready pod. A scale-down removes the smallest first. Values are in thousandths.
+/// What is known about the work of a pod. A scale-down removes the smallest first. Values are in thousandths.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PodLoad {
-    /// It has had no value for `busy-timeout`, while other pods had one. It probably hangs.
+    /// It probably hangs. For `busy-timeout`, it has had no value while other pods had one, or has held a scale-down without being ready.
     LongUnknown,
     /// A fresh value is at most `busy-above`. Without that option, any value is.
     Idle(i64),
@@ -46,7 +46,7 @@ impl PodLoad {
     }
 }
 
-/// The numbers of ready pods that a scale-down with `busy-above` waits for.
+/// The numbers of pods that a scale-down with `busy-above` waits for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ProtectedPods {
     /// Those that are busy.

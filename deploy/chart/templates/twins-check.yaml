@@ -14,9 +14,10 @@ It lists twins only where the running controller scales them, so it needs no per
 {{- $commands := list }}
 {{- range $scaled }}
 {{- range (lookup $twin "HorizontalPodAutoscaler" . "").items }}
-{{- /* An outdated twin scales nothing, and `adopt` doesn't return it. */}}
-{{- $isOutdated := dig "status" "conditions" list . | toJson | contains `"type":"Outdated"` }}
-{{- if not (or $isOutdated (has .metadata.namespace $kept)) }}
+{{- /* `adopt` doesn't return an outdated twin that gives way to an HPA. `scales_nothing` has the same rule. */}}
+{{- $conditions := dig "status" "conditions" list . | toJson }}
+{{- $scalesNothing := and (contains `"type":"Outdated"` $conditions) (not (contains `"type":"ScalingOverridden"` $conditions)) }}
+{{- if not (or $scalesNothing (has .metadata.namespace $kept)) }}
 {{- $commands = append $commands (print "flyball adopt --to native --all --namespace " .metadata.namespace) }}
 {{- end }}
 {{- end }}

@@ -1,9 +1,10 @@
-//! Reads the options that only annotations can set. An option with a wrong value is left out, and a [`Problem`] says so. A wrong
-//! duration or end leaves its option on: users set these options to protect a workload.
+//! Reads the options that only annotations can set. An option with a wrong value is left out, and a [`Problem`] says so. If that option
+//! protects pods, a [`ScaleDownHold`] takes its place. A wrong duration or end leaves its option on.
 
 use std::collections::BTreeMap;
 
 use super::doubts;
+use super::hold::ScaleDownHold;
 use super::names::{
     self, BUSY_ABOVE, BUSY_TIMEOUT, FALLBACK_AFTER, FALLBACK_REPLICAS, PAUSED, PAUSED_UNTIL, RULES,
     SAFER_RULES, SCALE_DOWN_METRIC, SCALE_DOWN_ORDER, SCHEDULE, short,
@@ -36,6 +37,8 @@ pub struct Annotated {
     pub pause: Option<Pause>,
     /// Set if a scale-down is to remove the pods with the least load.
     pub least_loaded: Option<LeastLoaded>,
+    /// Set if an option that protects pods can't work. Of several, this is the one that keeps the most replicas.
+    pub hold: Option<ScaleDownHold>,
     /// What was left out, and why.
     pub problems: Vec<Problem>,
     /// Set if it has both lines that leave scale-down to assist mode.
@@ -95,6 +98,7 @@ impl Annotated {
     ) -> Self {
         let mut reader = Reader {
             annotations,
+            hold: None,
             problems: Vec::new(),
         };
         reader.misspelled();
@@ -105,6 +109,7 @@ impl Annotated {
             pause: reader.pause(),
             least_loaded: reader.least_loaded(spec),
             scale_down: reader.scale_down(spec),
+            hold: reader.hold,
             problems: reader.problems,
         }
     }
@@ -144,7 +149,9 @@ impl Annotated {
             (PAUSED, self.pause.take().is_some()),
             (BUSY_ABOVE, busy.is_some()),
         ];
-        for (name, _) in dropped.into_iter().filter(|(_, was_set)| *was_set) {
+        let held = self.hold.take().map(|hold| hold.option);
+        let was_set = |(name, is_valid): &(&str, bool)| *is_valid || held == Some(*name);
+        for (name, _) in dropped.into_iter().filter(was_set) {
             let advice = if name == SAFER_RULES {
                 "let Flyball make the decisions with `flyball adopt`, or remove the annotation"
             } else {
@@ -178,10 +185,12 @@ impl Annotated {
         self
     }
 
-    /// What is left if the controller may not change pods. The order of a scale-down becomes a problem.
+    /// What is left if the controller may not change pods. The order of a scale-down becomes a problem, but a scale-down still waits
+    /// for busy pods.
     #[must_use]
     pub fn without_marks(mut self) -> Self {
-        if self.least_loaded.take().is_some() {
+        let order = self.least_loaded.take_if(|order| order.busy.is_none());
+        if order.is_some() {
             let advice = "start it with --idle-pods-first (in the chart: idlePodsFirst.enabled)";
             let why = "the controller does not mark pods";
             self.problems
@@ -197,8 +206,22 @@ fn consequence(name: &str, option: &str) -> String {
         PAUSED_UNTIL => "the pause has no end".to_owned(),
         FALLBACK_AFTER => "the default of 3m applies".to_owned(),
         BUSY_TIMEOUT => "a scale-down waits for as long as pods are busy".to_owned(),
+        SCALE_DOWN_ORDER => "it has no effect".to_owned(),
         _ => format!("the option {} is off", short(option)),
     }
+}
+
+fn is_metric_name(text: &str) -> bool {
+    let is_wrong = |c: char| "/%".contains(c) || c.is_whitespace();
+    !["", ".", ".."].contains(&text) && !text.contains(is_wrong)
+}
+
+fn has_metric_of_pods(spec: &HorizontalPodAutoscalerSpec) -> bool {
+    let of_pods = ["Pods", "Resource", "ContainerResource"];
+    let mut types = spec.metrics.iter().map(|metric| metric.r#type.as_str());
+
+    // Without any metric, an autoscaler gets one for cpu.
+    spec.metrics.is_empty() || types.any(|one| of_pods.contains(&one))
 }
 
 fn quoted(text: &str) -> String {
@@ -212,6 +235,7 @@ struct Invalid;
 
 struct Reader<'a> {
     annotations: &'a BTreeMap<String, String>,
+    hold: Option<ScaleDownHold>,
     problems: Vec<Problem>,
 }
 
@@ -224,6 +248,39 @@ impl<'a> Reader<'a> {
 
     fn report(&mut self, name: &str, message: String, advice: String) {
         self.add(Problem::new(name, message, advice));
+    }
+
+    /// Reports the annotation `name`, and puts a hold in the place of its option.
+    fn hold(&mut self, name: &str, hold: ScaleDownHold) {
+        self.report(name, hold.describe(), hold.advice.clone());
+        if (self.hold.as_ref()).is_none_or(|other| hold.replicas > other.replicas) {
+            self.hold = Some(hold);
+        }
+    }
+
+    /// Like [`Self::value`], for an annotation without which `option` can't protect any pod.
+    fn protecting_value<T>(
+        &mut self,
+        name: &str,
+        option: &'static str,
+        parse: impl FnOnce(&'a str) -> Option<T>,
+        valid: &str,
+    ) -> Result<Option<T>, Invalid> {
+        let Some(text) = self.text(name) else {
+            return Ok(None);
+        };
+        if let Some(value) = parse(text) {
+            return Ok(Some(value));
+        }
+
+        let hold = ScaleDownHold {
+            option,
+            replicas: ScaleDownHold::ALL_REPLICAS,
+            cause: format!("{} is not valid for {}", quoted(text), short(name)),
+            advice: format!("write {valid}"),
+        };
+        self.hold(name, hold);
+        Err(Invalid)
     }
 
     fn text(&self, name: &str) -> Option<&'a str> {
@@ -324,86 +381,122 @@ impl<'a> Reader<'a> {
     fn schedule(&mut self) -> Option<Schedule> {
         let texts = self.text(SCHEDULE)?.split([';', '\n']).map(str::trim);
         let mut texts = texts.filter(|text| !text.is_empty());
+
         let mut windows = Vec::new();
         for text in texts.by_ref().take(WINDOWS_MAX) {
             match Window::parse(text) {
                 Ok(window) => windows.push(window),
-                Err(why) => {
-                    let message = format!("the window {} is left out, because {why}", quoted(text));
-                    let advice = "write a window such as \"10 from 0 8 * * MON-FRI to 0 18 * * * in Europe/Berlin\"";
-                    self.report(SCHEDULE, message, advice.to_owned());
-                }
+                Err(why) => self.leave_out_windows(
+                    Window::named_replicas(text),
+                    format!("the window {} is left out: {why}", quoted(text)),
+                    "write a window such as \"10 from 0 8 * * MON-FRI to 0 18 * * * in Europe/Berlin\"",
+                ),
             }
         }
-        if texts.next().is_some() {
-            let message = format!("only the first {WINDOWS_MAX} windows of the schedule count");
-            self.report(SCHEDULE, message, "combine or remove windows".to_owned());
+
+        if let Some(replicas) = texts.map(Window::named_replicas).max() {
+            let cause = format!("only the first {WINDOWS_MAX} windows of the schedule count");
+            self.leave_out_windows(replicas, cause, "combine or remove windows");
         }
         Schedule::new(windows)
     }
 
+    /// Such a window may be open at any time, so the `replicas` that it names stay.
+    fn leave_out_windows(&mut self, replicas: Option<i32>, cause: String, advice: &str) {
+        let advice = advice.to_owned();
+        let Some(replicas) = replicas else {
+            return self.report(SCHEDULE, cause, advice);
+        };
+
+        let hold = ScaleDownHold {
+            option: SCHEDULE,
+            replicas,
+            cause,
+            advice,
+        };
+        self.hold(SCHEDULE, hold);
+    }
+
     fn pause(&mut self) -> Option<Pause> {
-        let directions = |text: &str| match text {
-            "all" => Some((true, true)),
+        // KEDA's annotation of the same name has "true" and "false".
+        let directions = |text: &str| match text.to_ascii_lowercase().as_str() {
+            "all" | "true" => Some((true, true)),
             "up" => Some((true, false)),
             "down" => Some((false, true)),
+            "false" => Some((false, false)),
             _ => None,
         };
-        let directions = self.value(PAUSED, PAUSED, directions, "all, up or down");
+        let valid = "all, up or down, or remove the annotation";
+        let directions = self.protecting_value(PAUSED, PAUSED, directions, valid);
         let until = self.value(
             PAUSED_UNTIL,
             PAUSED,
             time::parse,
             "a time with its zone, such as 2026-03-02T18:00:00Z or 2026-03-02T19:00:00+01:00",
         );
+
         let (up, down) = directions.ok()??;
         let until = until.ok().flatten();
-        Some(Pause { up, down, until })
+        (up || down).then_some(Pause { up, down, until })
     }
 
     fn least_loaded(&mut self, spec: &HorizontalPodAutoscalerSpec) -> Option<LeastLoaded> {
-        let is_name = |text: &&str| {
-            let is_wrong = |c: char| "/%".contains(c) || c.is_whitespace();
-            !["", ".", ".."].contains(text) && !text.contains(is_wrong)
-        };
-
         let order = self.value(
             SCALE_DOWN_ORDER,
             SCALE_DOWN_ORDER,
             |text| (text == "least-loaded").then_some(()),
             "least-loaded",
         );
-        let metric = self.value(
-            SCALE_DOWN_METRIC,
-            SCALE_DOWN_ORDER,
-            |text| Some(text).filter(is_name),
-            "cpu, memory or the name of a custom metric of pods",
-        );
+        let metric = self.load_metric();
         let busy = self.busy();
 
         // Return only after all annotations are read, so that each of their problems is reported.
-        order.ok()??;
-        let metric = metric.ok()?.map(str::to_owned);
+        let has_order = matches!(order, Ok(Some(())));
+        let metric = metric.ok().filter(|_| has_order || busy.is_some())?;
 
-        let of_pods = ["Pods", "Resource", "ContainerResource"];
-        let mut types = spec.metrics.iter().map(|metric| metric.r#type.as_str());
-        // Without any metric, an autoscaler gets one for cpu.
-        let has_metric = spec.metrics.is_empty() || types.any(|one| of_pods.contains(&one));
-        let (why, advice) = if spec.scale_target_ref.kind == "StatefulSet" {
+        if busy.is_none() && spec.scale_target_ref.kind == "StatefulSet" {
             let why =
                 "a StatefulSet removes the pods with the highest ordinals, whatever their load";
-            (why, "remove the annotation".to_owned())
-        } else if metric.is_none() && !has_metric {
-            let why = "no metric of the autoscaler has a value for each pod";
-            (why, format!("name one in {SCALE_DOWN_METRIC}"))
-        } else {
-            let order = LeastLoaded { metric, busy };
-            self.problems.extend(doubts::of_load(&order, spec));
-            return Some(order);
-        };
+            let advice = "remove the annotation";
+            self.add(Problem::without_effect(SCALE_DOWN_ORDER, why, advice));
+            return None;
+        }
+        if metric.is_none() && !has_metric_of_pods(spec) {
+            self.lacks_load_metric(busy.is_some());
+            return None;
+        }
 
-        self.add(Problem::without_effect(SCALE_DOWN_ORDER, why, &advice));
-        None
+        let metric = metric.map(str::to_owned);
+        let order = LeastLoaded { metric, busy };
+        self.problems.extend(doubts::of_load(&order, spec));
+        Some(order)
+    }
+
+    fn load_metric(&mut self) -> Result<Option<&'a str>, Invalid> {
+        let parse = |text: &'a str| is_metric_name(text).then_some(text);
+        let valid = "cpu, memory or the name of a custom metric of pods";
+
+        if self.text(BUSY_ABOVE).is_some() {
+            self.protecting_value(SCALE_DOWN_METRIC, BUSY_ABOVE, parse, valid)
+        } else {
+            self.value(SCALE_DOWN_METRIC, SCALE_DOWN_ORDER, parse, valid)
+        }
+    }
+
+    fn lacks_load_metric(&mut self, keeps_busy_pods: bool) {
+        let why = "no metric of the autoscaler has a value for each pod";
+        let advice = format!("name one in {SCALE_DOWN_METRIC}");
+        if !keeps_busy_pods {
+            return self.add(Problem::without_effect(SCALE_DOWN_ORDER, why, &advice));
+        }
+
+        let hold = ScaleDownHold {
+            option: BUSY_ABOVE,
+            replicas: ScaleDownHold::ALL_REPLICAS,
+            cause: format!("busy-above is set, and {why}"),
+            advice,
+        };
+        self.hold(BUSY_ABOVE, hold);
     }
 
     fn scale_down(&mut self, spec: &HorizontalPodAutoscalerSpec) -> Option<ManagedScaleDown> {
@@ -425,16 +518,9 @@ impl<'a> Reader<'a> {
     }
 
     fn busy(&mut self) -> Option<BusyPods> {
-        let has_order = self.text(SCALE_DOWN_ORDER).is_some();
-        let option = if has_order {
-            BUSY_ABOVE
-        } else {
-            SCALE_DOWN_ORDER
-        };
-
-        let above = self.value(
+        let above = self.protecting_value(
             BUSY_ABOVE,
-            option,
+            BUSY_ABOVE,
             |text| Quantity::parse(text).ok().filter(|load| load.sign() >= 0),
             "a quantity of 0 or more in quotes, such as \"0\" or \"100m\"",
         );
@@ -509,7 +595,6 @@ mod tests {
     fn a_wrong_value_or_name_is_one_problem_and_no_option() {
         #[rustfmt::skip]
         let table: &[(&[&str], &str)] = &[
-            (&["paused=true"], "write all, up or down"),
             (&["paused-until=2026-03-02T18:00:00Z"], "because paused is not set"),
             (&["pause=all"], "write autoscaling.flyball.dev/paused"),
             (&["flyball.dev/paused=all"], "write autoscaling.flyball.dev/paused"),
@@ -519,10 +604,10 @@ mod tests {
             (&["fallback-after=3m"], "add autoscaling.flyball.dev/fallback-replicas"),
             (&["safer-rules=no-shrink-above-targt"], "write no-shrink-above-target"),
             (&["schedule=0 8 * * *"], "does not have the form"),
+            (&["schedule=30 8 * * *"], "does not have the form"),
             (&["scale-down-order=idle"], "write least-loaded"),
             (&["scale-down-order=least-loaded", "scale-down-metric=a/b"], "cpu, memory or"),
             (&["scale-down-metric=cpu"], "because scale-down-order is not set"),
-            (&["busy-above=0"], "because scale-down-order is not set"),
             (&["busy-timeout=1h"], "because busy-above is not set"),
         ];
         for (pairs, expected) in table {
@@ -539,6 +624,70 @@ mod tests {
                 problems[0]
             );
         }
+    }
+
+    #[test]
+    fn a_protection_that_cannot_work_holds_scale_downs() {
+        const ALL_REPLICAS: i32 = ScaleDownHold::ALL_REPLICAS;
+        let too_many = format!(
+            "schedule={}7 from 0 8 * * * to 0 9 * * * in UTC",
+            "2 from 0 8 * * * to 0 9 * * * in UTC;".repeat(WINDOWS_MAX)
+        );
+
+        #[rustfmt::skip]
+        let table: &[(&[&str], &str, i32)] = &[
+            (&["paused=yes"], PAUSED, ALL_REPLICAS),
+            (&["paused="], PAUSED, ALL_REPLICAS),
+            (&["busy-above=none"], BUSY_ABOVE, ALL_REPLICAS),
+            (&["busy-above=-1", "scale-down-order=least-loaded"], BUSY_ABOVE, ALL_REPLICAS),
+            (&["busy-above=0", "scale-down-metric=a/b"], BUSY_ABOVE, ALL_REPLICAS),
+            (&["schedule=9 from 0 0 * * jan to 0 9 * * * in UTC"], SCHEDULE, 9),
+            (&["schedule=4 from 8:00 to 18:00; 6 from noon"], SCHEDULE, 6),
+            (&["schedule=4 from 8:00 to 18:00", "paused=yes"], PAUSED, ALL_REPLICAS),
+            (&[&too_many], SCHEDULE, 7),
+        ];
+        for (pairs, option, replicas) in table {
+            let options = read(pairs);
+            let hold = options.hold.clone().unwrap();
+            assert_eq!((hold.option, hold.replicas), (*option, *replicas));
+            let mut problems = options.problems.iter();
+            assert!(problems.any(|problem| problem.message == hold.describe()));
+
+            let beside = options.beside_built_in();
+            assert_eq!(beside.hold, None);
+            let last = beside.problems.last().unwrap();
+            assert!(last.message.contains("has no effect"), "{last}");
+        }
+    }
+
+    #[test]
+    fn a_pause_takes_the_values_of_keda() {
+        assert_eq!(read(&["paused=true"]), read(&["paused=all"]));
+        assert_eq!(read(&["paused=True"]), read(&["paused=all"]));
+        assert_eq!(read(&["paused=false"]), Annotated::default());
+    }
+
+    #[test]
+    fn busy_above_implies_its_order_and_needs_no_marks() {
+        let whole = read(&["scale-down-order=least-loaded", "busy-above=0"]);
+        let misspelled = read(&["scale-down-order=idle", "busy-above=0"]);
+
+        assert_eq!(read(&["busy-above=0"]), whole);
+        assert_eq!(misspelled.least_loaded, whole.least_loaded);
+        assert_eq!(whole.clone().without_marks(), whole);
+    }
+
+    #[test]
+    fn busy_above_works_for_a_stateful_set_and_holds_without_a_metric_of_pods() {
+        let read = |spec| {
+            let spec = serde_json::from_value(spec).unwrap();
+            Annotated::read(&annotations(&["busy-above=0"]), &spec)
+        };
+
+        let stateful = read(json!({"scaleTargetRef": {"kind": "StatefulSet"}}));
+        assert!(stateful.least_loaded.unwrap().busy.is_some());
+        let external = read(json!({"metrics": [{"type": "External"}]}));
+        assert_eq!(external.hold.unwrap().option, BUSY_ABOVE);
     }
 
     #[test]

@@ -117,6 +117,15 @@ impl Window {
         })
     }
 
+    /// The replica count at the start of a window, even if the rest is wrong. A bare cron expression begins with a minute instead.
+    pub(super) fn named_replicas(text: &str) -> Option<i32> {
+        let mut words = text.split_whitespace();
+        let replicas = words.next()?.parse().ok()?;
+        let is_cron_field = |word: &str| word.starts_with(|c: char| c == '*' || c.is_ascii_digit());
+
+        (replicas > 0 && !words.next().is_some_and(is_cron_field)).then_some(replicas)
+    }
+
     fn zone_name(&self) -> &str {
         self.zone.iana_name().unwrap_or_default()
     }

@@ -7,9 +7,10 @@ use flyball_core::options::messages::replicas_without_options;
 use flyball_core::time::Instant;
 use flyball_hpa::kind::Kind;
 use flyball_hpa::options::in_force;
+use flyball_hpa::outdated;
 use serde::Deserialize as _;
 
-use super::{Handover, HandoverError, is_outdated};
+use super::{Handover, HandoverError};
 use crate::client::ClusterError;
 
 impl Handover<'_> {
@@ -18,13 +19,13 @@ impl Handover<'_> {
         if self.from != Kind::Twin {
             return Ok(None);
         }
-        let Some(twin) = self.find(self.from).await?.filter(|one| !is_outdated(one)) else {
+        let Some(twin) = self.find(self.from).await? else {
             return Ok(None);
         };
 
         let twin = HorizontalPodAutoscaler::deserialize(&twin)?;
         let now = Instant(self.cluster.clock.now_ms());
-        if holding(&twin, None, now).is_none() {
+        if outdated::scales_nothing(&twin) || holding(&twin, None, now).is_none() {
             return Ok(None);
         }
 
@@ -42,6 +43,13 @@ impl Handover<'_> {
 
 /// What holds the `replicas` of the twin's target. If they are unknown, it is what may hold them.
 fn holding(twin: &HorizontalPodAutoscaler, replicas: Option<i64>, now: Instant) -> Option<String> {
+    // A handover skips an outdated twin, so its workload would have no autoscaler.
+    let mut options = Annotated::of(twin);
+    outdated::hold_scale_downs(twin, &mut options);
+    if let Some(hold) = &options.hold {
+        return Some(format!("{}; {}", hold.describe(), hold.advice));
+    }
+
     let minimum = twin.spec.min_replicas.unwrap_or(1);
     let may_fall = replicas.is_none_or(|replicas| replicas > minimum.into());
 
@@ -56,7 +64,6 @@ fn holding(twin: &HorizontalPodAutoscaler, replicas: Option<i64>, now: Instant) 
     }
 
     // While a stabilization window keeps the pods, too, the status doesn't show that these options do.
-    let options = Annotated::of(twin);
     let is_paused = in_force(&options, now, None).pause.is_some();
     if is_paused && options.pause.is_some_and(|pause| pause.down) {
         return may_fall.then(|| "scale-downs are paused".to_owned());
@@ -110,6 +117,7 @@ mod tests {
             (&paused("down"), None, Some(14), true),
             (&paused("all"), None, Some(2), false),
             (&paused("all"), None, None, true),
+            (&paused("yes"), None, Some(14), true),
             (&ended, None, Some(14), false),
             (&nine_from(8), None, Some(9), true),
             (&nine_from(8), None, Some(10), false),

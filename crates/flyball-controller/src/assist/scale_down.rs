@@ -384,6 +384,7 @@ impl Drop for ScaleDownManager {
 
         reconciler.remembered().remove(&self.key);
         reconciler.monitor.scale_downs.set_managed(&self.key, false);
+        reconciler.monitor.held_scale_downs.set(&self.key, false);
         reconciler.monitor.forget_desired_replicas(&self.key);
     }
 }

@@ -70,7 +70,11 @@ impl Parts {
             delays: TurnDelays::new(queue_metrics.clone()),
             client: ApiClient::new(transport, self.clock.clone(), self.config.rate, requests),
             recorder: self.reconciler.actor.recorder.clone(),
-            marker: self.reconciler.marker.clone(),
+            marker: self
+                .reconciler
+                .marker
+                .clone()
+                .filter(|marker| marker.may_mark),
             metrics: metrics.clone(),
             clock: self.clock.clone(),
         });

@@ -22,6 +22,7 @@ mod options;
 mod other_controller;
 mod periods;
 mod pod_metrics;
+mod protection;
 mod rights;
 mod shared_reads;
 mod twins;

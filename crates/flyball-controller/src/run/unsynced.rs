@@ -11,7 +11,7 @@ use flyball_client::api_error::{ApiError, Asked};
 use flyball_client::path;
 use flyball_hpa::kind::Kind;
 use flyball_hpa::messages::heartbeat::Heartbeat;
-use flyball_hpa::outdated::is_outdated;
+use flyball_hpa::outdated::scales_nothing;
 use prometheus::IntGauge;
 use serde::Deserialize;
 use serde_json::Value;
@@ -161,7 +161,7 @@ async fn abandoned_in(
         let missed = page
             .items
             .iter()
-            .filter(|twin| !is_outdated(twin) && Heartbeat::missed(twin, now_ms).is_some());
+            .filter(|twin| !scales_nothing(twin) && Heartbeat::missed(twin, now_ms).is_some());
         abandoned.extend(missed.map(key_of));
 
         match page.metadata["continue"].as_str() {

@@ -55,9 +55,11 @@ const MARK_LIFE: Duration = Duration::from_mins(1);
 /// How often pods are marked anew while another controller waits for its window.
 const AHEAD_EVERY: Duration = Duration::from_secs(15);
 
-/// Sets and removes marks. Cheap to clone.
+/// Sets and removes marks, and remembers the loads of pods. Cheap to clone.
 #[derive(Clone, Debug)]
 pub(crate) struct Marker {
+    /// False without `--idle-pods-first`. A scale-down with `busy-above` then waits until no pod is busy.
+    pub(crate) may_mark: bool,
     client: ApiClient,
     clock: Clock,
     state: Arc<Mutex<State>>,
@@ -84,8 +86,14 @@ struct Mark {
 }
 
 impl Marker {
-    pub(crate) fn new(client: ApiClient, clock: Clock, stop: CancellationToken) -> Self {
+    pub(crate) fn new(
+        client: ApiClient,
+        clock: Clock,
+        may_mark: bool,
+        stop: CancellationToken,
+    ) -> Self {
         Self {
+            may_mark,
             client,
             clock,
             state: Arc::default(),
@@ -111,6 +119,10 @@ impl Marker {
         loads: &Loads,
         to: i32,
     ) -> Option<Event> {
+        if !self.may_mark {
+            return None;
+        }
+
         let marked = lanes::without_seat(async {
             tokio::select! {
                 biased;

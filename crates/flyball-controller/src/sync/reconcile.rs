@@ -88,7 +88,7 @@ pub struct Reconciler {
     pub(crate) read_pauses: ReadPauses,
     /// Limits how often a warning about annotations is repeated.
     pub(crate) reminders: Reminders,
-    /// Marks idle pods before a scale-down; `None` without `--idle-pods-first`.
+    /// Finds busy pods and marks idle ones before a scale-down; `None` in a shadow.
     pub(crate) marker: Option<Marker>,
     /// Stores the history for the next leader; `None` without `--keep-history`.
     pub(crate) keeper: Option<Keeper>,
@@ -228,6 +228,7 @@ impl Reconciler {
     pub(crate) fn forget(&self, key: &ObjectKey) {
         self.writes().forget(key);
         self.remembered().remove(key);
+        self.monitor.held_scale_downs.set(key, false);
         if let Some(keeper) = &self.keeper {
             keeper.forget(key);
         }

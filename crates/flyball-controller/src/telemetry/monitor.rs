@@ -15,6 +15,7 @@ use prometheus::{
     exponential_buckets,
 };
 
+use super::held_scale_downs::HeldScaleDowns;
 use super::scale_downs::ScaleDowns;
 use crate::key::ObjectKey;
 
@@ -52,6 +53,7 @@ pub struct Monitor {
     pub(crate) in_rounds: IntGauge,
     pub(crate) status_wait_seconds: IntGauge,
     pub(crate) scale_downs: ScaleDowns,
+    pub(crate) held_scale_downs: HeldScaleDowns,
     /// The HPAs that have finished a sync since [`Self::take_finished`].
     finished: Arc<Mutex<BTreeSet<ObjectKey>>>,
 }
@@ -128,6 +130,11 @@ impl Monitor {
             scale_downs: ScaleDowns::new(options(
                 "scale_down_managed",
                 "[ALPHA] For each HPA that leaves scale-down to Flyball: 1 if this controller manages it, and 0 if not.",
+            ))?,
+            held_scale_downs: HeldScaleDowns::new(options(
+                "scale_down_held",
+                "[ALPHA] 1 for each autoscaler whose scale-downs are held, because a pause, busy-above or a schedule is invalid, or \
+                 because it is an outdated twin.",
             ))?,
             unsynced: IntGaugeVec::new(
                 options(
@@ -269,6 +276,7 @@ impl Monitor {
             Box::new(self.in_rounds.clone()),
             Box::new(self.status_wait_seconds.clone()),
             Box::new(self.scale_downs.gauge.clone()),
+            Box::new(self.held_scale_downs.gauge.clone()),
         ]
     }
 }

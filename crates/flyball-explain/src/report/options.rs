@@ -13,6 +13,7 @@ use flyball_core::behavior::bounds::Limit;
 use flyball_core::options::messages::{replicas_without_options, what_options_require};
 use flyball_core::options::{OVERRIDDEN, Override, SAFER_RULES};
 use flyball_hpa::options::{add_rules, in_force};
+use flyball_hpa::outdated;
 use flyball_hpa::shown::ScaledBy;
 
 use super::explanation::Explanation;
@@ -101,6 +102,9 @@ impl Chosen {
     pub(super) fn of(hpa: &HorizontalPodAutoscaler) -> Self {
         let scaled_by = ScaledBy::of(hpa);
         let mut options = Annotated::of(hpa);
+        if !outdated::scales_nothing(hpa) {
+            outdated::hold_scale_downs(hpa, &mut options);
+        }
         // A pasted text may lack the annotation.
         if let Some(listed) = condition(hpa, SAFER_RULES)
             && options.safer_rules.is_empty()
@@ -124,8 +128,10 @@ impl Chosen {
     /// Whether an option can change the size that a decision gives.
     pub(super) fn can_override(&self, hpa: &HorizontalPodAutoscaler) -> bool {
         let options = &self.options;
-        let is_set =
-            options.pause.is_some() || options.schedule.is_some() || options.fallback.is_some();
+        let is_set = options.pause.is_some()
+            || options.schedule.is_some()
+            || options.fallback.is_some()
+            || options.hold.is_some();
         self.scaled_by != ScaledBy::BuiltIn
             && (is_set || self.waits_for_pods() || condition(hpa, OVERRIDDEN).is_some())
     }

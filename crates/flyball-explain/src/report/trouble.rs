@@ -155,6 +155,7 @@ const CAUSES: &[(Place, Rule)] = &[
     // Something overrules the metrics.
     (First, |it| all(keda::paused_one_way(it))),
     (First, |it| all(options::paused(it))),
+    (FirstUnless(State::AtMaximum), |it| all(options::held(it))),
     (FirstUnless(State::Failing), |it| {
         all(writers::overriding(it))
     }),

@@ -13,8 +13,8 @@ pub(super) const RULE: Rule = Rule {
     id: "option-invalid",
     severity: Severity::Warning,
     summary: "An annotation of Flyball has a name or a value that Flyball ignores",
-    reason: "An API server accepts any text in an annotation. The controller then goes on without that annotation, and \
-        reports that only in an event. The rule also finds a pause whose `paused-until` has passed, and checks the annotations for \
+    reason: "An API server accepts any text in an annotation. The controller then goes on without that annotation, or \
+        holds scale-downs if it was meant to protect pods. The rule also finds a pause whose `paused-until` has passed, and checks the annotations for \
         simulations, such as `flyball.dev/jobs-per-pod`.",
     also: &[],
     bad: "\

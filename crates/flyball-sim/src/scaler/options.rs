@@ -21,6 +21,8 @@ pub(super) struct Options {
     /// With its safer rules.
     policy: Policy,
     annotated: Annotated,
+    /// Whether the target ignores deletion costs, so that no pod can go while one is busy.
+    is_stateful_set: bool,
     /// From the time of the run to that of the options.
     shift: Span,
     in_force: InForce,
@@ -40,6 +42,7 @@ impl Options {
         Some(Box::new(Self {
             policy,
             annotated,
+            is_stateful_set: autoscaler.hpa.spec.scale_target_ref.kind == "StatefulSet",
             shift: Instant(start.timestamp().as_millisecond()).since(START),
             in_force: InForce::default(),
             until: Instant(i64::MIN),
@@ -70,7 +73,11 @@ impl Options {
         let now = snapshot.now.plus(self.shift);
         if now >= self.until || protected.is_some() {
             let options = in_force(&self.annotated, now, protected.map(ProtectedPods::total));
-            self.in_force = options.with_unknown_pods(protected.unwrap_or_default().unknown);
+            let protected = protected.unwrap_or_default();
+            let keeps_all = self.is_stateful_set && protected.total() > 0;
+            self.in_force = options
+                .with_unknown_pods(protected.unknown)
+                .with_safe_replicas(keeps_all.then_some(i32::MAX));
             self.until = same_until(&self.annotated, now);
             if !R::STATUS {
                 self.in_force.safer = SaferRules::default();

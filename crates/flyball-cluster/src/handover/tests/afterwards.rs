@@ -137,6 +137,24 @@ async fn a_twin_that_gave_way_to_a_newer_spec_waits_for_adopt_or_an_edit() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_outdated_twin_scales_up_once_the_hpa_is_gone() {
+    let scene = Scene::new().await;
+    let _built_in = scene.controller(&[Kind::Native]).await;
+    let _controller = scene.controller(&[Kind::Twin]).await;
+    scene.hand_to(Kind::Twin).await.unwrap();
+    scene.create_with_maximum(Kind::Native, 20).await;
+    assert_eq!(scene.size_after(4).await, 4);
+
+    scene.delete_hpa().await;
+
+    assert_eq!(scene.size_after(8).await, 8);
+    scene.pass(600).await;
+    assert_eq!(scene.size_after(1).await, 8);
+    scene.pass(600).await;
+    assert_eq!(scene.size_after(1).await, 8);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_twin_that_is_newer_than_the_hpa_takes_over_with_another_spec() {
     let scene = Scene::new().await;
     let _controller = scene.controller(&[Kind::Twin]).await;

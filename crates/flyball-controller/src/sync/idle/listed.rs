@@ -14,13 +14,13 @@ pub(crate) struct ListedPods {
 impl ListedPods {
     /// The smallest replica count that is sure to keep the busy pods, with the deletion costs that the pods have.
     pub(crate) fn safe_replicas(&self, loads: &Loads) -> i32 {
-        let is_busy = |pod: &Pod| loads.of(&pod.name).is_protected();
+        let is_busy = |pod: &Pod| loads.protects(pod);
         self.safe_with(is_busy, |pod| pod.cost.value())
     }
 
     /// Like [`Self::safe_replicas`], assuming that the idle pods get their marks.
     pub(crate) fn safe_replicas_with_marks(&self, loads: &Loads) -> i32 {
-        let is_busy = |pod: &Pod| loads.of(&pod.name).is_protected();
+        let is_busy = |pod: &Pod| loads.protects(pod);
         self.safe_with(is_busy, |pod| match pod.cost {
             Cost::Foreign(cost) => cost,
             _ if is_busy(pod) => 0,

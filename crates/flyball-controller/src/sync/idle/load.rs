@@ -16,7 +16,7 @@ use flyball_hpa::pod_load::{PodLoad, ProtectedPods};
 use flyball_series::source::request::{Request, Subject};
 
 use super::Marker;
-use super::pods::is_active_in;
+use super::pods::{Pod, is_active_in};
 use crate::events::event::Event;
 use crate::events::sink::EventRecorder;
 use crate::metrics::apis::Query;
@@ -48,8 +48,9 @@ pub(crate) struct LoadReader {
 pub(crate) struct Loads {
     values: LoadValues,
     busy: Option<BusyPods>,
-    /// Other pods go first whatever their load.
     ready: Vec<Arc<str>>,
+    /// The pods that are not ready, but report a job. They would go first, whatever their deletion cost.
+    unready_with_job: Vec<Arc<str>>,
     long_unknown: BTreeSet<Arc<str>>,
 }
 
@@ -66,10 +67,17 @@ impl Loads {
         }
     }
 
+    /// Whether a scale-down with `busy-above` waits for this pod. One that is not ready usually has no value, and no job either.
+    pub(super) fn protects(&self, pod: &Pod) -> bool {
+        let load = self.of(&pod.name);
+        matches!(load, PodLoad::Busy(_)) || (pod.is_ready && load.is_protected())
+    }
+
     /// The pods that a scale-down waits for; `None` without `busy-above`.
     pub(super) fn protected(&self) -> Option<ProtectedPods> {
         self.busy?;
-        Some(ProtectedPods::count(self.of_ready_pods()))
+        let unready = self.unready_with_job.iter().map(|pod| self.of(pod));
+        Some(ProtectedPods::count(self.of_ready_pods().chain(unready)))
     }
 
     /// Why the pods can't be put in any order, if none has a value.
@@ -172,12 +180,18 @@ impl LoadReader {
                 cause,
                 ..LoadValues::default()
             });
-        let ready = self.ready_pods();
+        let (ready, mut unready_with_job) = self.ready_and_unready_pods();
+        unready_with_job.retain(|pod| {
+            let value = values.last.get(pod).copied();
+            matches!(PodLoad::of_fresh(value, self.order.busy), PodLoad::Busy(_))
+        });
 
         let long_unknown = self.busy_timeout().map(|timeout| {
             self.marker.with_memory(&self.hpa, |memory, now| {
                 memory.add_read(&ready, |pod| values.last.contains_key(pod), now);
-                memory.long_unknown(timeout)
+                let is_scale_down = matches!(freshness, Freshness::Renewed(_));
+                memory.add_unready_jobs(&unready_with_job, is_scale_down, now);
+                memory.hanging_pods(timeout, now)
             })
         });
 
@@ -185,6 +199,7 @@ impl LoadReader {
             values,
             busy: self.order.busy,
             ready,
+            unready_with_job,
             long_unknown: long_unknown.unwrap_or_default(),
         }
     }
@@ -195,13 +210,22 @@ impl LoadReader {
         ))
     }
 
-    fn ready_pods(&self) -> Vec<Arc<str>> {
+    fn ready_and_unready_pods(&self) -> (Vec<Arc<str>>, Vec<Arc<str>>) {
         let index = self.gatherer.pods.lock();
         let is_active = is_active_in(&self.hpa);
         let pods = index.select(&self.hpa.metadata.namespace, &self.selector);
 
-        let ready = pods.filter(|pod| is_active(pod) && pod.facts.is_running_and_ready());
-        ready.map(|pod| pod.facts.name.clone()).collect()
+        let mut ready = Vec::new();
+        let mut unready = Vec::new();
+        for pod in pods.filter(|pod| is_active(pod)) {
+            let names = if pod.facts.is_running_and_ready() {
+                &mut ready
+            } else {
+                &mut unready
+            };
+            names.push(pod.facts.name.clone());
+        }
+        (ready, unready)
     }
 
     /// The values of a metric of the type Pods, Resource or ContainerResource.

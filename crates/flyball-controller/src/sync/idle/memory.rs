@@ -13,6 +13,8 @@ pub(super) struct LoadMemory {
     last_read: Option<Duration>,
     is_surveying: bool,
     without_value: BTreeMap<Arc<str>, MissingValue>,
+    /// For each pod that reports a job without being ready, when a scale-down has first waited for it.
+    unready_jobs: BTreeMap<Arc<str>, Duration>,
     /// When each reason was last sent.
     warned: BTreeMap<String, Duration>,
 }
@@ -52,12 +54,28 @@ impl LoadMemory {
         }
     }
 
-    /// The pods that have had no value for more than `timeout`, while others had one.
-    pub(super) fn long_unknown(&self, timeout: Duration) -> BTreeSet<Arc<str>> {
-        let pods = self.without_value.iter();
-        pods.filter(|(_, missing)| missing.while_others_answered > timeout)
-            .map(|(pod, _)| pod.clone())
-            .collect()
+    /// Takes the `pods` that report a job without being ready. Their time only begins with a read for a scale-down.
+    pub(super) fn add_unready_jobs(
+        &mut self,
+        pods: &[Arc<str>],
+        is_scale_down: bool,
+        now: Duration,
+    ) {
+        self.unready_jobs.retain(|pod, _| pods.contains(pod));
+        for pod in pods.iter().filter(|_| is_scale_down) {
+            self.unready_jobs.entry(pod.clone()).or_insert(now);
+        }
+    }
+
+    /// The pods that have had no value for more than `timeout` while others had one, or that have held a scale-down for so long
+    /// without being ready.
+    pub(super) fn hanging_pods(&self, timeout: Duration, now: Duration) -> BTreeSet<Arc<str>> {
+        let silent = (self.without_value.iter())
+            .filter_map(|(pod, missing)| (missing.while_others_answered > timeout).then_some(pod));
+        let unready = (self.unready_jobs.iter())
+            .filter_map(|(pod, since)| (now >= *since + timeout).then_some(pod));
+
+        silent.chain(unready).cloned().collect()
     }
 
     /// Returns whether a survey is due, if there should be a read in `every` such time.
@@ -126,7 +144,7 @@ mod tests {
                 );
             }
 
-            let found = memory.long_unknown(Duration::from_mins(2));
+            let found = memory.hanging_pods(Duration::from_mins(2), Duration::ZERO);
             assert_eq!(found.contains("a"), is_long, "{minutes}");
         }
     }
@@ -140,6 +158,10 @@ mod tests {
         memory.skip_read(Duration::from_mins(9));
         memory.add_read(&ready, |pod| pod == "b", Duration::from_mins(10));
 
-        assert!(memory.long_unknown(Duration::from_mins(2)).is_empty());
+        assert!(
+            memory
+                .hanging_pods(Duration::from_mins(2), Duration::ZERO)
+                .is_empty()
+        );
     }
 }

@@ -30,7 +30,11 @@ impl TargetPods<'_> {
     /// The smallest replica count that keeps the protected pods once the idle ones are marked; `None` without `busy-above`.
     pub(crate) fn safe_replicas_once_marked(&self, listed: &ListedPods) -> Option<i32> {
         self.reader.order.busy?;
-        Some(listed.safe_replicas_with_marks(&self.loads))
+        Some(if self.reader.marker.may_mark {
+            listed.safe_replicas_with_marks(&self.loads)
+        } else {
+            listed.safe_replicas(&self.loads)
+        })
     }
 
     /// Reads the pods and their loads again. Returns the smallest replica count that keeps the protected pods with the marks as

@@ -55,11 +55,14 @@ impl<'p> Set<'p> {
         is_busy: impl Fn(&Pod) -> bool,
         cost: impl Fn(&Pod) -> i32,
     ) -> i32 {
-        let ready = self.pods.iter().filter(|pod| pod.is_ready);
-        let Some(first_busy) = ready.filter(|pod| is_busy(pod)).map(|pod| cost(pod)).min() else {
+        // A pod that is not ready goes before all ready ones, whatever its cost. Among such pods, their phases and nodes decide.
+        let place = |pod: &Pod| pod.is_ready.then(|| cost(pod));
+        let busy = self.pods.iter().filter(|pod| is_busy(pod));
+        let Some(first_busy) = busy.map(|pod| place(pod)).min() else {
             return 0;
         };
-        let goes_earlier = |pod: &&&Pod| !pod.is_ready || cost(pod) < first_busy;
+
+        let goes_earlier = |pod: &&&Pod| place(pod) < first_busy;
         let earlier = self.pods.iter().filter(|_| OBEY_COSTS.contains(&self.kind));
         let safe = self.untouched_at - earlier.filter(goes_earlier).count();
         i32::try_from(safe).unwrap_or(i32::MAX)
@@ -79,7 +82,9 @@ mod tests {
             ("a:0,ours=-2 b:0,ours=-1 c:1", 3, 1),
             // A pod without a mark may go after a busy one.
             ("a:0,ours=-2 b:0 c:1", 3, 2),
-            ("a:1,unready b:0,ours=-1 c:1", 3, 1),
+            ("a:0,unready b:0,ours=-1 c:1", 3, 1),
+            ("a:1,unready b:0,ours=-1 c:1", 3, 3),
+            ("a:1,unready b:0,unready c:0", 3, 3),
             ("a:0,ours=-2 b:1,cost=-9", 2, 2),
             ("a:0 b:1,cost=9", 2, 1),
             // The missing pods may be those of another ReplicaSet.

@@ -28,7 +28,8 @@ impl Marker {
         let stop = self.stop.clone();
         // With a limit of its own, so that no scale-down waits for it.
         let client = self.client.with_rate(rate);
-        let finds = namespaces.iter().map(|namespace| {
+        let finds = namespaces.iter().filter(|_| self.may_mark);
+        let finds = finds.map(|namespace| {
             let pods = path::collection("", "v1", namespace, "pods");
             let source = Source::new(client.clone(), self.clock.clone(), pods, "pods");
             let listed = stop.child_token();

@@ -16,6 +16,8 @@ const LONG_WAIT: Span = Span::seconds(300);
 /// Workers that keep taking new jobs never become idle.
 const ADVICE: &str = "if a pod runs many jobs at once, remove busy-above, and let jobs end within \
     terminationGracePeriodSeconds; if it runs only one, scale on a metric that also counts running jobs";
+const NO_MARKS: &str = "the controller does not mark pods, so a scale-down waits until no pod is busy; \
+    start it with --idle-pods-first (in the chart: idlePodsFirst.enabled)";
 
 impl TargetPods<'_> {
     /// Warns if loads are unknown, or if busy pods hold the workload far above its recommendation.
@@ -37,6 +39,7 @@ impl TargetPods<'_> {
         report: &mut SyncReport,
     ) {
         let why = match &listed.pods {
+            Ok(_) if !self.reader.marker.may_mark => Some(NO_MARKS.to_owned()),
             Ok(pods) => {
                 let choice =
                     Choice::new(pods, |pod| self.loads.of(&pod.name), self.replicas, wanted);

@@ -14,9 +14,9 @@ use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_core::outcome::WriteResult;
 use flyball_core::policy::Policy;
 use flyball_core::snapshot::Previous;
-use flyball_hpa::lower;
 use flyball_hpa::options::add_rules;
 use flyball_hpa::write_record::{ScaleWrite, WriteKind};
+use flyball_hpa::{lower, outdated};
 
 use super::Reconciler;
 use super::decide::{Conclusion, Draft, Facts};
@@ -57,7 +57,7 @@ impl<'a> Attempt<'a> {
     ) -> Result<Self, Outdated> {
         let started = reconciler.clock.elapsed();
 
-        let options = reconciler.effective_options(hpa);
+        let mut options = reconciler.effective_options(hpa);
         reconciler.warn_about_options(hpa, &options, report);
         if options.is_unknown {
             Box::pin(reconciler.wait_for_options(hpa)).await?;
@@ -66,6 +66,7 @@ impl<'a> Attempt<'a> {
         let mut policy = lower::policy(hpa, &reconciler.settings);
         add_rules(&mut policy.settings, &options.values);
         let after_trial = reconciler.with_trial(hpa, &policy).await;
+        outdated::hold_scale_downs(&after_trial, &mut options.values);
 
         Ok(Self {
             reconciler,

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use flyball_core::message::{Event, Message, Reason};
 use flyball_core::outcome::{Effect, Fault, Outcome};
+use flyball_core::step::Hold;
 use flyball_trace::record::DecisionRecord;
 
 use super::attempt::Attempt;
@@ -80,6 +81,9 @@ impl Attempt<'_> {
         let took = self.reconciler.clock.elapsed().saturating_sub(self.started);
         monitor.observe_reconciliation(outcome.action, fault, took);
         monitor.observe_finished(key);
+        // An outdated twin holds nothing while an HPA scales its target.
+        let is_held = self.options.values.hold.is_some() && outcome.hold != Some(Hold::TargetTaken);
+        monitor.held_scale_downs.set(key, is_held);
 
         for computation in &outcome.computations {
             let metric = self.policy.metrics.get(computation.metric);

@@ -40,7 +40,7 @@ impl Reconciler {
             "it is for assist mode, and here Flyball is the only controller",
             "to scale down, remove the annotation, and set behavior.scaleDown.selectPolicy to Max",
         );
-        if self.marker.is_none() {
+        if !self.marker.as_ref().is_some_and(|marker| marker.may_mark) {
             options = options.without_marks();
         }
 

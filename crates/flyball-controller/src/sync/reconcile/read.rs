@@ -14,7 +14,6 @@ use flyball_core::failure::{ComputeError, ScaleProblem};
 use flyball_core::needs::{Needs, needs};
 use flyball_core::snapshot::ScaleView;
 use flyball_hpa::kind::kind_of;
-use flyball_hpa::outdated;
 
 use super::Reconciler;
 use super::attempt::Attempt;
@@ -248,7 +247,6 @@ impl Reconciler {
             let first = format!("{}/{}", kind_of(first).short_name(), first.metadata.name);
             return Err(ScaleProblem::Taken(first.into()));
         }
-        outdated::check(hpa)?;
 
         let namespace = &hpa.metadata.namespace;
         let target = &hpa.spec.scale_target_ref;

@@ -1,6 +1,7 @@
 //! What to do about the options of an autoscaler: end a pause, correct an annotation, set a safer rule.
 
 use flyball_api::meta::ObjectMeta;
+use flyball_api::options::ScaleDownHold;
 use flyball_api::options::names::{PAUSED, PAUSED_UNTIL, SAFER_RULES, short};
 use flyball_api::{options, time};
 use flyball_core::options::{self as core, OVERRIDDEN, Override};
@@ -15,6 +16,7 @@ use super::subject::{Subject, items};
 use crate::change::Next;
 use crate::evidence::keda;
 use crate::input::gaps::Gap;
+use crate::input::situation::leaves_scale_down;
 use crate::report::options::Chosen;
 use crate::state::State;
 use crate::statement::{Id, Statement};
@@ -102,6 +104,25 @@ pub(super) fn paused(subject: &Subject<'_>) -> Option<Finding> {
     Some(finding.with_obstacle(pause.up.then_some(Obstacle::Overruled)))
 }
 
+/// The hold that takes the place of an option, if Flyball makes the scale-downs.
+fn hold_in_force(subject: &Subject<'_>, chosen: &Chosen) -> Option<ScaleDownHold> {
+    let scales_down = chosen.scaled_by == ScaledBy::Flyball || leaves_scale_down(subject.hpa);
+    chosen.options.hold.clone().filter(|_| scales_down)
+}
+
+/// Scale-downs that wait until a user corrects an annotation, or confirms a twin.
+pub(super) fn held(subject: &Subject<'_>) -> Option<Finding> {
+    let hold = hold_in_force(subject, &chosen(subject))?;
+    let next = format!("To let it scale down again, {}.", hold.advice);
+
+    Some(Finding::new(
+        State::Failing,
+        "scale-downs are held",
+        format!("{}.", hold.describe()),
+        Next::new(Id::OptionInvalid, next),
+    ))
+}
+
 /// The options that only Flyball's controller obeys.
 fn ignored_by_built_in(chosen: &Chosen) -> Vec<options::Problem> {
     let mut all = chosen.options.clone().beside_built_in().problems;
@@ -114,6 +135,9 @@ pub(super) fn without_effect(subject: &Subject<'_>) -> Vec<Finding> {
 
     let chosen = chosen(subject);
     let mut problems = chosen.options.problems.clone();
+    if let Some(hold) = hold_in_force(subject, &chosen) {
+        problems.retain(|problem| problem.message != hold.describe());
+    }
     if chosen.scaled_by == ScaledBy::BuiltIn {
         problems.extend(ignored_by_built_in(&chosen));
     }
