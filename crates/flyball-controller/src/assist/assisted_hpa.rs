@@ -464,6 +464,10 @@ impl AssistedHpa {
             Ok(WakeResult::Synced(to)) if to > from => {
                 self.estimated.saw(to, policy, now);
                 self.estimated.series.grown(at);
+                let is_written = self.way(hpa) == Way::Write;
+                if let Some(scale_down) = self.scale_down.as_mut().filter(|_| is_written) {
+                    scale_down.observe_early_scale_up(from, to);
+                }
 
                 let kind = WriteKind::EarlyScaleUp {
                     way: self.way(hpa),

@@ -1,22 +1,17 @@
-//! Manages the scale-down of one HPA (`--manage-scale-down`): says whether a sync may run, and keeps what the next one needs.
-//! The sync itself is that of a twin, with the differences in `sync/reconcile/managed.rs`.
+//! Manages the scale-down of one HPA (`--manage-scale-down`): says when a sync may run, and which metrics it reads.
+//! The sync itself is that of a twin, with the differences in `sync/reconcile/managed.rs`. `sync/scale_down_memory.rs` has its past.
 
 mod change_store;
 mod report;
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_api::keda::pauses::KedaPauses;
-use flyball_core::condition::{Condition, ConditionKind};
-use flyball_core::history::Recommendation;
 use flyball_core::message::Reason;
-use flyball_core::options::{METRICS_FAILING, is_memory};
 use flyball_core::policy::Policy;
 use flyball_core::time::{Instant, Span};
-use flyball_hpa::assist::scale_up::longest_gap;
 use flyball_hpa::lower;
-use flyball_hpa::reading::Gathered;
 use flyball_hpa::write_record::Direction;
 
 use super::Assistant;
@@ -25,11 +20,10 @@ use crate::key::ObjectKey;
 use crate::schedule::adapter_budget::reads::schedule_adds_pods;
 use crate::schedule::lanes::{Unfinished, Yielding};
 use crate::sync::built_in_status::{BuiltInStatus, is_per_pod};
-use crate::sync::gather::{TimedReading, first_failure};
-use crate::sync::own_changes::Announcement;
-use crate::sync::reconcile::{ManagedSync, OwnReads, Seen};
-use crate::sync::remembered::Remembered;
+use crate::sync::gather::first_failure;
+use crate::sync::reconcile::{ManagedSync, OwnReads};
 use crate::sync::report::SyncReport;
+use crate::sync::scale_down_memory::ScaleDownMemory;
 use change_store::ChangeStore;
 use report::{ScaleDownObstacle, ScaleDownReporter};
 
@@ -42,24 +36,14 @@ const SHORT_WAIT: Span = Span::seconds(1);
 pub(super) struct ScaleDownManager {
     shared: Arc<Assistant>,
     key: ObjectKey,
-    /// The last version that was observed, and since when it has had its status.
-    hpa: Arc<HorizontalPodAutoscaler>,
-    status_since: Instant,
-    /// Until this time, its status may be about an earlier spec.
-    unsettled_until: Instant,
+    memory: ScaleDownMemory,
     /// The limit and the replica count at which the built-in controller waits for Flyball, and whether no turn has seen that yet.
     waits_at: Option<(Reason, i32)>,
     is_awaited: bool,
-    timers: Vec<Condition>,
-    seen: Seen,
-    /// When the last sync that has made a decision began.
-    last_sync: Instant,
-    /// The same for those that count towards the one read in each global period.
+    /// When the last sync began that counts towards the one read in each global period.
     last_read: Instant,
     /// When the last sync that has removed pods ended.
     last_step: Instant,
-    /// `status.replicas` of the scale in the last sync.
-    last_pods: i32,
     failures: u32,
     store: ChangeStore,
     reporter: ScaleDownReporter,
@@ -70,19 +54,13 @@ impl ScaleDownManager {
         let mut manager = Self {
             reporter: ScaleDownReporter::new(shared.clone()),
             store: ChangeStore::new(shared.clone()),
-            unsettled_until: shared.now().plus(longest_gap(shared.built_in.sync_period)),
-            status_since: shared.now(),
+            memory: ScaleDownMemory::new(hpa, shared.built_in.sync_period, shared.now()),
             shared,
             key: key_of(hpa),
-            hpa: hpa.clone(),
             waits_at: None,
             is_awaited: false,
-            timers: Vec::new(),
-            seen: Seen::default(),
-            last_sync: Instant::default(),
             last_read: Instant::default(),
             last_step: Instant::default(),
-            last_pods: 0,
             failures: 0,
         };
         manager.observe(hpa);
@@ -91,27 +69,17 @@ impl ScaleDownManager {
 
     /// Keeps `replicas` for a window from the time `at`, when they were last scaled up, instead of from now.
     pub(super) fn take_over(&mut self, replicas: i32, at: Instant) {
-        let mut remembered = Remembered::default();
-        (remembered.history).record(Recommendation { replicas, at }, None);
-        (self.shared.reconciler.remembered()).insert(self.key.clone(), remembered);
+        self.memory.take_over(replicas, at);
+    }
 
-        self.seen.replicas = Some(replicas);
-        self.seen.own_entry = at;
+    /// Takes a scale-up that Flyball has written in the place of the built-in controller.
+    pub(super) fn observe_early_scale_up(&mut self, from: i32, to: i32) {
+        (self.memory.changes).add_built_in(from, to, self.shared.now());
     }
 
     /// Takes the newest version of the HPA. Returns whether a step is due that the built-in controller can't make.
     pub(super) fn observe(&mut self, hpa: &Arc<HorizontalPodAutoscaler>) -> bool {
-        let now = self.shared.now();
-        if hpa.status != self.hpa.status {
-            self.status_since = now;
-            self.unsettled_until = now;
-            self.seen.pods = self.last_pods;
-            self.seen.totals.clear();
-        }
-        if hpa.spec != self.hpa.spec {
-            self.unsettled_until = now.plus(longest_gap(self.shared.built_in.sync_period));
-        }
-        self.hpa = hpa.clone();
+        self.memory.observe(hpa, self.shared.now());
 
         let waits_at = if self.delays_scale_up(hpa) {
             Some((Reason::ScaleUpLimit, hpa.status.current_replicas))
@@ -135,7 +103,7 @@ impl ScaleDownManager {
 
         // If the built-in controller has called too early for a scaling policy, the next read must stay where it is.
         if !is_awaited || report.replicas_after != report.replicas_before {
-            self.last_read = self.last_sync;
+            self.last_read = self.memory.last_sync();
         }
         if (report.replicas_before.zip(report.replicas_after)).is_some_and(|(from, to)| to < from) {
             self.last_step = self.shared.now();
@@ -153,7 +121,7 @@ impl ScaleDownManager {
         let pauses = match self.check(hpa) {
             Ok(pauses) => pauses,
             Err(obstacle) => {
-                self.timers.clear();
+                self.memory.timers.clear();
                 self.reporter.stopped(hpa, obstacle);
                 return None;
             }
@@ -162,7 +130,7 @@ impl ScaleDownManager {
         let shared = self.shared.clone();
         let built_in = shared.built_in.sync_period;
         let policy = self.policy(hpa);
-        self.store.restore(hpa, &policy).await;
+        (self.store.restore(hpa, &policy, &mut self.memory.changes)).await;
 
         // While one metric fails, the others can still need more pods.
         let status = BuiltInStatus(hpa);
@@ -193,7 +161,7 @@ impl ScaleDownManager {
         let may_step = needs_all || now.since(self.last_step) >= built_in;
         let is_due = is_awaited
             || (may_step && now.since(self.last_read).0 > built_in.0 - period.0 * 9 / 10)
-            || schedule_adds_pods(hpa, self.seen.replicas.unwrap_or(0), now, Span(0));
+            || schedule_adds_pods(hpa, self.memory.replicas().unwrap_or(0), now, Span(0));
         if (needs_all || needs_some) && !is_due {
             return None;
         }
@@ -209,7 +177,7 @@ impl ScaleDownManager {
 
     /// Does what can wait until a turn has made its scale-up.
     pub(super) async fn end_turn(&mut self, hpa: &HorizontalPodAutoscaler) {
-        self.store.correct(hpa).await;
+        self.store.correct(hpa, self.memory.changes.lists()).await;
     }
 
     /// Returns KEDA's pauses, or why there must be no sync.
@@ -240,26 +208,14 @@ impl ScaleDownManager {
         }
     }
 
-    fn managed(&self, period: Span, pauses: KedaPauses, reads: OwnReads) -> Arc<ManagedSync> {
-        let now = self.shared.now();
-
-        Arc::new(ManagedSync {
+    fn managed(&self, period: Span, pauses: KedaPauses, reads: OwnReads) -> ManagedSync {
+        ManagedSync {
             period,
-            built_in_period: self.shared.built_in.sync_period,
             pauses,
-            timers: self.timers.clone(),
-            seen: self.seen.clone(),
-            has_gap: now.since(self.last_sync) > longest_gap(self.shared.built_in.sync_period),
-            observed: (self.hpa.clone(), self.status_since),
-            is_settled: now >= self.unsettled_until,
-            used: OnceLock::new(),
+            memory: self.memory.clone(),
             reads,
-            has_failed: false.into(),
-            built_in_most: i32::MAX.into(),
-            changes: self.store.changes().clone(),
             may_announce: self.store.may_announce(),
-            announcement: Announcement::NotMade.into(),
-        })
+        }
     }
 
     /// With `patience_ms`, the sync yields, and is skipped after that time.
@@ -268,14 +224,14 @@ impl ScaleDownManager {
     async fn sync(
         &mut self,
         hpa: &Arc<HorizontalPodAutoscaler>,
-        managed: Arc<ManagedSync>,
+        managed: ManagedSync,
         patience_ms: Option<i64>,
     ) -> Result<SyncReport, Unfinished> {
         let began = self.shared.now();
+        let period = managed.period;
         let task = self.shared.tasks.spawn({
             let shared = self.shared.clone();
             let hpa = hpa.clone();
-            let managed = managed.clone();
             async move {
                 let sync = Box::pin(shared.reconciler.sync_managed(key_of(&hpa), &managed));
                 let Some(patience_ms) = patience_ms else {
@@ -284,68 +240,21 @@ impl ScaleDownManager {
 
                 let yielding = Yielding::OrSkip { patience_ms };
                 let paused_until_ms = shared.reconciler.read_pauses.paused_until_ms(&hpa);
-                let turn = shared.take_turn(&hpa, managed.period, yielding, paused_until_ms, sync);
+                let turn = shared.take_turn(&hpa, period, yielding, paused_until_ms, sync);
                 turn.await
             }
         });
         let report = task.await.unwrap_or(Err(Unfinished::Stopped))?;
 
-        let counts = report.replicas_before.zip(report.replicas_after);
-        let added = counts.map_or(0, |(from, to)| to - from);
-        self.store.record(added, *managed.announcement());
-        self.remember(hpa, &managed, &report, began);
-        self.report(hpa, &report);
+        let policy = self.policy(report.managed.hpa.as_ref().unwrap_or(hpa));
+        (self.memory).observe_sync(&policy, &report, period, began, self.shared.now());
+        self.store
+            .observe_sync(&report, self.memory.changes.lists());
+        self.report(hpa, &policy, &report);
         Ok(report)
     }
 
-    fn remember(
-        &mut self,
-        hpa: &HorizontalPodAutoscaler,
-        managed: &ManagedSync,
-        report: &SyncReport,
-        began: Instant,
-    ) {
-        let Some((outcome, scale)) = report.outcome.as_ref().zip(report.scale) else {
-            return;
-        };
-        self.last_sync = began;
-        self.timers.clone_from(&outcome.status.conditions);
-        self.timers.retain(is_memory);
-
-        let failing = ConditionKind::Other(METRICS_FAILING.into());
-        if managed.has_grown_to(scale.spec, hpa)
-            || (outcome.recommendation.as_ref())
-                .is_some_and(|one| managed.exceeds_status(one.replicas))
-            || self.timers.iter().any(|one| one.kind == failing)
-        {
-            self.seen.own_entry = self.shared.now();
-        }
-
-        let policy = self.policy(hpa);
-        let metrics = policy.metrics.iter().zip(report.readings.iter());
-        let mut of_pods = metrics.filter(|(metric, _)| is_per_pod(metric)).peekable();
-        let is_complete = |timed: &TimedReading| matches!(&timed.gathered, Gathered::PerPod(groups) if groups.missing().count == 0);
-        if of_pods.peek().is_some() && of_pods.all(|(_, timed)| is_complete(timed)) {
-            self.seen.all_values = began;
-        }
-
-        let status = BuiltInStatus(hpa);
-        let metrics = policy.metrics.iter().zip(report.readings.iter());
-        for (index, (metric, timed)) in metrics.enumerate() {
-            let own = timed.gathered.as_reading();
-            if let Some(total) = status.exact_total(&own, (index, metric), scale.status) {
-                let highest = self.seen.totals.entry(index).or_insert(total);
-                *highest = total.max(*highest);
-            }
-        }
-
-        self.seen.hpa = managed.used.get().cloned();
-        self.seen.replicas = report.replicas_after;
-        self.seen.pods = self.seen.pods.max(scale.status);
-        self.last_pods = scale.status;
-    }
-
-    fn report(&mut self, hpa: &HorizontalPodAutoscaler, report: &SyncReport) {
+    fn report(&mut self, hpa: &HorizontalPodAutoscaler, policy: &Policy, report: &SyncReport) {
         let error = report.errors.last();
         if BuiltInStatus(hpa).is_working() {
             self.failures = error.map_or(0, |_| self.failures.saturating_add(1));
@@ -358,6 +267,8 @@ impl ScaleDownManager {
         } else if let Some(error) = error.filter(|_| self.failures >= FAILURES_MAX) {
             self.reporter
                 .stopped(hpa, ScaleDownObstacle::Failing(error));
+        } else if let Some(stale) = self.memory.stale_status(policy, self.shared.now()) {
+            self.reporter.stopped(hpa, ScaleDownObstacle::Stale(stale));
         } else if let Some(outcome) = &report.outcome {
             let is_exact = first_failure(&report.readings).is_none();
             self.reporter.decided(hpa, outcome, is_exact);
@@ -368,8 +279,10 @@ impl ScaleDownManager {
     fn delays_scale_up(&self, hpa: &HorizontalPodAutoscaler) -> bool {
         BuiltInStatus(hpa).has(Reason::ScaleUpLimit)
             && self.policy(hpa).behavior.is_some_and(|behavior| {
-                let period_start = self.shared.now().minus(behavior.up.longest_period());
-                self.store.changes().has_removed_since(period_start)
+                self.memory
+                    .changes
+                    .owed_pods(&behavior.up, self.shared.now())
+                    > 0
             })
     }
 

@@ -3,6 +3,7 @@
 mod busy_adapter;
 mod harm;
 mod scale_down;
+mod scale_down_memory;
 mod status_values;
 
 use std::sync::Arc;

@@ -44,7 +44,7 @@ use crate::sync::remembered::Remembered;
 use crate::sync::report::{Course, Observer, SyncReport};
 use crate::telemetry::monitor::Monitor;
 use attempt::Attempt;
-pub(crate) use managed::{ManagedSync, OwnReads, Seen};
+pub(crate) use managed::{ManagedSync, OwnReads};
 use preconditions::Outdated;
 
 /// **Bound:** how often one sync begins if its HPA or the replica count changes each time.

@@ -14,6 +14,7 @@ use crate::events::event::Event;
 use crate::key::ObjectKey;
 use crate::metrics::totals::KnownTotal;
 use crate::sync::gather::TimedReading;
+use crate::sync::scale_down_memory::stored_changes::Announcement;
 
 /// The report of one sync.
 #[derive(Clone, Debug)]
@@ -44,6 +45,19 @@ pub struct SyncReport {
     pub outcome: Option<Outcome>,
     /// The decision as a record with every step, if the configuration asks for it.
     pub record: Option<DecisionRecord>,
+    pub(crate) managed: ManagedFindings,
+}
+
+/// What only a sync of a managed scale-down finds out.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ManagedFindings {
+    /// The version of the HPA that it has decided on.
+    pub(crate) hpa: Option<Arc<HorizontalPodAutoscaler>>,
+    /// The most pods that the built-in controller can have recommended in that version.
+    pub(crate) built_in_most: i32,
+    /// 0 if no metric depends on the pods.
+    pub(crate) ready_pods: i32,
+    pub(crate) announcement: Announcement,
 }
 
 /// How far a sync got.
@@ -77,6 +91,7 @@ impl SyncReport {
             errors: Vec::new(),
             outcome: None,
             record: None,
+            managed: ManagedFindings::default(),
         }
     }
 

@@ -64,6 +64,10 @@ pub(super) struct Cluster {
     /// The most pods that the user ever needs.
     pub(super) largest: usize,
     pub(super) faults: Faults,
+    /// The built-in controller gets no response before this time.
+    pub(super) stalled_until_ms: u64,
+    /// The event in which Flyball stores the changes of the replicas; `Null` until it has.
+    pub(super) stored_changes: Value,
     /// The user changes nothing by surprise before this time.
     pub(super) quiet_until_ms: u64,
     /// The controller that runs; an earlier one gets no responses.
@@ -92,6 +96,8 @@ impl Cluster {
             warnings: Vec::new(),
             largest: replicas,
             faults: Faults::default(),
+            stalled_until_ms: 0,
+            stored_changes: Value::Null,
             quiet_until_ms: 0,
             client: Client::BuiltIn,
             rules: Rules::default(),

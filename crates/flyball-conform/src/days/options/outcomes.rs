@@ -49,11 +49,8 @@ pub fn run_sample(out: &mut dyn Write) -> Result<Tally> {
 }
 
 fn with_timing(mut tally: Tally, days: u64, out: &mut dyn Write) -> Result<Tally> {
-    // 1008: reads are paused, and each one comes just before the policy allows the next step.
-    // 733025: a step is due between a restart and Flyball's first turn.
-    // 902037: a wake, a rounded average and an outage can each cost a period.
-    let regressions = [1008, 733_025, 902_037];
-    let timing = timing::run(&(0..days).chain(regressions).collect::<Vec<_>>(), out)?;
+    let seeds: Vec<_> = (0..days).chain(timing::REGRESSIONS).collect();
+    let timing = timing::run(&seeds, out)?;
     tally.passed += timing.passed;
     tally.failed += timing.failed;
     Ok(tally)

@@ -132,9 +132,14 @@ impl Connection {
 
 impl flyball_testkit::Cluster for Connection {
     async fn fault(&self, request: &Request) -> Option<Fault> {
+        let is_tested = self.is_tested();
+        let stalled_until_ms = self.server.cluster().stalled_until_ms;
+        if !is_tested && let Some(left_ms) = stalled_until_ms.checked_sub(self.server.now_ms()) {
+            self.sleep(left_ms).await;
+        }
+
         let faults = self.faults();
         let path = request.path();
-        let is_tested = self.is_tested();
         let is_metric = path.contains("metrics.k8s.io/v1beta") && path.contains("/namespaces/");
 
         // The order of requests within a millisecond is not fixed, so they don't share their dice.
@@ -248,6 +253,15 @@ impl Cluster {
                 Reply::ok(json!({"items": [{"value": self.load.to_string()}]}))
             }
             ["custom.metrics.k8s.io", .., name] => Reply::ok(self.pod_metrics(name)),
+            [.., "events", name] if name.starts_with("flyball-changes") => {
+                if !is_read {
+                    self.stored_changes.clone_from(body);
+                }
+                match &self.stored_changes {
+                    Value::Null => Reply::failure(404),
+                    event => Reply::ok(event),
+                }
+            }
             [.., "scale"] if is_read => Reply::ok(self.scale_object()),
             [.., "scale"] => {
                 let seen = is_tested.then(|| self.seen(request.sent.as_millis() as u64));

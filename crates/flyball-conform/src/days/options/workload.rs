@@ -15,6 +15,8 @@ pub(super) struct Pod {
     pub(super) annotations: BTreeMap<String, String>,
     pub(super) version: usize,
     created_ms: u64,
+    /// It has no node until then.
+    pending_until_ms: Option<u64>,
 }
 
 /// A rollout that doesn't end by itself.
@@ -63,14 +65,32 @@ impl Workload {
         self.roll(now_ms);
     }
 
+    /// Replaces all pods but the `kept` oldest by pods that are pending until `until_ms`.
+    pub(super) fn evict(&mut self, kept: usize, now_ms: u64, until_ms: u64) {
+        let evicted: Vec<_> = self.pods.keys().copied().skip(kept).collect();
+        for number in evicted {
+            self.changes.extend(self.pods.remove_entry(&number));
+
+            self.created += 1;
+            let pod = Pod {
+                created_ms: now_ms,
+                pending_until_ms: Some(until_ms),
+                ..Pod::default()
+            };
+            self.pods.insert(self.created, pod.clone());
+            self.changes.push((self.created, pod));
+        }
+    }
+
     pub(super) fn start_pods(&mut self, now_ms: u64) {
         let is_stalled = self.rollout == Some(Rollout::Stalled);
         for (number, pod) in &mut self.pods {
             if !pod.is_ready
-                && now_ms >= pod.created_ms + self.start_ms
+                && now_ms >= pod.pending_until_ms.unwrap_or(pod.created_ms) + self.start_ms
                 && !(pod.is_new && is_stalled)
             {
                 pod.is_ready = true;
+                pod.pending_until_ms = None;
                 self.changes.push((*number, pod.clone()));
             }
         }
@@ -167,11 +187,12 @@ impl Pod {
     pub(super) fn json(&self, number: usize) -> String {
         let hash = if self.is_new { "new" } else { "old" };
         let ready = if self.is_ready { "True" } else { "False" };
+        let phase = self.pending_until_ms.map_or("Running", |_| "Pending");
         let annotations = serde_json::to_string(&self.annotations).unwrap_or_default();
         format!(
             r#"{{"metadata":{{"namespace":"shop","name":"web-{number}","resourceVersion":"{}","annotations":{annotations},
             "labels":{{"app":"web","pod-template-hash":"{hash}"}},"ownerReferences":[{{"kind":"ReplicaSet","name":"web-{hash}","controller":true}}]}},
-            "status":{{"phase":"Running","startTime":"1999-01-01T00:00:00Z","conditions":[{{"type":"Ready","status":"{ready}"}}]}}}}"#,
+            "status":{{"phase":"{phase}","startTime":"1999-01-01T00:00:00Z","conditions":[{{"type":"Ready","status":"{ready}"}}]}}}}"#,
             self.version
         )
         .replace("\n            ", "")

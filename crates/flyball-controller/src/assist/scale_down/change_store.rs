@@ -11,7 +11,9 @@ use flyball_core::time::{Instant, Span};
 
 use crate::assist::Assistant;
 use crate::cache::hpa_cache::key_of;
-use crate::sync::own_changes::{Announcement, KEEP, OwnChanges, has_long_scale_up_policy};
+use crate::sync::report::SyncReport;
+use crate::sync::scale_down_memory::changes::{ChangeLists, KEEP, ScaleChanges, has_long_policy};
+use crate::sync::scale_down_memory::stored_changes::Announcement;
 
 /// **Bound:** the wait after a failed write doubles from the first of these times up to the second.
 const WAIT_MIN: Span = Span::seconds(1);
@@ -19,8 +21,9 @@ const WAIT_MAX: Span = Span::seconds(30);
 
 pub(super) struct ChangeStore {
     shared: Arc<Assistant>,
-    changes: OwnChanges,
-    /// Whether the scale-up policies are so long that a later process needs the changes.
+    /// What the event has, or is about to get.
+    lists: ChangeLists,
+    /// Whether the scaling policies are so long that a later process needs the changes.
     is_needed: bool,
     /// Whether the event was read. An earlier write would replace the changes of the last process.
     is_restored: bool,
@@ -37,7 +40,7 @@ impl ChangeStore {
     pub(super) fn new(shared: Arc<Assistant>) -> Self {
         Self {
             shared,
-            changes: OwnChanges::default(),
+            lists: ChangeLists::default(),
             is_needed: false,
             is_restored: false,
             no_announcement_until: Instant::default(),
@@ -47,21 +50,23 @@ impl ChangeStore {
         }
     }
 
-    pub(super) fn changes(&self) -> &OwnChanges {
-        &self.changes
-    }
-
     /// Adds the changes of an earlier process, if `policy` needs them and they are not read yet.
-    /// A scale-up may be waiting for them, so each turn tries.
-    pub(super) async fn restore(&mut self, hpa: &HorizontalPodAutoscaler, policy: &Policy) {
-        self.is_needed = has_long_scale_up_policy(policy, self.shared.built_in.sync_period);
+    /// A step may be waiting for them, so each turn tries.
+    pub(super) async fn restore(
+        &mut self,
+        hpa: &HorizontalPodAutoscaler,
+        policy: &Policy,
+        changes: &mut ScaleChanges,
+    ) {
+        self.is_needed = has_long_policy(policy, self.shared.built_in.sync_period);
         if !self.is_needed || self.is_restored {
             return;
         }
 
-        match OwnChanges::restore(&self.shared.reconciler.actor, hpa).await {
+        match ChangeLists::read(&self.shared.reconciler.actor, hpa).await {
             Ok(earlier) => {
-                self.changes.prepend(earlier);
+                self.lists = earlier.clone().unwrap_or_default();
+                changes.restore(earlier);
                 self.is_restored = true;
             }
             Err(error) => {
@@ -76,33 +81,42 @@ impl ChangeStore {
         self.may_write() && self.shared.now() >= self.no_announcement_until
     }
 
-    /// Records a sync that has `added` this number of pods, which is negative for a scale-down.
-    pub(super) fn record(&mut self, added: i32, announcement: Announcement) {
-        let has_scaled = added != 0;
-        if !has_scaled && announcement == Announcement::NotMade {
-            return;
-        }
-
+    /// Takes a sync, and the `lists` after it.
+    pub(super) fn observe_sync(&mut self, report: &SyncReport, lists: &ChangeLists) {
         let now = self.shared.now();
-        if has_scaled {
-            self.changes.add(added, now);
-        } else {
-            self.no_announcement_until = now.plus(WAIT_MAX);
-        }
+        let has_scaled = report.replicas_after != report.replicas_before;
 
-        let is_right = has_scaled && announcement == Announcement::Stored;
-        self.wrong_until = (!is_right).then(|| now.plus(KEEP));
+        match report.managed.announcement {
+            Announcement::NotMade => {}
+            Announcement::Stored if has_scaled => {
+                self.lists.clone_from(lists);
+                self.wrong_until = None;
+            }
+            Announcement::Failed if has_scaled => {}
+            Announcement::Stored | Announcement::Failed => {
+                self.no_announcement_until = now.plus(WAIT_MAX);
+                self.wrong_until = Some(now.plus(KEEP));
+            }
+        }
     }
 
     /// Writes the event if it lacks a change, or has one that was not made.
-    pub(super) async fn correct(&mut self, hpa: &HorizontalPodAutoscaler) {
+    pub(super) async fn correct(&mut self, hpa: &HorizontalPodAutoscaler, lists: &ChangeLists) {
         let now = self.shared.now();
+        if !self.may_write() {
+            return;
+        }
+        if self.lists != *lists {
+            self.lists.clone_from(lists);
+            self.wrong_until = Some(now.plus(KEEP));
+        }
+
         let is_wrong = self.wrong_until.is_some_and(|end| now < end);
-        if !is_wrong || !self.may_write() || now < self.no_retry_until {
+        if !is_wrong || now < self.no_retry_until {
             return;
         }
 
-        if self.changes.store(&self.shared.reconciler.actor, hpa).await {
+        if lists.store(&self.shared.reconciler.actor, hpa).await {
             self.wrong_until = None;
             self.wait = Span(0);
         } else {

@@ -13,6 +13,7 @@ use crate::assist::Assistant;
 use crate::cache::hpa_cache::key_of;
 use crate::events::event::{Event, EventType};
 use crate::sync::act::regarding;
+use crate::sync::scale_down_memory::StaleStatus;
 
 /// The least and the most time between two writes of the event. Its age shows `flyball doctor` whether Flyball still runs.
 const CHANGE_AFTER: Span = Span::seconds(15);
@@ -30,6 +31,7 @@ pub(super) enum ScaleDownObstacle<'a> {
     BuiltInFails(&'a str),
     /// With the error of the last sync.
     Failing(&'a str),
+    Stale(StaleStatus),
 }
 
 pub(super) struct ScaleDownReporter {
@@ -82,6 +84,18 @@ impl ScaleDownReporter {
                 not_managed(&format!("the built-in controller fails: {why}"))
             }
             ScaleDownObstacle::Failing(why) => not_managed(&format!("its syncs fail: {why}")),
+            ScaleDownObstacle::Stale(StaleStatus::SpecKeepsChanging) => not_managed(
+                "the metrics or the windows in the spec keep changing, so the HPA's status may be about an earlier spec; \
+                 `kubectl get hpa -o yaml --show-managed-fields` shows the clients that write it",
+            ),
+            ScaleDownObstacle::Stale(StaleStatus::HpaKeepsChanging) => not_managed(
+                "another client writes the HPA so often that the built-in controller can't write its status; \
+                 `kubectl get hpa -o yaml --show-managed-fields` shows that client",
+            ),
+            ScaleDownObstacle::Stale(StaleStatus::NoNewStatus) => not_managed(
+                "the HPA's status has not changed since the metrics began to recommend fewer pods; look for the event \
+                 FailedUpdateStatus, and check that kube-controller-manager runs, and that Flyball has the same tolerance",
+            ),
         };
 
         self.send(hpa, event);

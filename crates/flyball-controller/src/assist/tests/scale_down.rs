@@ -7,8 +7,8 @@ use flyball_api::time::Time;
 use super::*;
 
 const NINE_FOR_AN_HOUR: &str = "9 from 0 0 * * * to 0 1 * * * in UTC";
-const RESTORE: &str = "GET /api/v1/namespaces/shop/events/flyball-changes-";
-const STORE: &str = "PATCH /api/v1/namespaces/shop/events/flyball-changes-";
+pub(super) const RESTORE: &str = "GET /api/v1/namespaces/shop/events/flyball-changes-";
+pub(super) const STORE: &str = "PATCH /api/v1/namespaces/shop/events/flyball-changes-";
 
 /// It has a scale-down window of a minute, and the built-in controller would scale down.
 pub(super) fn disabled() -> Value {
@@ -45,7 +45,7 @@ fn five_removed() -> Value {
     json!({"metadata": {"annotations": {"autoscaling.flyball.dev/scale-changes-v1": list}}})
 }
 
-fn managing() -> Config {
+pub(super) fn managing() -> Config {
     Config {
         mode: Mode::Assist {
             way: Way::Wake,
@@ -101,7 +101,7 @@ impl World {
         assert_eq!(self.next_write(70).await, Some(2));
     }
 
-    async fn assert_reports(&self, text: &str, seconds: u64) {
+    pub(super) async fn assert_reports(&self, text: &str, seconds: u64) {
         self.count("PUT", seconds).await;
         let messages = json!(self.sent("/message")).to_string();
         assert!(messages.contains(text), "{messages}");

@@ -5,11 +5,11 @@ use flyball_api::options::scale_down::MANAGE_SCALE_DOWN;
 use super::scale_down::{disabled, limited_at};
 use super::*;
 
-const STABILIZED: &str = "ScaleDownStabilized";
-const READY: &str = "ReadyForNewScale";
+pub(super) const STABILIZED: &str = "ScaleDownStabilized";
+pub(super) const READY: &str = "ReadyForNewScale";
 
 /// The HPA after a sync that has found this average for so many replicas. `reason` says whether its window has a higher entry.
-fn synced(replicas: i32, average: &str, reason: &str) -> Value {
+pub(super) fn synced(replicas: i32, average: &str, reason: &str) -> Value {
     let mut hpa = limited_at(disabled(), replicas);
     let value = json!({"type": "External", "external": {"current": {"averageValue": average}}});
 
@@ -19,7 +19,7 @@ fn synced(replicas: i32, average: &str, reason: &str) -> Value {
 }
 
 /// As Kubernetes 1.34 has it.
-fn without_generation(mut hpa: Value) -> Value {
+pub(super) fn without_generation(mut hpa: Value) -> Value {
     hpa["metadata"]["generation"].take();
     hpa["status"]["observedGeneration"].take();
     hpa
@@ -136,6 +136,7 @@ async fn without_a_generation_a_changed_spec_keeps_pods_until_the_built_in_contr
     world.written(90).await;
 
     hpa["spec"]["minReplicas"] = 2.into();
+    hpa["spec"]["metrics"][0]["external"]["target"]["averageValue"] = "5".into();
     world.synced(&hpa);
 
     assert_eq!(world.written(15).await, None);

@@ -117,6 +117,9 @@ impl<'a> Attempt<'a> {
             draft = self.decide(&facts);
         }
         facts.target.add_to(report);
+        if let Some(managed) = self.managed {
+            managed.add_findings(self, &facts.target, report);
+        }
 
         if draft.scale_down_to().is_some() {
             draft = Box::pin(self.prepare_scale_down(draft, &mut facts, report)).await?;
@@ -133,7 +136,7 @@ impl<'a> Attempt<'a> {
             }
             let from = scale.scale.spec.replicas;
             if let Some(managed) = self.managed {
-                Box::pin(managed.announce(self, replicas - from)).await;
+                Box::pin(managed.announce(self, replicas - from, report)).await;
             }
             Box::pin(self.check_stored_options()).await?;
 

@@ -70,10 +70,11 @@ impl Attempt<'_> {
         let Facts {
             target, last, busy, ..
         } = facts;
-        let with_status = self.managed.map(|managed| managed.history(self, facts));
-        let history = with_status.as_ref().unwrap_or(&facts.history);
-        let limited = self.managed.map(|managed| managed.policy(self, target));
-        let policy = limited.as_deref().unwrap_or(&self.policy);
+        let recalled = self.managed.map(|managed| managed.recall(self, target));
+        let (policy, history) = match &recalled {
+            Some((policy, history)) => (policy, history),
+            None => (&self.policy, &*facts.history),
+        };
         let detail = self.reconciler.detail;
 
         let mut readings: Vec<_> = target

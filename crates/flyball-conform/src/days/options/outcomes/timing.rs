@@ -3,7 +3,9 @@
 //! - No scale-up is more than one global period later.
 //! - Once the load has ended, no scale-down is more than two periods and Flyball's own requests later, or removes more pods.
 //!
-//! Only busy pods, the pause after an undone scale-down, and one window after a manual scale-up or a restart of Flyball are exempt.
+//! A scale-down may be later for busy pods, for the pause after an undone scale-down, for a stall of the built-in controller, and for one
+//! window after a manual scale-up or a restart of Flyball. It may also be later if its policy counts another scale-up than that of
+//! Kubernetes alone. Nothing excuses a scale-down that removes more pods.
 
 mod day;
 
@@ -15,7 +17,8 @@ use rayon::prelude::*;
 
 use super::case::Mode;
 use crate::report::{Tally, Verdict};
-use day::{Day, Step, Timeline};
+pub(super) use day::REGRESSIONS;
+use day::{Controllers, Day, Step, Timeline};
 
 /// Selects these days in place of a case.
 pub(super) const NAME: &str = "Timing";
@@ -26,9 +29,6 @@ const MODES: [Mode; 4] = [
     Mode::ManagedWake,
     Mode::ManagedWrite,
 ];
-const PERIOD: usize = 15;
-/// A step can need the next status, and an outage can fail that sync. Flyball then writes a moment after the second period.
-const SCALE_DOWN_DELAY_MAX: usize = 2 * PERIOD + 1;
 
 /// How the steps of one day differ from those without Flyball.
 #[derive(Default)]
@@ -36,6 +36,8 @@ struct Delays {
     /// For each scale-up and each scale-down that was compared, the seconds by which it is later.
     ups: Vec<usize>,
     downs: Vec<usize>,
+    /// The scale-downs that were too late, but whose policy has counted another scale-up.
+    after_other_scale_up: usize,
     problems: Vec<String>,
 }
 
@@ -44,9 +46,15 @@ pub(super) fn run(seeds: &[u64], out: &mut dyn Write) -> Result<Tally> {
     let compare = |seed: &u64| -> Result<Vec<_>> {
         let day = Day::of_seed(*seed);
         let in_mode = |mode: Mode| {
-            let alone = day.run(mode, false)?;
-            let with = day.run(mode, true)?;
-            let delays = Delays::of(&day, &alone, &with);
+            let alone = day.run(mode, Controllers::BuiltIn)?;
+            let with = day.run(mode, Controllers::BuiltInAndFlyball)?;
+            let without_stall = (day.has_stall())
+                .then(|| day.run(mode, Controllers::BuiltInWithoutStall))
+                .transpose()?;
+
+            let mut delays = Delays::of(&day, &alone, &with);
+            let references = [&alone, without_stall.as_ref().unwrap_or(&alone)];
+            (delays.problems).extend(removes_too_many(&day, references, &with));
             Ok((*seed, mode, delays, [alone.log, with.log]))
         };
         MODES.into_iter().map(in_mode).collect()
@@ -61,7 +69,8 @@ pub(super) fn run(seeds: &[u64], out: &mut dyn Write) -> Result<Tally> {
         });
         writeln!(
             out,
-            "{NAME}/{mode:?}, seed {seed}: scale-ups: {ups}; scale-downs: {downs}"
+            "{NAME}/{mode:?}, seed {seed}: scale-ups: {ups}; scale-downs: {downs}, and {} later after another scale-up",
+            delays.after_other_scale_up
         )?;
 
         for (title, log) in ["without", "with"]
@@ -87,7 +96,7 @@ impl Delays {
         for step in alone.steps.iter().filter(|step| step.to > step.from) {
             let delay = with.seconds_until(step.second, |replicas| replicas >= step.to);
             delays.ups.extend(delay);
-            if delay.is_none_or(|delay| delay > PERIOD) {
+            if delay.is_none_or(|delay| delay > day.period) {
                 delays.problems.push(format!("{step} comes too late"));
             }
         }
@@ -106,40 +115,79 @@ impl Delays {
         alone: &Timeline,
         with: &Timeline,
     ) {
-        let is_scale_down = |step: &&Step| step.to < step.from && calm.contains(&step.second);
+        let period = day.period;
+        // A step can need the next status, and an outage can fail that sync. Flyball then writes a moment after the second period.
+        let delay_max = 2 * period + 1;
 
         let mut first = None;
-        for step in alone.steps.iter().filter(is_scale_down) {
+        let mut counts_other_scale_up = false;
+        for step in alone.steps.iter().filter(|step| is_scale_down(step, calm)) {
             // With a scaling policy, an exempt time delays all later steps.
             let first = *first.get_or_insert(step.second);
             let mut due = step.second;
             for exempt in &with.exempt {
-                if exempt.start <= due + 2 * PERIOD {
+                if exempt.start <= due + 2 * period {
                     due += exempt.end.saturating_sub(exempt.start.max(first));
                 }
             }
             // An exempt time can move a step into an outage, in which Kubernetes would have lost a sync, too.
             if due > step.second {
-                due += PERIOD * day.failed_syncs(step.second + 1..due + 2 * PERIOD);
+                due += period * alone.failed_syncs(step.second + 1..due + 2 * period);
             }
-            if due + 2 * PERIOD >= calm.end {
+            if due + 2 * period >= calm.end {
                 continue;
             }
 
+            counts_other_scale_up |=
+                misses_scale_up(day, step.second..due + delay_max, alone, with);
             let delay = with.seconds_until(step.second, |replicas| replicas <= step.to);
             let delay = delay.map(|delay| delay.saturating_sub(due - step.second));
-            self.downs.extend(delay);
-            if delay.is_none_or(|delay| delay > SCALE_DOWN_DELAY_MAX) {
-                self.problems.push(format!("{step} comes too late"));
-            }
-        }
-
-        // A wake shifts the syncs, so Kubernetes may remove the same pods up to one period later.
-        for step in with.steps.iter().filter(is_scale_down) {
-            let kept = alone.seconds_until(step.second, |replicas| replicas <= step.to);
-            if kept.is_none_or(|seconds| seconds > PERIOD) && step.second + PERIOD < calm.end {
-                self.problems.push(format!("{step} removes too many pods"));
+            match delay.filter(|delay| *delay <= delay_max) {
+                Some(delay) => self.downs.push(delay),
+                None if counts_other_scale_up => self.after_other_scale_up += 1,
+                None => self.problems.push(format!("{step} comes too late")),
             }
         }
     }
+}
+
+fn is_scale_down(step: &Step, calm: &Range<usize>) -> bool {
+    step.to < step.from && calm.contains(&step.second)
+}
+
+/// Whether the policy of Kubernetes alone counts a scale-up at the start of `time`, and Flyball's may not count the same until its end.
+fn misses_scale_up(day: &Day, time: Range<usize>, alone: &Timeline, with: &Timeline) -> bool {
+    let is_counted = |up: &&Step, at: usize| at < up.second + day.policy.seconds;
+    let counted = alone.last_scale_up(time.start);
+    let Some(counted) = counted.filter(|up| is_counted(up, time.start)) else {
+        return false;
+    };
+
+    let same = with.last_scale_up(time.start).filter(|up| {
+        let is_later = |at: &usize| (up.second.saturating_sub(day.period)..time.end).contains(at);
+        (up.from, up.to) == (counted.from, counted.to)
+            && is_counted(up, time.end)
+            && !with.manual_rises.iter().any(is_later)
+    });
+    same.is_none()
+}
+
+/// The steps that leave fewer pods than each of the `references`. A wake shifts the syncs, so Kubernetes may remove the same pods up to
+/// one period later.
+fn removes_too_many(day: &Day, references: [&Timeline; 2], with: &Timeline) -> Vec<String> {
+    let is_compared = |step: &&Step| {
+        (day.calms.iter())
+            .any(|calm| is_scale_down(step, calm) && step.second + day.period < calm.end)
+    };
+    let is_early = |step: &&Step| {
+        references.iter().all(|alone| {
+            let kept = alone.seconds_until(step.second, |replicas| replicas <= step.to);
+            kept.is_none_or(|seconds| seconds > day.period)
+        })
+    };
+
+    let steps = with.steps.iter().filter(is_compared).filter(is_early);
+    steps
+        .map(|step| format!("{step} removes too many pods"))
+        .collect()
 }
