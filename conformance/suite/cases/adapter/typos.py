@@ -1,4 +1,4 @@
-"""A typo takes away no metric of another rule, and `doctor` and the metric for the alerts report it."""
+"""A typo takes away no metric of a later rule, and `doctor` and the metric for the alerts report it."""
 
 import json
 
@@ -71,8 +71,8 @@ def what_helm_accepts_is_found_before_and_after_the_upgrade(cluster: Cluster) ->
 
     no_parenthesis = rule("sessions", SUM.replace("})", "}"), "unused")
     no_comma = rule('{namespace!="" pod!=""}', SUM)
-    scene.write_rules(SESSIONS, no_parenthesis, no_comma)
-    expected = ("rules[1] has a metricsQuery that fails", "rules[2] has a seriesQuery that fails")
+    scene.write_rules(no_comma, no_parenthesis, SESSIONS)
+    expected = ("rules[1] has a metricsQuery that fails", "rules[0] has a seriesQuery that fails")
 
     report = scene.flyball(*check, PROMETHEUS_URL, code=5)
     assert all(part in report for part in expected), report
@@ -82,6 +82,12 @@ def what_helm_accepts_is_found_before_and_after_the_upgrade(cluster: Cluster) ->
     scene.await_values()
     scene.await_output("doctor", *expected)
     assert problems(scene, "rule") == 2
+
+    # As the last rule, it could have each metric, with another value.
+    scene.write_rules(SESSIONS, no_comma)
+    cluster.shell(f"{UPGRADE} {RULES_FILE} --wait")
+    replace_all_pods(scene)
+    until("the error", lambda: "rules[1] can't list its series" in scene.response("sessions").get("message", ""))
 
     wrong = f"{PROMETHEUS_URL}/wrong"
     assert "Requests to Prometheus fail" in scene.flyball(*check, wrong, code=5)

@@ -26,12 +26,8 @@ pub struct Catalog {
     listings: BTreeMap<String, Listing>,
     /// By `seriesQuery`: why it has last failed. That only matters for a rule without a listing.
     failures: BTreeMap<String, String>,
-    /// Those that have failed because of their own text, and not because of the server.
-    broken: BTreeSet<String>,
     /// By a `seriesQuery` that finds nothing: what the name of its series finds alone.
     unselected: BTreeMap<String, SeriesLabels>,
-    /// By the title of a rule: the metrics that it made before it was changed.
-    served_before: BTreeMap<String, BTreeSet<String>>,
 }
 
 #[derive(Debug)]
@@ -56,9 +52,7 @@ impl Catalog {
             config,
             listings: BTreeMap::new(),
             failures: BTreeMap::new(),
-            broken: BTreeSet::new(),
             unselected: BTreeMap::new(),
-            served_before: BTreeMap::new(),
         }
     }
 
@@ -68,22 +62,6 @@ impl Catalog {
             if let Some(series) = before.series(&query) {
                 self.set_series(&query, &series);
             }
-        }
-
-        self.broken = &before.broken & &self.series_queries();
-
-        for old in before.config.all() {
-            let same = self.config.all().find(|new| new.text == old.text);
-            let metrics = match before.listings.get(&old.title) {
-                Some(_) if same.is_some() => continue,
-                Some(listing) => Some(listing.metrics.keys().cloned().collect()),
-                None => before.served_before.get(&old.title).cloned(),
-            };
-
-            // A changed rule is recognized by its place.
-            let title = same.unwrap_or(old).title.clone();
-            self.served_before
-                .extend(metrics.map(|metrics| (title, metrics)));
         }
     }
 
@@ -110,11 +88,6 @@ impl Catalog {
     /// Notes why a `seriesQuery` has failed. Its last series stay.
     pub fn set_failure(&mut self, query: &str, why: String) {
         self.failures.insert(query.to_owned(), why);
-    }
-
-    /// Notes that a `seriesQuery` fails although the server works.
-    pub fn set_broken(&mut self, query: &str) {
-        self.broken.insert(query.to_owned());
     }
 
     /// For a `seriesQuery` that finds nothing: notes what the name of its series finds alone, or that this is not known.
@@ -210,7 +183,7 @@ impl Catalog {
     ) -> Result<Option<RuleMatch>, UnlistedRule> {
         for rule in self.config.rules_for(subject).iter().rev() {
             let Some(listing) = self.listings.get(&rule.title) else {
-                if self.blocks(rule, metric, kind) {
+                if may_answer(rule, metric, kind) {
                     return Err(UnlistedRule {
                         title: rule.title.clone(),
                         why: self.why_unlisted(rule),
@@ -231,21 +204,6 @@ impl Catalog {
         Ok(None)
     }
 
-    /// Whether a rule without a listing keeps earlier rules from serving a metric. A broken rule can stay for long, so it only
-    /// blocks what is known to be its own.
-    fn blocks(&self, rule: &Rule, metric: &str, kind: Option<&ObjectKind>) -> bool {
-        if rule.labels().is_ok() && kind.is_some_and(|kind| rule.labels_for(kind).is_empty()) {
-            return false;
-        }
-
-        let is_broken = rule.mistake().is_some() || self.broken.contains(&rule.series_query);
-        let has_served = self
-            .served_before
-            .get(&rule.title)
-            .is_some_and(|all| all.contains(metric));
-        rule.states(metric) || rule.may_make(metric) && (has_served || !is_broken)
-    }
-
     fn why_unlisted(&self, rule: &Rule) -> String {
         match (rule.mistake(), self.failures.get(&rule.series_query)) {
             (Some(mistake), _) => format!("is invalid: {mistake}"),
@@ -253,6 +211,13 @@ impl Catalog {
             (None, None) => "has not listed its series yet".to_owned(),
         }
     }
+}
+
+/// Whether a rule without a listing could have a metric. An earlier rule must not answer then, because its value may be another one.
+fn may_answer(rule: &Rule, metric: &str, kind: Option<&ObjectKind>) -> bool {
+    let lacks_kind =
+        rule.labels().is_ok() && kind.is_some_and(|kind| rule.labels_for(kind).is_empty());
+    !lacks_kind && (rule.states(metric) || rule.may_make(metric))
 }
 
 fn kind_of<'k>(rule: &Rule, label: &str, kinds: &'k Kinds) -> Option<&'k ObjectKind> {

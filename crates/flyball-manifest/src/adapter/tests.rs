@@ -217,15 +217,17 @@ fn an_earlier_rule_does_not_stand_in_for_one_whose_series_are_unknown() {
 }
 
 #[test]
-fn a_broken_last_rule_blocks_only_the_names_that_it_states() {
+fn a_broken_last_rule_blocks_each_name_that_it_could_make() {
     #[rustfmt::skip]
     let rows = [
-        (json!({"seriesQuery": "{a='b' c='d'}"}), false),
+        (json!({"seriesQuery": "{a='b' c='d'}"}), true),
+        (json!({"seriesQuery": "{a='b' c='d'}", "name": {"matches": "(.*)_total", "as": "${1}_rate"}}), false),
+        (json!({"seriesQuery": "peak{a='b' c='d'}"}), false),
         (json!({"seriesQuery": "{a='b' c='d'}", "name": {"as": "hits"}}), true),
         (json!({"seriesQuery": "hits{a='b' c='d'}"}), true),
         (json!({"seriesQuery": "hits{a='b' c='d'}", "resources": {"overrides": {"a": {"resource": "service"}}}}), false),
-        (json!({"seriesQuery": "{a='b'}", "metricsQuery": "<<.Typo>>"}), false),
-        (json!({"seriesQuery": "{a='b'}", "typo": 1}), false),
+        (json!({"seriesQuery": "{a='b'}", "metricsQuery": "<<.Typo>>"}), true),
+        (json!({"seriesQuery": "{a='b'}", "typo": 1}), true),
         (json!({"seriesQuery": "hits", "name": {"typo": 1, "as": "hits"}}), true),
         (json!({"seriesQuery": "hits", "name": {"typo": 1, "as": "peak"}}), false),
         (json!({"seriesQuery": "hits", "seriesFilters": [{"is": "("}]}), true),
@@ -237,9 +239,6 @@ fn a_broken_last_rule_blocks_only_the_names_that_it_states() {
             &json!({"rules": [rule(&json!({}))]}),
             &["hits pod"],
         ));
-        for query in catalog.series_queries() {
-            catalog.set_broken(&query);
-        }
 
         let expected = if blocks {
             "rules[1] is unlisted"
@@ -250,24 +249,6 @@ fn a_broken_last_rule_blocks_only_the_names_that_it_states() {
             served(&catalog, "shop/pods/*/hits", "").starts_with(expected),
             "{changes}"
         );
-    }
-}
-
-#[test]
-fn a_rule_that_an_edit_breaks_keeps_blocking_what_it_has_served() {
-    let file = |last: &str| json!({"rules": [rule(&json!({"seriesQuery": "{pod!=''}"})), rule(&json!({"seriesQuery": last}))]});
-    let mut catalog = listed(&file("{__name__=~'h.*'}"), &["hits pod", "jobs pod"]);
-
-    for broken in ["{a b}", "{a b}", "{a c}"] {
-        let before = std::mem::replace(&mut catalog, Catalog::new(read(&file(broken))));
-        catalog.inherit(&before);
-        catalog.set_broken(broken);
-
-        assert_eq!(
-            served(&catalog, "shop/pods/*/hits", ""),
-            "rules[1] is unlisted"
-        );
-        assert!(served(&catalog, "shop/pods/*/jobs", "").starts_with("rules[0] sum"));
     }
 }
 

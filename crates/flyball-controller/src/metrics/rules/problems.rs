@@ -81,11 +81,6 @@ impl Outcomes {
         })
     }
 
-    /// Whether a listing has failed, while another one has succeeded.
-    pub(super) fn fails_alone(&self, query: &str) -> bool {
-        self.listings.get(query).is_some_and(Result::is_err) && self.has_listed_any()
-    }
-
     fn has_listed_any(&self) -> bool {
         self.listings.values().any(Result::is_ok)
     }

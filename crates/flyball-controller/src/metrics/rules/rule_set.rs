@@ -15,7 +15,7 @@ use flyball_series::source::request::Request;
 use tokio::sync::{Semaphore, watch};
 use tokio_util::sync::CancellationToken;
 
-use super::problems::{Outcomes, RuleProblem, is_about_query};
+use super::problems::{Outcomes, RuleProblem};
 use super::query::{RuleQuery, describe};
 use super::values::RuleValues;
 use super::{RuleError, RuleSettings, repeat};
@@ -98,15 +98,9 @@ impl RuleSet {
 
     /// Lists the series of a `seriesQuery`, and looks for mistakes in its rules. Returns whether the listing has succeeded.
     pub(super) async fn list(&self, query: &str) -> bool {
-        // One failure can be an accident, and must not let an earlier rule give another value.
-        let has_failed_alone = self.outcomes.borrow().fails_alone(query);
-
         let series = match self.series(query).await {
             Ok(series) => Arc::new(series),
             Err(error) => {
-                if is_about_query(&error, has_failed_alone) {
-                    self.catalog().set_broken(query);
-                }
                 self.catalog().set_failure(query, describe(&error));
                 self.record(query, Err(error));
                 return false;

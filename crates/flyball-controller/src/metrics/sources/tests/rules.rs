@@ -286,11 +286,11 @@ async fn problems_are_found_without_a_request_and_end_with_their_cause() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_earlier_rule_only_answers_in_place_of_a_catch_all_that_is_itself_broken() {
+async fn no_earlier_rule_answers_in_place_of_a_catch_all_that_fails() {
     let rules = ["load", "{a='b'}"].map(|series| json!({"seriesQuery": series, "resources": {"template": "<<.Resource>>"}, "metricsQuery": PLAIN}));
     let file = json!({"rules": rules}).to_string();
 
-    for (code, is_served) in [(400, true), (500, false), (503, false)] {
+    for code in [400, 500, 503] {
         let scene = Scene::with_rules(&["load"]);
         scene.result(&[(json!({"pod": "web-0"}), "3")]);
         scene.wait(1).await;
@@ -298,10 +298,10 @@ async fn an_earlier_rule_only_answers_in_place_of_a_catch_all_that_is_itself_bro
         scene.prometheus.answer(SERIES, code, json!("no"));
         let config = AdapterConfig::read(file.as_bytes()).unwrap();
         scene.sources.rules().unwrap().replace(config).await;
-        assert_eq!(
-            scene.load().await.starts_with("web-0=3000"),
-            is_served,
-            "{code}"
+        let answer = scene.load().await;
+        assert!(
+            answer.contains("rules[1] can't list its series"),
+            "{code}: {answer}"
         );
     }
 }

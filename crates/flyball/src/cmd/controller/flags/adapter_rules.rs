@@ -13,7 +13,7 @@ pub(crate) struct AdapterRulesArgs {
     #[arg(long, value_name = "FILE", requires = "pod_metrics")]
     pub(crate) adapter_config: Option<PathBuf>,
 
-    /// Start even if some rules of --adapter-config are invalid. Only the metrics of the invalid rules then fail
+    /// Start even if some rules of --adapter-config are invalid. Only the metrics that the invalid rules could make then fail
     #[arg(long, requires = "adapter_config")]
     pub(crate) adapter_skip_invalid_rules: bool,
 
