@@ -17,7 +17,7 @@ from suite.port_forward import forward_port
 from suite.timing import PATIENCE, until
 
 CHART = ROOT / "deploy/chart"
-LEASE_SECONDS = 15
+LEASE_SECONDS = 30
 # On a busy machine the API server can pause for longer than the usual Lease lasts.
 LONG_LEASE = ("--leader-elect-lease-duration=5m", "--leader-elect-renew-deadline=4m")
 RELEASED_TAG = "released"
@@ -33,8 +33,8 @@ def sync_period(period: str) -> str:
 
 
 def render(cluster: Cluster, *flags: str) -> str:
-    """The manifests of a release in the namespace `default`."""
-    return cluster.tool("helm", "template", "flyball", CHART, "--set=image.repository=flyball", *flags)
+    """The manifests of a release in the namespace `default`. Only with the server may the chart make a certificate."""
+    return cluster.tool("helm", "template", "flyball", CHART, "--dry-run=server", "--set=image.repository=flyball", *flags)
 
 
 class Container:

@@ -28,6 +28,11 @@ replace:
   # Lets an upgrade change a release from this mode to shadow, which is the only way out of it. Nothing scales then, until
   # the built-in controller is on again. Set it with --set for that one command, and not in a file.
   allowShadow: false
+  # Namespaces that an upgrade may take out of watchNamespace although they have HPAs, with commas or spaces between. Those HPAs don't scale
+  # until another release has them.
+  abandonNamespaces: ""
+  # Confirms that Argo CD doesn't reset the replicas that Flyball writes (docs/argo-cd.md). The takeover needs this if Argo CD deploys targets.
+  argoCdIgnoresFlyball: false
 
 image:
   registry: ""
@@ -101,13 +106,14 @@ podMetrics:
     # Serve both APIs only under names that no autoscaler reads, to compare Flyball with an adapter: docs/prometheus-adapter.md.
     preview: false
     # HPAs read custom metrics from Flyball, although an adapter still has v1beta1 of that API. This also works with `preview`.
+    # A Job first compares the values of both.
     preferred: false
     # Also register v1beta1 of the custom metrics API, which `kubectl get --raw` commands often name. Only without another adapter.
     v1beta1: false
     # The control plane of a private GKE cluster reaches only 443 and 10250. On Fargate and with hostNetwork, the kubelet has 10250.
     port: 10250
-    # cert-manager makes the certificate. Use this or secretName with Argo CD and `helm template`, which would make a new one each time,
-    # and so interrupt the metrics: docs/argo-cd.md.
+    # cert-manager makes the certificate. Argo CD and `helm template` need this or secretName, because they would make a new one each time:
+    # docs/argo-cd.md.
     certManager:
       enabled: false
       # Such as {kind: ClusterIssuer, name: internal}. If empty, the chart brings its own authority.
@@ -152,7 +158,7 @@ rbac:
   scaledRefKinds: []
 
 # For autoscalers with the annotation autoscaling.flyball.dev/scale-down-order: a scale-down removes the pods with the least load.
-# Flyball gets the permission to patch pods. Only for the modes assist, twin and replace.
+# Without this, a scale-down with busy-above waits until no pod is busy. Flyball gets the permission to patch pods. Only for the modes assist, twin and replace.
 idlePodsFirst:
   enabled: false
   # A ValidatingAdmissionPolicy lets Flyball change two annotations of a pod, and nothing else. It belongs to no namespace.

@@ -37,7 +37,7 @@ const OWN_REASONS: &str = "\
 | `FailedGetScaledObject` | Warning | the [options of a ScaledObject](../options.md#with-keda) are unknown, because it can't be read |
 | `FailedGetPodLoad` | Warning | the [load of some pods is unknown](../options.md#idle-pods-first), and why |
 | `ScaleDownHeldByBusyPods` | Warning | busy pods [hold a workload far above its recommendation](../options.md#idle-pods-first) |
-| `ScaleChangesStored` | Normal | keeps the recent changes of a managed scale-down for a restart of Flyball |
+| `ScaleChangesStored` | Normal | keeps the recent changes of the replicas, so that the scaling policies of a managed scale-down go on after a restart |
 | `ScaleDownManaged` | Normal | the last decision about a [managed scale-down](modes.md#managed-scale-down) |
 | `ScaleDownNotManaged` | Warning | why Flyball can't make one |
 | `FailedMarkIdlePods` | Warning | idle pods could not be marked; without `busy-above`, scaling goes on |

@@ -16,24 +16,15 @@
 {{- include "flyball.namespacesOf" (include (print .Template.BasePath "/deployment.yaml") . | fromYaml) -}}
 {{- end -}}
 
-{{/* The namespaces with HPAs that lose their controller in this upgrade of the mode replace, as a list in JSON. That is only a warning,
-because it is also the first step of splitting a release. It lists HPAs only where the running controller does. */}}
-{{- define "flyball.abandonedNamespaces" -}}
+{{/* The same for the release's running controller; none in an install. */}}
+{{- define "flyball.runningNamespaces" -}}
 {{- $names := list -}}
-{{- $kept := include "flyball.watchedNamespaces" . | fromJsonArray -}}
-{{- if and .Release.IsUpgrade (eq (include "flyball.mode" .) "replace") $kept (not (has "" $kept)) -}}
+{{- if .Release.IsUpgrade -}}
 {{- range (lookup "apps/v1" "Deployment" .Release.Namespace "").items -}}
-{{- $isOwn := eq (dig "metadata" "labels" "app.kubernetes.io/instance" "" .) $.Release.Name -}}
-{{- range ternary (include "flyball.namespacesOf" . | fromJsonArray) list $isOwn -}}
-{{- if not (has . $kept) -}}
-{{- range (lookup "autoscaling/v2" "HorizontalPodAutoscaler" . "").items -}}
-{{- if not (or (has .metadata.namespace $kept) (has .metadata.namespace $names)) -}}
-{{- $names = append $names .metadata.namespace -}}
+{{- if eq (dig "metadata" "labels" "app.kubernetes.io/instance" "" .) $.Release.Name -}}
+{{- $names = concat $names (include "flyball.namespacesOf" . | fromJsonArray) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- sortAlpha $names | toJson -}}
+{{- toJson $names -}}
 {{- end -}}

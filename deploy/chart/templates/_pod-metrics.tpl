@@ -99,6 +99,9 @@
 {{- fail "podMetrics.rules: also set podMetrics.prometheus.main to the address of the adapter's Prometheus" }}
 {{- end }}
 - --adapter-config=/var/run/flyball/rules/config.yaml
+{{- if and (.Values.podMetrics.serve).preview (ne (include "flyball.mode" .) "metrics") }}
+- --adapter-preview
+{{- end }}
 {{- /* Old and new pods share a ConfigMap, so a typo in it must not keep them from starting. */}}
 {{- if include "flyball.rulesConfigMap" . }}
 - --adapter-skip-invalid-rules

@@ -39,3 +39,25 @@
 {{- end }}
 {{- end }}
 {{- end -}}
+
+{{/* Nothing with `helm template` and Argo CD. Each cluster has this APIService. */}}
+{{- define "flyball.canLookUp" -}}
+{{- if lookup "apiregistration.k8s.io/v1" "APIService" "" "v1." }}true{{ end -}}
+{{- end -}}
+
+{{/* Nothing unless podMetrics.serve.preferred moves the HPAs of another server to this release, which serves metrics. */}}
+{{- define "flyball.takesCustomMetrics" -}}
+{{- if ((.Values.podMetrics).serve).preferred -}}
+  {{- $own := print .Release.Namespace "/" (include "flyball.servingName" .) -}}
+  {{- $isOfOthers := false -}}
+  {{- $isRead := false -}}
+  {{- range (lookup "apiregistration.k8s.io/v1" "APIService" "" "").items -}}
+    {{- if eq (dig "group" "" .spec) "custom.metrics.k8s.io" -}}
+      {{- $isOwn := eq (print (dig "service" "namespace" "" .spec) "/" (dig "service" "name" "" .spec)) $own -}}
+      {{- $isOfOthers = or $isOfOthers (not $isOwn) -}}
+      {{- $isRead = or $isRead (and $isOwn (gt (int .spec.versionPriority) 1)) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- if and $isOfOthers (not $isRead) }}true{{ end -}}
+{{- end -}}
+{{- end -}}

@@ -21,6 +21,9 @@
 {{- /* An upgrade keeps the certificate: pods see a new Secret a minute later than the aggregator sees its authority. */}}
 {{- $data := (lookup "v1" "Secret" $namespace $name).data }}
 {{- if not $data }}
+{{- if not (include "flyball.canLookUp" $) }}
+{{- fail "podMetrics.serve: without access to the cluster, each render would make a new certificate authority, and interrupt the metrics. With Argo CD or `helm template`, set podMetrics.serve.certManager.enabled, or podMetrics.serve.secretName and caBundle (docs/argo-cd.md). For a trial, use --dry-run=server" }}
+{{- end }}
 {{- $ca := genCA (printf "%s-ca" $name) 3650 }}
 {{- $own := genSignedCert $name nil (list (printf "%s.%s.svc" $name $namespace)) 3650 $ca }}
 {{- $data = dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $own.Cert) "tls.key" (b64enc $own.Key) }}
@@ -57,7 +60,11 @@ spec:
   selector: {{- include "flyball.selector" $ | nindent 4 }}
 
 {{- range $api := include "flyball.apiServices" $ | fromJsonArray }}
-{{- with (lookup "apiregistration.k8s.io/v1" "APIService" "" $api).spec }}
+{{- $present := (lookup "apiregistration.k8s.io/v1" "APIService" "" $api).spec }}
+{{- if and (eq $api "v1beta1.external.metrics.k8s.io") (not $present) ($.Capabilities.APIVersions.Has "keda.sh/v1alpha1") }}
+{{- fail "podMetrics.serve.external: this cluster has KEDA, whose HPAs need the external metrics API. Leave this value off. If you have removed KEDA, also delete its CustomResourceDefinitions" }}
+{{- end }}
+{{- with $present }}
 {{- $service := .service | default dict }}
 {{- if or (ne (toString $service.namespace) $namespace) (ne (toString $service.name) $name) }}
 {{- fail (printf "podMetrics.serve: the Service %v/%v serves %s already, and an API has only one server. To replace prometheus-adapter, set podMetrics.serve.preview first, and use `flyball switch` for this API (docs/prometheus-adapter.md). With KEDA, leave podMetrics.serve.external off" $service.namespace $service.name $api) }}
@@ -86,6 +93,19 @@ spec:
   {{- with $authority }}
   caBundle: {{ . }}
   {{- end }}
+{{- end }}
+
+{{- /* During a preview, Flyball's own controller reads the metrics APIs, too. */}}
+{{- $scales := has (include "flyball.mode" $) (list "twin" "replace") }}
+{{- if and $scales $serve.preview (not $serve.preferred) (include "flyball.hasRules" $) (include "flyball.canLookUp" $) }}
+{{- $hasAdapter := false }}
+{{- range (lookup "apiregistration.k8s.io/v1" "APIService" "" "").items }}
+{{- $isOfKeda := contains "keda" (dig "service" "name" "" .spec) }}
+{{- $hasAdapter = or $hasAdapter (and (not $isOfKeda) (regexMatch `\.(custom|external)\.metrics\.k8s\.io$` .metadata.name)) }}
+{{- end }}
+{{- if not $hasAdapter }}
+{{- fail "podMetrics.serve.preview: this cluster has no adapter, and no autoscaler reads the rules during a preview. Set this value to false" }}
+{{- end }}
 {{- end }}
 {{- if $.Values.rbac.create }}
 ---

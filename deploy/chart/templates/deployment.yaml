@@ -12,7 +12,11 @@ metadata:
   name: {{ include "flyball.fullname" . }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "flyball.labels" . | nindent 4 }}
-  {{- with .Values.deploymentAnnotations }}
+  {{- $own := deepCopy (.Values.deploymentAnnotations | default dict) }}
+  {{- if not (include "flyball.checksDependents" .) }}
+  {{- $_ := set $own "flyball.dev/unchecked" "true" }}
+  {{- end }}
+  {{- with $own }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
@@ -72,6 +76,11 @@ spec:
             {{- else }}
             - --leader-elect-resource-namespace={{ .Release.Namespace }}
             - --leader-elect-resource-name={{ include "flyball.fullname" . }}
+            {{- /* Outside kube-system, a webhook that hangs delays each renewal by ten seconds. A request gets half of the deadline. */}}
+            {{- if not (regexMatch "--leader-elect-(lease|renew|retry)" (toString .Values.extraArgs)) }}
+            - --leader-elect-lease-duration=30s
+            - --leader-elect-renew-deadline=25s
+            {{- end }}
             {{- if (.Values.idlePodsFirst).enabled }}
             - --idle-pods-first
             {{- end }}

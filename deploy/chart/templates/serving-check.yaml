@@ -67,7 +67,7 @@ and those in which HPAs read this release although another server has them, too.
 
 {{- /* With podMetrics.serve.preferred, HPAs leave the adapter at once. Until a rollout has ended, the old pods serve them. */}}
 {{- $custom := "custom.metrics.k8s.io" }}
-{{- $takesOver := and $serves (($.Values.podMetrics).serve).preferred (has $custom $others) (not (has $custom $preferred)) }}
+{{- $takesOver := and $serves (include "flyball.takesCustomMetrics" .) }}
 
 {{- $names := list }}
 {{- $unserved := list }}
@@ -94,7 +94,7 @@ and those in which HPAs read this release although another server has them, too.
 {{- end }}
 
 {{- with uniq $unserved }}
-{{- fail (printf "podMetrics.serve.preferred: these HPAs would leave their adapter, and Flyball has no metrics for them: %s. First upgrade with podMetrics.rules and without watchNamespace, and compare with `flyball doctor -A`. To go on anyway, set checkDependents=false, and set it back afterwards" (join ", " .)) }}
+{{- fail (printf "podMetrics.serve.preferred: these HPAs would leave their adapter, and Flyball has no metrics for them: %s. First upgrade with podMetrics.rules and without watchNamespace, and compare with `flyball doctor -A`" (join ", " .)) }}
 {{- end }}
 
 {{- with uniq $names }}

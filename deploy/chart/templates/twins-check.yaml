@@ -24,7 +24,7 @@ It lists twins only where the running controller scales them, so it needs no per
 {{- end }}
 
 {{- if $commands }}
-{{- $why := printf "after this upgrade, no controller would scale some twins. Keep your namespaces, and add `--set mode=twin%s` at the end. Or return the twins first:" (include "flyball.valuesToServe" .) }}
+{{- $why := printf "after this upgrade, no controller would scale some twins. Keep your namespaces, and add `--set mode=twin%s%s` at the end. Or return the twins first:" (include "flyball.valuesToKeep" .) (include "flyball.valuesToServe" .) }}
 {{- fail (prepend (uniq $commands) $why | join "\n    ") }}
 {{- end }}
 {{- end }}

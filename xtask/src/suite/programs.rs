@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::{golang, project, realplane, tools};
 
 /// The commit of the last release.
-const RELEASED: &str = "3222fa05";
+const RELEASED: &str = "f3f69493";
 /// The Go module of KEDA; `conformance/keda` has its version.
 const KEDA: &str = "github.com/kedacore/keda/v2";
 /// The Go module of KEDA's HTTP add-on, with its version.

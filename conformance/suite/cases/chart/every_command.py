@@ -14,6 +14,7 @@ from suite.manual import (
     SERVE,
     WAKE,
     WORKERS,
+    block,
     install_command,
     section,
 )
@@ -25,6 +26,7 @@ from suite.workloads.rollout import Rollout
 
 INSTALLS = Setup(prepare_release, sharing="never")
 PERIOD = "2s"
+OWN_CERTIFICATE = ("argo-cd.md", "If Argo CD installs Flyball")
 UPGRADE = "helm upgrade flyball deploy/chart --namespace flyball --wait"
 UNINSTALL = "helm uninstall flyball --namespace flyball"
 
@@ -127,6 +129,9 @@ def with_helm_template_and_kubectl(release: Release, goal: str) -> None:
     cluster = release.cluster
     files = " ".join(re.findall(r"--values \S+", install_command(goal)))
     template = f"helm template flyball deploy/chart --namespace flyball --kube-version 1.{cluster.minor()}.0 {files}"
+    if goal == SERVE:
+        cluster.shell(block(*OWN_CERTIFICATE).replace("kubectl create namespace flyball", ""))
+        template += " --set podMetrics.serve.secretName=flyball-serving --set-file podMetrics.serve.caBundle=tls.crt"
 
     cluster.shell(f"{template} --no-hooks | kubectl apply -f -")
     cluster.shell("kubectl wait deployment/flyball --namespace flyball --for=condition=Available --timeout=90s")

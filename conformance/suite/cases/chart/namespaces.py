@@ -1,4 +1,6 @@
-"""In `replace`, `watchNamespace` takes the controller away from all other namespaces. Helm names them, and another release can take them."""
+"""In `replace`, `watchNamespace` takes the controller away from all other namespaces. Helm refuses that, unless a value names them."""
+
+import re
 
 from suite.case import Setup, case
 from suite.chart import LONG_LEASE, Release, prepare_release
@@ -7,7 +9,7 @@ from suite.manual import REPLACE, install_command
 from suite.metrics import Queues
 from suite.workloads.plain import Workload
 
-WARNING = "does not scale the HPAs in these namespaces"
+REFUSAL = "no controller would scale the HPAs in these namespaces"
 
 
 @case(Setup(prepare_release), "long")
@@ -23,17 +25,23 @@ def helm_names_the_namespaces_that_a_second_release_has_to_take(release: Release
         workloads[name] = Workload(cluster, name, name)
         workloads[name].create(workloads[name].manifest())
 
-    def upgrade(**values: object) -> str:
+    def upgrade(flags: str = "", succeeds: bool = True, **values: object) -> str:
         cluster.write_own_values(replicaCount=1, extraArgs=LONG_LEASE, **values)
-        return cluster.run("bash", "-c", install_command(REPLACE))
+        return cluster.shell(f"{install_command(REPLACE)} {flags}", succeeds=succeeds)
 
     assert "Flyball scales every autoscaler." in upgrade()
 
-    assert f"{WARNING}: payroll." in upgrade(watchNamespace="shop,mail")
-    assert WARNING not in upgrade(watchNamespace="shop,mail")
+    assert f"{REFUSAL}: payroll." in upgrade(succeeds=False, watchNamespace="shop,mail", checkDependents=False)
+    upgrade("--set replace.abandonNamespaces=payroll", watchNamespace="shop,mail")
 
-    notes = upgrade(watchNamespace="shop")
-    assert f"{WARNING}: mail." in notes, notes
+    # That consent must not outlast the return of its namespace.
+    assert "Remove it from that value" in upgrade("--reuse-values", succeeds=False, watchNamespace="")
+    upgrade(watchNamespace="")
+
+    refusal = upgrade(succeeds=False, watchNamespace="shop")
+    assert f"{REFUSAL}: mail, payroll." in refusal, refusal
+    [consent] = re.findall(r"add `(.*?)`", refusal)
+    notes = upgrade(consent, watchNamespace="shop")
     assert "Flyball scales every autoscaler in shop." in notes, notes
 
     second = Release(cluster, "second")

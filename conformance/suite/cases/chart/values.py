@@ -204,7 +204,7 @@ def wrong_values_are_refused_with_their_path(cluster: Cluster) -> None:
 
 def ignored(cluster: Cluster, flag: str) -> list[str]:
     """The paths of the values that get a warning. The notes must name the same ones as the manifests."""
-    output = cluster.tool("helm", "install", "flyball", CHART, "--dry-run=client", "--set=image.repository=a", flag)
+    output = cluster.tool("helm", "install", "flyball", CHART, "--dry-run=server", "--set=image.repository=a", flag)
 
     in_manifests = re.findall("^# WARNING: (.*?) has no effect", output, re.MULTILINE)
     assert re.findall("^WARNING: (.*?) has no effect", output, re.MULTILINE) == in_manifests, flag

@@ -40,10 +40,10 @@ pub enum SwitchError {
     #[error("KEDA's HPAs read {EXTERNAL} from {0}, and Flyball can't serve their metrics")]
     Keda(String),
     /// The comparison of the values has these problems.
-    #[error("nothing was switched, because not all values agree:\n  {}\n`flyball doctor -A` says what to do; --force switches anyway", .0.join("\n  "))]
+    #[error("nothing was switched, because not all values agree:\n  {}\n`flyball doctor -A` says what to do; `flyball switch --force` switches anyway", .0.join("\n  "))]
     Different(Vec<String>),
     /// The comparison has no other problem than these metrics, which are 0.
-    #[error("nothing was switched, because a wrong rule can give 0, too:\n  {}\nrun this again under load; --force switches anyway", .0.join("\n  "))]
+    #[error("nothing was switched, because a wrong rule can give 0, too:\n  {}\nrun this again under load; `flyball switch --force` switches anyway", .0.join("\n  "))]
     Zero(Vec<String>),
     /// This Service, to which an API would go back, has no ready pod.
     #[error(
@@ -95,7 +95,32 @@ pub async fn switch_to_flyball(
     Ok(changed)
 }
 
-/// Fails if autoscalers would lose values when Flyball serves `apis`, which have the same Service.
+/// Makes the comparison of a switch for a Helm release with the Service `own`, which is `NAMESPACE/NAME`. It covers the APIs that another
+/// server still answers, and that the release is about to take: those that it `registers`, and the custom metrics if it `is_preferred`.
+pub async fn compare_before_takeover(
+    cluster: &Cluster,
+    own: &str,
+    registers: &[String],
+    is_preferred: bool,
+) -> Result<(), SwitchError> {
+    let all = ApiServices::read(cluster).await?;
+    let custom = all.preferred(CUSTOM).filter(|_| is_preferred);
+    let is_taken = |api: &&ApiService| {
+        registers.iter().any(|name| name == api.name())
+            || custom.is_some_and(|custom| custom.name() == api.name())
+    };
+
+    let of_others = all
+        .iter()
+        .filter(|api| api.is_replaceable() && api.is_available() && api.service() != own);
+    let taken: Vec<_> = of_others.filter(is_taken).collect();
+    if taken.is_empty() {
+        return Ok(());
+    }
+    check(cluster, &all, &taken, false).await
+}
+
+/// Fails if autoscalers would lose values when Flyball serves `apis`.
 async fn check(
     cluster: &Cluster,
     all: &ApiServices,

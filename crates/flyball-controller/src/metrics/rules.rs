@@ -52,6 +52,8 @@ pub struct RuleSettings {
     pub max_age: Duration,
     /// Whether the server decides if an answer may lack the data of a store.
     pub accepts_partial_answers: bool,
+    /// Whether the rules are only served, so that the controller reads what the built-in one would.
+    pub is_preview: bool,
 }
 
 impl RuleSettings {
@@ -146,6 +148,10 @@ impl Rules {
     /// Notes why other rules were not put in force. Any user of the cluster can read that.
     pub fn refuse(&self, why: String) {
         self.refusal.send_replace(Some(why));
+    }
+
+    pub(crate) fn is_preview(&self) -> bool {
+        self.current().settings.is_preview
     }
 
     /// What an operator must correct.

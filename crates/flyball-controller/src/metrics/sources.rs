@@ -463,6 +463,18 @@ impl Sources {
         by_rule::read(self, request, pods).await
     }
 
+    /// Like [`Self::by_rule`], for a read of Flyball's own controller.
+    pub(crate) async fn by_rule_unless_preview(
+        &self,
+        request: &Request<'_>,
+        pods: &Selector,
+    ) -> Result<Option<RuleValues>, RuleError> {
+        if self.rules().is_some_and(Rules::is_preview) {
+            return Ok(None);
+        }
+        self.by_rule(request, pods).await
+    }
+
     /// Why neither a source nor a rule has the metric of a request.
     pub fn why_missing(&self, request: &Request<'_>) -> String {
         by_rule::why_missing(self, request)

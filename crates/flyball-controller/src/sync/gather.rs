@@ -380,7 +380,7 @@ impl Gatherer {
         }
 
         let found = sources
-            .by_rule(&request, asked.selector)
+            .by_rule_unless_preview(&request, asked.selector)
             .await
             .transpose()?;
         let found = match found.and_then(RuleValues::at_least_one) {

@@ -1,7 +1,8 @@
-//! `flyball check-release`: the chart's hook that stops an install, an uninstall or a rollback. It is hidden, and not for users.
+//! `flyball check-release`: the chart's hook that stops an install, an upgrade, an uninstall or a rollback. It is hidden, and not for users.
 
 use std::path::PathBuf;
 
+use flyball_cluster::adapter::switch::compare_before_takeover;
 use flyball_cluster::client::ClusterError;
 use flyball_cluster::dependents::{
     KeptMetrics, on_scale_down, on_served_metrics, on_sources, replaces_built_in, switched_adapter,
@@ -53,6 +54,14 @@ pub(crate) struct Args {
     /// It goes on serving rules of prometheus-adapter
     #[arg(long)]
     keeps_rules: bool,
+
+    /// Only compare its values with those of another server that answers this APIService now
+    #[arg(long, value_name = "NAME", requires = "service")]
+    takes_api: Vec<String>,
+
+    /// With --takes-api: it also takes the custom metrics from a server with another version of that API
+    #[arg(long, requires = "takes_api")]
+    preferred: bool,
 
     /// Only check that its pods would start with these rules of prometheus-adapter. That sends no request
     #[arg(long, value_name = "FILE")]
@@ -118,6 +127,11 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     if args.job.creator(&cluster).await? == Some(JobCreator::Kubectl) {
         output::to_stderr(NOTHING_TO_DO);
         return Ok(());
+    }
+
+    if let Some(service) = args.service.as_ref().filter(|_| !args.takes_api.is_empty()) {
+        let own = format!("{}/{service}", args.namespace);
+        return Ok(compare_before_takeover(&cluster, &own, &args.takes_api, args.preferred).await?);
     }
 
     if !args.keeps_hpas && replaces_built_in(&cluster, &args.namespace, &args.release).await? {

@@ -4,7 +4,7 @@ use flyball_cluster::client::{Cluster, ClusterError};
 use flyball_cluster::helm_release::JobCreator;
 
 /// What a Job prints if kubectl has created it.
-pub(crate) const NOTHING_TO_DO: &str = "This Job is for an uninstall or a rollback, but kubectl has created it, so it does nothing. \
+pub(crate) const NOTHING_TO_DO: &str = "This Job is for a command of Helm, but kubectl has created it, so it does nothing. \
                                         Run `helm template` with --no-hooks, and delete this Job and its roles.";
 
 #[derive(Debug, clap::Args)]

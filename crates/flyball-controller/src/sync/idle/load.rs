@@ -258,7 +258,10 @@ impl LoadReader {
         }
 
         if let Some(sources) = metrics.sources().filter(|_| custom.is_some())
-            && let Some(found) = sources.by_rule(&request, &self.selector).await.transpose()
+            && let Some(found) = sources
+                .by_rule_unless_preview(&request, &self.selector)
+                .await
+                .transpose()
         {
             let found = found.and_then(RuleValues::at_least_one);
             let found = found.map_err(|why| why.to_string())?;

@@ -42,6 +42,7 @@ impl RulesFile {
             relist_interval: args.metrics_relist_interval,
             max_age: args.metrics_max_age,
             accepts_partial_answers: args.adapter_partial_responses,
+            is_preview: args.adapter_preview,
         };
 
         let text = read_text(file)?;

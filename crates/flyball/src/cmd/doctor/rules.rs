@@ -95,6 +95,7 @@ pub(super) async fn findings(args: &Args, file: &Path) -> crate::Result<Vec<Find
         relist_interval: Duration::MAX,
         max_age: args.rules.metrics_max_age,
         accepts_partial_answers: args.rules.adapter_partial_responses,
+        is_preview: false,
     };
     let check = RuleCheck::new(config, kinds, settings, clock).await;
 

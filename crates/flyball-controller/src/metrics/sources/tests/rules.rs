@@ -18,6 +18,10 @@ fn config(query: &str) -> AdapterConfig {
 
 impl Scene {
     fn with_rules(series: &[&str]) -> Self {
+        Self::with_rules_or_preview(series, false)
+    }
+
+    fn with_rules_or_preview(series: &[&str], is_preview: bool) -> Self {
         let scene = Self::start(&[]);
         scene.api.serve("GET /api", json!({"items": []}));
         scene.api.serve("GET /apis", json!({"items": []}));
@@ -28,6 +32,7 @@ impl Scene {
             relist_interval: Duration::from_mins(1),
             max_age: Duration::from_mins(10),
             accepts_partial_answers: false,
+            is_preview,
         };
         scene.sources.start_rules(config(PLAIN), settings);
         scene
@@ -303,5 +308,26 @@ async fn no_earlier_rule_answers_in_place_of_a_catch_all_that_fails() {
             answer.contains("rules[1] can't list its series"),
             "{code}: {answer}"
         );
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn during_a_preview_the_rules_are_served_but_the_controller_does_not_read_them() {
+    for is_preview in [true, false] {
+        let scene = Scene::with_rules_or_preview(&["load"], is_preview);
+        scene.result(&[(json!({"pod": "web-0"}), "3")]);
+        scene.wait(1).await;
+        let request = Request {
+            namespace: "shop",
+            subject: Subject::Pods,
+            metric: "load",
+            series: Selector::everything(),
+        };
+
+        let pods = Selector::everything();
+        let own = scene.sources.by_rule_unless_preview(&request, &pods).await;
+
+        assert_eq!(own.unwrap().is_none(), is_preview);
+        assert!(scene.load().await.starts_with("web-0=3000"));
     }
 }

@@ -17,6 +17,10 @@ pub(crate) struct AdapterRulesArgs {
     #[arg(long, requires = "adapter_config")]
     pub(crate) adapter_skip_invalid_rules: bool,
 
+    /// Only serve the rules of --adapter-config. The controller itself reads their metrics from the metrics APIs, which an adapter may still have
+    #[arg(long, requires = "adapter_config")]
+    pub(crate) adapter_preview: bool,
+
     /// For the rules of --adapter-config, let Prometheus decide whether an answer may lack the data of a store that is down
     #[arg(long, requires = "adapter_config")]
     pub(crate) adapter_partial_responses: bool,
