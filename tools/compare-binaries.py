@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Usage: compare-binaries.py BEFORE AFTER. Measures `explain -A`, `tune` and the controller of two builds in turns.
+"""Usage: compare-binaries.py BEFORE AFTER. Measures `explain -A`, `lint`, `tune` and the controller of two builds in turns.
 
 It needs kubectl, and takes about four minutes. The cluster is a `flyball plane`."""
 
@@ -10,6 +10,7 @@ import re
 import statistics
 import subprocess
 import sys
+import tempfile
 import time
 import urllib.request
 from collections.abc import Callable, Iterator
@@ -104,6 +105,10 @@ def main() -> None:
         time.sleep(40)
         compare("controller", controller, 5)
         compare("explain -A", lambda binary: command(binary, "explain", "-A"), 9)
+
+    with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
+        print(objects, file=file, flush=True)
+        compare("lint", lambda binary: command(binary, "lint", file.name), 9)
 
     compare("tune", lambda binary: command(binary, "tune", "diurnal-week"), 5)
 

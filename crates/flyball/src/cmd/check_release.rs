@@ -55,13 +55,8 @@ pub(crate) struct Args {
     #[arg(long)]
     keeps_rules: bool,
 
-    /// Only compare its values with those of another server that answers this APIService now
-    #[arg(long, value_name = "NAME", requires = "service")]
-    takes_api: Vec<String>,
-
-    /// With --takes-api: it also takes the custom metrics from a server with another version of that API
-    #[arg(long, requires = "takes_api")]
-    preferred: bool,
+    #[command(flatten)]
+    takeover: TakeoverArgs,
 
     /// Only check that its pods would start with these rules of prometheus-adapter. That sends no request
     #[arg(long, value_name = "FILE")]
@@ -72,6 +67,18 @@ pub(crate) struct Args {
 
     #[command(flatten)]
     cluster: KubeconfigArgs,
+}
+
+/// The metrics APIs that an upgrade may take from another server.
+#[derive(Debug, clap::Args)]
+struct TakeoverArgs {
+    /// Only compare its values with those of another server that answers this APIService now
+    #[arg(long = "takes-api", value_name = "NAME", requires = "service")]
+    apis: Vec<String>,
+
+    /// With --takes-api: it also takes the custom metrics from a server with another version of that API
+    #[arg(long, requires = "apis")]
+    preferred: bool,
 }
 
 /// Helm takes a stopped rollback for the current revision, so the next command would leave the running one's objects behind.
@@ -129,9 +136,19 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
         return Ok(());
     }
 
-    if let Some(service) = args.service.as_ref().filter(|_| !args.takes_api.is_empty()) {
+    if let Some(service) = args
+        .service
+        .as_ref()
+        .filter(|_| !args.takeover.apis.is_empty())
+    {
         let own = format!("{}/{service}", args.namespace);
-        return Ok(compare_before_takeover(&cluster, &own, &args.takes_api, args.preferred).await?);
+        return Ok(compare_before_takeover(
+            &cluster,
+            &own,
+            &args.takeover.apis,
+            args.takeover.preferred,
+        )
+        .await?);
     }
 
     if !args.keeps_hpas && replaces_built_in(&cluster, &args.namespace, &args.release).await? {

@@ -65,7 +65,7 @@ impl StatusAge {
             self.unsettled_until = now;
             self.last_edit = None;
         } else if hpa.metadata.resource_version != self.hpa.metadata.resource_version {
-            let before = self.last_edit.map_or(Instant::default(), |(at, _)| at);
+            let before = self.last_edit.map_or_default(|(at, _)| at);
             self.last_edit = Some((now, now.since(before)));
         }
 

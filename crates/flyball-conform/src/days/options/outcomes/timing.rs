@@ -46,10 +46,10 @@ pub(super) fn run(seeds: &[u64], out: &mut dyn Write) -> Result<Tally> {
     let compare = |seed: &u64| -> Result<Vec<_>> {
         let day = Day::of_seed(*seed);
         let in_mode = |mode: Mode| {
-            let alone = day.run(mode, Controllers::BuiltIn)?;
-            let with = day.run(mode, Controllers::BuiltInAndFlyball)?;
+            let alone = day.run(mode, Controllers::Alone)?;
+            let with = day.run(mode, Controllers::WithFlyball)?;
             let without_stall = (day.has_stall())
-                .then(|| day.run(mode, Controllers::BuiltInWithoutStall))
+                .then(|| day.run(mode, Controllers::AloneWithoutStall))
                 .transpose()?;
 
             let mut delays = Delays::of(&day, &alone, &with);

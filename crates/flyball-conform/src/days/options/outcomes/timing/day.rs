@@ -87,10 +87,10 @@ impl ScaleDownPolicy {
 /// The controllers of one run.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Controllers {
-    BuiltIn,
+    Alone,
     /// A stalled controller keeps every pod, so this one shows which pods Kubernetes would keep.
-    BuiltInWithoutStall,
-    BuiltInAndFlyball,
+    AloneWithoutStall,
+    WithFlyball,
 }
 
 #[derive(Clone, Copy)]
@@ -318,7 +318,7 @@ impl Day {
     }
 
     async fn live(&self, mode: Mode, controllers: Controllers) -> Timeline {
-        let has_flyball = controllers == Controllers::BuiltInAndFlyball;
+        let has_flyball = controllers == Controllers::WithFlyball;
         let clock = Clock::starting_at(START.0);
         let server = Server::new(self.seed, self.cluster(mode, has_flyball), clock.clone());
         let config = self.with_flags(built_in(mode.release()), self.window);
@@ -326,7 +326,7 @@ impl Day {
 
         let mut events = self.events.clone();
         events.sort_by_key(|(at, _)| *at);
-        if controllers == Controllers::BuiltInWithoutStall {
+        if controllers == Controllers::AloneWithoutStall {
             events.retain(|(_, event)| !matches!(event, Event::Stall { .. }));
         }
         let mut events = events.into_iter().peekable();
