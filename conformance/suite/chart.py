@@ -20,6 +20,7 @@ CHART = ROOT / "deploy/chart"
 LEASE_SECONDS = 30
 # On a busy machine the API server can pause for longer than the usual Lease lasts.
 LONG_LEASE = ("--leader-elect-lease-duration=5m", "--leader-elect-renew-deadline=4m")
+OWN_CERTIFICATE = "podMetrics.serve.secretName=own,podMetrics.serve.caBundle=cGVt"
 RELEASED_TAG = "released"
 """An image with this tag has the last release. Any other has the program under test."""
 MISSING_IMAGE = "missing"
@@ -33,8 +34,8 @@ def sync_period(period: str) -> str:
 
 
 def render(cluster: Cluster, *flags: str) -> str:
-    """The manifests of a release in the namespace `default`. Only with the server may the chart make a certificate."""
-    return cluster.tool("helm", "template", "flyball", CHART, "--dry-run=server", "--set=image.repository=flyball", *flags)
+    """The manifests of a release in the namespace `default`. One that serves metrics needs `OWN_CERTIFICATE`."""
+    return cluster.tool("helm", "template", "flyball", CHART, "--set=image.repository=flyball", *flags)
 
 
 class Container:

@@ -28,6 +28,11 @@ pub trait Cluster: Clone + Send + Sync + 'static {
     /// Responds to everything but watches, discovery and events.
     fn respond(&self, request: &Request) -> Reply;
 
+    /// Responds to a request for events. By default each one succeeds, and nothing is stored.
+    fn respond_about_event(&self, _request: &Request) -> Reply {
+        Reply::ok("{}")
+    }
+
     /// Opens a watch, with [`Changes::watch`](crate::Changes::watch).
     fn watch(&self, request: &Request) -> Watch;
 
@@ -114,7 +119,7 @@ impl<C: Cluster> Server<C> {
         if request.is_watch() {
             Ok(Response::new(self.watch(&request)))
         } else if request.is_for_events() {
-            response(Reply::ok("{}"))
+            response(self.cluster.respond_about_event(&request))
         } else if let Some(document) = discovery(&request) {
             response(Reply::ok(document))
         } else {

@@ -155,6 +155,17 @@ groups:
             It leaves scale-down to Flyball. Set mode=assist and assist.manageScaleDown=true, or follow its event ScaleDownNotManaged. To
             give scale-down back to the built-in controller, set behavior.scaleDown.selectPolicy to Max.
 
+      - alert: FlyballScaleDownHeld
+        expr: max by (job, hpa_namespace, hpa_name) (horizontal_pod_autoscaler_controller_scale_down_held{job="flyball"}) == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Flyball holds the scale-downs of {{ $labels.hpa_namespace }}/{{ $labels.hpa_name }}, so it can stay at its peak cost.
+          description: >-
+            Its pause, busy-above or schedule is invalid, or it is an outdated twin. `flyball explain {{ $labels.hpa_name }} -n
+            {{ $labels.hpa_namespace }}` says what to correct.
+
       # With 10%, a failing metrics API causes an alert, but a single misconfigured HPA in a large cluster does not.
       - alert: FlyballMetricsFail
         expr: flyball:metric_errors:share10m > 0.1

@@ -260,6 +260,8 @@ spec:
             - --decision-readers=loopback
             - --leader-elect-resource-namespace=flyball
             - --leader-elect-resource-name=flyball
+            - --leader-elect-lease-duration=30s
+            - --leader-elect-renew-deadline=25s
             - --assist=wake
             - --kube-api-qps=500
             - --kube-api-burst=100

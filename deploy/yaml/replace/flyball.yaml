@@ -275,6 +275,8 @@ spec:
             - --decision-readers=loopback
             - --leader-elect-resource-namespace=flyball
             - --leader-elect-resource-name=flyball
+            - --leader-elect-lease-duration=30s
+            - --leader-elect-renew-deadline=25s
             - --take-over
             - --kube-api-qps=500
             - --kube-api-burst=100

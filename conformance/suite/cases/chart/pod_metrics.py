@@ -146,7 +146,7 @@ def another_adapter_keeps_the_api(cluster: Cluster) -> None:
     other = {"group": CUSTOM, "version": "v1beta1", "groupPriorityMinimum": 100, "versionPriority": 100}
     cluster.api("POST", API_SERVICES, {"metadata": {"name": f"v1beta1.{CUSTOM}"}, "spec": other | {"service": service}})
 
-    [own] = [one for one in render(cluster, SERVING).split("\n---\n") if "kind: APIService" in one]
+    [own] = [one for one in render(cluster, SERVING, "--dry-run=server").split("\n---\n") if "kind: APIService" in one]
     cluster.tool("kubectl", "apply", "-f=-", text=own)
 
     until("both versions", lambda: len(cluster.api("GET", f"/apis/{CUSTOM}")["versions"]) == 2)

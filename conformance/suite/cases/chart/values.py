@@ -4,12 +4,13 @@ import json
 import re
 
 from suite.case import Setup, case
-from suite.chart import CHART, render
+from suite.chart import CHART, OWN_CERTIFICATE, render
 from suite.cluster import ROOT, Cluster
 from suite.timing import until
 
 RENDERING = Setup(at_once=2)
-SERVING = "podMetrics.enabled=true,podMetrics.serve.enabled=true"
+SERVING = f"podMetrics.enabled=true,podMetrics.serve.enabled=true,{OWN_CERTIFICATE}"
+METRICS = f"mode=metrics,{OWN_CERTIFICATE}"
 PROMETHEUS = "podMetrics.prometheus.main=http://main:9090"
 
 
@@ -30,13 +31,13 @@ def the_api_server_accepts_every_mode_and_option(cluster: Cluster) -> None:
         ["mode=twin"],
         ["mode=replace"],
         ["mode=twin", "watchNamespace=default"],
-        ["mode=metrics", "podMetrics.serve.preview=true", "dnsConfig.searches={a}"]
+        [METRICS, "podMetrics.serve.preview=true", "dnsConfig.searches={a}"]
         + ["hostNetwork=true", "podMetrics.serve.port=8443", "adminPort=8444"],
         ["enabled=true", "strategy.type=Recreate", "deploymentAnnotations.a=b", "readinessProbe.timeoutSeconds=5"]
         + ["hooks.podLabels.a=b", "hooks.env[0].name=A"],
         ["mode=twin", "extraContainers[0].name=a", "extraContainers[0].image=a"]
         + ["podDisruptionBudget.unhealthyPodEvictionPolicy=AlwaysAllow"],
-        ["mode=metrics", "podMetrics.rules.default=true", PROMETHEUS]
+        [METRICS, "podMetrics.rules.default=true", PROMETHEUS]
         + ["podMetrics.serve.preferred=true", "podMetrics.serve.v1beta1=true"],
         ["prometheus.serviceMonitor.enabled=true", "prometheus.serviceMonitor.interval=30s"]
         + ["prometheus.prometheusRules.enabled=true"],
@@ -101,7 +102,7 @@ def flyball_has_a_priority_class_if_autoscalers_depend_on_it(cluster: Cluster) -
         ("mode=assist,assist.manageScaleDown=true", True),
         ("mode=twin", True),
         ("mode=replace", True),
-        ("mode=metrics", True),
+        (METRICS, True),
         (SERVING, True),
     ):
         objects = render(cluster, f"--set={values}")
@@ -170,7 +171,6 @@ def values_leave_out_what_a_team_does_not_want(cluster: Cluster) -> None:
         ("mode=metrics", "verbs: [get, update]"),
         ("mode=metrics", "leases"),
         ("mode=metrics,podMetrics.serve.preview=true", "group: custom.metrics.k8s.io"),
-        ("mode=metrics,podMetrics.serve.certManager.enabled=true", "kind: Secret"),
         ("rbac.create=false", "rbac.authorization.k8s.io"),
         ("priorityClass.create=false", "riorityClass"),
         ("priorityClassName=own", "kind: PriorityClass"),
@@ -179,6 +179,9 @@ def values_leave_out_what_a_team_does_not_want(cluster: Cluster) -> None:
 
         assert unwanted in usual_objects and "kind: Deployment" in objects, values
         assert unwanted not in objects, f"{values}: {unwanted}"
+
+    assert "kind: Secret" in render(cluster, "--set=mode=metrics", "--dry-run=server")
+    assert "kind: Secret" not in render(cluster, "--set=mode=metrics,podMetrics.serve.certManager.enabled=true")
 
 
 @case(RENDERING, "long")
@@ -204,7 +207,9 @@ def wrong_values_are_refused_with_their_path(cluster: Cluster) -> None:
 
 def ignored(cluster: Cluster, flag: str) -> list[str]:
     """The paths of the values that get a warning. The notes must name the same ones as the manifests."""
-    output = cluster.tool("helm", "install", "flyball", CHART, "--dry-run=server", "--set=image.repository=a", flag)
+    # Only with the server may the chart make a certificate, and this one lacks cert-manager.
+    dry_run = "--dry-run=client" if "certManager" in flag else "--dry-run=server"
+    output = cluster.tool("helm", "install", "flyball", CHART, dry_run, "--set=image.repository=a", flag)
 
     in_manifests = re.findall("^# WARNING: (.*?) has no effect", output, re.MULTILINE)
     assert re.findall("^WARNING: (.*?) has no effect", output, re.MULTILINE) == in_manifests, flag
@@ -244,7 +249,9 @@ def the_mode_metrics_ignores_further_kinds_to_scale(cluster: Cluster) -> None:
 def no_values_file_gets_a_warning(cluster: Cluster) -> None:
     for file in sorted((ROOT / "deploy/values").iterdir()):
         # Without a cluster, Helm assumes a release of Kubernetes that can't be woken.
-        rendered = render(cluster, f"--values={file}", "--kube-version=1.37.0")
+        serves = re.search("mode: metrics|serve:", file.read_text())
+        certificate = [f"--set={OWN_CERTIFICATE}"] if serves else []
+        rendered = render(cluster, f"--values={file}", "--kube-version=1.37.0", *certificate)
         assert "WARNING" not in rendered, file.name
 
 

@@ -241,7 +241,7 @@ def in_assist_mode_pods_are_marked_while_the_window_lasts(team: Team) -> None:
 
 
 @case(TEAMS, "ci")
-def a_scale_down_waits_for_busy_pods_but_not_for_one_that_is_unready(team: Team) -> None:
+def a_scale_down_waits_for_busy_pods_even_if_they_are_not_ready(team: Team) -> None:
     team.install(MARKS)
     workers = Workers(team)
     pods = workers.set_jobs([0, 0, 0, 0, 1, 1, 1, 9])
@@ -249,6 +249,10 @@ def a_scale_down_waits_for_busy_pods_but_not_for_one_that_is_unready(team: Team)
     workers.autoscale(options(scale_down_order="least-loaded", busy_above="0"))
 
     with team.controller():
+        until("the wait", lambda: "4 pods are busy" in team.kubectl("describe", "fhpa"))
+        assert len(workers.pods()) == 8
+
+        workers.set_jobs([0, 0, 0, 0, 1, 1, 1, 0])
         assert workers.await_pods(3) == pods[4:7]
         until("the reason", lambda: "3 pods are busy" in team.kubectl("describe", "fhpa"))
 

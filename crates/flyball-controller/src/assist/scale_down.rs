@@ -159,7 +159,12 @@ impl ScaleDownManager {
 
         // A read just before a scaling policy allows the next step would put that off for another period.
         let may_step = needs_all || now.since(self.last_step) >= built_in;
+        let is_step_due = policy.behavior.as_ref().is_some_and(|behavior| {
+            let since_sync = self.memory.last_sync()..now;
+            (self.memory.changes).has_period_ended(&behavior.down, built_in, since_sync)
+        });
         let is_due = is_awaited
+            || (may_step && is_step_due)
             || (may_step && now.since(self.last_read).0 > built_in.0 - period.0 * 9 / 10)
             || schedule_adds_pods(hpa, self.memory.replicas().unwrap_or(0), now, Span(0));
         if (needs_all || needs_some) && !is_due {

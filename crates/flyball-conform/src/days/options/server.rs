@@ -192,6 +192,21 @@ impl flyball_testkit::Cluster for Connection {
         self.server.cluster().respond(request, self.is_tested())
     }
 
+    fn respond_about_event(&self, request: &Request) -> Reply {
+        if !request.path().contains("/events/flyball-changes-") {
+            return Reply::ok("{}");
+        }
+
+        let stored = &mut self.server.cluster().stored_changes;
+        if request.method != Method::GET {
+            stored.clone_from(&request.body);
+        }
+        match &*stored {
+            Value::Null => Reply::failure(404),
+            event => Reply::ok(event),
+        }
+    }
+
     fn watch(&self, request: &Request) -> Watch {
         self.server.cluster().changes.watch(request)
     }
@@ -253,15 +268,6 @@ impl Cluster {
                 Reply::ok(json!({"items": [{"value": self.load.to_string()}]}))
             }
             ["custom.metrics.k8s.io", .., name] => Reply::ok(self.pod_metrics(name)),
-            [.., "events", name] if name.starts_with("flyball-changes") => {
-                if !is_read {
-                    self.stored_changes.clone_from(body);
-                }
-                match &self.stored_changes {
-                    Value::Null => Reply::failure(404),
-                    event => Reply::ok(event),
-                }
-            }
             [.., "scale"] if is_read => Reply::ok(self.scale_object()),
             [.., "scale"] => {
                 let seen = is_tested.then(|| self.seen(request.sent.as_millis() as u64));

@@ -4,6 +4,8 @@
 //!
 //! Source: pkg/controller/podautoscaler/horizontal.go (storeScaleEvent, getReplicasChangePerPeriod), v1.37.2.
 
+use std::ops::Range;
+
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
 use flyball_core::history::{History, ScaleEvent, change_within};
 use flyball_core::message::Reason;
@@ -126,6 +128,25 @@ impl ScaleChanges {
         let since = now.minus(up.longest_period());
         let changes = self.lists.own.iter().filter(|one| one.unix_ms > since.0);
         changes.fold(0, |owed: i32, change| owed.saturating_sub(change.added))
+    }
+
+    /// Whether one of Flyball's scale-downs has left the period of a policy in this `time`, so that the next step may be due.
+    pub(crate) fn has_period_ended(
+        &self,
+        down: &Rules,
+        built_in_period: Span,
+        time: Range<Instant>,
+    ) -> bool {
+        let mut down = down.clone();
+        wait_for_whole_syncs(&mut down, built_in_period);
+
+        let mut steps = self.lists.own.iter().filter(|one| one.added < 0);
+        steps.any(|step| {
+            down.policies.iter().any(|policy| {
+                let end = Instant(step.unix_ms).plus(Span::seconds(policy.period_seconds.into()));
+                time.start < end && end <= time.end
+            })
+        })
     }
 
     /// Gives `history` the changes, and `policy` the limits of Flyball's part. Unless a scale-down `is_due`, it allows none.

@@ -23,11 +23,9 @@ use day::{Controllers, Day, Step, Timeline};
 /// Selects these days in place of a case.
 pub(super) const NAME: &str = "Timing";
 
-const MODES: [Mode; 4] = [
-    Mode::Wake,
-    Mode::Managed,
-    Mode::ManagedWake,
-    Mode::ManagedWrite,
+const MODES_BY_RELEASE: [[Mode; 2]; 2] = [
+    [Mode::Wake, Mode::ManagedWake],
+    [Mode::Managed, Mode::ManagedWrite],
 ];
 
 /// How the steps of one day differ from those without Flyball.
@@ -41,23 +39,27 @@ struct Delays {
     problems: Vec<String>,
 }
 
-/// Runs the day of each seed in each mode. A single seed also prints the logs.
+/// Runs the day of each seed in each mode. A single seed, or a day with a problem, also prints the logs.
 pub(super) fn run(seeds: &[u64], out: &mut dyn Write) -> Result<Tally> {
     let compare = |seed: &u64| -> Result<Vec<_>> {
         let day = Day::of_seed(*seed);
-        let in_mode = |mode: Mode| {
-            let alone = day.run(mode, Controllers::Alone)?;
-            let with = day.run(mode, Controllers::WithFlyball)?;
-            let without_stall = (day.has_stall())
-                .then(|| day.run(mode, Controllers::AloneWithoutStall))
-                .transpose()?;
+        let mut all = Vec::new();
 
-            let mut delays = Delays::of(&day, &alone, &with);
+        for modes in MODES_BY_RELEASE {
+            let alone = day.run(modes[0], Controllers::Alone)?;
+            let without_stall = (day.has_stall())
+                .then(|| day.run(modes[0], Controllers::AloneWithoutStall))
+                .transpose()?;
             let references = [&alone, without_stall.as_ref().unwrap_or(&alone)];
-            (delays.problems).extend(removes_too_many(&day, references, &with));
-            Ok((*seed, mode, delays, [alone.log, with.log]))
-        };
-        MODES.into_iter().map(in_mode).collect()
+
+            for mode in modes.into_iter().filter(|mode| day.is_worth_running(*mode)) {
+                let with = day.run(mode, Controllers::WithFlyball)?;
+                let mut delays = Delays::of(&day, &alone, &with);
+                (delays.problems).extend(removes_too_many(&day, references, &with));
+                all.push((*seed, mode, delays, [alone.log.clone(), with.log]));
+            }
+        }
+        Ok(all)
     };
     let days: Vec<_> = seeds.par_iter().map(compare).collect::<Result<_>>()?;
 
@@ -76,7 +78,7 @@ pub(super) fn run(seeds: &[u64], out: &mut dyn Write) -> Result<Tally> {
         for (title, log) in ["without", "with"]
             .iter()
             .zip(logs)
-            .filter(|_| seeds.len() == 1)
+            .filter(|_| seeds.len() == 1 || !delays.problems.is_empty())
         {
             writeln!(out, "  {title} Flyball:\n    {}", log.join("\n    "))?;
         }

@@ -74,13 +74,13 @@ impl ScaleDownPolicy {
         }
     }
 
-    /// The longest time from the most pods to one.
+    /// The longest time from the first step to the last, on the way from the most pods to one.
     fn longest_fall(self) -> usize {
         let steps = match self.kind {
             "Pods" => (MOST_PODS - 1).div_ceil(self.value),
             _ => MOST_PODS.ilog2() as usize,
         };
-        steps * self.seconds.next_multiple_of(15)
+        (steps - 1) * self.seconds.next_multiple_of(15)
     }
 }
 
@@ -208,7 +208,11 @@ impl Day {
         }
 
         let mut end = 30 + dice.below(15);
-        let bursts = if day.policy.seconds < 600 { 3 } else { 2 };
+        let bursts = match day.policy.seconds {
+            _ if !tests_memory => 3,
+            ..300 => 2,
+            _ => 1,
+        };
         for _ in 0..bursts {
             for _ in 0..=dice.below(2) {
                 let load = Event::Load(3 + dice.below(MOST_PODS - 2), dice.below(MOST_PODS + 1));
@@ -246,7 +250,9 @@ impl Day {
 
     /// Lets the load fall in two steps from the second `start` on. Returns the time until the last scale-down is long over.
     fn add_slow_fall(&mut self, dice: &mut Dice, start: usize) -> Range<usize> {
-        let fall = self.policy.longest_fall();
+        // The last step of an earlier fall can delay the first one.
+        let wait = self.policy.seconds * self.calms.len();
+        let fall = wait + self.policy.longest_fall() + self.period;
         let low = start + LOAD_SECONDS_MIN + dice.below(self.window + fall.min(300));
         let end = low + 2 * self.window + fall + 150;
 
@@ -296,6 +302,11 @@ impl Day {
             self.events.push((start, Event::Jobs { seconds }));
             self.events.push((start + seconds, Event::JobsEnd));
         }
+    }
+
+    /// Without managed scale-down, Flyball's memory plays no part.
+    pub(super) fn is_worth_running(&self, mode: Mode) -> bool {
+        mode.manages_scale_down() || self.policy.seconds <= self.period
     }
 
     pub(super) fn has_stall(&self) -> bool {
