@@ -48,7 +48,7 @@ def an_outdated_twin_takes_over(app: App) -> None:
         time.sleep(40)
         assert app.replicas[-1] == 12
         report = " ".join(app.cluster.run("flyball", "doctor", f"-n={app.namespace}", code=5).split())
-        assert "an HPA with a newer spec had replaced this twin" in report, report
+        assert "no scale-down: outdated twin" in report, report
 
         app.adopt()
         app.await_pods(5)

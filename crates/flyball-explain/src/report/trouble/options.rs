@@ -6,6 +6,7 @@ use flyball_api::options::names::{PAUSED, PAUSED_UNTIL, SAFER_RULES, short};
 use flyball_api::{options, time};
 use flyball_core::options::{self as core, OVERRIDDEN, Override};
 use flyball_hpa::keda::Owner;
+use flyball_hpa::outdated::is_outdated;
 use flyball_hpa::shown::ScaledBy;
 use serde::Deserialize as _;
 use serde_json::Value;
@@ -114,10 +115,15 @@ fn hold_in_force(subject: &Subject<'_>, chosen: &Chosen) -> Option<ScaleDownHold
 pub(super) fn held(subject: &Subject<'_>) -> Option<Finding> {
     let hold = hold_in_force(subject, &chosen(subject))?;
     let next = format!("To let it scale down again, {}.", hold.advice);
+    let row = if is_outdated(subject.hpa) {
+        "no scale-down: outdated twin".to_owned()
+    } else {
+        format!("no scale-down: invalid {}", short(hold.option))
+    };
 
     Some(Finding::new(
         State::Failing,
-        "scale-downs are held",
+        row,
         format!("{}.", hold.describe()),
         Next::new(Id::OptionInvalid, next),
     ))

@@ -92,6 +92,16 @@ fn a_condition_that_the_built_in_controller_has_kept_is_no_evidence() {
 }
 
 #[test]
+fn an_invalid_pause_is_a_failure_only_where_it_holds_scale_downs() {
+    for (manager, is_held) in [("flyball", true), ("kube-controller-manager", false)] {
+        let report = explain(&managed_by(manager, hpa("web", &["paused=yes"])));
+
+        assert_eq!(report["state"] == "failing", is_held, "{report:#}");
+        assert!(report.to_string().contains("is not valid for paused"));
+    }
+}
+
+#[test]
 fn no_change_is_promised_that_an_option_prevents() {
     let mut hpa = managed_by("flyball", hpa("web", &[]));
     hpa["spec"]["metrics"][0]["resource"]["target"]["averageUtilization"] = 100.into();
