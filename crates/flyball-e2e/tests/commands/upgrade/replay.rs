@@ -9,8 +9,21 @@ use serde_json::{Value, json};
 
 use super::{files, written};
 
-/// The autoscalers for which `c36b3652` decided by rules that were corrected later. `CHANGELOG.md` lists them.
-const CORRECTED: [&str; 4] = ["busy-policy", "fallback-zero", "wrong-after", "wrong-until"];
+/// The autoscalers for which a release decided by rules that were corrected later. The upgrade steps list those rules.
+fn corrected(release: &str) -> &'static [&'static str] {
+    match release {
+        "9bcad23" => &[],
+        "c36b3652" => &[
+            "busy-policy",
+            "fallback-zero",
+            "wrong",
+            "wrong-after",
+            "wrong-until",
+        ],
+        // It has `paused: "true"`, which was invalid, and paused nothing.
+        _ => &["wrong"],
+    }
+}
 
 fn name(record: &Value) -> &str {
     record["autoscaler"]["name"].as_str().unwrap()
@@ -34,7 +47,7 @@ fn the_records_of_each_release_replay_without_a_difference() {
         "3dea3657", "d2967a1c", "3222fa05",
     ] {
         let mut all = written(&files, &format!("{release}/records.jsonl"));
-        all.retain(|record| release != "c36b3652" || !CORRECTED.contains(&name(record)));
+        all.retain(|record| !corrected(release).contains(&name(record)));
         let count = all.len();
         let records = files.path().join("chosen.jsonl");
         fs::write(
@@ -58,13 +71,17 @@ fn the_records_of_each_release_replay_without_a_difference() {
 
 #[test]
 fn only_decisions_by_rules_that_were_corrected_are_reported() {
-    let (code, out) = replay(&files().path().join("c36b3652/records.jsonl"), "json");
+    let files = files();
 
-    let outcome: Value = serde_json::from_str(&out).unwrap();
-    let pairs = outcome["different"].as_array().unwrap().iter();
-    let names: BTreeSet<_> = pairs.map(|pair| name(&pair["recorded"])).collect();
-    assert_eq!(names, CORRECTED.into());
-    assert_eq!(code, Some(6));
+    for release in ["c36b3652", "3222fa05"] {
+        let (code, out) = replay(&files.path().join(release).join("records.jsonl"), "json");
+
+        let outcome: Value = serde_json::from_str(&out).unwrap();
+        let pairs = outcome["different"].as_array().unwrap().iter();
+        let names: BTreeSet<_> = pairs.map(|pair| name(&pair["recorded"])).collect();
+        assert_eq!(Vec::from_iter(names), corrected(release));
+        assert_eq!(code, Some(6));
+    }
 }
 
 #[test]
