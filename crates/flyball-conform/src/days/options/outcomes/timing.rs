@@ -4,8 +4,8 @@
 //! - Once the load has ended, no scale-down is more than two periods and Flyball's own requests later, or removes more pods.
 //!
 //! A scale-down may be later for busy pods, for the pause after an undone scale-down, for a stall of the built-in controller, and for one
-//! window after a manual scale-up or a restart of Flyball. It may also be later if its policy counts another scale-up than that of
-//! Kubernetes alone. Nothing excuses a scale-down that removes more pods.
+//! window after a manual scale-up or a restart of Flyball. It may also be later after another scale-up than that of Kubernetes alone:
+//! one that has added more pods, or that its policy counts differently. Nothing excuses a scale-down that removes more pods.
 
 mod day;
 
@@ -34,7 +34,7 @@ struct Delays {
     /// For each scale-up and each scale-down that was compared, the seconds by which it is later.
     ups: Vec<usize>,
     downs: Vec<usize>,
-    /// The scale-downs that were too late, but whose policy has counted another scale-up.
+    /// The scale-downs that were too late, after another scale-up than that of Kubernetes alone.
     after_other_scale_up: usize,
     problems: Vec<String>,
 }
@@ -122,7 +122,10 @@ impl Delays {
         let delay_max = 2 * period + 1;
 
         let mut first = None;
-        let mut counts_other_scale_up = false;
+        // An early scale-up can finish what an outage keeps Kubernetes from finishing.
+        let [peak_alone, peak_with] =
+            [alone, with].map(|run| run.last_scale_up(calm.start + period).map(|up| up.to));
+        let mut has_other_scale_up = peak_with > peak_alone;
         for step in alone.steps.iter().filter(|step| is_scale_down(step, calm)) {
             // With a scaling policy, an exempt time delays all later steps.
             let first = *first.get_or_insert(step.second);
@@ -136,17 +139,17 @@ impl Delays {
             if due > step.second {
                 due += period * alone.failed_syncs(step.second + 1..due + 2 * period);
             }
-            if due + 2 * period >= calm.end {
+            let is_overtaken = |at: &usize| (step.second..due + delay_max).contains(at);
+            if due + 2 * period >= calm.end || with.manual_rises.iter().any(is_overtaken) {
                 continue;
             }
 
-            counts_other_scale_up |=
-                misses_scale_up(day, step.second..due + delay_max, alone, with);
+            has_other_scale_up |= misses_scale_up(day, step.second..due + delay_max, alone, with);
             let delay = with.seconds_until(step.second, |replicas| replicas <= step.to);
             let delay = delay.map(|delay| delay.saturating_sub(due - step.second));
             match delay.filter(|delay| *delay <= delay_max) {
                 Some(delay) => self.downs.push(delay),
-                None if counts_other_scale_up => self.after_other_scale_up += 1,
+                None if has_other_scale_up => self.after_other_scale_up += 1,
                 None => self.problems.push(format!("{step} comes too late")),
             }
         }
