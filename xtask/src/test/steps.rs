@@ -23,7 +23,9 @@ pub(super) const ALL: &[(&str, Work)] = &[
     ("unit", |log| {
         libraries(log, &[], &[&SLOW_MODULES[..], &LONG_UNIT].concat())
     }),
-    ("commands", |log| log.run(&mut tests(&["commands"]))),
+    ("commands", |log| {
+        selected(log, &programs(&["commands"]), &[], &LONG_COMMANDS)
+    }),
     ("conform", recorded_results),
     ("doc-tests", |log| log.run(&mut selection::examples()?)),
     // The full run.
@@ -113,6 +115,15 @@ const SLOW_MODULES: [&str; 7] = [
 // The tests for which the full run has no time, by the steps that skip them. `all-cases` and `e2e-all` run them.
 
 const LONG_UNIT: [&str; 1] = ["run::tests::busy_adapter::"];
+const LONG_COMMANDS: [&str; 7] = [
+    "advice::minimum::only_its_own_flag",
+    "advice::properties::advice_keeps_its_promises",
+    "advice::queues::the_flags_that_a_backlog",
+    "annotations::each_annotation_gives_the_same_result",
+    "pastes::damage::a_damaged_paste",
+    "same_everywhere::the_annotation_and_the_field_give",
+    "wrong_types::the_engine_of_the_web_ui_never_panics",
+];
 const LONG_VIRTUAL_TIME: [&str; 3] = [
     "planted_bugs",
     "the_same_seed_gives_the_same_day",
@@ -126,7 +137,12 @@ const LONG_E2E: [&str; 6] = [
     "same_simulation::each_kind_and_each_annotation",
     "written_results::",
 ];
-const LONG_BACKTEST: [&str; 2] = [
+const LONG_BACKTEST: [&str; 7] = [
+    "same_change::explain_tune_and_backtest",
+    "services::queries_shrink_until_they_are_within",
+    "services::victoria_metrics_gives_the_answers",
+    "timeline::a_day_with_a_daily_wave",
+    "timeline::with_each_stacks_defaults",
     "timeline::no_certain_cause_contradicts",
     "timeline::a_healthy_day_with_a_rollout",
 ];
