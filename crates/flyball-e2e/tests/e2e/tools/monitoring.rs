@@ -42,7 +42,7 @@ fn every_rule_and_every_panel_has_data() {
 }
 
 /// A controller that has seen everything the metrics report: an HPA with its own sync period, a
-/// failing metric, a scale-down that nothing manages, an API server that was down.
+/// failing metric, a scale-down that nothing manages, an invalid pause, an API server that was down.
 fn busy_controller(cluster: &mut Cluster) -> Process {
     cluster.take_process().kill_9();
     let controller = cluster.controller("controller", &[GATE, "--leader-elect=false"]);
@@ -55,6 +55,7 @@ fn busy_controller(cluster: &mut Cluster) -> Process {
     cluster.process().line();
     cluster.ok("apply -f shop.yaml");
     cluster.ok("patch hpa shop -p '{\"spec\":{\"syncPeriodSeconds\":3}}'");
+    cluster.ok("annotate hpa shop autoscaling.flyball.dev/paused=maybe");
     // Its pods have no requests, so there is no utilization.
     cluster.ok("create deploy idle --image=example/idle:1");
     cluster.ok("autoscale deploy idle --max=2 --cpu=50%");
