@@ -426,7 +426,7 @@ impl<'a> Reader<'a> {
             "false" => Some((false, false)),
             _ => None,
         };
-        let valid = "all, up or down, or remove the annotation";
+        let valid = r#""false" for no pause, or all, up or down for the direction to pause"#;
         let directions = self.protecting_value(PAUSED, PAUSED, directions, valid);
         let until = self.value(
             PAUSED_UNTIL,

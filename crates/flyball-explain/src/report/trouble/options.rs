@@ -114,11 +114,13 @@ fn hold_in_force(subject: &Subject<'_>, chosen: &Chosen) -> Option<ScaleDownHold
 /// Scale-downs that wait until a user corrects an annotation, or confirms a twin.
 pub(super) fn held(subject: &Subject<'_>) -> Option<Finding> {
     let hold = hold_in_force(subject, &chosen(subject))?;
-    let next = format!("To let it scale down again, {}.", hold.advice);
+    let next = format!("To end this hold, {}.", hold.advice);
     let row = if is_outdated(subject.hpa) {
         "no scale-down: outdated twin".to_owned()
-    } else {
+    } else if hold.replicas == ScaleDownHold::ALL_REPLICAS {
         format!("no scale-down: invalid {}", short(hold.option))
+    } else {
+        format!("keeps {}: invalid {}", hold.replicas, short(hold.option))
     };
 
     Some(Finding::new(
