@@ -8,13 +8,14 @@ use crate::step::Log;
 use crate::{project, tools};
 
 /// The folders with Python files.
-const FOLDERS: [&str; 6] = [
+const FOLDERS: [&str; 7] = [
     "tools",
     "conformance/archives",
     "conformance/backtest",
     "conformance/faults",
     "conformance/node",
     "conformance/suite",
+    "conformance/writes",
 ];
 
 /// `ruff.toml` has the settings of the linter.
