@@ -522,7 +522,7 @@ impl<'a> Reader<'a> {
             BUSY_ABOVE,
             BUSY_ABOVE,
             |text| Quantity::parse(text).ok().filter(|load| load.sign() >= 0),
-            "a quantity of 0 or more in quotes, such as \"0\" or \"100m\"",
+            "a quantity in quotes that an idle pod stays at or below, such as \"100m\" for CPU or \"0\" for a count of jobs",
         );
         let timeout = self.value(
             BUSY_TIMEOUT,
