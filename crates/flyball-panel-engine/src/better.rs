@@ -147,7 +147,7 @@ fn found(
         None => pasted.background,
     };
     // So many pods would also take minutes to simulate.
-    if background.loads.unit_doubt == Some(UnitDoubt::Absurd) {
+    if background.loads.unit_doubt >= Some(UnitDoubt::Absurd) {
         return Err(ABSURD_UNIT.into());
     }
     let today = Today::new(question, &background, written)?;

@@ -34,7 +34,11 @@ impl Part {
                 let most = autoscaler.policy.replicas_max;
                 // `maxReplicas` is never lowered: other settings reduce the cost with less
                 // overload.
-                let mut values = vec![most * 3 / 2, most * 2, most * 4];
+                let mut values = vec![
+                    most.saturating_add(most / 2),
+                    most.saturating_mul(2),
+                    most.saturating_mul(4),
+                ];
                 values.extend(room.ceilings.iter().map(|ceiling| ceiling.wanted));
                 values.sort_unstable();
                 let is_reached = room.replicas_max >= most;

@@ -98,3 +98,18 @@ fn a_disruption_budget_counts_the_pods_of_all_workloads_that_it_selects() {
         );
     }
 }
+
+#[test]
+fn the_largest_maximum_is_tuned_and_a_load_past_the_limit_is_refused() {
+    let repository = Repository::new(&[(
+        "web.yaml",
+        &WEB.replace("maxReplicas: 10", "maxReplicas: 2147483647"),
+    )]);
+    assert_eq!(repository.flyball("tune web.yaml --load x3").code, 0);
+
+    let ended = repository.flyball("tune web.yaml --load 100000..x30");
+    assert!(
+        ended.code == 1 && ended.error.contains("at most 150,000"),
+        "{ended:?}"
+    );
+}

@@ -3,6 +3,7 @@
 //! It changes no load: a user may well want to see an overload.
 
 use flyball_manifest::keda::SCALED_OBJECT;
+use flyball_sim::fleet::PODS_MAX;
 use flyball_sim::number::{float, integer, signed};
 use flyball_text::words::{grouped, harmless};
 use serde_json::Value;
@@ -50,6 +51,8 @@ pub enum UnitDoubt {
     Possible,
     /// The load is absurdly high with it.
     Absurd,
+    /// With it, the workload would have more pods than a simulation can.
+    PastLimit,
 }
 
 impl LoadDoubts {
@@ -156,6 +159,17 @@ fn doubt(
     // A queue can have any length, and its length doesn't show how many pods it needs.
     if metric.is_backlog(&workload["hpa"]) {
         return None;
+    }
+
+    if peak.min(float(most)) > f64::from(PODS_MAX) {
+        return Some(Doubt {
+            text: format!(
+                "the peak of {name} needs {} pods, and a simulation has at most {}",
+                grouped(integer(peak.ceil())),
+                grouped(PODS_MAX)
+            ),
+            unit: Some(UnitDoubt::PastLimit),
+        });
     }
 
     let is_measured = curve["points"].is_array();
