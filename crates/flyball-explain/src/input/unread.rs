@@ -155,6 +155,11 @@ impl NotRead {
         (number > 0).then(|| Self::new(WhyNotRead::Unsupported, count(number as i64, SCALED_JOB)))
     }
 
+    /// Whether Flyball can't check it, although it may be read.
+    pub fn is_unsupported(&self) -> bool {
+        self.why == WhyNotRead::Unsupported
+    }
+
     /// The resources that a bundle marks as unread, apart from those that only a simulation needs.
     pub fn in_bundle(bundle: &Bundle) -> impl Iterator<Item = Self> {
         let marks = bundle.of(KIND).iter();

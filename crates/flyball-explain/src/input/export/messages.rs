@@ -15,6 +15,20 @@ const ADDRESS: &str = "[address]";
 /// In autoscaling/v1, the conditions are JSON in this annotation.
 const CONDITIONS: &str = "autoscaling.alpha.kubernetes.io/conditions";
 
+const BEFORE_HOSTS: [&str; 13] = [
+    "tcp", "udp", "to", "at", "host", "server", "addr", "address", "endpoint", "broker", "reach",
+    "resolve", "url",
+];
+/// Parts of the names of fields, API groups and labels.
+const OF_KUBERNETES: [&str; 6] = [
+    "spec.",
+    "status.",
+    "k8s.io",
+    "kubernetes.io",
+    "keda.sh",
+    "flyball.dev",
+];
+
 const SCHEME: &str = "[a-zA-Z][a-zA-Z0-9+.-]*://";
 /// How the names of credentials end.
 const CREDENTIAL: &str = "password|passwd|pwd|token|signature|credentials?|(?:api|access|account|app|application|private)[_-]?key";
@@ -46,6 +60,26 @@ static AFTER_NAME: LazyLock<Regex> = LazyLock::new(|| {
     pattern(&format!(
         r#"(?i)((?:{CREDENTIAL}|\bbearer|\bbasic)(?:: ?| )["']?)([^\s"',;:()\[\]{{}}]{{6,}})"#
     ))
+});
+
+/// In a manifest: the value of a key or a flag that names a credential, and that of a variable with such a name.
+static SETTINGS: LazyLock<[Regex; 2]> = LazyLock::new(|| {
+    let name = format!(
+        r"(?:{CREDENTIAL}|pass(?:phrase)?|secret(?:[_-]?key)?|auth(?:orization)?|[_-]key|dsn|connection(?:string)?)"
+    );
+    let value = r#"("(?:[^"\\]|\\.)*"?|'(?:[^']|'')*'?|[^\s"'\[{,}][^,}\r\n]*)"#;
+    [
+        format!(r#"(?i)({name}\\?["']?:\s*){value}"#),
+        format!(r#"(?i)({name}\\?["']?,\s*\\?["']?value\\?["']?:\s*){value}"#),
+    ]
+    .map(|text| pattern(&text))
+});
+
+/// The name of a host with a path, but without a scheme.
+static BARE_URL: LazyLock<Regex> = LazyLock::new(|| {
+    pattern(
+        r#"([a-z0-9][a-z0-9-]*(?:\.[a-z0-9-]+)*\.[a-z]{2,}(?::\d{2,5})?)(/[^\s"'`\\]*[^\s"'`\\:,.;)]|/)"#,
+    )
 });
 
 static URL: LazyLock<Regex> = LazyLock::new(|| {
@@ -94,6 +128,15 @@ pub fn without_credentials(message: &str) -> String {
         .into_owned()
 }
 
+/// A line of a manifest as diffs and excerpts show it. There, a value is a credential even if it looks like a word.
+pub fn line_without_credentials(line: &str) -> String {
+    let hide = |found: &Captures<'_>| format!("{}{HIDDEN}", &found[1]);
+    let line = SETTINGS.iter().fold(line.to_owned(), |text, one| {
+        one.replace_all(&text, hide).into_owned()
+    });
+    without_credentials(&line)
+}
+
 /// Whether it looks like `expired`, `NoCredentialProviders` or a path, and not like a random text.
 fn is_word(text: &str) -> bool {
     let is_letter = |letter: char| letter.is_alphabetic() || "-_.".contains(letter);
@@ -105,10 +148,19 @@ fn is_word(text: &str) -> bool {
 
 fn without_addresses(message: &str) -> String {
     let message = URL.replace_all(message, |url: &Captures<'_>| {
-        let path = url[3].split(['?', '#']).next().unwrap_or_default();
-        let is_of_api = path.starts_with("/apis/") || path.starts_with("/api/v1/");
-        let path = if is_of_api { path } else { "" };
-        format!("{}{}{path}", &url[1], without_host(&url[2]))
+        format!(
+            "{}{}{}",
+            &url[1],
+            without_host(&url[2]),
+            path_of_api(&url[3])
+        )
+    });
+    let message = BARE_URL.replace_all(&message, |url: &Captures<'_>| {
+        if is_bare_url(&message[..url.get_match().start()], &url[1], &url[2]) {
+            without_host(&url[1]) + path_of_api(&url[2])
+        } else {
+            url[0].to_owned()
+        }
     });
 
     let names = format!("is valid for {ADDRESS}, not {ADDRESS}");
@@ -132,6 +184,37 @@ fn without_addresses(message: &str) -> String {
         }
     }
     result + &message[end..]
+}
+
+/// Empty for a path that is not one of the APIs of Kubernetes or Prometheus.
+fn path_of_api(path: &str) -> &str {
+    let path = path.split(['?', '#']).next().unwrap_or_default();
+    let is_of_api = path.starts_with("/apis/") || path.starts_with("/api/v1/");
+    if is_of_api { path } else { "" }
+}
+
+/// An API version, the key of a label, and a resource such as `deployments.apps/web` have a single step after the slash. So such a word is
+/// only an address if its place in the sentence shows that.
+fn is_bare_url(before: &str, host: &str, path: &str) -> bool {
+    let is_inside_word = before.ends_with(|it: char| it.is_alphanumeric() || "/._-|".contains(it));
+    let is_of_kubernetes =
+        OF_KUBERNETES.iter().any(|part| host.contains(part)) || host.ends_with(".apps");
+    let has_steps = path[1..].contains(['/', '?']) && !path.contains('|');
+
+    let previous = word_before(before);
+    let is_announced = BEFORE_HOSTS
+        .iter()
+        .chain(&["get", "post", "querying", "calling", "fetching"])
+        .any(|it| *it == previous);
+
+    !is_inside_word && !is_of_kubernetes && (has_steps || host.contains(':') || is_announced)
+}
+
+/// In lower case.
+fn word_before(before: &str) -> String {
+    let before_quotes = before.trim_end_matches([' ', '"', '\'', '(', ':']);
+    let mut earlier = before_quotes.rsplit(|letter: char| !letter.is_alphabetic());
+    earlier.next().unwrap_or_default().to_lowercase()
 }
 
 fn ip(host: &str) -> Option<IpAddr> {
@@ -160,11 +243,6 @@ fn is_host(before: &str, word: &str, after: &str) -> bool {
         ".amazonaws.com",
         ".windows.net",
     ];
-    const BEFORE_HOSTS: [&str; 12] = [
-        "tcp", "udp", "to", "at", "host", "server", "addr", "address", "endpoint", "broker",
-        "reach", "resolve",
-    ];
-    const OF_KUBERNETES: [&str; 5] = ["spec.", "status.", "k8s.io", "keda.sh", "flyball.dev"];
 
     let (name, port) = split_port(word);
     if name.starts_with(|letter: char| letter.is_ascii_digit()) && !name.contains('.') {
@@ -179,9 +257,7 @@ fn is_host(before: &str, word: &str, after: &str) -> bool {
         && !OF_KUBERNETES.iter().any(|part| name.contains(part))
         && !after.starts_with(['/', '|']);
 
-    let before_quotes = before.trim_end_matches([' ', '"', '\'', '(', ':']);
-    let mut earlier = before_quotes.rsplit(|letter: char| !letter.is_alphabetic());
-    let previous = earlier.next().unwrap_or_default().to_lowercase();
+    let previous = word_before(before);
     let setting = before.rsplit([' ', ';', '`', '"']).next();
     let setting = setting.unwrap_or_default().to_lowercase();
 

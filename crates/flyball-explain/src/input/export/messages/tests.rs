@@ -62,6 +62,10 @@ fn an_error_keeps_all_but_its_credentials_and_addresses() {
             "header Bearer [hidden], Basic [hidden], password: [hidden], [hidden], [hidden]",
         ),
         (
+            "request to metrics.example.com/v1/query failed; Get \"mq.example.com/queues\", then prom.example.com:9090/api/v1/query?query=a",
+            "request to [address] failed; Get \"[address]\", then [address]:9090/api/v1/query",
+        ),
+        (
             "x509: certificate is valid for a.bank.example, b, not mq",
             "x509: certificate is valid for [address], not [address]",
         ),
@@ -82,6 +86,7 @@ fn an_error_keeps_all_but_its_credentials_and_addresses() {
 #[test]
 fn what_only_looks_like_a_credential_or_an_address_stays() {
     for message in [
+        "no nvidia.com/gpu for deployments.apps/web in version \"example.com/v1\" with app.kubernetes.io/name",
         "dial tcp 127.0.0.1:6379, [::1]:6379 and http://localhost:80/apis/a/v1: connection refused",
         "the server could not find the requested resource (get pods.metrics.k8s.io)",
         r#"deployments/scale.apps "web" not found; no matches for kind "Rollout" in group "argoproj.io""#,
@@ -120,4 +125,29 @@ fn each_message_of_an_object_is_cleaned() {
     clean_object(&mut object);
 
     assert_eq!(object.to_string().matches("http://[address]").count(), 4);
+}
+
+#[test]
+fn a_line_of_a_manifest_keeps_all_but_its_credentials() {
+    for (line, expected) in [
+        ("  password: correct horse\n", "  password: [hidden]\n"),
+        (
+            "{host: 'amqp://me:otter@mq/', value: '5'}",
+            "{host: 'amqp://[hidden]@mq/', value: '5'}",
+        ),
+        (
+            r#"{"apiKey":"a\"b","maxReplicas":3}"#,
+            r#"{"apiKey":[hidden],"maxReplicas":3}"#,
+        ),
+        (
+            "env: [{name: DB_PASSWORD, value: otter}], max: 3",
+            "env: [{name: DB_PASSWORD, value: [hidden]}], max: 3",
+        ),
+        (
+            "{passwordFromEnv: DB, secretKeyRef: {key: a}}",
+            "{passwordFromEnv: DB, secretKeyRef: {key: a}}",
+        ),
+    ] {
+        assert_eq!(line_without_credentials(line), expected);
+    }
 }
