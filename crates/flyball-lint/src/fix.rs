@@ -109,11 +109,6 @@ fn complete(object: &mut Value, old: &str) {
     }
 }
 
-/// What a change of a file looks like, as `diff -U0` prints it. The lines around it could have passwords.
-pub fn difference(file: &str, before: &str, after: &str) -> String {
-    crate::diff::unified_diff(file, before, after, 0)
-}
-
 /// Writes or removes a field such as `spec.metrics[0].type`. Nothing happens if its parent doesn't exist.
 pub(crate) fn set(object: &mut Value, field: &str, new: Option<&Value>) {
     let steps: Vec<&str> = field

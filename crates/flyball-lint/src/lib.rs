@@ -26,6 +26,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 
+use flyball_explain::input::export::messages::line_without_credentials;
 use flyball_explain::input::unread::NotRead;
 use flyball_manifest::Fault;
 use flyball_manifest::objects::{Contents, NO_KIND, NO_KIND_HELP, Object};
@@ -172,6 +173,9 @@ pub fn lint_deployed(
     for (file, resource) in std::mem::take(&mut report.needed) {
         rules::folder_not_checked::add_unread(&mut report, config, &file, &resource);
     }
+    for file in unchecked::files_with_scaled_jobs(&repositories) {
+        rules::folder_not_checked::add_scaled_job(&mut report, config, file);
+    }
     report
 }
 
@@ -259,7 +263,8 @@ fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, read: Read<'_>) {
                 .checked_sub(1)
                 .and_then(|index| lines.get(index));
             let chars = line.into_iter().flat_map(|line| line.chars());
-            finding.source = chars.take(SOURCE_MAX).collect();
+            let line: String = chars.take(SOURCE_MAX).collect();
+            finding.source = line_without_credentials(&line);
         }
     });
 }

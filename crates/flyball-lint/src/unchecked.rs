@@ -78,3 +78,11 @@ pub(crate) fn scaled_jobs(repositories: &[(&str, Repository)]) -> Option<NotRead
 
     NotRead::scaled_jobs(names.len())
 }
+
+pub(crate) fn files_with_scaled_jobs<'r>(
+    repositories: &'r [(&str, Repository)],
+) -> BTreeSet<&'r str> {
+    let items = repositories.iter().flat_map(|(_, one)| &one.items);
+    let jobs = items.filter(|item| item.kind == SCALED_JOB);
+    jobs.map(|job| &*job.file).collect()
+}

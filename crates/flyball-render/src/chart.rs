@@ -6,14 +6,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fs, io};
 
+use flyball_api::json::items;
 use flyball_manifest::objects::{Contents, Object, origin};
 use flyball_manifest::resolve::read::mentions_autoscaler;
 use serde_json::Value;
 
 use crate::dependencies;
-use crate::gitops::list;
 use crate::installation::Installation;
-use crate::options::{NAMESPACE, RELEASE};
 use crate::private_folder::PrivateFolder;
 use crate::tool::Tool;
 use crate::tree::{self, CHART, Tree};
@@ -89,6 +88,11 @@ pub(crate) fn owns(folder: &Path, file: &Path) -> bool {
             .any(|name| file.starts_with(folder.join(name)))
 }
 
+/// Whether it has the default values of a chart.
+pub(crate) fn is_defaults(file: &Path) -> bool {
+    file.ends_with("values.yaml") && file.with_file_name(CHART).exists()
+}
+
 fn is_values(file: &Path) -> bool {
     file.file_name()
         .is_some_and(|name| name.to_string_lossy().contains("values"))
@@ -137,6 +141,15 @@ impl Chart<'_> {
     pub(crate) fn has_dependencies(&self) -> bool {
         self.folder.join("charts").is_dir()
             || !self.description(self.folder)["dependencies"][0].is_null()
+    }
+
+    /// Whether templates of it are packed, have to be downloaded, or are outside the repository.
+    pub(crate) fn has_unseen(&self) -> bool {
+        let charts = self.with_subcharts();
+        let listed = charts
+            .iter()
+            .map(|(folder, _)| items(&self.description(folder)["dependencies"]).count());
+        listed.sum::<usize>() >= charts.len() || files(self.folder, self.tree).is_err()
     }
 
     /// The first template that can have an autoscaler.
@@ -193,15 +206,13 @@ impl Chart<'_> {
 
     /// Its default values, with those of the user.
     pub(crate) fn values(&self) -> Values {
-        let mut values = Values::default();
-        let defaults = self.tree.inside(&self.folder.join("values.yaml"));
-        for file in defaults.iter().chain(&self.options.values) {
-            values.add_file(file, self.options);
-        }
+        Installation::of_flags(self.options).values(self.defaults(), self.options)
+    }
 
-        let settings = self.options.set.iter().flat_map(|flag| flag.split(','));
-        for (path, value) in settings.filter_map(|one| one.split_once('=')) {
-            values.set(path, value);
+    pub(crate) fn defaults(&self) -> Values {
+        let mut values = Values::default();
+        if let Ok(file) = self.tree.inside(&self.folder.join("values.yaml")) {
+            values.add_file(&file, self.options);
         }
         values
     }
@@ -213,7 +224,9 @@ impl Chart<'_> {
             let is_part = FOLDERS
                 .iter()
                 .any(|name| file.starts_with(self.folder.join(name)));
-            is_values(file) && is_yaml && !is_part && *file != self.folder.join("values.yaml")
+            let path = file.strip_prefix(self.folder).unwrap_or(file);
+            let has_values = path.to_string_lossy().contains("values");
+            has_values && is_yaml && !is_part && *file != self.folder.join("values.yaml")
         })
     }
 
@@ -245,7 +258,7 @@ impl Chart<'_> {
 
             for inner in inner.filter_map(|it| self.tree.inside(&it).ok()) {
                 let name = self.description(&inner)["name"].clone();
-                let listed = list(&description["dependencies"]).filter(|one| one["name"] == name);
+                let listed = items(&description["dependencies"]).filter(|one| one["name"] == name);
                 let mut names: Vec<_> = listed.map(|it| it.get("alias").unwrap_or(&name)).collect();
                 if names.is_empty() {
                     names.push(&name);
@@ -259,16 +272,13 @@ impl Chart<'_> {
     }
 
     /// The objects that would be deployed.
-    pub(crate) fn objects(
-        &self,
-        release: Option<&Installation>,
-    ) -> Result<Vec<Object>, NotRendered> {
+    pub(crate) fn objects(&self, installation: &Installation) -> Result<Vec<Object>, NotRendered> {
         files(self.folder, self.tree)?;
         let helm = Tool::find(&["helm"], self.options)?;
 
         let failed = |error: io::Error| helm.failure(error.to_string());
         let scratch = PrivateFolder::new().map_err(failed)?;
-        let mut arguments = self.arguments(release, &scratch).map_err(failed)?;
+        let mut arguments = self.arguments(installation, &scratch).map_err(failed)?;
         arguments.push(dependencies::complete(self, &scratch)?.into());
         let output = format!("\n{}", helm.run(&arguments)?);
 
@@ -304,18 +314,10 @@ impl Chart<'_> {
     /// All but the last one, which is the chart's folder.
     fn arguments(
         &self,
-        release: Option<&Installation>,
+        installation: &Installation,
         scratch: &PrivateFolder,
     ) -> io::Result<Vec<OsString>> {
         let options = self.options;
-        // The user's flags come before what an Application says.
-        let name = release
-            .filter(|_| options.release == RELEASE)
-            .map_or(&options.release, |release| &release.name);
-        let namespace = release
-            .filter(|_| options.namespace == NAMESPACE)
-            .and_then(|release| release.namespace.as_ref());
-
         let apis = APIS.iter().flat_map(|(version, kinds)| {
             let kinds = kinds.iter().map(move |kind| format!("{version}/{kind}"));
             kinds.chain([(*version).to_owned()])
@@ -327,21 +329,12 @@ impl Chart<'_> {
             "--skip-schema-validation".to_owned(),
             // Only `helm test` creates these pods.
             "--skip-tests".to_owned(),
-            format!("--namespace={}", namespace.unwrap_or(&options.namespace)),
+            format!("--namespace={}", installation.namespace),
             format!("--kube-version={}", options.kube_version),
         ];
         all.extend(apis.map(|api| format!("--api-versions={api}")));
-        all.extend(
-            options
-                .values
-                .iter()
-                .map(|file| format!("--values={}", file.display())),
-        );
-        all.extend(options.set.iter().map(|value| format!("--set={value}")));
-        if let Some(release) = release {
-            all.extend(release.flags(scratch, options)?);
-        }
-        all.extend(["--".to_owned(), name.clone()]);
+        all.extend(installation.flags(scratch, options)?);
+        all.extend(["--".to_owned(), installation.name.clone()]);
 
         Ok(all.into_iter().map(OsString::from).collect())
     }

@@ -1,14 +1,12 @@
 //! The objects of one overlay or chart, as far as they are known, and the notes about what is not.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use flyball_manifest::keda::SCALED_OBJECT;
 use flyball_manifest::objects::Object;
 
 use crate::chart::{Chart, Template};
-use crate::gitops::GitOps;
-use crate::installation::Installation;
 use crate::options::RELEASE;
 use crate::overlay::Overlay;
 use crate::unchecked::Cause;
@@ -36,44 +34,15 @@ pub struct Cluster {
     pub notes: Vec<String>,
     /// Why it was not rendered as it is deployed.
     pub(crate) unchecked: Option<Cause>,
-    /// The note of a chart whose values turn its autoscaler off.
-    turned_off: Option<String>,
-    /// The Argo CD Application with whose values the chart was rendered.
-    application: Option<String>,
-    /// The namespace into which that Application installs it.
-    destination: Option<String>,
+    /// The Application, Kustomization or HelmRelease with whose values or patches it was rendered, with its place.
+    owner: Option<String>,
 }
 
-/// The folder, with the Application whose values it has.
+/// The folder, with the owner whose values or patches it has.
 pub fn title(cluster: &Cluster) -> String {
-    match &cluster.application {
-        Some(application) => format!("{} ({application})", cluster.name),
+    match &cluster.owner {
+        Some(owner) => format!("{} ({owner})", cluster.name),
         None => cluster.name.clone(),
-    }
-}
-
-/// Of the charts that Applications install, keeps those with an autoscaler that `is_wanted`, if there are any. Their objects get the
-/// Application's namespace, as they do in the cluster.
-pub fn choose_application(clusters: &mut Vec<Cluster>, is_wanted: impl Fn(&Object) -> bool) {
-    for cluster in clusters.iter_mut() {
-        let Some(namespace) = &cluster.destination else {
-            continue;
-        };
-
-        let objects = cluster.groups.iter_mut().flatten();
-        for metadata in objects.filter_map(|one| one.value.get_mut("metadata")?.as_object_mut()) {
-            metadata
-                .entry("namespace")
-                .or_insert_with(|| namespace.as_str().into());
-        }
-    }
-
-    let has_wanted = |cluster: &Cluster| {
-        let mut objects = cluster.groups.iter().flatten();
-        cluster.application.is_some() && objects.any(|one| is_autoscaler(one) && is_wanted(one))
-    };
-    if clusters.iter().any(has_wanted) {
-        clusters.retain(|cluster| cluster.application.is_none() || has_wanted(cluster));
     }
 }
 
@@ -89,13 +58,17 @@ impl Cluster {
         self.groups.iter().flatten().any(is_autoscaler)
     }
 
-    fn whole(name: String, objects: Vec<Object>) -> Self {
+    /// A chart with an autoscaler, which `who` installs with values that are not known.
+    pub(crate) fn not_checked(name: String, who: &str, why: &str) -> Self {
+        let note = format!(
+            "{name} was not checked as {who} installs it, because {why}. Name its folder, and give the values with --values"
+        );
         let mut cluster = Self {
             name,
-            is_whole: true,
+            lacks_objects: true,
             ..Self::default()
         };
-        cluster.add(objects);
+        cluster.set_unchecked(note, true);
         cluster
     }
 
@@ -117,8 +90,34 @@ impl Cluster {
         };
     }
 
-    pub(crate) fn of_overlay(name: String, overlay: &Overlay<'_>, options: &Options) -> Self {
-        let mut cluster = Self::rendered_or_written(name, overlay, options);
+    /// `render` returns the objects of the overlay.
+    pub(crate) fn of_overlay(
+        name: String,
+        owner: Option<String>,
+        overlay: &Overlay<'_>,
+        render: &dyn Fn() -> Result<Vec<Object>, NotRendered>,
+        options: &Options,
+    ) -> Self {
+        let mut cluster = Self {
+            name,
+            owner,
+            ..Self::default()
+        };
+        match (!overlay.is_component()).then(render) {
+            Some(Ok(objects)) => {
+                cluster.is_whole = true;
+                cluster.add(objects);
+            }
+            Some(Err(why)) => cluster = cluster.with_written(&why.to_string(), overlay, options),
+            None => {
+                cluster = cluster.with_written(
+                    "it is a Component that no kustomization here uses",
+                    overlay,
+                    options,
+                )
+            }
+        }
+
         for file in overlay.absent() {
             let note = format!("{file} does not exist, so what it would contain was not checked");
             cluster.notes.push(note);
@@ -127,17 +126,9 @@ impl Cluster {
         cluster
     }
 
-    fn rendered_or_written(name: String, overlay: &Overlay<'_>, options: &Options) -> Self {
-        let why = match (!overlay.is_component()).then(|| overlay.objects(options)) {
-            Some(Ok(objects)) => return Self::whole(name, objects),
-            Some(Err(why)) => why.to_string(),
-            None => "it is a Component that no kustomization here uses".to_owned(),
-        };
-
-        let mut cluster = Self {
-            name,
-            ..Self::default()
-        };
+    /// Takes the objects of an overlay that was not rendered from its files.
+    fn with_written(self, why: &str, overlay: &Overlay<'_>, options: &Options) -> Self {
+        let mut cluster = self;
 
         let written = overlay.written(options);
         let all = || written.iter().flatten().map(|(_, contents)| contents);
@@ -178,7 +169,7 @@ impl Cluster {
         };
         let note = format!(
             "{} was not rendered: {why}. Its files are read as they are{rest}",
-            cluster.name
+            title(&cluster)
         );
         let has_autoscaler = !overlay.is_component() && overlay.has_autoscaler(options);
         cluster.lacks_objects |=
@@ -215,17 +206,18 @@ impl Cluster {
         }
     }
 
-    /// `template` is the one that can have an autoscaler.
     pub(crate) fn of_chart(
         name: String,
+        owner: Option<String>,
         chart: &Chart<'_>,
-        template: Option<&Template>,
-        release: Option<&Installation>,
+        rendered: Result<Vec<Object>, NotRendered>,
     ) -> Self {
+        let template = chart.autoscaler_template();
+        let template = template.as_ref();
+        let has_owner = owner.is_some();
         let mut cluster = Self {
             name,
-            application: release.map(|release| release.application.clone()),
-            destination: release.and_then(|release| release.namespace.clone()),
+            owner,
             ..Self::default()
         };
 
@@ -241,7 +233,7 @@ impl Cluster {
             )
         };
 
-        let why = match chart.objects(release) {
+        let why = match rendered {
             // Such a chart is only ever deployed with values.
             Ok(objects) if !chart.options.has_values() && objects.iter().any(is_nameless) => {
                 cluster.lacks_objects = true;
@@ -251,7 +243,7 @@ impl Cluster {
                 cluster.is_whole = true;
                 cluster.add(objects);
                 if !cluster.has_autoscaler() {
-                    let has_values = release.is_some() || chart.options.has_values();
+                    let has_values = has_owner || chart.options.has_values();
                     if let Some(template) = template {
                         cluster.note_turned_off(chart, template, &advice(), has_values);
                     }
@@ -282,10 +274,7 @@ impl Cluster {
         cluster.lacks_objects |= template.is_some();
 
         // The values of an Application are not among those of the chart.
-        let is_off = release.is_none() && chart.has_autoscalers_off();
-        if template.is_some() && is_off {
-            cluster.turned_off = Some(note.clone());
-        }
+        let is_off = !has_owner && chart.has_autoscalers_off();
 
         let fails_check = cluster.lacks_objects && !is_off
             || chart.folder == chart.tree.folder
@@ -307,8 +296,8 @@ impl Cluster {
             Some(key) => format!("; it depends on the value {key}"),
             None => String::new(),
         };
-        let values = match &self.application {
-            Some(application) => format!(" for the {application}"),
+        let values = match &self.owner {
+            Some(owner) => format!(" for the {owner}"),
             None => String::new(),
         };
 
@@ -316,7 +305,6 @@ impl Cluster {
             "{} rendered no autoscaler{values}, so it was not checked{switch}. {advice}",
             template.name
         );
-        self.turned_off = Some(note.clone());
         if has_values {
             self.notes.push(note);
         } else if chart.has_autoscalers_off() {
@@ -357,37 +345,6 @@ impl Cluster {
             );
             self.notes.push(note);
             self.is_whole = false;
-        }
-    }
-
-    /// Leaves out what Flux, Argo CD or Helmfile may change.
-    pub(crate) fn respect(&mut self, folder: &Path, gitops: &GitOps) {
-        self.is_whole &= !gitops.is_used;
-        if self.application.is_some() || !gitops.changes_folder(folder) {
-            return;
-        }
-        if !self.has_autoscaler() {
-            // The values that are not applied here may turn the autoscaler on.
-            if let Some(note) = self.turned_off.take() {
-                self.set_unchecked(note, true);
-            }
-            return;
-        }
-
-        let mut who = "";
-        let left_out = self.leave_out(|object| {
-            gitops
-                .changer(folder, object)
-                .map(|one| who = one)
-                .is_some()
-        });
-        if !left_out.is_empty() {
-            let name = &self.name;
-            let left_out = listed(&left_out);
-            let note = format!(
-                "{name}: not checked, because {who} may change them: {left_out}. Name the folder to check it without these changes"
-            );
-            self.set_unchecked(note, true);
         }
     }
 

@@ -3,9 +3,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use flyball_api::json::items;
+
 use crate::NotRendered;
 use crate::chart::Chart;
-use crate::gitops::list;
 use crate::private_folder::PrivateFolder;
 
 /// **Bound:** the files and folders of a copy. Links and dependencies can repeat a folder many times.
@@ -26,7 +27,7 @@ pub(crate) fn local(chart: &Chart<'_>, folder: &Path) -> Result<Vec<PathBuf>, No
     let description = chart.description(folder);
 
     let mut found = Vec::new();
-    for dependency in list(&description["dependencies"]) {
+    for dependency in items(&description["dependencies"]) {
         let name = dependency["name"].as_str().unwrap_or_default();
         let is_it =
             |path: PathBuf| is_archive_of(name, &path) || chart.description(&path)["name"] == name;
@@ -104,7 +105,7 @@ impl Copier<'_> {
 
         if metadata.is_file() {
             let bytes = match self.chart.options.replaced(source) {
-                Some(text) => Ok(text.clone().into_bytes()),
+                Some(text) => Ok(text.into()),
                 None => fs::read(source),
             };
             let written = bytes.and_then(|bytes| self.scratch.write(target, bytes));

@@ -62,6 +62,8 @@ pub(crate) struct Kustomization {
     pub patched: Vec<Patched>,
     /// The first reason why kustomize must not get it.
     pub refusal: Option<NotRendered>,
+    /// Whether that reason is its syntax, so that none of its references is known.
+    pub is_unparsed: bool,
     /// The names of files with objects or values that don't exist, and that the copy is without.
     pub absent: Vec<String>,
     /// Whether it copies values from one object to another.
@@ -156,6 +158,7 @@ impl Reader<'_> {
         {
             return None;
         }
+        self.found.is_unparsed |= !contents.problems.is_empty() || !first.is_object();
         if let Some(problem) = contents.problems.first() {
             self.unknown(format!("{name}:{} {}", problem.line, problem.message));
         } else if !first.is_object() {
@@ -264,7 +267,7 @@ impl Reader<'_> {
             }
             None => self
                 .path(patch, Role::Patch)
-                .map(|real| self.options.text(&real)),
+                .map(|real| self.options.text(&real).to_string()),
         };
         self.merged(text.as_deref());
     }
@@ -280,7 +283,7 @@ impl Reader<'_> {
                 "path" => {
                     text = self
                         .path(value, Role::Patch)
-                        .map(|real| self.options.text(&real));
+                        .map(|real| self.options.text(&real).to_string());
                 }
                 "patch" | "patches" => text = value.as_str().map(str::to_owned),
                 "target" => target = Some(Patched::of_selector(value)),

@@ -2,11 +2,12 @@
 //! `helm template`; this crate imitates neither.
 //!
 //! The repository may be a stranger's. Unless the user asks for it, nothing is downloaded and nothing outside the repository
-//! is read. `survey` sorts the files, `kustomization` and `chart` check what the tools would read, `tool` runs them with
-//! limits, `cluster` says what is known in the end, and `unchecked` what is not. `repository` follows Argo CD and Flux, finds the place
-//! for a change, and proves it. Nothing is printed, and no file of the user is written.
+//! is read. `repository` lists the releases, as Argo CD and Flux deploy them, and finds and proves the place for a change. `survey` sorts the
+//! files, `kustomization` and `chart` check what the tools would read, `tool` runs them with limits, `cluster` says what is known in the end,
+//! and `unchecked` what is not. Nothing is printed, and no file of the user is written.
 
 mod application;
+mod application_set;
 mod argo;
 mod chart;
 pub mod cluster;
@@ -15,9 +16,11 @@ mod error;
 mod gitops;
 mod installation;
 mod kustomization;
+mod memo;
 mod options;
 mod overlay;
 mod patched;
+mod patterns;
 pub mod private_folder;
 mod programs;
 pub mod repository;
@@ -31,10 +34,12 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::slice;
 
+use flyball_manifest::objects::Contents;
+
 use cluster::Cluster;
 use error::NotRendered;
 pub use options::Options;
-use survey::Survey;
+use repository::Repository;
 pub use tree::files;
 use tree::{CHART, KUSTOMIZATIONS, Tree};
 use unchecked::{Cause, Unchecked, Warning};
@@ -55,6 +60,8 @@ pub struct Reading {
     /// The first folder that the user has named.
     first_folder: Option<String>,
     has_chart: bool,
+    /// Whether it has an overlay or a chart, or the user has excluded files.
+    has_release: bool,
     applications: argo::Applications,
 }
 
@@ -62,9 +69,20 @@ impl Reading {
     /// Reads files and folders. A `kustomization.yaml` or `Chart.yaml` stands for its folder. Files in folders are left out if
     /// `is_excluded` is true for their names, unless a kustomization uses them.
     pub fn new(paths: &[PathBuf], options: &Options, is_excluded: &dyn Fn(&str) -> bool) -> Self {
+        Self::about(None, paths, options, is_excluded)
+    }
+
+    /// The same, but with a `[namespace, name]`, only those overlays and charts are rendered that are likely to have such an object.
+    pub fn about(
+        name: Option<[&str; 2]>,
+        paths: &[PathBuf],
+        options: &Options,
+        is_excluded: &dyn Fn(&str) -> bool,
+    ) -> Self {
         let mut reading = Self::default();
         for path in paths {
-            let Some(tree) = tree_of(path, options) else {
+            let repository = Repository::unlisted(slice::from_ref(path), options);
+            let Some((tree, repository)) = tree_of(path, options).zip(repository) else {
                 reading.files.push(path.clone());
                 continue;
             };
@@ -75,8 +93,9 @@ impl Reading {
                     Some(name) => vec![tree.folder.join(name)],
                     None => tree::files_and_templates(slice::from_ref(&tree.folder)),
                 };
-                files.retain(|file| !is_excluded(&tree.name(file)));
-                Survey::new(&tree, files, options).read(&mut reading);
+                let excluded = files.extract_if(.., |file| is_excluded(&tree.name(file)));
+                reading.has_release |= excluded.count() > 0;
+                repository.add_to(&mut reading, files, name);
                 if path.is_dir() {
                     programs::add(&mut reading, &tree, options, is_excluded);
                 }
@@ -91,8 +110,7 @@ impl Reading {
                 let cause = Cause::NotRead(note);
                 reading.unchecked.push(Unchecked { name, cause });
             } else {
-                let skipped = gitops::unrendered_in(path, &tree, options);
-                reading.skipped.extend(skipped);
+                reading.skipped.extend(repository.warnings_for(path));
                 reading.files.push(path.clone());
             }
         }
@@ -105,17 +123,47 @@ impl Reading {
                 .push("the values were not used, because there is no chart".to_owned());
         }
 
-        let mut seen = BTreeSet::new();
+        // Paths can overlap.
+        if paths.len() > 1 {
+            let mut seen = BTreeSet::new();
+            let clusters = &mut reading.clusters;
+            clusters
+                .retain(|one| seen.insert((cluster::title(one), one.groups.len(), one.is_whole)));
+        }
         reading
-            .clusters
-            .retain(|one| seen.insert((cluster::title(one), one.groups.len(), one.is_whole)));
-        reading
+    }
+
+    /// The first file that defines an autoscaler, or turns one on, which was not rendered.
+    pub fn first_skipped(&self) -> Option<&Warning> {
+        self.skipped.first()
     }
 
     /// Whether Argo CD deploys this folder or file, and leaves `spec.replicas` of the workload `Kind/name` alone. `namespace` is empty
     /// if the workload names none.
-    pub fn ignores_replicas(&self, path: &Path, namespace: &str, object: &str) -> bool {
-        self.applications.ignore_replicas(path, namespace, object)
+    pub fn ignores_replicas(
+        &self,
+        path: &Path,
+        namespace: &str,
+        object: &str,
+        options: &Options,
+    ) -> bool {
+        if self.applications.is_empty() {
+            return false;
+        }
+        let of_file = Contents::read("", options.text(path).as_bytes()).objects;
+        let clusters = self
+            .clusters
+            .iter()
+            .filter(|it| Path::new(&it.name) == path);
+        let mut all = clusters
+            .flat_map(|it| it.groups.iter().flatten())
+            .chain(&of_file);
+
+        let is_it = |kind: &str, name: &str| object.split_once('/') == Some((kind, name));
+        let found = all.find(|it| {
+            is_it(&it.kind, it.name()) && (namespace.is_empty() || it.namespace() == namespace)
+        });
+        found.is_some_and(|it| self.applications.ignore_replicas(path, &it.whole()))
     }
 
     /// The files of the clusters that are no valid YAML, each once.

@@ -5,9 +5,13 @@ use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use flyball_manifest::BYTES_MAX;
+
+use crate::memo::Memo;
+use crate::repository::Results;
 
 /// The name that `helm template` gives a release by default.
 pub(crate) const RELEASE: &str = "release-name";
@@ -18,9 +22,11 @@ pub(crate) const NAMESPACE: &str = "default";
 const KUBE_VERSION: &str = "1.37.2";
 
 /// Texts by the real paths of the files that they replace.
-pub(crate) type Texts = BTreeMap<PathBuf, String>;
+pub(crate) type Texts = BTreeMap<PathBuf, Arc<str>>;
 
 /// How repositories are read. By default, no tool is found.
+///
+/// Its clones share what has been read and rendered, so a command sees each file as it was at the first look.
 #[derive(Clone, Debug)]
 pub struct Options {
     /// Files for Helm's `--values`.
@@ -49,6 +55,8 @@ pub struct Options {
     pub decode: fn(Vec<u8>) -> Vec<u8>,
     /// Texts that are read in place of files, by their real paths.
     pub(crate) texts: Texts,
+    on_disk: Arc<Memo<PathBuf, Arc<str>>>,
+    pub(crate) results: Arc<Results>,
 }
 
 impl Default for Options {
@@ -67,6 +75,8 @@ impl Default for Options {
             environment: BTreeMap::new(),
             decode: |bytes| bytes,
             texts: BTreeMap::new(),
+            on_disk: Arc::default(),
+            results: Arc::default(),
         }
     }
 }
@@ -90,13 +100,11 @@ impl Options {
         }
     }
 
-    /// The same without the flags that are meant for a chart that the user has named.
-    pub(crate) fn without_values(&self) -> Self {
+    /// The same with `--no-render`.
+    pub(crate) fn without_tools(&self) -> Self {
         Self {
-            values: Vec::new(),
-            set: Vec::new(),
-            release: RELEASE.to_owned(),
-            namespace: NAMESPACE.to_owned(),
+            renders: false,
+            results: Arc::default(),
             ..self.clone()
         }
     }
@@ -108,8 +116,8 @@ impl Options {
     }
 
     /// The text that replaces a file.
-    pub(crate) fn replaced(&self, real: &Path) -> Option<&String> {
-        self.texts.get(real)
+    pub(crate) fn replaced(&self, real: &Path) -> Option<&str> {
+        self.texts.get(real).map(AsRef::as_ref)
     }
 
     pub(crate) fn replaces_below(&self, folder: &Path) -> bool {
@@ -117,24 +125,33 @@ impl Options {
     }
 
     /// The text of a file, up to one byte more than a manifest may have; empty if it can't be read.
-    pub(crate) fn text(&self, real: &Path) -> String {
-        if let Some(text) = self.replaced(real) {
-            return text.clone();
-        }
+    pub(crate) fn text(&self, real: &Path) -> Arc<str> {
+        let replaced = self.texts.get(real).cloned();
+        replaced.unwrap_or_else(|| self.on_disk.get(real.to_owned(), || self.read(real)))
+    }
+
+    /// A file that no longer has the text with which it was read.
+    pub fn file_changed_meanwhile(&self) -> Option<PathBuf> {
+        let mut all = self.on_disk.entries().into_iter();
+        let (file, _) = all.find(|(file, text)| self.read(file) != *text)?;
+        Some(file)
+    }
+
+    fn read(&self, real: &Path) -> Arc<str> {
         let mut bytes = Vec::new();
         let limit = BYTES_MAX as u64 + 1;
         // Opening a pipe would wait, and reading it would take its text from the command.
         if real.is_file() {
             let _ = File::open(real).and_then(|file| file.take(limit).read_to_end(&mut bytes));
         }
-        String::from_utf8_lossy(&(self.decode)(bytes)).into_owned()
+        String::from_utf8_lossy(&(self.decode)(bytes)).into()
     }
 }
 
 /// Texts by the names of their files, with real paths in place of these.
 pub(crate) fn by_real_paths(texts: &BTreeMap<String, String>) -> Texts {
     let real = |(name, text): (&String, &String)| {
-        Some((Path::new(name).canonicalize().ok()?, text.clone()))
+        Some((Path::new(name).canonicalize().ok()?, text.as_str().into()))
     };
     texts.iter().filter_map(real).collect()
 }

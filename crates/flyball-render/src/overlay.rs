@@ -6,12 +6,12 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use flyball_api::json::items;
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::resolve::read::mentions_autoscaler;
 use serde_json::{Value, json};
 
 use crate::cluster::is_autoscaler;
-use crate::gitops::list;
 use crate::kustomization::{Kustomization, Role};
 use crate::patched::Patched;
 use crate::private_folder::PrivateFolder;
@@ -68,17 +68,17 @@ impl<'k> Kustomizations<'k> {
         self.all.iter()
     }
 
-    /// The overlays that no other one contains, and the one in the named folder.
+    /// The overlays that no other one contains.
     pub(crate) fn overlays(&self) -> Vec<Overlay<'_>> {
         let bases = self.all.values().flat_map(|one| with_role(one, Role::Base));
         let bases: BTreeSet<_> = bases.collect();
-        let is_base = |folder: &&PathBuf| bases.contains(folder) && **folder != self.tree.folder;
+        let is_base = |folder: &&PathBuf| bases.contains(folder);
         let (bases, roots): (Vec<_>, Vec<_>) = self.all.keys().partition(is_base);
         let mut overlays = Vec::new();
         let mut reached = BTreeSet::new();
         // A base that no root reaches is in a cycle, which kustomize reports.
         for folder in roots.into_iter().chain(bases) {
-            if !reached.contains(folder) || *folder == self.tree.folder {
+            if !reached.contains(folder) {
                 let overlay = self.overlay(folder);
                 reached.extend(overlay.members.iter().map(|(folder, _)| *folder));
                 overlays.push(overlay);
@@ -87,7 +87,7 @@ impl<'k> Kustomizations<'k> {
         overlays
     }
 
-    /// Whether the kustomization in `folder` uses a file, other than through a kustomization that `is_skipped`.
+    /// Whether the kustomization in `folder` is or uses a file, other than through a kustomization that `is_skipped`.
     pub(crate) fn uses(
         &self,
         folder: &Path,
@@ -102,7 +102,8 @@ impl<'k> Kustomizations<'k> {
                 && !is_skipped(folder)
                 && seen.insert(folder)
             {
-                if one.references.iter().any(|(_, path)| path == file) {
+                let is_its_own = one.file.canonicalize().is_ok_and(|it| it == file);
+                if is_its_own || one.references.iter().any(|(_, path)| path == file) {
                     return true;
                 }
                 open.extend(with_role(one, Role::Base).map(PathBuf::as_path));
@@ -182,7 +183,7 @@ impl Overlay<'_> {
     pub(crate) fn has_autoscaled_chart(&self) -> bool {
         let mut charts = self
             .kustomizations()
-            .flat_map(|one| list(&one.copy["helmCharts"]));
+            .flat_map(|one| items(&one.copy["helmCharts"]));
         charts.any(|chart| Values::of(&chart["valuesInline"]).turn_on_autoscaling())
     }
 
@@ -479,7 +480,7 @@ fn replicas_setter<'k>(
     names: [Option<&str>; 2],
 ) -> Option<(&'k Object, String)> {
     kustomizations.iter().find_map(|one| {
-        let entries = |field: &str| list(&one.value[field]);
+        let entries = |field: &str| items(&one.value[field]);
         let count = entries("replicas")
             .position(|entry| names.iter().flatten().any(|name| entry["name"] == *name));
         let patch = || {

@@ -1,35 +1,51 @@
-//! Writes changes into the texts of a GitOps repository. A wrong write is far worse than a refusal, so each one is proven.
+//! The one list of what a repository deploys, and the changes of its files. A wrong write is far worse than a refusal, so each one is proven.
 //!
 //! ```text
-//! roots ──► Release ──► owners ──► Release ...     what is deployed
-//! matching ──► key ──► place, overrides ──► proof   where a change goes
+//! roots ──► Release ──► links ──► argo_cd, flux, helmfile ──► Release ...      what is deployed
+//! named, matching ──► key, overrides ──► search ──► proof, applied ──► place   where a change goes
 //! ```
 //!
 //! This file lists the releases, and renders each at most once for the same input. No file is written.
 
+mod applied;
+mod argo_cd;
+mod artifacts;
+mod checked;
+mod comparison;
+mod edits;
 mod fields;
+mod flux;
+mod helmfile;
+mod ignored_paths;
 mod key;
+mod links;
 pub mod matching;
 mod named;
 mod outside;
 mod overrides;
-mod owners;
 pub mod place;
+mod possible;
 pub mod proof;
+mod refusal;
 mod release;
 mod roots;
+mod search;
+mod spelling;
 mod variables;
+mod version;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::{fs, slice};
 
 use flyball_manifest::objects::Object;
 use rayon::prelude::*;
 
 use crate::installation::Installation;
-use crate::options::{Texts, by_real_paths};
+use crate::memo::Memo;
+use crate::options::Texts;
+use crate::survey::Survey;
 use crate::tree::{self, KUSTOMIZATIONS, Tree};
 use crate::{NotRendered, Options, tree_of};
 pub use release::Release;
@@ -40,8 +56,10 @@ const DEPTH_MAX: usize = 8;
 const RELEASES_MAX: usize = 5000;
 
 type Rendered = Result<Arc<Vec<Object>>, NotRendered>;
+/// Real paths.
+type Files = Arc<BTreeSet<PathBuf>>;
 
-/// What a repository deploys, with the changes that have been placed so far.
+/// What a repository deploys.
 #[derive(Debug)]
 pub struct Repository {
     tree: Tree,
@@ -50,37 +68,40 @@ pub struct Repository {
     flags: Installation,
     /// The real paths that the user has named.
     named: Vec<PathBuf>,
-    /// The real paths of all its manifests.
-    manifests: Vec<PathBuf>,
-    /// Each one comes after its parent.
+    /// The paths of all its manifests, and of the templates of other tools.
+    manifests: OnceLock<Vec<PathBuf>>,
     releases: Vec<Arc<Release>>,
     /// The owners that the cluster has.
     live: Vec<Object>,
     /// Whether a bound has ended the list.
     is_cut_off: OnceLock<()>,
-    texts: Texts,
-    renders: Memo<String, Rendered>,
-    inputs: Memo<String, Arc<BTreeSet<PathBuf>>>,
-    definitions: Memo<[String; 2], Vec<PathBuf>>,
-    charts: Memo<String, Result<Arc<outside::ChartCopy>, NotRendered>>,
+    /// For a kind, the files that have objects of it, and the names of these.
+    definitions: Memo<String, Arc<Vec<(PathBuf, String)>>>,
+    /// By the id of a release.
+    vocabularies: Memo<String, Arc<spelling::Vocabulary>>,
+    /// By the id of a release.
+    documents: Memo<String, Arc<Vec<overrides::Document>>>,
 }
 
-/// A file with changes.
-#[derive(Clone, Debug)]
-pub struct ChangedFile {
-    /// As the user would write it.
-    pub path: PathBuf,
-    /// Its text on the disk.
-    pub old: String,
-    /// Its text with the changes.
-    pub new: String,
+/// What has been found out about a repository. A command may open it twice: to read an autoscaler, and to change it.
+#[derive(Debug, Default)]
+pub(crate) struct Results {
+    renders: Memo<String, Rendered>,
+    overlays: Memo<String, roots::Inputs>,
+    files_of_charts: Memo<PathBuf, Files>,
+    words: Memo<PathBuf, Arc<spelling::Words>>,
+    charts: Memo<String, Result<Arc<outside::ChartCopy>, NotRendered>>,
 }
 
 impl Repository {
     /// The repository around the first of the `paths` that the user has named. `None` if that is no file or folder.
     pub fn new(paths: &[PathBuf], options: &Options) -> Option<Self> {
         let mut repository = Self::unlisted(paths, options)?;
-        repository.releases = repository.list(&repository.tree.root);
+        let survey = Survey::new(&repository.tree, repository.manifests().to_vec(), options);
+
+        let mut releases = repository.list(&survey);
+        releases.retain(|it| !it.top().is_component);
+        repository.releases = releases;
         Some(repository)
     }
 
@@ -96,60 +117,32 @@ impl Repository {
         all.flatten().collect()
     }
 
-    fn unlisted(paths: &[PathBuf], options: &Options) -> Option<Self> {
-        let tree = tree_of(paths.first()?, options)?;
+    pub(crate) fn unlisted(paths: &[PathBuf], options: &Options) -> Option<Self> {
         Some(Self {
-            manifests: tree::files(slice::from_ref(&tree.root)),
-            tree,
-            options: options.without_values(),
+            tree: tree_of(paths.first()?, options)?,
+            options: options.clone(),
             flags: Installation::of_flags(options),
             named: paths.iter().filter_map(|path| meant_by(path)).collect(),
+            manifests: OnceLock::new(),
             releases: Vec::new(),
             live: Vec::new(),
             is_cut_off: OnceLock::new(),
-            texts: Texts::new(),
-            renders: Memo::default(),
-            inputs: Memo::default(),
             definitions: Memo::default(),
-            charts: Memo::default(),
+            vocabularies: Memo::default(),
+            documents: Memo::default(),
         })
     }
 
-    /// The files that differ from those on the disk.
-    pub fn changed_files(&self) -> Vec<ChangedFile> {
-        let all = self.texts.iter().map(|(file, new)| ChangedFile {
-            path: self.name(file).into(),
-            old: self.options.text(file),
-            new: new.clone(),
-        });
-        all.filter(|file| file.old != file.new).collect()
+    fn manifests(&self) -> &[PathBuf] {
+        self.manifests
+            .get_or_init(|| tree::files_and_templates(slice::from_ref(&self.tree.root)))
     }
 
-    /// Goes on as if the files with these names had these texts.
-    pub fn assume(&mut self, texts: &BTreeMap<String, String>) {
-        self.accept(by_real_paths(texts));
+    fn results(&self) -> &Results {
+        &self.options.results
     }
 
-    fn accept(&mut self, texts: Texts) {
-        let edited = self.edited(&texts);
-        let current = |release: &Arc<Release>| {
-            let is_touched = release.chain().any(|link| link.reads_any(&edited));
-            let new = is_touched.then(|| self.follow(release, &texts)).flatten();
-            new.unwrap_or_else(|| release.clone())
-        };
-        self.releases = self.releases.iter().map(current).collect();
-        self.texts = texts;
-    }
-
-    /// The files for which `texts` has another text than the present one.
-    fn edited(&self, texts: &Texts) -> Vec<PathBuf> {
-        let other = texts
-            .iter()
-            .filter(|(file, text)| **text != self.text(file, &self.texts));
-        other.map(|(file, _)| file.clone()).collect()
-    }
-
-    fn text(&self, file: &Path, texts: &Texts) -> String {
+    fn text(&self, file: &Path, texts: &Texts) -> Arc<str> {
         let replaced = texts.get(file).cloned();
         replaced.unwrap_or_else(|| self.options.text(file))
     }
@@ -165,13 +158,13 @@ impl Repository {
     }
 
     /// A release, and all that its objects deploy.
-    fn with_descendants(&self, release: Arc<Release>, texts: &Texts) -> Vec<Arc<Release>> {
+    fn with_descendants(&self, release: Arc<Release>) -> Vec<Arc<Release>> {
         let mut all = Vec::new();
         let mut level = vec![release];
         for _ in 0..DEPTH_MAX {
             let children = level.par_iter().flat_map_iter(|parent| {
-                let links = self.links(parent, texts).into_iter();
-                links.map(|link| self.deployed(Some(parent), link, texts))
+                let links = self.links(parent).into_iter();
+                links.map(|link| self.deployed(Some(parent), &link, &self.options.texts))
             });
             let children = children.collect();
             all.append(&mut level);
@@ -185,30 +178,6 @@ impl Repository {
         }
         all
     }
-
-    /// The same release with other texts; `None` if it no longer exists.
-    fn follow(&self, release: &Arc<Release>, texts: &Texts) -> Option<Arc<Release>> {
-        let Some(parent) = &release.parent else {
-            let live = self
-                .live
-                .iter()
-                .filter(|it| release.owners().any(|own| own.name == it.name()));
-            let link = live
-                .flat_map(|it| self.live_links(it))
-                .find(|it| it.id == release.id);
-            return Some(link.map_or_else(|| release.clone(), |it| self.deployed(None, it, texts)));
-        };
-        let parent = self.follow(parent, texts)?;
-        let mut links = self.links(&parent, texts).into_iter();
-        let link = links.find(|link| link.id == release.id)?;
-        Some(self.deployed(Some(&parent), link, texts))
-    }
-
-    /// The objects of a release.
-    fn objects(&self, release: &Release, texts: &Texts) -> Rendered {
-        self.renders
-            .get(release.input(texts), || self.render(release, texts))
-    }
 }
 
 /// The real path of what the user has named. A kustomization or a `Chart.yaml` stands for its folder.
@@ -218,26 +187,4 @@ fn meant_by(path: &Path) -> Option<PathBuf> {
         real.pop();
     }
     Some(real)
-}
-
-/// Results that are kept for the length of one command.
-#[derive(Debug)]
-struct Memo<K, V>(Mutex<BTreeMap<K, V>>);
-
-impl<K, V> Default for Memo<K, V> {
-    fn default() -> Self {
-        Self(Mutex::default())
-    }
-}
-
-impl<K: Ord, V: Clone> Memo<K, V> {
-    /// Two threads may both `make` a value. The first one is kept.
-    fn get(&self, key: K, make: impl FnOnce() -> V) -> V {
-        let all = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = all().get(&key).cloned();
-        known.unwrap_or_else(|| {
-            let value = make();
-            all().entry(key).or_insert(value).clone()
-        })
-    }
 }

@@ -6,9 +6,10 @@ use std::env;
 use std::ffi::OsString;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{self, Receiver};
 use std::thread;
+use std::time::Duration;
 
 use flyball_manifest::BYTES_MAX;
 
@@ -68,19 +69,27 @@ impl<'o> Tool<'o> {
         let messages = read(child.stderr.take(), MESSAGES_MAX, true);
 
         let timeout = self.options.timeout;
-        let limit = match output.recv_timeout(timeout) {
-            Ok(output) if output.len() <= BYTES_MAX => {
-                if child.wait().map_err(failed)?.success() {
-                    return Ok(String::from_utf8_lossy(&output).into_owned());
-                }
-                let messages = messages.recv_timeout(timeout).unwrap_or_default();
-                return Err(self.failure(reason(&String::from_utf8_lossy(&messages))));
-            }
-            Ok(_) => format!("it printed more than {} MiB", BYTES_MAX >> 20),
-            Err(_) => format!(
+        let too_long = || {
+            format!(
                 "it took more than {} s; --render-timeout allows more",
                 timeout.as_secs()
-            ),
+            )
+        };
+        let limit = match output.recv_timeout(timeout) {
+            Ok(output) if output.len() <= BYTES_MAX => {
+                match wait(&mut child, timeout).map_err(failed)? {
+                    Some(status) if status.success() => {
+                        return Ok(String::from_utf8_lossy(&output).into_owned());
+                    }
+                    Some(_) => {
+                        let messages = messages.recv_timeout(timeout).unwrap_or_default();
+                        return Err(self.failure(reason(&String::from_utf8_lossy(&messages))));
+                    }
+                    None => too_long(),
+                }
+            }
+            Ok(_) => format!("it printed more than {} MiB", BYTES_MAX >> 20),
+            Err(_) => too_long(),
         };
 
         let _ = child.kill().and_then(|()| child.wait());
@@ -132,6 +141,19 @@ impl<'o> Tool<'o> {
             .stderr(Stdio::piped());
         command
     }
+}
+
+/// A program can close its output and then hang. `None` if it has not ended after `timeout`.
+fn wait(child: &mut Child, timeout: Duration) -> io::Result<Option<ExitStatus>> {
+    const PAUSE: Duration = Duration::from_millis(2);
+
+    for _ in 0..=timeout.as_millis() / PAUSE.as_millis() {
+        if let Some(status) = child.try_wait()? {
+            return Ok(Some(status));
+        }
+        thread::sleep(PAUSE);
+    }
+    Ok(None)
 }
 
 /// Sends the first bytes of a stream when there are `most` of them or it ends. With `drains`, the writer is never blocked.

@@ -5,6 +5,7 @@
 use std::fs;
 use std::io;
 use std::path::{Component, Path, PathBuf};
+use std::sync::OnceLock;
 
 use walkdir::{DirEntry, WalkDir};
 
@@ -39,11 +40,13 @@ pub(crate) const CHART: &str = "Chart.yaml";
 #[derive(Debug)]
 pub(crate) struct Tree {
     /// The folder as the user has written it.
-    named: PathBuf,
+    pub named: PathBuf,
     /// Its real path.
     pub folder: PathBuf,
     /// The real path of the repository.
     pub root: PathBuf,
+    /// The last steps of the addresses by which Git knows it.
+    remotes: OnceLock<Vec<String>>,
 }
 
 impl Tree {
@@ -72,6 +75,7 @@ impl Tree {
             named: named.to_owned(),
             root: root.unwrap_or_else(|| folder.clone()),
             folder,
+            remotes: OnceLock::new(),
         })
     }
 
@@ -124,15 +128,21 @@ impl Tree {
                 .to_lowercase()
         };
 
-        let config = self.inside(&self.root.join(".git/config")).ok();
-        let config = config.and_then(|file| fs::read_to_string(file).ok());
-        let lines = config.iter().flat_map(|text| text.lines());
-        let remotes: Vec<_> = lines
-            .filter_map(|line| line.trim().strip_prefix("url = "))
-            .map(name)
-            .collect();
+        let remotes = self.remotes.get_or_init(|| {
+            let config = self.inside(&self.root.join(".git/config")).ok();
+            let config = config.and_then(|file| fs::read_to_string(file).ok());
+            let lines = config.iter().flat_map(|text| text.lines());
+            let addresses = lines.filter_map(|line| line.trim().strip_prefix("url = "));
+            addresses.map(name).collect()
+        });
 
         (!remotes.is_empty()).then(|| remotes.contains(&name(address)))
+    }
+
+    /// The real path of a folder that Argo CD or Flux name. Their paths begin at the root.
+    pub(crate) fn folder_at(&self, path: &str) -> Option<PathBuf> {
+        let path = self.root.join(path.trim_start_matches('/'));
+        self.inside(&path).ok().filter(|real| real.is_dir())
     }
 
     /// The real path of something that must exist inside the repository.
@@ -150,7 +160,7 @@ impl Tree {
 }
 
 /// The path without `..`, which kustomize removes before it follows links.
-fn cleaned(path: &Path) -> PathBuf {
+pub(crate) fn cleaned(path: &Path) -> PathBuf {
     let mut clean = PathBuf::new();
     for step in path.components() {
         if step == Component::ParentDir {
@@ -199,8 +209,6 @@ pub(crate) fn files_and_templates(paths: &[PathBuf]) -> Vec<PathBuf> {
 /// listed is returned as a file, so that reading it reports the error.
 pub(crate) fn walk(folder: &Path, is_wanted: &dyn Fn(&Path) -> bool, files: &mut Vec<PathBuf>) {
     let entries = WalkDir::new(folder).min_depth(1).sort_by_file_name();
-    let is_passed_over =
-        |entry: &DirEntry| entry.file_type().is_dir() && is_called(entry.path(), &PASSED_OVER);
 
     for entry in entries
         .into_iter()
@@ -212,6 +220,10 @@ pub(crate) fn walk(folder: &Path, is_wanted: &dyn Fn(&Path) -> bool, files: &mut
             Err(error) => files.push(error.path().unwrap_or(folder).to_owned()),
         }
     }
+}
+
+pub(crate) fn is_passed_over(entry: &DirEntry) -> bool {
+    entry.file_type().is_dir() && is_called(entry.path(), &PASSED_OVER)
 }
 
 pub(crate) fn is_manifest(path: &Path) -> bool {
@@ -265,6 +277,7 @@ mod tests {
                 named: named.into(),
                 folder: "/repo/overlays/prod".into(),
                 root: "/repo".into(),
+                remotes: OnceLock::new(),
             };
             assert_eq!(tree.name(Path::new("/repo/base/a.yaml")), expected);
         }

@@ -1,7 +1,9 @@
 //! The one list of what a repository deploys that was not checked. Its notes, warnings and summaries all come from here.
 
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 
+use flyball_api::json::items;
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::partial::holds_autoscaler;
 use flyball_manifest::resolve::read::mentions_autoscaler;
@@ -56,7 +58,8 @@ pub struct Warning {
 }
 
 impl Warning {
-    pub(crate) fn new(path: &str, message: &str) -> Self {
+    /// With this path and this message.
+    pub fn new(path: &str, message: &str) -> Self {
         Self {
             path: path.to_owned(),
             message: message.to_owned(),
@@ -166,6 +169,22 @@ pub fn warnings(
         listed(&names)
     );
     Vec::from_iter((!names.is_empty()).then(|| Warning::new(folder, &message)))
+}
+
+/// Whether a file has a Kubernetes object or a scenario.
+pub fn is_input(bytes: &[u8]) -> bool {
+    let (documents, _) = Contents::documents("", bytes);
+    let mut all = documents.iter().flat_map(|it| items(it).chain([it]));
+    all.any(|it| {
+        it["kind"].is_string() && it["apiVersion"].is_string() || it["workloads"].is_array()
+    })
+}
+
+/// The warning for named paths none of whose files [`is_input`]. A mistyped folder, or a tool that has printed nothing, must not pass.
+pub fn empty_input(reading: &Reading, paths: &[PathBuf]) -> Option<Warning> {
+    let path = paths.first().filter(|_| !reading.has_release)?;
+    let message = "nothing was checked, because the input has no Kubernetes object and no scenario; check the path, or the command that prints the input";
+    Some(Warning::new(&path.display().to_string(), message))
 }
 
 /// One note for each shared cause. A folder has its own note.

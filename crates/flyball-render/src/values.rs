@@ -7,7 +7,6 @@ use flyball_manifest::objects::Contents;
 use serde_json::Value;
 
 use crate::Options;
-use crate::application::flat;
 
 /// The keys under which charts have the settings of an autoscaler, in lower case.
 const KEYS: [&str; 6] = [
@@ -56,6 +55,15 @@ impl Values {
         all.any(|(path, value)| is_sign(path, value) && !self.is_disabled(path))
     }
 
+    /// The path of a value that decides about scaling, and that has a variable which was not filled in.
+    pub(crate) fn with_variable(&self) -> Option<&str> {
+        let words = KEYS.iter().chain(&["keda", "replica", "resources"]);
+        let decides = |path: &str| words.clone().any(|it| path.to_lowercase().contains(it));
+        let mut all = self.0.iter();
+        let (path, _) = all.find(|(path, value)| value.starts_with('$') && decides(path))?;
+        Some(path)
+    }
+
     /// Whether the value at this path is `false`, and none turns autoscaling on.
     pub(crate) fn turn_off(&self, switch: &str) -> bool {
         self.0.get(switch).is_some_and(|value| value == "false") && !self.turn_on_autoscaling()
@@ -68,6 +76,23 @@ impl Values {
             switch.is_some_and(|value| value == "false")
         })
     }
+}
+
+/// The scalars of an object, with dots in the names of nested ones.
+pub(crate) fn flat(object: &Value) -> BTreeMap<String, String> {
+    let mut all = BTreeMap::new();
+
+    for (name, value) in object.as_object().into_iter().flatten() {
+        match value {
+            Value::String(text) => all.extend([(name.clone(), text.clone())]),
+            Value::Number(_) | Value::Bool(_) => all.extend([(name.clone(), value.to_string())]),
+            _ => {
+                let nested = flat(value).into_iter();
+                all.extend(nested.map(|(inner, text)| (format!("{name}.{inner}"), text)));
+            }
+        }
+    }
+    all
 }
 
 fn is_sign(path: &str, value: &str) -> bool {

@@ -35,7 +35,7 @@ pub(crate) use exit_code;
 exit_code!(Unexpected: Unexpected);
 exit_code!(Usage: UsageError);
 exit_code!(Address: AddressError);
-exit_code!(Object: FileError, ManifestsRefused);
+exit_code!(Object: FileError, ManifestsRefused, NoAutoscaler);
 exit_code!(NotChecked: NotChecked);
 
 /// Why a command has failed, with its exit code.
@@ -152,6 +152,11 @@ pub(crate) struct ManifestsRefused {
     /// The number of problems.
     pub(crate) problems: usize,
 }
+
+/// The files deploy an autoscaler, but it could not be read. The text says why.
+#[derive(Debug, Error)]
+#[error("no autoscaler could be read. {0}")]
+pub(crate) struct NoAutoscaler(pub(crate) String);
 
 /// A check has found nothing wrong, but has not seen every autoscaler. The text says what to do.
 #[derive(Debug, Error)]

@@ -60,6 +60,20 @@ pub(crate) fn verbatim(text: &str) -> io::Result<()> {
     write_stdout(&filter::printable(text, screen.has_colours))
 }
 
+/// The same for text that can't be made again. If nobody reads stdout, it goes to stderr.
+pub(crate) fn important(text: &str) -> io::Result<()> {
+    end_when_closed();
+    let written = verbatim(text);
+    ENDS_WHEN_CLOSED.store(false, Ordering::Relaxed);
+
+    match written {
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => io::stderr()
+            .write_all(filter::printable(text, false).as_bytes())
+            .map_err(io::Error::other),
+        other => other,
+    }
+}
+
 /// Empties the terminal, so that new text replaces the old.
 pub(crate) fn clear() -> io::Result<()> {
     write_stdout(CLEAR)

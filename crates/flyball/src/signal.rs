@@ -1,5 +1,5 @@
 //! Ctrl-C and SIGTERM. A server gets them as one token: the first asks everything to end, and the second ends the process at once.
-//! Any other command ends at once, but first completes the file that it is writing, and removes its temporary copies.
+//! Any other command ends at once, but first completes the files that it is writing, and removes its temporary copies.
 
 #[cfg(unix)]
 mod unix;

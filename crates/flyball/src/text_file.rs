@@ -2,14 +2,18 @@
 
 mod write;
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::{fs, io};
 
 use flyball_manifest::text::saved_like;
+use flyball_render::Options;
 
-use crate::exit::Context as _;
+use self::write::{Failure, NewBytes, replace_all};
+use crate::exit::{Context as _, Unexpected};
+use crate::output::harmless;
 
 pub(crate) use flyball_manifest::text::plain;
+pub(crate) use flyball_render::repository::place::ChangedFile;
 pub(crate) use write::write;
 
 /// The same as [`write()`] for a file that only its owner may read. On Windows, it gets the permissions of its folder.
@@ -29,58 +33,80 @@ pub(crate) fn write_private(path: &Path, bytes: &[u8]) -> io::Result<()> {
     write(path, bytes)
 }
 
-/// Replaces the text `old` of a file, as [`plain`] returned it, with `new`. After an error, the file is as before.
-pub(crate) fn change(path: &Path, old: &str, new: &str) -> io::Result<()> {
-    let bytes = fs::read(path)?;
-    let now = plain(bytes.clone());
-    // It may have been changed already through a link.
-    if now == new.as_bytes() {
+/// Fails if a file that has been read with these options is no longer the same. Changes of other files may rest on it.
+pub(crate) fn check_unchanged(options: &Options) -> crate::Result<()> {
+    let Some(file) = options.file_changed_meanwhile() else {
+        return Ok(());
+    };
+    let why = format!(
+        "nothing was written, because {} has changed since it was read; run the command again",
+        file.display()
+    );
+    Err(Unexpected(harmless(&why)).into())
+}
+
+/// Gives each file its new text in place of its old one, as [`plain`] returned it. Half of a change can do harm, so all files change or none.
+pub(crate) fn change_all(files: &[ChangedFile], options: &Options) -> crate::Result<()> {
+    if files.is_empty() {
         return Ok(());
     }
-    if now != old.as_bytes() {
-        return Err(io::Error::other("it has changed since it was read"));
+    check_unchanged(options)?;
+
+    let failed =
+        |file: &Path, others: &str| harmless(&format!("can't write {}; {others}", file.display()));
+    let saved = files
+        .iter()
+        .map(|it| as_saved(it).with_context(|| failed(&it.path, "all files are unchanged")));
+    let saved = saved.collect::<crate::Result<Vec<_>>>()?;
+
+    replace_all(&saved).or_else(
+        |Failure {
+             path,
+             cause,
+             is_undone,
+         }| {
+            let others = if is_undone {
+                "all files are unchanged"
+            } else {
+                "others have changed: see `git status`"
+            };
+            Err(cause).with_context(|| failed(path, others))
+        },
+    )
+}
+
+/// The bytes that a file has, and its new text in the same form.
+fn as_saved(ChangedFile { path, old, new }: &ChangedFile) -> io::Result<NewBytes<'_>> {
+    let bytes = fs::read(path)?;
+    if plain(bytes.clone()) != old.as_bytes() {
+        return Err(write::changed_meanwhile());
     }
+
     let saved = saved_like(&bytes, new);
     if saved_like(&bytes, old) != bytes || plain(saved.clone()) != new.as_bytes() {
         return Err(io::Error::other(
             "its encoding can't be kept; save it as UTF-8 first",
         ));
     }
-    write(path, &saved)
-}
-
-/// Gives each file its new text in place of its old one. Half of a change can do harm, so after an error the others are changed back.
-pub(crate) fn change_all(files: &[(PathBuf, String, String)]) -> crate::Result<()> {
-    for (index, (path, old, new)) in files.iter().enumerate() {
-        let changed = change(path, old, new).map_err(|error| {
-            let earlier = files[..index].iter();
-            let undone: Vec<_> = earlier
-                .map(|(path, old, new)| change(path, new, old))
-                .collect();
-            (error, undone.iter().all(Result::is_ok))
-        });
-
-        if let Err((error, is_undone)) = changed {
-            let others = if is_undone {
-                ""
-            } else {
-                ", but others are not: see `git status`"
-            };
-            let why = || {
-                format!(
-                    "can't write {}; the file is unchanged{others}",
-                    path.display()
-                )
-            };
-            return Err(error).with_context(why);
-        }
-    }
-    Ok(())
+    Ok(NewBytes {
+        path,
+        old: bytes,
+        new: saved,
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn change(path: &Path, old: &str, new: &str) -> crate::Result<()> {
+        change_all(&[file(path, old, new)], &Options::default())
+    }
+
+    fn file(path: &Path, old: &str, new: &str) -> ChangedFile {
+        let (path, old, new) = (path.into(), old.into(), new.into());
+        ChangedFile { path, old, new }
+    }
 
     #[test]
     fn a_changed_text_is_saved_in_the_form_of_the_old_one() {
@@ -110,11 +136,11 @@ mod tests {
     #[test]
     fn if_one_file_can_not_be_changed_none_is() {
         let folder = tempfile::tempdir().unwrap();
-        let files = ["first", "missing"].map(|it| (folder.path().join(it), "a".into(), "b".into()));
-        fs::write(&files[0].0, "a").unwrap();
+        let files = ["first", "missing"].map(|it| file(&folder.path().join(it), "a", "b"));
+        fs::write(&files[0].path, "a").unwrap();
 
-        assert!(change_all(&files).is_err());
-        assert_eq!(fs::read(&files[0].0).unwrap(), b"a");
+        assert!(change_all(&files, &Options::default()).is_err());
+        assert_eq!(fs::read(&files[0].path).unwrap(), b"a");
     }
 
     #[test]

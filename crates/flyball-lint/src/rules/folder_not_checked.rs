@@ -11,10 +11,10 @@ pub(super) const RULE: Rule = Rule {
     severity: Severity::Warning,
     summary: "An autoscaler was not checked",
     reason: "kustomize or Helm is missing or fails, an autoscaler has a placeholder, values turn \
-        autoscaling on for a chart that Flyball can't render, or you may not read a part of \
+        autoscaling on for a chart that Flyball can't render, the autoscaler is a ScaledJob, or you may not read a part of \
         the cluster. The autoscaler may have errors that no other rule has seen, so the exit \
         code is 7. If Flyball has found no autoscaler at all, it also reports files that could \
-        create one, such as a HelmRelease.",
+        create one, such as a HelmRelease, and an input without any Kubernetes object.",
     also: &[],
     bad: "\
 kind: Kustomization
@@ -33,6 +33,17 @@ pub fn add_unchecked_folder(report: &mut Report, config: &Config, folder: &str, 
     let help = "remove the cause. Or pipe the rendered objects to `flyball lint -`, or run `flyball lint -A`, \
                 and list this path under `exclude` in .flyball-lint.yaml";
     add(report, config, folder, why, help);
+}
+
+/// The message for a file or a cluster with a ScaledJob.
+pub const SCALED_JOB_NOT_CHECKED: &str =
+    "a ScaledJob was not checked, because Flyball has no rules for that kind";
+
+/// The same for a file or a cluster with a ScaledJob.
+pub fn add_scaled_job(report: &mut Report, config: &Config, file: &str) {
+    let help = "check it with `kubectl apply --dry-run=server`. Then list its file under `exclude` in .flyball-lint.yaml, \
+                or ignore this rule there";
+    add(report, config, file, SCALED_JOB_NOT_CHECKED, help);
 }
 
 /// The same for a resource that a cluster did not return.

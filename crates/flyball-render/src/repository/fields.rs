@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use flyball_api::json::text;
 use flyball_api::quantity::Quantity;
+use flyball_manifest::objects::Object;
 use serde_json::{Value, json};
 
 /// The lists in which a strategic merge patch finds an element by its name.
@@ -44,6 +45,14 @@ impl Identity {
         let namespaces = [&self.namespace, &other.namespace];
         (&self.kind, &self.name) == (&other.kind, &other.name)
             && (namespaces[0] == namespaces[1] || namespaces.iter().any(|it| it.is_empty()))
+    }
+
+    /// The same for an object, without copying it.
+    pub(super) fn can_be_that_of(&self, object: &Object) -> bool {
+        let namespace = text(&object.value["metadata"]["namespace"]);
+        self.kind == object.kind
+            && self.name == object.name()
+            && (self.namespace == namespace || self.namespace.is_empty() || namespace.is_empty())
     }
 
     pub(super) fn title(&self) -> String {

@@ -1,18 +1,20 @@
 //! Finds the key that decides a field, by trial: each number in the release's files that equals today's value gets another marker, and the
 //! rendered field shows which one counts. That needs no names of keys, and no rules of precedence.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use flyball_manifest::objects::Contents;
+use rayon::prelude::*;
 use serde_json::Value;
 
 use super::Repository;
-use super::fields::{Field, Identity, Steps, amount, at, leaves, path, plain};
-use super::proof::is_template;
+use super::fields::{Field, Steps, amount, at, leaves, path, plain};
+use super::proof::{Target, is_template};
 use super::release::{Release, Source};
+use super::version::Version;
 use crate::installation::{Installation, Layer};
 use crate::options::Texts;
 use crate::tree::{self, CHART};
@@ -23,11 +25,13 @@ const TRIALS_MAX: usize = 24;
 const MARKERS: (usize, usize) = (1009, 13);
 
 /// A number in a file.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Token {
     pub file: PathBuf,
     range: Range<usize>,
     marker: String,
+    /// The thousandths of the marker.
+    amount: Option<i64>,
 }
 
 impl Token {
@@ -56,18 +60,43 @@ pub(super) struct Key {
 }
 
 impl Repository {
-    /// The key of each field.
-    pub(super) fn keys(&self, release: &Arc<Release>, fields: &[Field]) -> Vec<Option<Key>> {
-        let tokens = self.tokens(release, fields);
-        let mut keys = vec![None; fields.len()];
-        let mut open = vec![&tokens[..]];
+    /// The key of each field of each target. They share the first trial, because they may share a large parent.
+    pub(super) fn keys(&self, targets: &[Target]) -> Vec<Vec<Option<Key>>> {
+        let tokens = self.tokens(targets);
+        let first = self.with_markers(&tokens.iter().collect::<Vec<_>>());
 
-        for _ in 0..TRIALS_MAX {
+        let of_target = |target: &Target| {
+            let reads = |token: &&Token| {
+                target
+                    .release
+                    .chain()
+                    .any(|it| it.files.contains(&token.file))
+            };
+            self.keys_among(
+                &tokens.iter().filter(reads).collect::<Vec<_>>(),
+                target,
+                &first,
+            )
+        };
+        targets.par_iter().map(of_target).collect()
+    }
+
+    fn keys_among(
+        &self,
+        tokens: &[&Token],
+        target: &Target,
+        first: &Version<'_>,
+    ) -> Vec<Option<Key>> {
+        let mut keys = vec![None; target.fields.len()];
+        let mut open = vec![tokens];
+
+        for trial in 0..TRIALS_MAX {
             let Some(tried) = open.pop().filter(|it| !it.is_empty()) else {
                 break;
             };
-            let texts = self.with_markers(tried);
-            let Some((marked, values)) = self.values_of(release, fields, &texts) else {
+            let own = (trial > 0).then(|| self.with_markers(tried));
+            let version = own.as_ref().unwrap_or(first);
+            let Some((marked, values)) = self.values_of(target, version) else {
                 if tried.len() > 1 {
                     open.extend(<[_; 2]>::from(tried.split_at(tried.len() / 2)));
                 }
@@ -75,9 +104,9 @@ impl Repository {
             };
 
             for (key, value) in keys.iter_mut().zip(values) {
-                let token = tried.iter().find(|it| amount(&it.marker) == value);
+                let token = tried.iter().find(|it| it.amount == value);
                 if let Some(token) = token.filter(|_| value.is_some()) {
-                    *key = Some(self.key(token, &marked, &texts));
+                    *key = Some(self.key(token, &marked, &version.texts));
                 }
             }
             if keys.iter().all(Option::is_some) {
@@ -89,9 +118,12 @@ impl Repository {
 
     /// Without the chart: the keys among the release's values that have today's value and a fitting name.
     pub(super) fn likely_keys(&self, release: &Arc<Release>, field: &Field) -> Vec<Key> {
-        let tokens = self.tokens(release, std::slice::from_ref(field));
-        let texts = self.with_markers(&tokens);
-        let Some(marked) = self.follow(release, &texts) else {
+        let tokens = self.tokens(&[Target {
+            release: release.clone(),
+            fields: vec![field.clone()],
+        }]);
+        let version = self.with_markers(&tokens.iter().collect::<Vec<_>>());
+        let Some(marked) = version.of(release) else {
             return Vec::new();
         };
 
@@ -107,51 +139,68 @@ impl Repository {
                 && (own.rsplit('.').next() != Some("cpu") || has(&"cpu"))
                 && (!is_target || ["target", "util", "threshold", "value"].iter().any(has))
         };
-        let keys = tokens.iter().map(|token| self.key(token, &marked, &texts));
+        let keys = tokens
+            .iter()
+            .map(|token| self.key(token, &marked, &version.texts));
         keys.filter(fits).collect()
     }
 
-    /// The release with other texts, and the amounts of these fields in it.
+    /// The release of a target in another version, and the amounts of its fields there.
     fn values_of(
         &self,
-        release: &Arc<Release>,
-        fields: &[Field],
-        texts: &Texts,
+        target: &Target,
+        version: &Version<'_>,
     ) -> Option<(Arc<Release>, Vec<Option<i64>>)> {
-        let marked = self.follow(release, texts)?;
-        let objects = self.objects(&marked, texts).ok()?;
+        let marked = version.of(&target.release)?;
+        let objects = self.objects(&marked).ok()?;
         let value = |field: &Field| {
-            let mut all = objects.iter().filter(|it| it.kind == field.object.kind);
-            let object = all.find(|it| Identity::of(&it.whole()).can_be(&field.object))?;
+            let object = objects.iter().find(|it| field.object.can_be_that_of(it))?;
             Some(amount(&plain(at(&object.value, &field.steps))))
         };
-        let values = fields.iter().map(value).collect::<Option<_>>()?;
+        let values = target.fields.iter().map(value).collect::<Option<_>>()?;
         Some((marked, values))
     }
 
-    /// The numbers in the files of a release and its owners that one of these fields has today.
-    fn tokens(&self, release: &Release, fields: &[Field]) -> Vec<Token> {
-        let wanted: Vec<_> = fields
-            .iter()
-            .filter_map(|it| amount(&plain(&it.old)))
-            .collect();
-        let files: BTreeSet<_> = release.chain().flat_map(|link| link.files.iter()).collect();
+    /// The numbers in the files of the targets and their owners that one of their fields has today.
+    fn tokens(&self, targets: &[Target]) -> Vec<Token> {
+        let mut by_release = BTreeMap::<_, (&Release, BTreeSet<i64>)>::new();
+        for Target { release, fields } in targets {
+            let today: Vec<_> = fields
+                .iter()
+                .filter_map(|it| amount(&plain(&it.old)))
+                .collect();
+            for link in release.chain() {
+                by_release
+                    .entry(&link.id)
+                    .or_insert((link, BTreeSet::new()))
+                    .1
+                    .extend(&today);
+            }
+        }
+        let mut by_file = BTreeMap::<_, BTreeSet<i64>>::new();
+        for (release, today) in by_release.values() {
+            for file in release.files.iter() {
+                by_file.entry(file).or_default().extend(today);
+            }
+        }
+        let all: BTreeSet<_> = by_file.values().flatten().collect();
 
         let mut markers = (MARKERS.0..).step_by(MARKERS.1);
         let mut tokens = Vec::new();
-        for file in files.into_iter().filter(|file| can_have_key(file)) {
-            let text = self.text(file, &self.texts);
+        for (file, today) in by_file.iter().filter(|(file, _)| can_have_key(file)) {
+            let text = self.options.text(file);
             for range in numbers(&text) {
                 let number = &text[range.clone()];
-                if amount(number).is_some_and(|it| wanted.contains(&it)) {
+                if amount(number).is_some_and(|it| today.contains(&it)) {
                     let unit = number.trim_start_matches(|it: char| !it.is_alphabetic());
                     let mut unused = markers.by_ref().map(|it| format!("{it}{unit}"));
-                    let marker =
-                        unused.find(|it| amount(it).is_none_or(|it| !wanted.contains(&it)));
+                    let marker = unused.find(|it| amount(it).is_none_or(|it| !all.contains(&it)));
+                    let marker = marker.unwrap_or_default();
                     tokens.push(Token {
-                        file: file.clone(),
+                        file: PathBuf::clone(file),
                         range,
-                        marker: marker.unwrap_or_default(),
+                        amount: amount(&marker),
+                        marker,
                     });
                 }
             }
@@ -159,32 +208,38 @@ impl Repository {
         tokens
     }
 
-    fn with_markers(&self, tokens: &[Token]) -> Texts {
-        self.with_numbers(tokens.iter().map(|it| (it, it.marker.clone())).collect())
+    fn with_markers(&self, tokens: &[&Token]) -> Version<'_> {
+        let markers = tokens.iter().map(|it| (*it, it.marker.clone()));
+        Version::new(self, self.with_numbers(markers.collect()))
     }
 
-    /// The present texts, with these numbers in place of those of the tokens.
+    /// The texts with these numbers in place of those of the tokens.
     pub(super) fn with_numbers(&self, mut numbers: Vec<(&Token, String)>) -> Texts {
         numbers.sort_by_key(|(token, _)| (&token.file, token.range.start));
         numbers.dedup_by_key(|(token, _)| *token);
 
-        let mut texts = self.texts.clone();
-        for (Token { file, range, .. }, number) in numbers.into_iter().rev() {
-            let text = texts.entry(file.clone());
-            let text = text.or_insert_with(|| self.options.text(file));
-            let is_json = text[..range.start].trim_end().ends_with("\":");
-            if is_json && number.parse::<f64>().is_err() {
-                text.replace_range(range.clone(), &format!("\"{number}\""));
-            } else {
-                text.replace_range(range.clone(), &number);
+        let of_file = |own: &[(&Token, String)]| {
+            let file = &own[0].0.file;
+            let mut text = self.options.text(file).to_string();
+            for (Token { range, .. }, number) in own.iter().rev() {
+                let is_json = text[..range.start].trim_end().ends_with("\":");
+                if is_json && number.parse::<f64>().is_err() {
+                    text.replace_range(range.clone(), &format!("\"{number}\""));
+                } else {
+                    text.replace_range(range.clone(), number);
+                }
             }
-        }
-        texts
+            (file.clone(), text.into())
+        };
+        numbers
+            .chunk_by(|(a, _), (b, _)| a.file == b.file)
+            .map(of_file)
+            .collect()
     }
 
     /// `marked` is the release with the `texts`, which have the marker of the token.
     fn key(&self, token: &Token, marked: &Release, texts: &Texts) -> Key {
-        let original = self.text(&token.file, &self.texts);
+        let original = self.options.text(&token.file);
         let before = &original[..token.range.start];
         let line = before.matches('\n').count() + 1;
         let in_file = steps_in_file(&self.text(&token.file, texts), &token.marker, line);
@@ -259,18 +314,13 @@ impl Repository {
     /// Null if they are not known.
     pub(super) fn values(&self, layer: &Layer, texts: &Texts) -> Value {
         let text = match layer {
-            Layer::File(file) => &self.text(file, texts),
-            Layer::ConfigMap(text) | Layer::Inline(text) => text,
+            Layer::File(file) => &*self.text(file, texts),
+            Layer::ConfigMap(text) | Layer::Inline(text) => text.as_str(),
             Layer::Unknown(_) => return Value::Null,
         };
         let (mut documents, _) = Contents::documents("", text.as_bytes());
         documents.pop().unwrap_or_default()
     }
-}
-
-/// Whether it has the default values of a chart.
-pub(super) fn is_defaults(file: &Path) -> bool {
-    file.ends_with("values.yaml") && file.with_file_name(CHART).exists()
 }
 
 fn can_have_key(file: &Path) -> bool {
@@ -365,6 +415,7 @@ mod tests {
                 file: PathBuf::new(),
                 range: 0..0,
                 marker: marker.to_owned(),
+                amount: None,
             };
             assert_eq!(token.spelling(&value.into()), expected);
         }

@@ -1,4 +1,4 @@
-//! Finds the release from which a live object comes, and places the advice for it. Equal values may veto a match, but never choose one:
+//! Finds the release from which a live object comes, and the changes that its advice needs there. Equal values may veto a match, but never choose one:
 //! after a change that is not deployed yet, only staging may equal the cluster.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -6,24 +6,25 @@ use std::path::Path;
 use std::sync::Arc;
 
 use flyball_api::autoscaling;
-use flyball_api::json::text;
+use flyball_api::json::{items, text};
 use flyball_api::options::PREFIX;
 use flyball_manifest::change::Change;
 use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
 use flyball_manifest::objects::origin::place_to_change;
 use flyball_manifest::objects::{Contents, Object};
-use rayon::prelude::*;
 use serde_json::{Value, json};
 
 use super::Repository;
+use super::applied::gap;
 use super::fields::{Field, Identity, at, is_same, leaves, plain};
-use super::owners::{APPLICATION, APPLICATION_SET, HELM_RELEASE, KUSTOMIZATION, Owner};
-use super::place::{Placed, Wanted};
-use super::proof::Check;
+use super::links::Owner;
+use super::named::without_replaced;
+use super::place::Wanted;
 use super::release::{Release, Source};
 use super::roots::marks;
+use crate::application::sources;
 use crate::cluster::{is_autoscaler, listed};
-use crate::gitops::list;
+use crate::gitops::{APPLICATION, APPLICATION_SET, HELM_RELEASE, KUSTOMIZATION};
 use crate::installation::Installation;
 use crate::values::Values;
 
@@ -69,22 +70,21 @@ impl Repository {
             .flat_map(|it| self.live_links(it))
             .collect();
         while let Some(link) = links.pop() {
-            let own = link.owner();
+            let own = &link.owner;
             let mut known = self.releases.iter().filter(|it| it.parent.is_some());
             if known.any(|it| {
-                it.owner
-                    .as_ref()
+                it.owner()
                     .is_some_and(|it| it.is_like(own.kind, &own.name, &own.spec))
             }) {
                 continue;
             }
 
-            let release = self.deployed(None, link, &self.texts);
-            let family = self.with_descendants(release, &self.texts);
+            let release = self.deployed(None, &link, &self.options.texts);
+            let family = self.with_descendants(release);
             let files: BTreeSet<_> = family.iter().flat_map(|it| it.files.iter()).collect();
             if !files.is_empty() {
                 let is_covered = |root: &Release| {
-                    root.owner.is_none() && marks(root).iter().all(|it| files.contains(it))
+                    root.link.is_none() && marks(root).iter().all(|it| files.contains(it))
                 };
                 self.releases.retain(|it| !is_covered(it.top()));
                 self.releases.extend(family);
@@ -92,12 +92,8 @@ impl Repository {
         }
     }
 
-    /// Puts the advice into the texts. If the repository has it already, no field is placed.
-    pub fn place_advice(
-        &mut self,
-        advice: &Advice<'_>,
-        check: Check<'_>,
-    ) -> Result<Placed, String> {
+    /// The changes that the advice for a service needs in the repository. The error says why they are not known.
+    pub fn wanted_for(&self, advice: &Advice<'_>) -> Result<Vec<Wanted>, String> {
         let releases = self.releases_of_live(advice.autoscaler)?;
         self.check_namesakes(&releases[0], advice)?;
         let mut wanted = Vec::new();
@@ -111,6 +107,7 @@ impl Repository {
         }
         let manifest = rendered.map_or_else(|| advice.autoscaler.clone(), |it| it.whole());
         let change = Change::of_manifest(&manifest, advice.fields).map_err(|it| it.0)?;
+        self.check_applied(&releases, advice.autoscaler, &change)?;
         wanted.push(Wanted {
             releases: releases.clone(),
             change,
@@ -119,7 +116,7 @@ impl Repository {
         let is_resized = !advice.workload_patch.is_null();
         let releases = match self.releases_of_workload(releases, advice.workload) {
             // The autoscaler's advice also holds for a workload that is deployed from elsewhere.
-            Err(_) if !is_resized => return self.place(&wanted, check),
+            Err(_) if !is_resized => return Ok(wanted),
             releases => releases?,
         };
         let rendered = self.rendered_or_live(&releases[0], advice.workload)?;
@@ -131,11 +128,34 @@ impl Repository {
 
         let old = rendered.map_or_else(|| advice.workload.clone(), |it| it.whole());
         let new = resized(&old, advice.workload_patch)?;
-        wanted.push(Wanted {
-            releases,
-            change: Change { old, new },
-        });
-        self.place(&wanted, check)
+        let change = Change { old, new };
+        self.check_applied(&releases, advice.workload, &change)?;
+        wanted.push(Wanted { releases, change });
+        Ok(wanted)
+    }
+
+    /// Fails if a label or an annotation that only the `live` object has keeps its owner from applying a change.
+    fn check_applied(
+        &self,
+        releases: &[Arc<Release>],
+        live: &Value,
+        change: &Change,
+    ) -> Result<(), String> {
+        let release = &releases[0];
+        for field in Field::between(&change.old, &change.new) {
+            let gap = release
+                .owner()
+                .and_then(|owner| gap(owner, live, &field.steps));
+            if let Some(gap) = gap.filter(|it| !it.comes_with_others) {
+                let (title, path, object) =
+                    (self.title(release), field.path(), field.object.title());
+                return Err(format!(
+                    "{title} would not apply {path} of {object}, because {}",
+                    gap.why
+                ));
+            }
+        }
+        Ok(())
     }
 
     /// The autoscaler and the workload that the repository has for a live service, if they have other settings than the live ones.
@@ -174,7 +194,10 @@ impl Repository {
 
     /// Whether Argo CD or Flux deploy anything from below the named folder.
     pub fn has_owners(&self) -> bool {
-        let mut deployed = self.releases.iter().filter(|it| it.parent.is_some());
+        let mut deployed = self
+            .releases
+            .iter()
+            .filter(|it| it.parent.is_some() && it.owner().is_some_and(|it| !it.is_file()));
         deployed.any(|it| it.top().folder.as_ref().is_some_and(|it| self.is_named(it)))
     }
 
@@ -182,8 +205,7 @@ impl Repository {
     pub fn other_revision(&self, autoscaler: &Value) -> Option<String> {
         let releases = self.releases_of_live(autoscaler).ok()?;
         let spec = &releases[0].owners().find(|it| it.kind == APPLICATION)?.spec;
-        let sources = list(&spec["sources"]).chain([&spec["source"]]);
-        let mut revisions = sources
+        let mut revisions = sources(spec)
             .filter(|it| it["chart"].is_null())
             .map(|it| text(&it["targetRevision"]));
         let other = revisions.find(|it| !["", "HEAD", "main", "master"].contains(it));
@@ -192,7 +214,7 @@ impl Repository {
 
     /// `None` if the release can't be rendered.
     fn rendered_or_live(&self, release: &Release, live: &Value) -> Result<Option<Object>, String> {
-        let is_rendered = self.objects(release, &self.texts).is_ok();
+        let is_rendered = self.objects(release).is_ok();
         is_rendered
             .then(|| self.object(release, &Identity::of(live)))
             .transpose()
@@ -216,8 +238,6 @@ impl Repository {
     /// The releases from which a live object can come.
     fn candidates(&self, live: &Value) -> Vec<Arc<Release>> {
         let identity = Identity::of(live);
-        let is_it =
-            |it: &Object| it.kind == identity.kind && Identity::of(&it.whole()).can_be(&identity);
         let claims = self.claims(live);
 
         let is_narrowed = !self.named.contains(&self.tree.root);
@@ -240,7 +260,7 @@ impl Repository {
         let is_of_helm = live["metadata"]["annotations"]["meta.helm.sh/release-name"].is_string();
         match claims.first() {
             None if is_of_helm => {
-                all.retain(|it| it.installation().is_some() && it.owner.is_none());
+                all.retain(|it| it.installation().is_some() && it.link.is_none());
             }
             Some(claim) if claim.kind == HELM_RELEASE => {
                 all.retain(|it| it.installation().is_some());
@@ -249,27 +269,27 @@ impl Repository {
         }
 
         let is_claimed =
-            |it: &Arc<Release>| !claims.is_empty() && it.owner.is_some() && agrees(it, &claims);
+            |it: &Arc<Release>| !claims.is_empty() && it.link.is_some() && agrees(it, &claims);
         let has_claimed = all.iter().any(is_claimed);
         if has_claimed {
             all.retain(is_claimed);
         } else if let Some(claim) = claims.first().filter(|_| !self.flags.has_values()) {
             // An owner that could be read, and that reads this repository, would be a release.
             let is_open = |it: &Owner| it.kind == APPLICATION_SET;
-            all.retain(|it| claim.spec.is_null() && it.owner.as_ref().is_none_or(is_open));
+            all.retain(|it| claim.spec.is_null() && it.owner().is_none_or(is_open));
         }
 
         let is_workload = !live["spec"]["template"].is_null();
-        let is_candidate = |release: &&Arc<Release>| {
-            (is_workload || has_claimed || self.may_scale(release))
-                && match self.objects(release, &self.texts) {
-                    Ok(objects) => objects.iter().any(is_it),
-                    Err(_) => has_claimed || self.may_have(release, &identity),
-                }
+        all.retain(|it| is_workload || has_claimed || self.may_scale(it));
+        let is_candidate = |release: &Release| match self.objects(release) {
+            Ok(objects) => objects.iter().any(|it| identity.can_be_that_of(it)),
+            Err(_) => has_claimed || self.may_have(release, &identity),
         };
-        let mut found: Vec<_> = all.par_iter().filter(is_candidate).cloned().collect();
-        found.sort_by(|a, b| a.id.cmp(&b.id));
-        found
+        without_replaced(self.search_by_name(
+            all,
+            [&identity.namespace, &identity.name],
+            &is_candidate,
+        ))
     }
 
     /// The releases of one installation, or of the clusters below a named folder.
@@ -303,37 +323,72 @@ impl Repository {
         let owner = claims
             .first()
             .map(|it| format!(" of the {} {}", it.kind, it.name));
-        let mut owners = self.releases.iter().filter_map(|it| it.owner.as_ref());
-        let advice = match owners.find(|it| it.kind == APPLICATION_SET) {
-            Some(set) => format!(
-                "; the Applications of the ApplicationSet {} are only known if you may list them in the cluster",
+        let identity = Identity::of(live);
+        let absent = format!(
+            "no release here has {}{}",
+            identity.title(),
+            owner.unwrap_or_default()
+        );
+
+        let mut likely = self.releases.iter().filter(|it| {
+            let vocabulary = self.vocabulary(it);
+            vocabulary.mentions_autoscaler
+                && self.can_spell(it, &identity.namespace, &identity.name)
+        });
+        let failed =
+            likely.find_map(|it| Some((self.title(it), self.objects(it).err()?.without_values())));
+        let mut owners = self.releases.iter().filter_map(|it| it.owner());
+
+        match (failed, owners.find(|it| it.kind == APPLICATION_SET)) {
+            (Some((title, why)), _) => format!("{absent}, but {title} can't be rendered: {why}"),
+            (None, Some(set)) => format!(
+                "{absent}; the Applications of the ApplicationSet {} are only known if you may list them in the cluster",
                 set.name
             ),
-            None => {
-                "; for a chart that a pipeline installs, give --values and --release".to_owned()
-            }
-        };
-        format!(
-            "no release here has {}{}{advice}",
-            Identity::of(live).title(),
-            owner.unwrap_or_default()
-        )
+            (None, None) => format!(
+                "{absent}; for a chart that a pipeline installs, give --values and --release"
+            ),
+        }
+    }
+
+    /// The same as [`Self::may_have`] for an HPA or a ScaledObject with this `[namespace, name]`.
+    pub(super) fn may_have_autoscaler(
+        &self,
+        release: &Release,
+        [namespace, name]: [&str; 2],
+    ) -> bool {
+        ["HorizontalPodAutoscaler", SCALED_OBJECT]
+            .iter()
+            .any(|kind| {
+                let [kind, namespace, name] = [kind, namespace, name].map(str::to_owned);
+                self.may_have(
+                    release,
+                    &Identity {
+                        kind,
+                        namespace,
+                        name,
+                    },
+                )
+            })
     }
 
     /// Whether a release that can't be rendered shows signs of an object.
     fn may_have(&self, release: &Release, identity: &Identity) -> bool {
         let is_like = |name: &str| !name.is_empty() && identity.name.contains(name);
+        let is_other =
+            |namespace: &str| !identity.namespace.is_empty() && namespace != identity.namespace;
+        if release.namespace.as_deref().is_some_and(is_other) {
+            return false;
+        }
+
         let Some(installation) = release.installation() else {
-            let written = self.written(&*release.files, &self.texts);
+            let written = self.written(&*release.files, &release.texts);
             let mut kustomizations = written.iter().filter(|it| it.kind == KUSTOMIZATION);
             let is_elsewhere = kustomizations.any(|it| {
                 let is_top = Path::new(&*it.file)
                     .canonicalize()
                     .is_ok_and(|it| it.parent() == release.folder.as_deref());
-                is_top
-                    && it.value["namespace"]
-                        .as_str()
-                        .is_some_and(|it| it != identity.namespace)
+                is_top && it.value["namespace"].as_str().is_some_and(is_other)
             });
             return !is_elsewhere
                 && written
@@ -341,18 +396,7 @@ impl Repository {
                     .any(|it| it.kind == identity.kind && is_like(it.name()));
         };
 
-        if release
-            .namespace
-            .as_ref()
-            .is_some_and(|it| *it != identity.namespace)
-        {
-            return false;
-        }
-
-        let mut values = Values::default();
-        for layer in &installation.layers {
-            values.add(&self.values(layer, &self.texts));
-        }
+        let values = installation.values(Values::default(), &self.options);
         let chart = match &release.source {
             Source::OutsideChart(address, _) => address.name(),
             _ => release
@@ -493,7 +537,7 @@ impl Repository {
                 it.value["spec"]["scaleTargetRef"]["name"].clone(),
             )
         };
-        let objects = self.objects(release, &self.texts).unwrap_or_default();
+        let objects = self.objects(release).unwrap_or_default();
         let rivals = objects
             .iter()
             .filter(|it| is_autoscaler(it) && target(it) == target(autoscaler));
@@ -529,9 +573,11 @@ fn origin(spec: &Value) -> Value {
             .trim_end_matches('/')
             .to_owned()
     };
-    let sources = list(&spec["sources"]).chain([&spec["source"], &spec["chart"]["spec"], spec]);
+    let hydrated = &spec["sourceHydrator"]["drySource"];
+    let sources =
+        items(&spec["sources"]).chain([&spec["source"], hydrated, &spec["chart"]["spec"], spec]);
     let sources = sources.map(|it| {
-        let files = list(&it["helm"]["valueFiles"]).chain(list(&it["valuesFiles"]));
+        let files = items(&it["helm"]["valueFiles"]).chain(items(&it["valuesFiles"]));
         json!([
             path(&it["path"]),
             path(&it["chart"]),
@@ -589,7 +635,7 @@ fn options(autoscaler: &Value) -> Vec<(&String, &Value)> {
 
 /// The requests and limits of CPU and memory, by the names of the containers.
 fn resources(workload: &Value) -> Value {
-    let containers = list(workload.pointer(CONTAINERS).unwrap_or(&Value::Null));
+    let containers = items(workload.pointer(CONTAINERS).unwrap_or(&Value::Null));
     let amounts = containers.map(|container| {
         let mut own = json!({});
         for (steps, value) in leaves(&container["resources"]) {
@@ -617,7 +663,7 @@ fn is_equal(rendered: &Value, live: &Value) -> bool {
 /// The workload with the resources of a strategic merge patch.
 fn resized(workload: &Value, patch: &Value) -> Result<Value, String> {
     let mut new = workload.clone();
-    for changed in list(patch.pointer(CONTAINERS).unwrap_or(&Value::Null)) {
+    for changed in items(patch.pointer(CONTAINERS).unwrap_or(&Value::Null)) {
         let name = text(&changed["name"]);
         let all = new.pointer_mut(CONTAINERS).and_then(Value::as_array_mut);
         let container = all.into_iter().flatten().find(|it| it["name"] == name);

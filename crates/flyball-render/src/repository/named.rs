@@ -1,54 +1,92 @@
 //! The release that a command on files means.
 
 use std::path::Path;
+use std::slice;
 use std::sync::Arc;
 
 use flyball_manifest::objects::Object;
-use flyball_manifest::resolve::read::mentions_autoscaler;
-use rayon::prelude::*;
 
 use super::Repository;
 use super::fields::Identity;
-use super::release::Release;
+use super::release::{Release, Source};
 use super::roots::of_files;
 use crate::Options;
 use crate::cluster::{is_autoscaler, listed};
+use crate::gitops::APPLICATION;
 use crate::kustomization::file_in;
+use crate::survey::Survey;
 use crate::tree::{self, CHART};
 
 /// Words in the name of a file of values that all installations get.
 const COMMON: [&str; 6] = ["base", "common", "default", "defaults", "global", "shared"];
 
 impl Repository {
-    /// The objects of the only release with a wanted autoscaler that the Applications and Kustomizations in a folder deploy.
-    pub fn deployed_from(
+    /// The objects of the only release in a folder that has a wanted autoscaler, whose `[namespace, name]` the user has given. `None` if there
+    /// may be several, or if the folder is an overlay or a chart with an autoscaler, which the user has then chosen.
+    pub fn chosen_by_name(
         folder: &Path,
         options: &Options,
+        name: [&str; 2],
         is_wanted: &(dyn Fn(&Object) -> bool + Sync),
     ) -> Option<Vec<Object>> {
         let repository = Self::unlisted(&[folder.to_owned()], options)?;
-        let mut releases = repository.list(&repository.tree.folder);
-        releases.retain(|it| it.owner.is_some());
+        let tree = &repository.tree;
+        let survey = Survey::new(
+            tree,
+            tree::files_and_templates(slice::from_ref(&tree.folder)),
+            options,
+        );
+        let mut releases = repository.list(&survey);
+        releases.retain(|it| !it.is_component && repository.may_scale(it));
 
-        let found = repository.having(&releases, &|it| is_autoscaler(it) && is_wanted(it));
-        let first = found.first()?;
-        let objects = repository.objects(first, &repository.texts).ok()?;
-        found
-            .iter()
-            .all(|it| it.is_same_as(first))
-            .then(|| objects.to_vec())
+        let is_named = |it: &Release| {
+            it.link.is_none()
+                && it.folder.as_ref() == Some(&tree.folder)
+                && !matches!(it.source, Source::Files(_))
+        };
+        let mut own = releases.iter().filter(|it| is_named(it));
+        if own.any(|it| {
+            repository
+                .objects(it)
+                .map_or(true, |all| all.iter().any(is_autoscaler))
+        }) {
+            return None;
+        }
+
+        let may_have = |release: &Release| match repository.objects(release) {
+            Ok(all) => all.iter().any(|it| is_autoscaler(it) && is_wanted(it)),
+            Err(_) => repository.may_have_autoscaler(release, name),
+        };
+        let found = deployed_first(repository.search_by_name(releases, name, &may_have));
+
+        // The workload of a plain file can be in another folder.
+        let first = found
+            .first()
+            .filter(|it| it.link.is_some() || !matches!(it.source, Source::Files(_)))?;
+        let is_certain = found.iter().all(|it| it.is_same_as(first))
+            && first
+                .installation()
+                .is_none_or(|it| it.unresolved.is_empty());
+        Some(
+            repository
+                .objects(first)
+                .ok()
+                .filter(|_| is_certain)?
+                .to_vec(),
+        )
     }
 
     /// The releases from which a command has read an object. The error says why that is not clear.
     pub fn releases_of(&self, object: &Object) -> Result<Vec<Arc<Release>>, String> {
         let identity = Identity::of(&object.whole());
         let file = Path::new(&*object.file).canonicalize().unwrap_or_default();
-        let is_it =
-            |it: &Object| it.kind == object.kind && Identity::of(&it.whole()).can_be(&identity);
         let with_it = |mut all: Vec<Arc<Release>>| {
             all.retain(|it| it.files.contains(&file) || object.is_of_template());
-            let found = all.par_iter().filter(|it| self.has(it, &is_it));
-            found.cloned().collect::<Vec<_>>()
+            let has_it = |release: &Release| {
+                let objects = self.objects(release);
+                objects.is_ok_and(|all| all.iter().any(|it| identity.can_be_that_of(it)))
+            };
+            self.search_by_name(all, [&identity.namespace, &identity.name], &has_it)
         };
 
         if let Some(named) = with_it(self.named_releases()).into_iter().next() {
@@ -60,10 +98,7 @@ impl Repository {
             it.chain()
                 .any(|link| link.folder.as_ref().is_some_and(|it| self.is_named(it)))
         });
-        let mut found = with_it(below);
-        if found.iter().any(|it| it.owner.is_some()) {
-            found.retain(|it| it.owner.is_some());
-        }
+        let found = deployed_first(with_it(below));
 
         match found.first() {
             // A kustomization that can't be rendered is read file by file.
@@ -101,7 +136,10 @@ impl Repository {
     pub(super) fn named_releases(&self) -> Vec<Arc<Release>> {
         let mut all = Vec::new();
         for path in &self.named {
-            let below = self.manifests.iter().filter(|it| it.starts_with(path));
+            let below = self
+                .manifests()
+                .iter()
+                .filter(|it| it.starts_with(path) && !tree::is_template(it));
             let charts = below
                 .clone()
                 .filter(|it| it.ends_with(CHART))
@@ -133,7 +171,10 @@ impl Repository {
         let (last, earlier) = given.split_last()?;
 
         earlier.iter().find_map(|file| {
-            let mut others = self.manifests.iter().filter(|it| !given.contains(it));
+            let mut others = self
+                .manifests()
+                .iter()
+                .filter(|it| !given.contains(it) && !tree::is_template(it));
             let other = others.find(|it| can_replace(it, file, last))?;
             let [last, other, file] = [last, other, file].map(|it| self.name(it));
             Some(format!(
@@ -142,37 +183,33 @@ impl Repository {
         })
     }
 
-    /// Those of the releases that have such an autoscaler. Only those are rendered whose files mention one.
-    fn having(
-        &self,
-        releases: &[Arc<Release>],
-        is_it: &(dyn Fn(&Object) -> bool + Sync),
-    ) -> Vec<Arc<Release>> {
-        let found = releases.par_iter();
-        let found = found.filter(|it| self.may_scale(it) && self.has(it, is_it));
-        found.cloned().collect()
-    }
-
     /// Whether one of its files mentions an autoscaler, or can hide one.
     pub(super) fn may_scale(&self, release: &Release) -> bool {
-        let scaling = self.inputs.get(format!("scaling {}", release.id), || {
-            let files = release.files.iter().filter(|file| {
-                let text = self.options.text(file);
-                let has_more = ["helmCharts", "dependencies:", "://"]
-                    .iter()
-                    .any(|it| text.contains(it));
-                let is_list = file.ends_with(CHART) || tree::is_called(file, &tree::KUSTOMIZATIONS);
-                mentions_autoscaler(&text) || is_list && has_more
-            });
-            Arc::new(files.cloned().collect())
-        });
-        !scaling.is_empty() || release.folder.is_none()
+        let vocabulary = self.vocabulary(release);
+        vocabulary.mentions_autoscaler || vocabulary.has_unseen
     }
+}
 
-    fn has(&self, release: &Release, is_it: &(dyn Fn(&Object) -> bool + Sync)) -> bool {
-        let objects = self.objects(release, &self.texts);
-        objects.is_ok_and(|all| all.iter().any(is_it))
+/// Only those that something deploys, if there are any.
+fn deployed_first(mut found: Vec<Arc<Release>>) -> Vec<Arc<Release>> {
+    if found
+        .iter()
+        .any(|it| it.link.is_some() && !matches!(it.source, Source::Unknown(..)))
+    {
+        found.retain(|it| it.link.is_some());
     }
+    without_replaced(found)
+}
+
+/// In the order of their ids. A later source of an Application replaces the objects of an earlier one.
+pub(super) fn without_replaced(mut found: Vec<Arc<Release>>) -> Vec<Arc<Release>> {
+    let parent = |it: &Release| it.parent.as_ref().map(|it| it.id.clone());
+    found.sort_by(|a, b| b.id.cmp(&a.id));
+    found.dedup_by(|a, b| {
+        a.is_owned_by(APPLICATION) && a.owner() == b.owner() && parent(a) == parent(b)
+    });
+    found.reverse();
+    found
 }
 
 /// Whether the `other` file of values looks like an alternative to this `file`, which is given before the `last` one.

@@ -18,7 +18,7 @@ use crate::tree::Tree;
 use crate::{NotRendered, Options, dependencies};
 
 /// Where an owner gets its chart.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Address {
     /// That of a repository of charts; empty for any other source.
     url: String,
@@ -100,10 +100,8 @@ fn last_step(path: &str) -> &str {
 
 impl ChartCopy {
     fn new(folder: &Path, download: Option<PrivateFolder>) -> Result<Self, NotRendered> {
-        let options = Options {
-            repository: Some(folder.to_owned()),
-            ..Options::default()
-        };
+        let mut options = Options::default();
+        options.repository = Some(folder.to_owned());
         Ok(Self {
             tree: Tree::new(folder, &options).map_err(|error| unusable(&error))?,
             _download: download,
@@ -126,7 +124,8 @@ fn unusable(error: &io::Error) -> NotRendered {
 impl Repository {
     pub(super) fn outside_chart(&self, address: &Address) -> Result<Arc<ChartCopy>, NotRendered> {
         let find = || self.given(address).unwrap_or_else(|| self.pull(address));
-        self.charts
+        self.results()
+            .charts
             .get(format!("{address:?}"), || find().map(Arc::new))
     }
 
@@ -198,23 +197,26 @@ impl Repository {
         chart: &Chart<'_>,
         installation: &Installation,
     ) -> Result<Vec<Object>, NotRendered> {
-        match chart.objects(Some(installation)) {
+        match chart.objects(installation) {
             Err(NotRendered::Failed { why, .. })
                 if self.options.allows_downloads && why.contains("missing in charts/") => {}
             other => return other,
         }
 
-        let complete = self.charts.get(chart.folder.display().to_string(), || {
-            let scratch = PrivateFolder::new().map_err(|error| unusable(&error))?;
-            let folder = dependencies::copy(&self.chart(chart.folder), &scratch)?;
-            let verb = if folder.join("Chart.lock").exists() {
-                "build"
-            } else {
-                "update"
-            };
-            self.download(&["dependency".into(), verb.into(), folder.clone().into()])?;
-            ChartCopy::new(&folder, Some(scratch)).map(Arc::new)
-        })?;
+        let complete = self
+            .results()
+            .charts
+            .get(chart.folder.display().to_string(), || {
+                let scratch = PrivateFolder::new().map_err(|error| unusable(&error))?;
+                let folder = dependencies::copy(&self.chart(chart.folder), &scratch)?;
+                let verb = if folder.join("Chart.lock").exists() {
+                    "build"
+                } else {
+                    "update"
+                };
+                self.download(&["dependency".into(), verb.into(), folder.clone().into()])?;
+                ChartCopy::new(&folder, Some(scratch)).map(Arc::new)
+            })?;
 
         // The copy has the chart's values as they are on the disk.
         let mut installation = installation.clone();
@@ -222,7 +224,7 @@ impl Repository {
         if chart.folder.join("values.yaml").exists() {
             installation.layers.insert(0, defaults);
         }
-        complete.chart(chart.options).objects(Some(&installation))
+        complete.chart(chart.options).objects(&installation)
     }
 
     fn download(&self, arguments: &[OsString]) -> Result<String, NotRendered> {

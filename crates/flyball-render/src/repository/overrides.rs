@@ -4,22 +4,26 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
-use flyball_manifest::objects::{Contents, Object};
-use flyball_manifest::{Node, yaml};
+use flyball_api::json::items;
+use flyball_manifest::yaml;
 use serde_json::{Value, json};
 
 use super::Repository;
+use super::edits::{Change, Edit};
 use super::fields::{Field, Steps, at, entry, is_index, is_same, leaves, path, plain};
-use super::key::{Key, is_defaults};
-use super::owners::{APPLICATION, HELM_RELEASE, Owner};
+use super::key::Key;
+use super::links::Owner;
 use super::release::{Release, Source};
-use crate::gitops::list;
+use crate::application::SINGLE_SOURCES;
+use crate::chart::is_defaults;
+use crate::gitops::{APPLICATION, HELM_RELEASE};
 use crate::installation::{Installation, Layer};
 use crate::kustomization::{Role, file_in};
 use crate::options::Texts;
 use crate::overlay::Kustomizations;
-use crate::tree::CHART;
+use crate::tree::{self, CHART};
 
 /// **Bound:** the keys that are guessed for one field.
 const GUESSES_MAX: usize = 4;
@@ -33,50 +37,58 @@ const AUTOSCALING: [&str; 6] = [
     "scaledobject",
 ];
 
-/// A file with a new text.
-pub(super) struct Edit {
-    pub file: PathBuf,
-    pub text: String,
-    /// The key that it sets, if that is not the field's own.
-    pub key: Option<String>,
+/// A manifest or a patch in a release's files.
+#[derive(Debug)]
+pub(super) struct Document {
+    file: PathBuf,
+    /// Which object of the file it is.
+    index: usize,
+    kind: String,
+    name: String,
 }
 
 impl Repository {
     /// For a release without a chart: ways to give one `rendered` object these fields.
     pub(super) fn patches(
         &self,
-        release: &Release,
+        release: &Arc<Release>,
         rendered: &Value,
         fields: &[Field],
-        texts: &Texts,
     ) -> Vec<Edit> {
-        let put = |written: &mut Value| {
-            fields
+        let (object, own_fields) = (rendered.clone(), fields.to_vec());
+        let put: Change = Arc::new(move |written| {
+            own_fields
                 .iter()
-                .try_for_each(|it| it.put_into(written, rendered))
-        };
-        let mut edits = self.in_documents(release, rendered, texts, &put);
+                .try_for_each(|it| it.put_into(written, &object))
+        });
+        let mut edits = self.in_documents(release, rendered, &put);
 
         let Source::Overlay { folder, .. } = &release.source else {
             return edits;
         };
-        let [own, of_owner] = self.new_patches(release, rendered, fields, texts);
-        if let Some(file) = file_in(folder).and_then(|it| self.tree.inside(&it).ok()) {
-            let add = |patch| self.in_file(&file, texts, &|it| push(entry(it, "patches")?, patch));
-            edits.extend(own.iter().filter_map(add));
+        let [own, of_owner] = self.new_patches(release, rendered, fields);
+        if let Some(file) = file_in(folder) {
+            let add = |patch: Value| {
+                self.in_file(
+                    &file,
+                    Arc::new(move |it| push(entry(it, "patches")?, &patch)),
+                )
+            };
+            edits.extend(own.iter().cloned().filter_map(add));
         }
 
-        if let Some((owner, parent)) = release.owner.as_ref().zip(release.parent.as_ref()) {
-            for patch in own.iter().chain(&of_owner) {
-                edits.extend(
-                    self.in_documents(parent, &owner.object(), texts, &|written| {
-                        let settings = match owner.kind {
-                            APPLICATION => entry(source_of(written, release)?, "kustomize")?,
-                            _ => written.get_mut("spec")?,
-                        };
-                        push(entry(settings, "patches")?, patch)
-                    }),
-                );
+        if let Some((owner, parent)) = release.owner().zip(release.parent.as_ref()) {
+            for patch in own.into_iter().chain(of_owner) {
+                let release = release.clone();
+                let add: Change = Arc::new(move |written| {
+                    let settings = if release.is_owned_by(APPLICATION) {
+                        entry(source_of(written, &release)?, "kustomize")?
+                    } else {
+                        written.get_mut("spec")?
+                    };
+                    push(entry(settings, "patches")?, &patch)
+                });
+                edits.extend(self.in_documents(parent, &owner.object(), &add));
             }
         }
         edits
@@ -88,11 +100,12 @@ impl Repository {
         release: &Release,
         rendered: &Value,
         fields: &[Field],
-        texts: &Texts,
     ) -> [Vec<Value>; 2] {
         let name = plain(&rendered["metadata"]["name"]);
-        let written = self.documents(release, rendered, texts);
-        let first = written.last().map_or(name.as_str(), |(_, it)| it.name());
+        let written = self.documents_of(release);
+        let first = made_of(&written, rendered)
+            .pop()
+            .map_or(name.as_str(), |it| &it.name);
 
         let with_name = |name: &str| {
             let target = json!({"kind": rendered["kind"], "name": name});
@@ -118,19 +131,18 @@ impl Repository {
         ]
     }
 
-    /// For a release with a chart: ways to set a field in its values. `key` is the one that decides today.
+    /// For a release with a chart: ways to set a field in its values, each with the key that it sets. `key` is the one that decides today.
     pub(super) fn overrides(
         &self,
-        release: &Release,
+        release: &Arc<Release>,
         field: &Field,
         key: Option<&Key>,
-        texts: &Texts,
-    ) -> Vec<Edit> {
+    ) -> Vec<(Edit, String)> {
         let Some(installation) = release.installation() else {
             return Vec::new();
         };
         let mut keys = key.map_or_default(|it| it.in_values.clone());
-        for guess in self.guesses(release, installation, field, texts) {
+        for guess in self.guesses(release, installation, field) {
             if !keys.contains(&guess) {
                 keys.push(guess);
             }
@@ -139,28 +151,27 @@ impl Repository {
         keys.retain(|steps| !steps.iter().any(|it| is_index(it)));
 
         let with_key = |steps: &Steps| {
-            let edits = self.in_values(release, installation, steps, &field.new, texts);
-            let key = Some(path(steps));
-            edits.into_iter().map(move |edit| Edit {
-                key: key.clone(),
-                ..edit
-            })
+            let edits = self.in_values(release, installation, steps, &field.new);
+            let key = path(steps);
+            edits.into_iter().map(move |edit| (edit, key.clone()))
         };
         keys.iter().flat_map(with_key).collect()
     }
 
     fn in_values(
         &self,
-        release: &Release,
+        release: &Arc<Release>,
         installation: &Installation,
         steps: &[String],
         value: &Value,
-        texts: &Texts,
     ) -> Vec<Edit> {
-        let set = |values: &mut Value| {
-            *steps.iter().try_fold(values, |it, step| entry(it, step))? = value.clone();
+        let (own_steps, own_value) = (steps.to_vec(), value.clone());
+        let set: Change = Arc::new(move |values| {
+            *own_steps
+                .iter()
+                .try_fold(values, |it, step| entry(it, step))? = own_value.clone();
             Some(())
-        };
+        });
         let mut edits = Vec::new();
 
         let layers = installation.layers.iter().enumerate().rev();
@@ -170,14 +181,14 @@ impl Repository {
             // A generator has made it of a file.
             Layer::ConfigMap(text) => {
                 let mut files = release.parent.as_ref()?.files.iter();
-                files.find(|it| self.text(it, texts) == *text).cloned()
+                files.find(|it| *self.options.text(it) == **text).cloned()
             }
             Layer::Inline(_) | Layer::Unknown(_) => None,
         });
         let last = last.next().filter(|file| !is_defaults(file));
-        edits.extend(last.and_then(|file| self.in_file(&file, texts, &set)));
+        edits.extend(last.and_then(|file| self.in_file(&file, set.clone())));
 
-        if let Some((owner, parent)) = release.owner.as_ref().zip(release.parent.as_ref()) {
+        if let Some((owner, parent)) = release.owner().zip(release.parent.as_ref()) {
             let object = owner.object();
             if owner.kind == HELM_RELEASE {
                 let steps = [&["spec".to_owned(), "values".to_owned()][..], steps].concat();
@@ -185,23 +196,27 @@ impl Repository {
                 if let Some(place) = steps.iter().try_fold(&mut new, |it, step| entry(it, step)) {
                     *place = value.clone();
                 }
-                edits.extend(self.patches(parent, &object, &Field::between(&object, &new), texts));
+                edits.extend(self.patches(parent, &object, &Field::between(&object, &new)));
             } else {
-                edits.extend(self.in_documents(parent, &object, texts, &|written| {
-                    let helm = entry(source_of(written, release)?, "helm")?;
-                    if let Some(values) = helm.get_mut("valuesObject") {
-                        return set(values);
+                // Helm would take a dot in a key for the next step.
+                let name: Vec<_> = steps.iter().map(|it| it.replace('.', r"\.")).collect();
+                let parameter = json!({"name": path(&name), "value": plain(value)});
+                let (release, set) = (release.clone(), set.clone());
+                let add: Change = Arc::new(move |written| {
+                    let helm = entry(source_of(written, &release)?, "helm")?;
+                    match helm.get_mut("valuesObject") {
+                        Some(values) => set(values),
+                        None => push(entry(helm, "parameters")?, &parameter),
                     }
-                    let parameter = json!({"name": path(steps), "value": plain(value)});
-                    push(entry(helm, "parameters")?, &parameter)
-                }));
+                });
+                edits.extend(self.in_documents(parent, &object, &add));
             }
         }
 
         if let Source::Chart(folder, _) = &release.source
             && self.may_change_defaults(release)
         {
-            edits.extend(self.in_file(&folder.join("values.yaml"), texts, &set));
+            edits.extend(self.in_file(&folder.join("values.yaml"), set));
         }
         edits
     }
@@ -233,7 +248,7 @@ impl Repository {
 
     /// Whether a file outside all charts, which no release reads, has mostly keys of this chart's values.
     fn has_unread_values(&self, chart: &Path) -> bool {
-        let values = |file: PathBuf| self.values(&Layer::File(file), &self.texts);
+        let values = |file: PathBuf| self.values(&Layer::File(file), &Texts::new());
         let defaults = values(chart.join("values.yaml"));
 
         let is_unread = |file: &PathBuf| {
@@ -241,7 +256,8 @@ impl Repository {
                 && !file.ancestors().any(|it| it.join(CHART).exists())
                 && !self.releases.iter().any(|it| it.files.contains(file))
         };
-        let real = self.manifests.iter().flat_map(|it| self.tree.inside(it));
+        let real = self.manifests().iter().filter(|it| tree::is_manifest(it));
+        let real = real.flat_map(|it| self.tree.inside(it));
         real.filter(is_unread).map(values).any(|values| {
             let keys = values.as_object().into_iter().flat_map(|it| it.keys());
             let (known, others): (Vec<_>, Vec<_>) = keys.partition(|it| defaults.get(it).is_some());
@@ -250,13 +266,7 @@ impl Repository {
     }
 
     /// Keys that charts usually have for a field, below those that the chart or the release has.
-    fn guesses(
-        &self,
-        release: &Release,
-        installation: &Installation,
-        field: &Field,
-        texts: &Texts,
-    ) -> Vec<Steps> {
+    fn guesses(&self, release: &Release, installation: &Installation, field: &Field) -> Vec<Steps> {
         let resources = field.steps.iter().position(|it| it == "resources");
         let behavior = field.steps.iter().position(|it| it == "behavior");
         let own = match resources {
@@ -269,7 +279,7 @@ impl Repository {
         };
 
         let mut guesses = BTreeSet::new();
-        for (above, values) in self.all_values(release, installation, texts) {
+        for (above, values) in self.all_values(release, installation) {
             for (steps, leaf) in leaves(&values) {
                 let Some(end) = steps.iter().rposition(is_parent) else {
                     continue;
@@ -291,12 +301,7 @@ impl Repository {
     }
 
     /// The values of a release and the defaults of its charts, each with the keys above them.
-    fn all_values(
-        &self,
-        release: &Release,
-        installation: &Installation,
-        texts: &Texts,
-    ) -> Vec<(Steps, Value)> {
+    fn all_values(&self, release: &Release, installation: &Installation) -> Vec<(Steps, Value)> {
         let charts = match &release.source {
             Source::Chart(folder, _) => self.chart(folder).with_subcharts(),
             Source::OutsideChart(address, _) => {
@@ -313,94 +318,74 @@ impl Repository {
             .iter()
             .map(|it| (Vec::new(), it.clone()));
         let all = defaults.chain(own);
-        all.map(|(keys, layer)| (keys, self.values(&layer, texts)))
+        all.map(|(keys, layer)| (keys, self.values(&layer, &Texts::new())))
             .collect()
     }
 
-    /// The manifests and patches in a release's files of which an object may be made, the one that is applied last first.
-    fn documents(
-        &self,
-        release: &Release,
-        rendered: &Value,
-        texts: &Texts,
-    ) -> Vec<(PathBuf, Object)> {
-        let files = match &release.source {
-            Source::Files(files) => files.clone(),
-            Source::Overlay { folder, added, .. } => {
-                let all = Kustomizations::deployed(folder, added, &self.tree, &self.options);
-                let overlay = all.overlay(folder);
-                let files = overlay
-                    .files(Role::Resource)
-                    .chain(overlay.files(Role::Patch));
-                files.cloned().collect()
-            }
-            _ => Vec::new(),
-        };
+    /// The one that is applied last comes first.
+    fn documents_of(&self, release: &Release) -> Arc<Vec<Document>> {
+        self.documents.get(release.id.clone(), || {
+            let files = match &release.source {
+                Source::Files(files) => files.clone(),
+                Source::Overlay { folder, added, .. } => {
+                    let all = Kustomizations::deployed(folder, added, &self.tree, &self.options);
+                    let overlay = all.overlay(folder);
+                    let files = overlay
+                        .files(Role::Resource)
+                        .chain(overlay.files(Role::Patch));
+                    files.cloned().collect()
+                }
+                _ => Vec::new(),
+            };
 
-        let name = plain(&rendered["metadata"]["name"]);
-        let mut found = Vec::new();
-        for file in files.iter().rev() {
-            let mut objects = self.written([file], texts);
-            objects.retain(|it| rendered["kind"] == it.kind && name.contains(it.name()));
-            found.extend(objects.into_iter().map(|it| (file.clone(), it)));
-        }
-        // `web` is also a part of `web-admin`.
-        let longest = found.iter().map(|(_, it)| it.name().len()).max();
-        found.retain(|(_, it)| Some(it.name().len()) == longest);
-        found
+            let all = files.iter().rev().flat_map(|file| {
+                self.written([file], &release.texts)
+                    .into_iter()
+                    .map(|object| Document {
+                        file: file.clone(),
+                        index: object.index(),
+                        name: object.name().to_owned(),
+                        kind: object.kind,
+                    })
+            });
+            Arc::new(all.collect())
+        })
     }
 
-    fn in_documents(
-        &self,
-        release: &Release,
-        rendered: &Value,
-        texts: &Texts,
-        change: &dyn Fn(&mut Value) -> Option<()>,
-    ) -> Vec<Edit> {
-        let documents = self.documents(release, rendered, texts).into_iter();
-        let edits = documents.filter_map(|(file, object)| {
-            let mut wanted = object.value.clone();
-            change(&mut wanted)?;
-            let text = object.rewritten(&self.text(&file, texts), &wanted)?;
-            Some(Edit {
-                file,
-                text,
-                key: None,
-            })
-        });
+    fn in_documents(&self, release: &Release, rendered: &Value, change: &Change) -> Vec<Edit> {
+        let documents = self.documents_of(release);
+        let edits = made_of(&documents, rendered)
+            .into_iter()
+            .map(|it| Edit::Document {
+                file: it.file.clone(),
+                object: Some(it.index),
+                change: change.clone(),
+            });
         edits.collect()
     }
 
-    /// Changes a file that has one document, or none.
-    fn in_file(
-        &self,
-        file: &Path,
-        texts: &Texts,
-        change: &dyn Fn(&mut Value) -> Option<()>,
-    ) -> Option<Edit> {
-        let file = file.canonicalize().ok()?;
-        let old = self.text(&file, texts);
-        let (documents, contents) = Contents::documents("", old.as_bytes());
-        if documents.len() > 1 || !contents.problems.is_empty() || !contents.notes.is_empty() {
-            return None;
-        }
-
-        let mut wanted = documents.first().cloned().unwrap_or_default();
-        change(&mut wanted)?;
-        let text = match documents.first() {
-            Some(_) => Node::rewrite(old.as_bytes(), &wanted).ok()?,
-            None if old.is_empty() || old.ends_with('\n') => old + &yaml::write(&wanted),
-            None => old + "\n" + &yaml::write(&wanted),
-        };
-
-        // An alias can make the editor change more.
-        let is_exact = Contents::documents("", text.as_bytes()).0 == [wanted];
-        is_exact.then_some(Edit {
-            file,
-            text,
-            key: None,
+    /// For a file that has one document, or none.
+    fn in_file(&self, file: &Path, change: Change) -> Option<Edit> {
+        Some(Edit::Document {
+            file: self.tree.inside(file).ok()?,
+            object: None,
+            change,
         })
     }
+}
+
+/// The documents of which a rendered object may be made.
+fn made_of<'d>(documents: &'d [Document], rendered: &Value) -> Vec<&'d Document> {
+    let [kind, name] = [&rendered["kind"], &rendered["metadata"]["name"]].map(plain);
+    let found = documents
+        .iter()
+        .filter(|it| it.kind == kind && name.contains(&it.name));
+    let mut found: Vec<_> = found.collect();
+
+    // `web` is also a part of `web-admin`.
+    let longest = found.iter().map(|it| it.name.len()).max();
+    found.retain(|it| Some(it.name.len()) == longest);
+    found
 }
 
 impl Owner {
@@ -418,7 +403,10 @@ impl Owner {
 fn source_of<'v>(application: &'v mut Value, release: &Release) -> Option<&'v mut Value> {
     let spec = application.get_mut("spec")?;
     if !spec["sources"].is_array() {
-        return spec.get_mut("source");
+        let single = SINGLE_SOURCES
+            .iter()
+            .find(|it| spec.pointer(it).is_some())?;
+        return spec.pointer_mut(single);
     }
 
     let is_own = |source: &Value| match (&release.folder, &release.source) {
@@ -429,7 +417,7 @@ fn source_of<'v>(application: &'v mut Value, release: &Release) -> Option<&'v mu
         }
         (None, _) => false,
     };
-    let index = list(&spec["sources"]).position(is_own)?;
+    let index = items(&spec["sources"]).position(is_own)?;
     spec["sources"].get_mut(index)
 }
 

@@ -1,24 +1,23 @@
 //! Finds the place for a change: the key that decides, or else an override that only its release reads. A service gets all of its fields
-//! or none, and a refusal names the file, the line, the key and the reason.
+//! or none.
 
-use std::collections::BTreeSet;
-use std::path::Path;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use flyball_manifest::change::Change;
 use flyball_manifest::objects::Object;
-use flyball_manifest::objects::origin::place_to_change;
 use serde_json::Value;
 
 use super::Repository;
-use super::fields::{Field, Identity, at, plain};
-use super::key::{Key, is_defaults};
-use super::overrides::Edit;
-use super::proof::{Check, Intent};
-use super::release::{Release, Source};
-use crate::options::Texts;
-
-const ALIASES: &str = "aliases or a list prevent the change there";
+use super::edits::Edit;
+use super::fields::{Field, Identity, at, is_same};
+use super::key::Key;
+use super::proof::{Check, Target};
+use super::refusal::ALIASES;
+use super::release::Release;
+use super::search::{Alternative, Search, Step, Wish};
+use crate::chart::is_defaults;
 
 /// The change of one object.
 #[derive(Debug)]
@@ -29,13 +28,17 @@ pub struct Wanted {
     pub change: Change,
 }
 
-/// Where the changes of a service have gone.
+/// Where the changes of some services have gone.
 #[derive(Debug, Default)]
 pub struct Placed {
-    /// Those that the files did not have yet.
-    pub fields: Vec<PlacedField>,
+    /// For each service, the fields that the files did not have yet. The error says why it gets none, and where a person would have to look.
+    pub services: Vec<Result<Vec<PlacedField>, String>>,
+    /// The files with all these fields.
+    pub files: Vec<ChangedFile>,
     /// The releases that were rendered before and after.
     pub compared: BTreeSet<String>,
+    /// The files with an owner or a kustomization that can't be parsed. Nothing that they name is changed.
+    pub unparsed: BTreeSet<String>,
 }
 
 /// Where one field has gone.
@@ -53,102 +56,285 @@ pub struct PlacedField {
     pub key: String,
 }
 
-/// The search for the places of some fields in the same releases.
-struct Search<'s> {
-    repository: &'s Repository,
-    targets: &'s [Arc<Release>],
-    /// The texts with the fields that are `done`, which are proven.
-    texts: Texts,
-    done: Vec<Field>,
-    placed: Vec<PlacedField>,
+/// A file with changes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ChangedFile {
+    /// As the user would write it.
+    pub path: PathBuf,
+    /// Its text when it was read.
+    pub old: String,
+    /// Its text with the changes.
+    pub new: String,
+}
+
+/// What is known about the wishes of all services, each by its position.
+struct Wishes {
+    all: Vec<Wish>,
+    /// The keys that decide them today.
+    keys: Vec<Option<Key>>,
+    /// Why those keys stay.
+    reasons: Vec<Option<String>>,
+    /// Why a service gets no change, by the position of the service.
+    refusals: BTreeMap<usize, String>,
+}
+
+impl Wishes {
+    /// The positions of those whose service is not refused.
+    fn open(&self) -> impl Iterator<Item = usize> {
+        (0..self.all.len()).filter(|at| !self.refusals.contains_key(&self.all[*at].service))
+    }
+
+    fn refuse(&mut self, wish: usize, why: String) {
+        let known = self.refusals.entry(self.all[wish].service);
+        known
+            .and_modify(|it| it.extend([". Also, ", &why]))
+            .or_insert(why);
+    }
 }
 
 impl Repository {
-    /// Puts all changes of a service into the texts, or none. The error says why not, and where a person would have to look.
-    pub fn place(&mut self, wanted: &[Wanted], check: Check<'_>) -> Result<Placed, String> {
-        let texts = self.texts.clone();
-        let releases = self.releases.clone();
+    /// The texts of the files with the changes of these services. A service that is an error already stays one.
+    pub fn place(&self, services: &[Result<Vec<Wanted>, String>], check: Check<'_>) -> Placed {
+        let mut wishes = self.wishes(services);
 
-        let mut placed = Placed::default();
-        let mut groups = wanted.chunk_by(|a, b| a.releases[0].id == b.releases[0].id);
-        let result = groups.try_for_each(|group| self.place_group(group, check, &mut placed));
-        if result.is_err() {
-            self.texts = texts;
-            self.releases = releases;
+        let mut search = Search::new(self, &wishes.all, None);
+        for mut step in search.settle(self.steps_of_keys(&wishes)) {
+            let why = step.objections.pop();
+            for wish in step.wishes {
+                wishes.reasons[wish].clone_from(&why);
+            }
         }
-        result.map(|()| placed)
+
+        let failed = search.settle(self.steps_of_overrides(&wishes, &search.proven));
+        let steps = search.proven;
+        for Step {
+            wishes: own,
+            objections,
+            ..
+        } in failed
+        {
+            let first = own[0];
+            let why = self.why_no_place(
+                &wishes.all[first],
+                wishes.keys[first].as_ref(),
+                wishes.reasons[first].take(),
+                objections,
+            );
+            wishes.refuse(first, why);
+        }
+
+        // Only the whole change of a service has to be valid: the minimum may be above the old maximum.
+        let mut whole = Search::new(self, &wishes.all, Some(check));
+        let failed = whole.settle(steps_of_services(&wishes, &steps));
+        let edits: Vec<_> = whole.proven.iter().flat_map(Step::edits).collect();
+        let texts = self.with_edits(&edits).unwrap_or_default();
+        let compared = whole.compared.into_iter().collect();
+        for mut step in failed {
+            let why = step.objections.pop().unwrap_or_else(|| ALIASES.to_owned());
+            wishes.refuse(step.wishes[0], why);
+        }
+
+        let files = texts.iter().map(|(file, new)| ChangedFile {
+            path: self.name(file).into(),
+            old: self.options.text(file).to_string(),
+            new: new.to_string(),
+        });
+        Placed {
+            services: self.outcomes(services.len(), &wishes, &steps),
+            files: files.filter(|it| it.old != it.new).collect(),
+            compared,
+            unparsed: self.unparsed(),
+        }
     }
 
-    fn place_group(
-        &mut self,
-        group: &[Wanted],
-        check: Check<'_>,
-        placed: &mut Placed,
-    ) -> Result<(), String> {
-        let targets = group[0].releases.iter();
-        let targets: Vec<_> = targets
-            .filter_map(|it| self.follow(it, &self.texts))
-            .collect();
-        let release = targets.first().ok_or("its release no longer exists")?;
-
-        let fields_of = |it: &Wanted| Field::between(&it.change.old, &it.change.new);
-        if let Err(why) = self.objects(release, &self.texts) {
-            let all: Vec<_> = group.iter().flat_map(fields_of).collect();
-            return Err(self.proposal(release, &all, &why.without_values()));
-        }
-
-        let mut fields = Vec::new();
-        for wanted @ Wanted { change, .. } in group {
-            let mut own = fields_of(wanted);
-            let rendered = self.object(release, &Identity::of(&change.old))?.whole();
-            own.retain(|field| !field.is_in(&rendered));
-            for field in &mut own {
-                field.old = at(&rendered, &field.steps).clone();
+    fn wishes(&self, services: &[Result<Vec<Wanted>, String>]) -> Wishes {
+        let mut all = Vec::new();
+        let mut refusals = BTreeMap::new();
+        for (service, wanted) in services.iter().enumerate() {
+            let own = wanted.as_ref().map_err(String::clone);
+            match own.and_then(|it| self.wishes_of(service, it)) {
+                Ok(own) => all.extend(own),
+                Err(why) => drop(refusals.insert(service, why)),
             }
-            fields.append(&mut own);
-        }
-        if fields.is_empty() {
-            return Ok(());
         }
 
-        let mut search = Search {
-            repository: self,
-            targets: &targets,
-            texts: self.texts.clone(),
-            done: Vec::new(),
-            placed: Vec::new(),
+        let of_wish = |wish: &Wish| Target {
+            release: wish.releases[0].clone(),
+            fields: vec![wish.field.clone()],
         };
-        search.run(&fields)?;
+        let keys = self
+            .keys(&all.iter().map(of_wish).collect::<Vec<_>>())
+            .concat();
+        let reasons = all
+            .iter()
+            .zip(&keys)
+            .map(|(wish, key)| self.why_kept(&wish.releases[0], key.as_ref()?));
+        let reasons = reasons.collect();
 
-        // Only the whole change has to be valid: the minimum may be above the old maximum.
-        let Search {
-            texts,
-            placed: mut found,
-            ..
-        } = search;
-        let intent = Intent {
-            targets: &targets,
-            fields: &fields,
-            check,
+        for (wish, key) in all.iter().zip(&keys) {
+            if let Some(doubt) = wish.releases.iter().find_map(|it| it.doubt.clone()) {
+                refusals
+                    .entry(wish.service)
+                    .or_insert_with(|| self.refusal(wish, key.as_ref(), Some(doubt)));
+            }
+        }
+        Wishes {
+            all,
+            keys,
+            reasons,
+            refusals,
+        }
+    }
+
+    /// The fields that the files of a service don't have yet.
+    fn wishes_of(&self, service: usize, wanted: &[Wanted]) -> Result<Vec<Wish>, String> {
+        let fields_of = |it: &Wanted| Field::between(&it.change.old, &it.change.new);
+        let mut wishes = Vec::new();
+
+        for one @ Wanted { releases, change } in wanted {
+            let release = &releases[0];
+            if let Err(why) = self.objects(release) {
+                let own = wanted.iter().filter(|it| it.releases[0].id == release.id);
+                let fields: Vec<_> = own.flat_map(fields_of).collect();
+                return Err(self.proposal(release, &fields, &why.without_values()));
+            }
+
+            let rendered = self.object(release, &Identity::of(&change.old))?.whole();
+            for field in fields_of(one).into_iter().filter(|it| !it.is_in(&rendered)) {
+                if !is_same(at(&rendered, &field.steps), &field.old) {
+                    return Err(format!(
+                        "{} has changed since it was read; run the command again",
+                        field.path()
+                    ));
+                }
+                wishes.push(Wish {
+                    service,
+                    releases: releases.clone(),
+                    field,
+                });
+            }
+        }
+        Ok(wishes)
+    }
+
+    /// One for each key that may change. It can decide several fields.
+    fn steps_of_keys(&self, wishes: &Wishes) -> Vec<Step> {
+        let mut steps = Vec::<Step>::new();
+        let mut positions = HashMap::new();
+
+        for at in wishes.open() {
+            let new = &wishes.all[at].field.new;
+            let Some(key) = wishes.keys[at]
+                .as_ref()
+                .filter(|_| wishes.reasons[at].is_none() && !new.is_null())
+            else {
+                continue;
+            };
+
+            let number = key.token.spelling(new);
+            let position = *positions
+                .entry((&key.token, number.clone()))
+                .or_insert(steps.len());
+            if position == steps.len() {
+                let edits = vec![Edit::Number(key.token.clone(), number)];
+                let key = Some(key.name.clone());
+                steps.push(Step::new(Vec::new(), [Alternative { edits, key }]));
+            }
+            steps[position].wishes.push(at);
+        }
+        steps
+    }
+
+    /// For the wishes that are in no `proven` step. A chart gets each value on its own, and an object one patch.
+    fn steps_of_overrides(&self, wishes: &Wishes, proven: &[Step]) -> Vec<Step> {
+        let done: BTreeSet<_> = proven.iter().flat_map(|it| &it.wishes).collect();
+        let open: Vec<_> = wishes.open().filter(|it| !done.contains(it)).collect();
+        let is_one_patch = |a: &usize, b: &usize| {
+            let [a, b] = [a, b].map(|it| &wishes.all[*it]);
+            a.releases[0].installation().is_none()
+                && a.service == b.service
+                && a.field.object == b.field.object
         };
-        let compared = self
-            .prove(&texts, &intent)
-            .map_err(|all| all[0].why.clone())?;
 
-        placed.compared.extend(compared);
-        placed.fields.append(&mut found);
-        self.accept(texts);
-        Ok(())
+        let step = |group: &[usize]| {
+            let Wish {
+                releases, field, ..
+            } = &wishes.all[group[0]];
+            let release = &releases[0];
+            let edits: Vec<_> = if release.installation().is_some() {
+                let all = self.overrides(release, field, wishes.keys[group[0]].as_ref());
+                all.into_iter()
+                    .map(|(edit, key)| (edit, Some(key)))
+                    .collect()
+            } else {
+                let fields: Vec<_> = group
+                    .iter()
+                    .map(|it| wishes.all[*it].field.clone())
+                    .collect();
+                let rendered = self
+                    .object(release, &field.object)
+                    .map_or_default(|it| it.whole());
+                let all = self.patches(release, &rendered, &fields);
+                all.into_iter().map(|edit| (edit, None)).collect()
+            };
+
+            let alternatives = edits.into_iter().map(|(edit, key)| Alternative {
+                edits: vec![edit],
+                key,
+            });
+            Step::new(group.to_vec(), alternatives)
+        };
+        open.chunk_by(is_one_patch).map(step).collect()
+    }
+
+    fn outcomes(
+        &self,
+        services: usize,
+        wishes: &Wishes,
+        steps: &[Step],
+    ) -> Vec<Result<Vec<PlacedField>, String>> {
+        let mut all: Vec<_> = (0..services)
+            .map(|at| {
+                wishes
+                    .refusals
+                    .get(&at)
+                    .cloned()
+                    .map_or(Ok(Vec::new()), Err)
+            })
+            .collect();
+        let by_wish: BTreeMap<_, _> = steps
+            .iter()
+            .flat_map(|step| step.wishes.iter().map(move |it| (*it, step)))
+            .collect();
+
+        for (at, step) in by_wish {
+            let Wish { service, field, .. } = &wishes.all[at];
+            if let (Ok(fields), Some(Alternative { edits, key })) =
+                (&mut all[*service], step.alternatives.front())
+            {
+                let file = edits[0].file();
+                fields.push(PlacedField {
+                    path: field.path(),
+                    old: field.old.clone(),
+                    new: field.new.clone(),
+                    file: file
+                        .strip_prefix(&self.tree.root)
+                        .unwrap_or(file)
+                        .display()
+                        .to_string(),
+                    key: key.clone().unwrap_or_else(|| field.path()),
+                });
+            }
+        }
+        all
     }
 
     /// The only such object of a release.
     pub(super) fn object(&self, release: &Release, identity: &Identity) -> Result<Object, String> {
-        let objects = self
-            .objects(release, &self.texts)
-            .map_err(|it| it.without_values())?;
-        let found = objects.iter().filter(|it| it.kind == identity.kind);
-        let found: Vec<_> = found
-            .filter(|it| Identity::of(&it.whole()).can_be(identity))
+        let objects = self.objects(release).map_err(|it| it.without_values())?;
+        let found: Vec<_> = objects
+            .iter()
+            .filter(|it| identity.can_be_that_of(it))
             .collect();
 
         let [title, name] = [self.title(release), identity.title()];
@@ -161,36 +347,6 @@ impl Repository {
                 b.location("")
             )),
         }
-    }
-
-    /// What to say about a release that can't be rendered.
-    fn proposal(&self, release: &Arc<Release>, fields: &[Field], why: &str) -> String {
-        let proposals = fields.iter().map(|field| {
-            let keys = self.likely_keys(release, field);
-            let keys: Vec<_> = keys.iter().take(3).map(|it| self.describe(it)).collect();
-            if keys.is_empty() {
-                format!(
-                    "{}, for which no key was found, to {}",
-                    field.path(),
-                    plain(&field.new)
-                )
-            } else {
-                format!("{} to {}", keys.join(" or "), plain(&field.new))
-            }
-        });
-        let proposals = proposals.collect::<Vec<_>>().join("; ");
-        format!(
-            "{} can't be rendered: {why}. An unproven proposal: set {proposals}",
-            self.title(release)
-        )
-    }
-
-    fn describe(&self, key: &Key) -> String {
-        format!("{} in {}", key.name, self.line_of(key))
-    }
-
-    fn line_of(&self, key: &Key) -> String {
-        format!("{}:{}", self.name(&key.token.file), key.line)
     }
 
     /// Why a key must stay, even if its change could be proven.
@@ -220,171 +376,25 @@ impl Repository {
     }
 }
 
-impl Search<'_> {
-    fn run(&mut self, fields: &[Field]) -> Result<(), String> {
-        let repository = self.repository;
-        let release = &self.targets[0];
-        let keys = repository.keys(release, fields);
-        let mut reasons = vec![None; fields.len()];
-
-        if let Some(doubt) = self.targets.iter().find_map(|it| it.doubt.clone()) {
-            return Err(self.refusal(&fields[0], keys[0].as_ref(), Some(doubt)));
-        }
-
-        let mut usable = Vec::new();
-        for (index, key) in keys.iter().enumerate() {
-            let Some(key) = key else {
-                continue;
-            };
-            reasons[index] = repository.why_kept(release, key);
-            if reasons[index].is_none() && !fields[index].new.is_null() {
-                usable.push((index, key));
+/// One for each service that is not refused, with all of its edits.
+fn steps_of_services(wishes: &Wishes, steps: &[Step]) -> Vec<Step> {
+    let mut by_service = BTreeMap::<_, (Vec<_>, Vec<_>)>::new();
+    for step in steps {
+        for (index, at) in step.wishes.iter().enumerate() {
+            let service = wishes.all[*at].service;
+            let (own, edits) = by_service.entry(service).or_default();
+            own.push(*at);
+            if !step.wishes[..index]
+                .iter()
+                .any(|it| wishes.all[*it].service == service)
+            {
+                edits.extend_from_slice(step.edits());
             }
         }
-
-        // One key can decide two fields, so all are tried together first.
-        let mut chosen = usable.clone();
-        if self.try_keys(fields, &chosen).is_err() {
-            chosen.clear();
-            for (index, key) in &usable {
-                let sharing = usable.iter().filter(|(_, it)| it.token == key.token);
-                let more: Vec<_> = chosen.iter().chain(sharing).copied().collect();
-                match self.try_keys(fields, &more) {
-                    Ok(()) => chosen = more,
-                    Err(why) => reasons[*index] = Some(why),
-                }
-            }
-        }
-
-        let mut open = Vec::new();
-        for (index, field) in fields.iter().enumerate() {
-            match chosen.iter().find(|(at, _)| *at == index) {
-                Some((_, key)) => self.record(field, &key.token.file, key.name.clone()),
-                None => open.push(index),
-            }
-        }
-
-        // A chart gets each value on its own, and an object one patch.
-        let has_chart = release.installation().is_some();
-        for group in open.chunk_by(|a, b| !has_chart && fields[*a].object == fields[*b].object) {
-            let own: Vec<_> = group.iter().map(|index| fields[*index].clone()).collect();
-            let key = keys[group[0]].as_ref();
-            let edits = if has_chart {
-                let current = repository.follow(release, &self.texts);
-                let current = current.as_ref().unwrap_or(release);
-                repository.overrides(current, &own[0], key, &self.texts)
-            } else {
-                let rendered = repository.object(release, &own[0].object)?.whole();
-                repository.patches(release, &rendered, &own, &self.texts)
-            };
-
-            if let Err(why) = self.try_edits(&own, edits) {
-                let why = match (reasons[group[0]].take(), why.last()) {
-                    (Some(reason), Some(last)) if *last != reason => {
-                        Some(format!("{reason}; with an override, {last}"))
-                    }
-                    (reason, _) => reason.or_else(|| why.into_iter().next().filter(|_| !has_chart)),
-                };
-                return Err(self.refusal(&own[0], key, why));
-            }
-        }
-        Ok(())
     }
 
-    /// Goes on with the texts in which these keys have their fields' values, if that can be proven.
-    fn try_keys(&mut self, fields: &[Field], keys: &[(usize, &Key)]) -> Result<(), String> {
-        if keys.is_empty() {
-            return Ok(());
-        }
-        let numbers = keys
-            .iter()
-            .map(|(at, key)| (&key.token, key.token.spelling(&fields[*at].new)));
-        let texts = self.repository.with_numbers(numbers.collect());
-        self.try_texts(
-            texts,
-            keys.iter().map(|(at, _)| fields[*at].clone()).collect(),
-        )
-    }
-
-    /// Goes on with the first edit that can be proven. The error has the objection to each one.
-    fn try_edits(&mut self, fields: &[Field], edits: Vec<Edit>) -> Result<(), Vec<String>> {
-        let mut objections = Vec::new();
-        for Edit { file, text, key } in edits {
-            let mut texts = self.texts.clone();
-            texts.insert(file.clone(), text);
-
-            match self.try_texts(texts, [&self.done[..], fields].concat()) {
-                Ok(()) => {
-                    for field in fields {
-                        self.record(field, &file, key.clone().unwrap_or_else(|| field.path()));
-                    }
-                    return Ok(());
-                }
-                Err(why) => objections.push(why),
-            }
-        }
-        Err(objections)
-    }
-
-    fn try_texts(&mut self, texts: Texts, fields: Vec<Field>) -> Result<(), String> {
-        let intent = Intent {
-            targets: self.targets,
-            fields: &fields,
-            check: &|_, _| None,
-        };
-        let proof = self.repository.prove(&texts, &intent);
-        proof.map_err(|all| all[0].why.clone())?;
-
-        self.texts = texts;
-        self.done = fields;
-        Ok(())
-    }
-
-    fn record(&mut self, field: &Field, file: &Path, key: String) {
-        let file = file
-            .strip_prefix(&self.repository.tree.root)
-            .unwrap_or(file);
-        self.placed.push(PlacedField {
-            path: field.path(),
-            old: field.old.clone(),
-            new: field.new.clone(),
-            file: file.display().to_string(),
-            key,
-        });
-    }
-
-    fn refusal(&self, field: &Field, key: Option<&Key>, why: Option<String>) -> String {
-        let repository = self.repository;
-        let path = field.path();
-        if let Some(key) = key {
-            let why = why.as_deref().unwrap_or(ALIASES);
-            let place = if key.name == path {
-                repository.line_of(key)
-            } else {
-                repository.describe(key)
-            };
-            return format!("{path} comes from {place}, but {why}");
-        }
-
-        let object = repository.object(&self.targets[0], &field.object).ok();
-        let place = object
-            .as_ref()
-            .map_or_default(|it| place_to_change(it, &path));
-        // The copy of a chart from elsewhere is gone when the user reads this.
-        let place = match (&self.targets[0].source, place.rsplit_once("/templates/")) {
-            (Source::OutsideChart(address, _), Some((_, file))) => {
-                format!("{file} of the chart {}", address.name())
-            }
-            _ => place,
-        };
-        match why {
-            None if object.is_some_and(|it| it.is_of_template()) => {
-                format!("no value sets {path} alone: change it in the template {place}")
-            }
-            why => format!(
-                "{path} belongs in {place}, but {}",
-                why.as_deref().unwrap_or(ALIASES)
-            ),
-        }
-    }
+    by_service.retain(|service, _| !wishes.refusals.contains_key(service));
+    let all = by_service.into_values();
+    all.map(|(own, edits)| Step::new(own, [Alternative { edits, key: None }]))
+        .collect()
 }

@@ -6,17 +6,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use flyball_manifest::BYTES_MAX;
 use flyball_manifest::change::Change;
-use flyball_manifest::objects::{Contents, Object};
+use flyball_manifest::objects::Contents;
 use rayon::prelude::*;
 use serde_json::Value;
 
 use super::Repository;
-use super::fields::{Field, Identity, at, is_same};
-use super::owners::{APPLICATION, APPLICATION_SET, HELM_RELEASE, owner_kind};
+use super::comparison::{Comparison, Role};
+use super::fields::{Field, Identity, Steps};
 use super::release::{Release, Source};
-use crate::gitops::list;
-use crate::options::{Texts, by_real_paths};
+use super::version::Version;
+use crate::application::is_overriding_file;
+use crate::gitops::APPLICATION_SET;
+use crate::options::by_real_paths;
 use crate::overlay::Kustomizations;
 use crate::tree::CHART;
 
@@ -24,39 +27,66 @@ use crate::tree::CHART;
 pub type Check<'c> = &'c (dyn Fn(&Value, &Value) -> Option<String> + Sync);
 
 /// Why a change must not be made.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Objection {
     /// A clause, such as "staging uses this file, too".
     pub why: String,
     /// The real paths of the changed files that cause it.
-    pub files: Vec<PathBuf>,
+    pub files: Arc<BTreeSet<PathBuf>>,
     /// The kind and the rendered name of the object that it is about, if it is about one.
     pub object: Option<(String, String)>,
+    /// The field of that object.
+    pub(super) steps: Option<Steps>,
+    /// The real path of that object's manifest.
+    pub(super) origin: Option<PathBuf>,
+}
+
+/// A release that must get some fields.
+pub(super) struct Target {
+    pub release: Arc<Release>,
+    pub fields: Vec<Field>,
 }
 
 /// What is meant to change.
 pub(super) struct Intent<'i> {
-    /// The releases that must get the `fields`. Without any, the `fields` are those of written objects.
-    pub targets: &'i [Arc<Release>],
-    pub fields: &'i [Field],
-    pub check: Check<'i>,
+    /// In the order of their ids.
+    pub targets: &'i [Target],
+    /// Without targets: the fields of written objects.
+    pub written: &'i [Field],
+    /// `None` while more fields are to come.
+    pub check: Option<Check<'i>>,
 }
 
-/// What a release may do.
-#[derive(Clone, Copy, PartialEq)]
-enum Role {
-    /// It must get exactly the fields.
-    Target,
-    /// It installs the chart with the values that the user has named, and so must change, too. Its objects have other names.
-    Twin,
-    /// It builds on what the user has named, and may change in the same way.
-    Follower,
-    /// It must stay as it is.
-    Other,
+impl Objection {
+    pub(super) fn new(why: String) -> Self {
+        Self {
+            why,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn about(object: &Identity, steps: Option<&Steps>, why: String) -> Self {
+        Self {
+            object: Some((object.kind.clone(), object.name.clone())),
+            steps: steps.cloned(),
+            ..Self::new(why)
+        }
+    }
 }
 
-/// A release before and after.
-type Pair = [Option<Arc<Release>>; 2];
+impl Intent<'_> {
+    fn target(&self, release: &Release) -> Option<&Target> {
+        let found = self
+            .targets
+            .binary_search_by(|it| it.release.id.cmp(&release.id));
+        self.targets.get(found.ok()?)
+    }
+
+    /// The targets that the user has named. The list has the same files in other releases.
+    fn named(&self) -> impl Iterator<Item = &Target> {
+        self.targets.iter().filter(|it| it.release.is_named)
+    }
+}
 
 impl Repository {
     /// Why the files with these names must not get these texts, in which written objects have the `changes`.
@@ -71,51 +101,62 @@ impl Repository {
             .flat_map(|it| Field::between(&it.old, &it.new));
         let intent = Intent {
             targets: &[],
-            fields: &fields.collect::<Vec<_>>(),
-            check,
+            written: &fields.collect::<Vec<_>>(),
+            check: Some(check),
         };
-        self.prove(&by_real_paths(texts), &intent)
-            .err()
-            .unwrap_or_default()
+        let version = Version::new(self, by_real_paths(texts));
+        self.prove(&version, &intent).err().unwrap_or_default()
     }
 
     /// Returns the titles of the releases that were compared.
     pub(super) fn prove(
         &self,
-        texts: &Texts,
+        version: &Version<'_>,
         intent: &Intent<'_>,
     ) -> Result<Vec<String>, Vec<Objection>> {
-        let edited = self.edited(texts);
         let of_file = |file: &PathBuf| {
             Some(Objection {
-                why: self.why_untouchable(file)?.to_owned(),
-                files: vec![file.clone()],
-                object: None,
+                files: Arc::new([file.clone()].into()),
+                ..Objection::new(self.why_untouchable(file)?)
             })
         };
-        let untouchable: Vec<_> = edited.iter().filter_map(of_file).collect();
+        let untouchable: Vec<_> = version.edited.par_iter().filter_map(of_file).collect();
         if !untouchable.is_empty() {
             return Err(untouchable);
         }
 
-        let pairs = self.pairs(texts, &edited, intent.targets);
-        let compared = pairs.par_iter().filter_map(|pair| {
-            let release = pair.iter().flatten().next()?;
-            let mut files = edited.clone();
-            files.retain(|file| release.chain().any(|link| link.files.contains(file)));
+        let others = self
+            .releases
+            .iter()
+            .filter(|it| intent.target(it).is_none());
+        let all: Vec<_> = intent
+            .targets
+            .iter()
+            .map(|it| &it.release)
+            .chain(others)
+            .collect();
 
-            let role = self.role(release, &files, intent.targets);
-            let objections = self.compare(pair, texts, role, intent).into_iter();
-            let objections = objections.map(|(why, object)| Objection {
-                why,
-                files: files.clone(),
-                object: object.map(|it| (it.kind, it.name)),
+        // Hundreds of releases can share a file. For a single target, the first objection is enough to try another place.
+        let at_once = if intent.targets.len() == 1 {
+            rayon::current_num_threads()
+        } else {
+            all.len().max(1)
+        };
+        let mut titles = Vec::new();
+        let mut objections = Vec::new();
+        for some in all.chunks(at_once) {
+            let results = some.par_iter().filter_map(|it| {
+                self.objections_of(it, version, intent)
+                    .map(|own| (self.title(it), own))
             });
-            Some((self.title(release), objections.collect::<Vec<_>>()))
-        });
-
-        let (titles, objections): (Vec<_>, Vec<_>) = compared.unzip();
-        let objections = objections.concat();
+            for (title, own) in results.collect::<Vec<_>>() {
+                titles.push(title);
+                objections.extend(own);
+            }
+            if !objections.is_empty() {
+                break;
+            }
+        }
         if objections.is_empty() {
             Ok(titles)
         } else {
@@ -123,8 +164,12 @@ impl Repository {
         }
     }
 
-    fn why_untouchable(&self, file: &Path) -> Option<&'static str> {
-        let text = self.text(file, &self.texts);
+    fn why_untouchable(&self, file: &Path) -> Option<String> {
+        let text = self.options.text(file);
+        if text.len() > BYTES_MAX {
+            return Some(format!("the file has more than {} MiB", BYTES_MAX >> 20));
+        }
+
         let (documents, contents) = Contents::documents("", text.as_bytes());
         let has_sops = documents.iter().any(|it| it["sops"].is_object())
             || text.lines().any(|line| line.starts_with("sops_mac="));
@@ -135,8 +180,12 @@ impl Repository {
             comment.starts_with('#') && comment.contains("do not edit")
         });
 
-        if is_template(file) {
+        let why = if is_template(file) {
             Some("the file is the template of a chart")
+        } else if is_overriding_file(file) {
+            Some(
+                "that file overrides the Application, and programs write it; remove the value there",
+            )
         } else if !contents.notes.is_empty() {
             Some("the file is a template")
         } else if has_sops {
@@ -147,235 +196,182 @@ impl Repository {
             Some("the repository has too many releases to compare them all")
         } else {
             None
-        }
+        };
+        why.map(str::to_owned)
     }
 
-    /// The targets, and the releases whose input changes.
-    fn pairs(&self, texts: &Texts, edited: &[PathBuf], targets: &[Arc<Release>]) -> Vec<Pair> {
-        let mut pairs = BTreeMap::<String, Pair>::new();
-        for release in &self.releases {
-            let mut touched = release.chain().filter(|link| link.reads_any(edited));
-            let Some(nearest) = touched.next() else {
-                continue;
+    /// `None` if the release gets the same input as before.
+    fn objections_of(
+        &self,
+        old: &Arc<Release>,
+        version: &Version<'_>,
+        intent: &Intent<'_>,
+    ) -> Option<Vec<Objection>> {
+        let read = old
+            .chain()
+            .flat_map(|link| link.files.intersection(&version.edited));
+        let files = Arc::new(read.cloned().collect::<BTreeSet<_>>());
+        let target = intent.target(old);
+
+        let possible = old.possible_files().intersection(&version.edited);
+        let possible: BTreeSet<_> = possible
+            .filter(|it| !self.stands_for_target(old, it, intent))
+            .cloned()
+            .collect();
+        if !possible.is_empty() && target.is_none() {
+            let title = self.title(old);
+            let why = match old.possible.as_ref().and_then(|it| it.unparsed.as_ref()) {
+                Some(file) => format!("{file} can't be parsed, and may use this file, too"),
+                None => format!(
+                    "{title} has an entry that Flyball can't resolve, and that may mean this file"
+                ),
             };
-            pairs.entry(release.id.clone()).or_default()[0] = Some(release.clone());
-
-            if nearest.id == release.id && touched.next().is_none() {
-                let new = self.follow(release, texts).into_iter();
-                for new in new.flat_map(|it| self.with_descendants(it, texts)) {
-                    let id = new.id.clone();
-                    pairs.entry(id).or_default()[1] = Some(new);
-                }
-            }
+            return Some(vec![Objection {
+                files: Arc::new(possible),
+                ..Objection::new(why)
+            }]);
         }
-        pairs.retain(|_, pair| match pair {
-            [Some(old), Some(new)] => old.input(&self.texts) != new.input(texts),
-            _ => true,
+        if files.is_empty() && target.is_none() {
+            return None;
+        }
+
+        let objections = match version.of(old) {
+            None => vec![Objection::new(format!(
+                "it would add or remove {}",
+                self.title(old)
+            ))],
+            Some(new)
+                if target.is_none() && old.input() == new.input() && old.owner() == new.owner() =>
+            {
+                return None;
+            }
+            Some(new) => {
+                let named = || {
+                    intent
+                        .named()
+                        .flat_map(|it| &it.fields)
+                        .chain(intent.written)
+                        .collect()
+                };
+                let (role, fields) = match target {
+                    Some(target) => (Role::Target, target.fields.iter().collect()),
+                    None => (self.role(old, &files, intent), named()),
+                };
+                self.compare(&Comparison {
+                    old,
+                    new: &new,
+                    version,
+                    role,
+                    fields,
+                    intent,
+                })
+            }
+        };
+        let with_files = objections.into_iter().map(|it| Objection {
+            files: files.clone(),
+            ..it
         });
-
-        for target in targets {
-            let pair = [&self.texts, texts].map(|texts| self.follow(target, texts));
-            pairs.insert(target.id.clone(), pair);
-        }
-        pairs.into_values().collect()
+        Some(with_files.collect())
     }
 
-    /// `files` are the changed ones that the release depends on.
-    fn role(&self, release: &Release, files: &[PathBuf], targets: &[Arc<Release>]) -> Role {
-        match targets.first() {
-            _ if targets.iter().any(|it| it.id == release.id) => Role::Target,
-            Some(target) if !target.is_named => Role::Other,
-            Some(target) if target.installation().is_some() => {
-                let mut twins = self.releases.iter().filter(|it| is_twin(it, target));
-                if is_twin(release, target) && twins.all(|it| it.is_same_as(release)) {
-                    Role::Twin
-                } else {
-                    Role::Other
-                }
-            }
-            _ if files.iter().all(|file| self.is_meant_for(release, file)) => Role::Follower,
-            _ => Role::Other,
+    /// Whether a release with a placeholder may be the very one that deploys the target of an edited `file`. The placeholder then means
+    /// another file for each of its other installations.
+    fn stands_for_target(&self, release: &Release, file: &Path, intent: &Intent<'_>) -> bool {
+        let targets = intent.targets.iter().map(|it| &*it.release);
+        let mut own = targets.filter(|it| it.files.contains(file));
+
+        let is_unparsed = release
+            .possible
+            .as_ref()
+            .is_some_and(|it| it.unparsed.is_some());
+        let is_deployed_by_it = |target: &Release| {
+            target.parent.is_none()
+                && release
+                    .folder
+                    .as_ref()
+                    .is_none_or(|it| Some(it) == target.folder.as_ref())
+                && self.twins_of(target).next().is_none()
+        };
+        release.link.is_some()
+            && !is_unparsed
+            && (intent.targets.is_empty() && self.is_named(file) || own.any(is_deployed_by_it))
+    }
+
+    /// The releases in which a known owner deploys the same overlay, or the same chart with the same last file of values.
+    fn twins_of<'r>(&'r self, target: &'r Release) -> impl Iterator<Item = &'r Release> {
+        let last_file = |it: &Release| it.installation().map(|it| it.files().last().cloned());
+        let all = self.releases.iter().map(AsRef::as_ref);
+        all.filter(move |it: &&Release| {
+            it.id != target.id
+                && it.link.is_some()
+                && !it.is_owned_by(APPLICATION_SET)
+                && !matches!(it.source, Source::Unknown(..))
+                && it.folder == target.folder
+                && last_file(it) == last_file(target)
+        })
+    }
+
+    /// That of a release that is no target. `files` are the changed ones that it depends on.
+    fn role(&self, release: &Release, files: &BTreeSet<PathBuf>, intent: &Intent<'_>) -> Role {
+        if intent.targets.is_empty() {
+            let is_meant = |file: &PathBuf| self.builds_on(release, file, &|it| self.is_named(it));
+            return if files.iter().all(is_meant) {
+                Role::Follower
+            } else {
+                Role::Other
+            };
+        }
+
+        let named: Vec<_> = intent.named().map(|it| &*it.release).collect();
+        let is_only_twin = |target: &&Release| {
+            // A chart that nothing deploys is in the list with its defaults.
+            let is_itself = release.link.is_none()
+                && release.folder == target.folder
+                && target
+                    .installation()
+                    .is_some_and(|it| it.files().next().is_none());
+            let twins: Vec<_> = self.twins_of(target).collect();
+            is_itself
+                || twins.iter().any(|it| it.id == release.id)
+                    && twins.iter().all(|it| it.is_same_as(release))
+        };
+        let is_named = |path: &Path| {
+            named.iter().any(|it| match &it.source {
+                Source::Files(files) => files.iter().any(|it| it == path),
+                Source::Overlay { folder, .. } => folder == path,
+                _ => false,
+            })
+        };
+
+        if named.iter().any(is_only_twin) {
+            Role::Twin
+        } else if !named.is_empty()
+            && files
+                .iter()
+                .all(|file| self.builds_on(release, file, &is_named))
+        {
+            Role::Follower
+        } else {
+            Role::Other
         }
     }
 
-    /// Whether the user has named the file, or each kustomization through which the release uses it.
-    fn is_meant_for(&self, release: &Release, file: &Path) -> bool {
+    /// Whether a file `is_named`, or each kustomization through which the release uses it.
+    fn builds_on(&self, release: &Release, file: &Path, is_named: &dyn Fn(&Path) -> bool) -> bool {
         let mut readers = release.chain().filter(|link| link.files.contains(file));
-        self.is_named(file)
+        is_named(file)
             || readers.all(|link| {
                 let Source::Overlay { folder, added, .. } = &link.source else {
-                    return link.folder.as_ref().is_some_and(|it| self.is_named(it));
+                    return link.folder.as_deref().is_some_and(is_named);
                 };
                 let all = Kustomizations::deployed(folder, added, &self.tree, &self.options);
-                !all.uses(folder, file, |folder| self.is_named(folder))
+                !all.uses(folder, file, is_named)
             })
     }
-
-    fn compare(
-        &self,
-        pair: &Pair,
-        texts: &Texts,
-        role: Role,
-        intent: &Intent<'_>,
-    ) -> Vec<(String, Option<Identity>)> {
-        let titles = pair.iter().flatten().map(|it| self.title(it));
-        let title = titles.last().unwrap_or_default();
-        let only = |why: String| vec![(why, None)];
-        let [Some(old), Some(new)] = pair else {
-            return only(format!("it would add or remove {title}"));
-        };
-
-        let [before, after] = match (self.objects(old, &self.texts), self.objects(new, texts)) {
-            (Ok(before), Ok(after)) => [before, after].map(|it| self.comparable(old, &it)),
-            (Err(why), _) => {
-                let why = why.without_values();
-                return only(format!("its effect on {title} is unknown: {why}"));
-            }
-            (_, Err(why)) => {
-                return only(format!("it would break {title}: {}", why.without_values()));
-            }
-        };
-        if before.len() != after.len() {
-            return only(format!("{title} would render other objects"));
-        }
-        if role == Role::Twin && before == after {
-            return only(format!("{title} has another value that overrides it"));
-        }
-        // What is not known about such a release can depend on the file.
-        if let Some(doubt) = old
-            .doubt
-            .as_ref()
-            .filter(|_| role == Role::Other && old.installation().is_some())
-        {
-            return only(format!("its effect on {title} is unknown: {doubt}"));
-        }
-
-        let mut again = None;
-        let mut objections = Vec::new();
-        for (index, (before, after)) in before.iter().zip(&after).enumerate() {
-            let object = Identity::of(before);
-            let is_for_it = |field: &&Field| match role {
-                Role::Target => field.object.can_be(&object),
-                Role::Twin => field.object.kind == object.kind,
-                // An overlay may add a prefix and a suffix to names.
-                Role::Follower => {
-                    field.object.kind == object.kind && object.name.contains(&field.object.name)
-                }
-                Role::Other => false,
-            };
-            let intended: Vec<_> = intent.fields.iter().filter(is_for_it).collect();
-
-            let mut others = Field::between(before, after);
-            others.retain(|found| !intended.iter().any(|it| explains(it, found, role)));
-            // A chart can make random passwords.
-            if !others.is_empty() && old.installation().is_some() {
-                let again = again.get_or_insert_with(|| {
-                    self.comparable(old, &self.render(old, &self.texts).unwrap_or_default())
-                });
-                let again = again.get(index).unwrap_or(before);
-                others.retain(|found| *at(again, &found.steps) == found.old);
-            }
-
-            let name = object.title();
-            let missing = intended
-                .iter()
-                .find(|it| role == Role::Target && !it.is_in(after));
-            let why = match (others.first(), missing) {
-                (Some(_), _) if role == Role::Other && intent.targets.is_empty() => Some(format!(
-                    "{title} uses this file, too; add a patch to your overlay, or name the base to change all"
-                )),
-                (Some(_), _) if role == Role::Other => Some(format!("{title} uses this file, too")),
-                (Some(other), _) => Some(format!(
-                    "it would also change other fields of {name} in {title}: {}",
-                    other.path()
-                )),
-                (None, Some(it)) => Some(format!("{} would not follow in {title}", it.path())),
-                (None, None) if intended.is_empty() || before == after => None,
-                (None, None) => (intent.check)(before, after)
-                    .map(|problem| format!("it would not be valid in {title}: {problem}")),
-            };
-            objections.extend(why.map(|why| (why, Some(object))));
-        }
-        objections
-    }
-
-    /// The objects in a fixed order, without what only carries values to other releases. Those are compared themselves.
-    fn comparable(&self, release: &Release, objects: &[Object]) -> Vec<Value> {
-        let owners = objects.iter().map(|it| &it.value["spec"]);
-        let elsewhere = self
-            .releases
-            .iter()
-            .filter_map(|it| Some(&it.owner.as_ref()?.spec));
-        let references = owners.chain(elsewhere).flat_map(|spec| {
-            list(&spec["valuesFrom"]).chain(list(&spec["postBuild"]["substituteFrom"]))
-        });
-        let carriers: BTreeSet<_> = references.filter_map(|it| it["name"].as_str()).collect();
-
-        let others = objects.iter();
-        let others = others.filter(|it| it.kind != "ConfigMap" || !carriers.contains(it.name()));
-        let mut all: Vec<_> = others.map(without_values).collect();
-
-        // kustomize sorts by version, too. Helm keeps the order of its templates, whose names can be random.
-        if release.installation().is_none() {
-            all.sort_by_cached_key(Identity::of);
-        }
-        all
-    }
-}
-
-/// Whether a difference that was `found` is the `intended` one.
-fn explains(intended: &Field, found: &Field, role: Role) -> bool {
-    intended.steps == found.steps
-        && is_same(&intended.new, &found.new)
-        && (role == Role::Target || is_same(&intended.old, &found.old))
-}
-
-/// Whether a release installs the same chart with the same last file of values.
-fn is_twin(release: &Release, named: &Release) -> bool {
-    let last_file = |it: &Release| Some(it.installation()?.files().last().cloned());
-    release.folder == named.folder && last_file(release) == last_file(named)
 }
 
 /// Whether Helm would render the file.
 pub(super) fn is_template(file: &Path) -> bool {
     let mut folders = file.ancestors().filter(|one| one.ends_with("templates"));
     folders.any(|folder| folder.with_file_name(CHART).exists())
-}
-
-/// An owner without the fields that it passes on to its release; any other object as it is.
-fn without_values(object: &Object) -> Value {
-    let remove = |value: &mut Value, names: &[&str]| {
-        if let Some(fields) = value.as_object_mut() {
-            fields.retain(|name, _| !names.contains(&name.as_str()));
-        }
-    };
-    let of_sources = |spec: Option<&mut Value>| {
-        for (name, value) in spec.and_then(Value::as_object_mut).into_iter().flatten() {
-            match (name.as_str(), value) {
-                ("sources", Value::Array(all)) => {
-                    for source in all {
-                        remove(source, &["helm", "kustomize"]);
-                    }
-                }
-                ("source", one) => remove(one, &["helm", "kustomize"]),
-                _ => {}
-            }
-        }
-    };
-
-    let mut value = object.whole();
-    match owner_kind(object) {
-        None => {}
-        Some(APPLICATION) => of_sources(value.get_mut("spec")),
-        Some(APPLICATION_SET) => {
-            of_sources(value.pointer_mut("/spec/template/spec"));
-            remove(&mut value["spec"], &["generators"]);
-        }
-        Some(HELM_RELEASE) => remove(&mut value["spec"], &["values", "valuesFrom"]),
-        Some(_) => remove(
-            &mut value["spec"],
-            &["patches", "patchesStrategicMerge", "postBuild"],
-        ),
-    }
-    value
 }

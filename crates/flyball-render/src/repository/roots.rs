@@ -3,76 +3,88 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::slice;
 use std::sync::Arc;
 
 use rayon::prelude::*;
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use super::Repository;
+use super::outside::Address;
+use super::possible::Possible;
 use super::release::{Release, Source};
+use super::{Files, Repository};
 use crate::chart::Chart;
+use crate::gitops::is_helmfile;
 use crate::installation::Installation;
 use crate::kustomization::file_in;
-use crate::options::RELEASE;
 use crate::overlay::Kustomizations;
 use crate::survey::Survey;
 use crate::tree::{self, CHART};
 
+/// The fields of a kustomization that Flux and Argo CD can add to, under the same names.
+const ADDED: [&str; 7] = [
+    "components",
+    "namePrefix",
+    "nameSuffix",
+    "patches",
+    "patchesJson6902",
+    "patchesStrategicMerge",
+    "replicas",
+];
+
+/// What an overlay reads. No change that is made here adds a reference, so it is the same for all texts.
+#[derive(Clone, Debug)]
+pub(super) struct Inputs {
+    files: Files,
+    /// The real paths of its kustomizations with a reference that was not followed, and whether each can't be parsed.
+    refused: Vec<(PathBuf, bool)>,
+    pub has_unseen: bool,
+}
+
 impl Repository {
-    /// All releases that begin below a folder, also those without an autoscaler: they can share a file with one that has.
-    pub(super) fn list(&self, folder: &Path) -> Vec<Arc<Release>> {
-        let roots = self.roots(folder).into_par_iter();
-        let families = roots.map(|root| self.with_descendants(Arc::new(root), &self.texts));
+    /// All releases that begin in these files, also those without an autoscaler: they can share a file with one that has.
+    pub(super) fn list(&self, survey: &Survey<'_>) -> Vec<Arc<Release>> {
+        let roots = self.roots(survey).into_par_iter();
+        let families =
+            roots.map(|root| self.with_descendants(Arc::new(root.with_texts(&self.options.texts))));
         let mut families: Vec<_> = families.collect();
 
         // Two roots can deploy each other. The one that reaches more stays.
         families.sort_by_key(|family| Reverse(family.len()));
         let mut deployed = BTreeSet::new();
-        families.retain(|family| {
+        let mut kept = Vec::new();
+        for family in families {
             let is_deployed = marks(&family[0]).iter().all(|it| deployed.contains(it));
             if !is_deployed {
                 let known = family[1..].iter();
-                let known = known.filter(|it| !matches!(it.source, Source::Unknown(_)));
+                let known = known.filter(|it| !matches!(it.source, Source::Unknown(..)));
                 deployed.extend(known.flat_map(|it| it.files.iter().cloned()));
+                kept.extend(family);
             }
-            !is_deployed
-        });
+        }
 
-        let mut all = families.concat();
-        all.sort_by(|a, b| a.id.cmp(&b.id));
-        all
+        kept.sort_by(|a, b| a.id.cmp(&b.id));
+        kept
     }
 
-    fn roots(&self, folder: &Path) -> Vec<Release> {
-        let below = self.manifests.iter().filter(|it| it.starts_with(folder));
-        let survey = Survey::new(&self.tree, below.cloned().collect(), &self.options);
-        let kustomizations = survey.kustomizations();
-
-        let overlays = kustomizations.overlays();
-        let overlays = overlays.iter().filter(|overlay| {
-            // The survey also counts the named folder, which may be a base.
-            let file = file_in(overlay.folder).unwrap_or_default();
-            let mut others = kustomizations.iter().flat_map(|(_, one)| &one.references);
-            let is_base =
-                overlay.folder == self.tree.folder && others.any(|(_, it)| it == overlay.folder);
-            !overlay.is_component() && !is_base && file.exists()
+    fn roots(&self, survey: &Survey<'_>) -> Vec<Release> {
+        let overlays = survey.kustomizations.overlays();
+        let overlays = overlays.par_iter().map(|overlay| Release {
+            is_component: overlay.is_component(),
+            ..self.of_overlay(overlay.folder)
         });
-        let mut roots: Vec<_> = overlays.map(|it| self.of_overlay(it.folder)).collect();
+        let mut roots: Vec<_> = overlays.collect();
 
-        let default = Installation::named(RELEASE);
-        let charts = survey.charts().iter();
+        let charts = survey.charts.iter();
         let charts = charts.filter(|folder| !self.chart(folder).is_library());
-        roots.extend(charts.map(|folder| self.of_chart(folder, default.clone())));
+        roots.extend(charts.map(|folder| self.of_chart(folder, Installation::default())));
 
-        let mut used = BTreeSet::new();
-        for (_, one) in kustomizations.iter() {
-            used.insert(&one.file);
-            used.extend(one.references.iter().map(|(_, path)| path));
-        }
+        let used = survey.used();
         let mut by_folder = BTreeMap::<_, Vec<_>>::new();
-        for file in survey.files() {
+        for file in survey.files.iter().chain(&survey.templates) {
             let real = file.canonicalize().unwrap_or_default();
-            if !used.contains(&real) && self.has_objects(&real) {
+            let has_objects = tree::is_manifest(file) && self.has_objects(&real);
+            if !used.contains(&real) && (has_objects || is_helmfile(&self.options.text(&real))) {
                 by_folder.entry(tree::parent(file)).or_default().push(real);
             }
         }
@@ -86,17 +98,80 @@ impl Repository {
     }
 
     pub(super) fn of_overlay(&self, folder: &Path) -> Release {
-        let source = Source::Overlay {
-            folder: folder.to_owned(),
-            added: Value::Null,
-            variables: None,
-        };
-        Release::root(folder, source, self.files_of_overlay(folder, &Value::Null))
+        let mut release = Release::default();
+        self.set_overlay(&mut release, folder, Value::Null);
+        Release {
+            possible: release.possible,
+            ..Release::root(folder, release.source, release.files)
+        }
     }
 
     pub(super) fn of_chart(&self, folder: &Path, installation: Installation) -> Release {
         let files = self.files_of_chart(Some(folder), &installation);
         Release::root(folder, Source::Chart(folder.into(), installation), files)
+    }
+
+    pub(super) fn set_overlay(&self, release: &mut Release, folder: &Path, added: Value) {
+        let inputs = self.inputs_of_overlay(folder, &added);
+        for (file, is_unparsed) in &inputs.refused {
+            let text = self.options.text(file);
+            let home = if text.contains("helmCharts") {
+                "charts"
+            } else {
+                ""
+            };
+            let words = format!("{home}\n{}", self.with_own_paths(&text));
+            let named =
+                self.files_named_in(&words, slice::from_ref(&tree::parent(file).to_owned()));
+
+            self.may_read(
+                release,
+                named.into_iter().filter(|it| !inputs.files.contains(it)),
+            );
+            if *is_unparsed {
+                release
+                    .possible
+                    .get_or_insert_with(Possible::default)
+                    .unparsed = Some(self.name(file));
+            }
+        }
+
+        release.files = inputs.files;
+        release.source = Source::Overlay {
+            folder: folder.to_owned(),
+            added,
+            variables: None,
+        };
+    }
+
+    /// The text with a path from the root in place of each address of this repository, such as `https://HOST/shop.git//base?ref=main`.
+    fn with_own_paths(&self, text: &str) -> String {
+        let lines = text.lines().map(|line| {
+            let mut ends = line.match_indices('/').map(|(at, _)| at);
+            let is_own = |end: &usize| {
+                line[..*end].contains(['@', ':']) && self.tree.is_clone_of(&line[..*end])
+            };
+            let path = ends.find(is_own).map(|end| &line[end..]);
+            path.and_then(|it| it.split('?').next()).unwrap_or(line)
+        });
+        lines.collect::<Vec<_>>().join("\n")
+    }
+
+    pub(super) fn set_chart(
+        &self,
+        release: &mut Release,
+        address: Address,
+        installation: Installation,
+    ) {
+        if let Some(what) = &installation.hidden {
+            release.doubt = Some(format!("{what} can override it"));
+        }
+
+        release.files = self.files_of_chart(release.folder.as_deref(), &installation);
+        release.source = match &release.folder {
+            Some(folder) => Source::Chart(folder.clone(), installation),
+            None => Source::OutsideChart(address, installation),
+        };
     }
 
     pub(super) fn chart<'c>(&'c self, folder: &'c Path) -> Chart<'c> {
@@ -107,27 +182,46 @@ impl Repository {
         }
     }
 
-    /// No change that is made here adds a reference, so the files are the same for all texts.
-    pub(super) fn files_of_overlay(&self, folder: &Path, added: &Value) -> Arc<BTreeSet<PathBuf>> {
-        let key = format!("overlay {} {added}", folder.display());
-        self.inputs.get(key, || {
-            let all = Kustomizations::deployed(folder, added, &self.tree, &self.options);
-            let files = all.iter().flat_map(|(_, one)| {
-                let references = one.references.iter().map(|(_, path)| path.clone());
-                references.chain(one.file.canonicalize().ok())
-            });
-            Arc::new(files.filter(|file| file.is_file()).collect())
-        })
+    pub(super) fn certain_files_of_overlay(&self, folder: &Path) -> Vec<PathBuf> {
+        self.inputs_of_overlay(folder, &Value::Null)
+            .files
+            .iter()
+            .cloned()
+            .collect()
+    }
+
+    pub(super) fn inputs_of_overlay(&self, folder: &Path, added: &Value) -> Inputs {
+        self.results()
+            .overlays
+            .get(format!("{} {added}", folder.display()), || {
+                let all = Kustomizations::deployed(folder, added, &self.tree, &self.options);
+                let all = || all.iter().map(|(_, one)| one);
+
+                let files = all().flat_map(|one| {
+                    let references = one.references.iter().map(|(_, path)| path.clone());
+                    references.chain(one.file.canonicalize().ok())
+                });
+                let refused = all().filter(|one| one.refusal.is_some());
+                Inputs {
+                    files: Arc::new(files.filter(|file| file.is_file()).collect()),
+                    refused: refused
+                        .filter_map(|one| {
+                            Some((self.tree.inside(&one.file).ok()?, one.is_unparsed))
+                        })
+                        .collect(),
+                    has_unseen: all().any(|one| one.has_unseen),
+                }
+            })
     }
 
     pub(super) fn files_of_chart(
         &self,
         folder: Option<&Path>,
         installation: &Installation,
-    ) -> Arc<BTreeSet<PathBuf>> {
+    ) -> Files {
         let own = folder.map(|folder| {
             let all = || Arc::new(self.chart(folder).all_files().into_iter().collect());
-            self.inputs.get(format!("chart {}", folder.display()), all)
+            self.results().files_of_charts.get(folder.to_owned(), all)
         });
         let own = own.iter().flat_map(|files| files.iter());
         Arc::new(own.chain(installation.files()).cloned().collect())
@@ -137,6 +231,21 @@ impl Repository {
 pub(super) fn of_files(folder: &Path, files: Vec<PathBuf>) -> Release {
     let read = Arc::new(files.iter().cloned().collect());
     Release::root(folder, Source::Files(files), read)
+}
+
+/// The fields that the settings of Flux or Argo CD add to a kustomization; null if there are none.
+pub(super) fn added_fields(settings: &Value) -> Value {
+    let mut added = Value::Null;
+    for field in ADDED.iter().filter(|it| !settings[it].is_null()) {
+        added[field] = settings[field].clone();
+    }
+    // Flux has these as objects, and kustomize as texts.
+    if let Some(Value::Array(patches)) = added.get_mut("patchesStrategicMerge") {
+        for patch in patches {
+            *patch = json!(patch.to_string());
+        }
+    }
+    added
 }
 
 /// The files that another release reads if it deploys this root.

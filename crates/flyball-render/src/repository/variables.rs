@@ -4,20 +4,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
+use std::sync::Arc;
 
-use flyball_api::json::text;
+use flyball_api::json::{items, text};
 use flyball_manifest::objects::Object;
 use serde_json::Value;
 
 use super::Repository;
 use super::release::Release;
-use crate::gitops::list;
 use crate::options::Texts;
+use crate::tree;
 
 const SWITCH: &str = "kustomize.toolkit.fluxcd.io/substitute";
 
 /// A variable whose value is not known stays as it is written.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Variables {
     /// `None` for that of a Secret.
     values: BTreeMap<String, Option<String>>,
@@ -105,7 +106,7 @@ impl Repository {
                 .collect()
         };
 
-        for reference in list(&post_build["substituteFrom"]) {
+        for reference in items(&post_build["substituteFrom"]) {
             if let Some(found) = self.referenced(reference, release, texts, read) {
                 let is_known = found["kind"] == "ConfigMap";
                 variables.values.extend(entries(&found["data"], is_known));
@@ -124,8 +125,7 @@ impl Repository {
         Some(variables)
     }
 
-    /// The object with the `kind` and `name` of a reference: from the releases above, or else the only one in the cluster's folder or the
-    /// repository. The files that may have it are added to `read`.
+    /// The object with the `kind` and `name` of a reference.
     pub(super) fn referenced(
         &self,
         reference: &Value,
@@ -134,33 +134,53 @@ impl Repository {
         read: &mut BTreeSet<PathBuf>,
     ) -> Option<Value> {
         let [kind, name] = ["kind", "name"].map(|field| text(&reference[field]));
-        let own = release.owner.as_ref().map_or("", |it| &it.namespace);
+        let own = release.owner().map_or("", |it| &it.namespace);
         let namespace = reference["namespace"].as_str().unwrap_or(own);
-        let is_it = |object: &&Object| {
+        let is_it = |object: &Object| {
             let written = text(&object.value["metadata"]["namespace"]);
-            object.kind == kind
-                && object.name() == name
+            object.name() == name
                 && (written == namespace || written.is_empty() || namespace.is_empty())
         };
+        self.defined(kind, (Some(name), &is_it), release, texts, read)
+    }
+
+    /// The object of this kind, and perhaps name, that `is_wanted`: from the releases above, or else the only one in the cluster's folder or the
+    /// repository. The files that may have it are added to `read`.
+    pub(super) fn defined(
+        &self,
+        kind: &str,
+        (name, is_wanted): (Option<&str>, &dyn Fn(&Object) -> bool),
+        release: &Release,
+        texts: &Texts,
+        read: &mut BTreeSet<PathBuf>,
+    ) -> Option<Value> {
+        let is_it = |object: &&Object| object.kind == kind && is_wanted(object);
 
         for above in release.chain().skip(1) {
-            let objects = self.objects(above, texts).unwrap_or_default();
+            let objects = self.objects(above).unwrap_or_default();
             if let Some(found) = objects.iter().find(is_it) {
                 return Some(found.whole());
             }
         }
 
-        let mut files = self.definitions.get([kind, name].map(Into::into), || {
-            let has_it = |file: &PathBuf| {
-                let text = self.options.text(file);
-                text.contains(&format!("kind: {kind}"))
-                    && text.contains(name)
-                    && (self.written([file], &Texts::new()).iter())
-                        .any(|it| it.kind == kind && it.name() == name)
-            };
-            let inside = self.manifests.iter().flat_map(|it| self.tree.inside(it));
-            inside.filter(has_it).collect()
+        let definitions = self.definitions.get(kind.to_owned(), || {
+            let files = self.manifests().iter().filter(|it| tree::is_manifest(it));
+            let files = files.flat_map(|it| self.tree.inside(it));
+            let files = files.filter(|it| self.options.text(it).contains(&format!("kind: {kind}")));
+
+            let names = files.flat_map(|file| {
+                let objects = self.written([&file], &Texts::new()).into_iter();
+                objects
+                    .filter(|it| it.kind == kind)
+                    .map(move |it| (file.clone(), it.name().to_owned()))
+            });
+            Arc::new(names.collect())
         });
+        let named = definitions
+            .iter()
+            .filter(|(_, own)| name.is_none_or(|it| it == own));
+        let mut files: Vec<_> = named.map(|(file, _)| file.clone()).collect();
+        files.dedup();
 
         let mut folders = release.chain().skip(1).filter_map(|it| it.folder.as_ref());
         if let Some(near) = folders.find(|it| files.iter().any(|file| file.starts_with(it))) {

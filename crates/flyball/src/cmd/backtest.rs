@@ -112,7 +112,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     complete_queue_commands(&mut report, &args.source_flags());
     files::of_report(&args, &report)?;
     if let Some((repository, subjects)) = destination {
-        return repository::write(repository, &report, &subjects);
+        return repository::write(&args, &repository, &report, &subjects);
     }
 
     if files::prints_csv(&args) {

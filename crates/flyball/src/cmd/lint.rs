@@ -17,7 +17,7 @@ use flyball_explain::input::unread::{NotRead, not_checked};
 use flyball_lint::config::{Config, FILE as CONFIG_FILE};
 use flyball_lint::output::text::findings_on_screen;
 use flyball_lint::rules::ALL as RULES;
-use flyball_lint::rules::folder_not_checked::is_unchecked_folder;
+use flyball_lint::rules::folder_not_checked::{add_scaled_job, is_unchecked_folder};
 use flyball_lint::unchecked::unchecked;
 use flyball_lint::{CLUSTER, Finding, Report, Severity, output as forms};
 use thiserror::Error;
@@ -168,12 +168,16 @@ pub(crate) async fn run(args: Args) -> crate::Result<()> {
     };
 
     let (mut report, files) = linter.run_with_files(&BTreeMap::new());
+    // Those of a cluster are counted, and are not among its objects.
+    if unread.iter().any(NotRead::is_unsupported) {
+        add_scaled_job(&mut report, linter.config(), CLUSTER);
+    }
     unread.extend_from_slice(unchecked(&report));
     // It comes first, because a long list of notes is cut.
     report.notes.splice(..0, not_checked(&unread));
 
     if args.fix {
-        fix::carry_out(&fix::plan(&linter, &mut report), args.write)?;
+        fix::carry_out(&fix::plan(&linter, &mut report), &linter, args.write)?;
         print_unreadable(&report);
         fix::say_what_is_left(&report, args.show.into());
         manifest_files::notes(&report.notes);

@@ -1,11 +1,11 @@
 //! `flyball tune`: finds better settings for the autoscaler of a scenario. The search is in
 //! `flyball-advice`.
 
+mod changes;
 mod comments;
 mod delivery;
 mod sizes;
 
-use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
@@ -16,34 +16,29 @@ use flyball_advice::full_search::{Found, Pain, search};
 use flyball_advice::study::backlog::FixedBacklog;
 use flyball_advice::study::kept::keeps_a_field;
 use flyball_advice::study::queue::QueueSummary;
-use flyball_advice::study::sizes::{ALL_RESOURCES, Sizes, UNSEEN, keeps_a_resource};
+use flyball_advice::study::sizes::{ALL_RESOURCES, keeps_a_resource};
 use flyball_advice::study::text::{DetailedVerdict, FirstScreen, use_names_of};
 use flyball_advice::study::verdict::Verdict;
 use flyball_advice::study::{Fields, Goal, SEEDS, Study};
 use flyball_api::gates::{Gate, Gates};
-use flyball_lint::diff::unified_diff;
 use flyball_scenario::part::{Part, WHOLE};
 use flyball_scenario::scenario::Scenario;
 use flyball_scenario::scenario::load_argument::doubts::UnitDoubt;
 use flyball_sim::figures::capacity::Burst;
 use serde_json::Value;
 
-use self::delivery::Delivery;
+use self::changes::Changes;
 use self::sizes::SizedWorkload;
 use crate::exit::{FileError, Unexpected, UsageError};
 use crate::flags::OutputArgs;
-use crate::scenario_file::{self, Origin, ScenarioArgs, Source, WeightArgs};
-use crate::{manifest_files, output, progress, text_file};
+use crate::scenario_file::{self, ScenarioArgs, Source, WeightArgs};
+use crate::{manifest_files, output, progress};
 
 /// The simulations of a full search in parts, unless `--runs` is given.
 const RUNS: usize = 50_000;
 
 const DOUBTED_UNIT: &str = "the unit of the load is in doubt; give it with --load-unit or after the number, or add --load-factor 1 if the \
     values of the file are right as they are";
-
-const CONTRADICTED: &str = "the recording contradicts the advice";
-
-const ONLY_READS: &str = "this command does not change a cluster: run the kubectl command above";
 
 /// Simulate many settings for an autoscaler, and advise those that lower its overload or its cost
 #[derive(Debug, clap::Args)]
@@ -158,21 +153,6 @@ enum OverloadMeasure {
     Unserved,
 }
 
-/// What becomes of the advice for all sources.
-#[derive(Default)]
-struct Changes {
-    /// The fields of the advice.
-    set: Fields,
-    /// The diffs and patches.
-    text: String,
-    /// The files with their old and new contents.
-    files: Vec<(PathBuf, String, String)>,
-    /// Why `--write` must not change any file.
-    refusal: Option<String>,
-    /// What the user should check, also without `--write`.
-    notes: Vec<String>,
-}
-
 pub(crate) fn run(args: &Args) -> crate::Result<()> {
     // The assumptions follow the results, so that the verdict is the first line.
     scenario_file::with_assumptions(|assumed| tune(args, &args.scenario.sources(assumed)?))
@@ -184,11 +164,15 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
     let hpa = sources.first().and_then(|source| source.hpa.as_deref());
 
     // So many pods would also take minutes to simulate.
-    if sources
-        .iter()
-        .any(|it| it.export.unit_doubt == Some(UnitDoubt::Absurd))
-    {
-        return Err(Unexpected(format!("nothing was tuned: {DOUBTED_UNIT}")).into());
+    let why = match sources.iter().filter_map(|it| it.export.unit_doubt).max() {
+        Some(UnitDoubt::Absurd) => Some(DOUBTED_UNIT),
+        Some(UnitDoubt::PastLimit) => {
+            Some("the load needs more pods than a simulation can have; check its unit")
+        }
+        Some(UnitDoubt::Possible) | None => None,
+    };
+    if let Some(why) = why {
+        return Err(Unexpected(format!("nothing was tuned: {why}")).into());
     }
 
     check_kept(&args.keep, &sources.iter().filter_map(Source::manifest))?;
@@ -225,7 +209,7 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
         return print_lines(args, &Found::of_verdict(&problem, &study, &verdict));
     }
 
-    let mut changes = changes(args, sources, &study, &verdict.set)?;
+    let mut changes = Changes::new(args, sources, &study, &verdict.set)?;
     if let Some((workload, sizes)) = sized.as_ref().zip(verdict.sizes.as_ref()) {
         changes.add_sizes(args, &study, workload, sizes)?;
     }
@@ -259,7 +243,7 @@ fn tune(args: &Args, sources: &[Source]) -> crate::Result<()> {
         manifest_files::note(&output::harmless(note));
     }
     if args.write {
-        write(args, &changes)?;
+        changes.write(args, &study)?;
     }
     Ok(())
 }
@@ -276,189 +260,6 @@ fn print_lines(args: &Args, found: &Found) -> crate::Result<()> {
         output::text(&found.lines())?;
     } else {
         args.output.lines(&found.lines())?;
-    }
-    Ok(())
-}
-
-fn changes(args: &Args, sources: &[Source], study: &Study, set: &Fields) -> crate::Result<Changes> {
-    let hpa = study.with(&Fields::new());
-    let mut changes = Changes {
-        set: set.clone(),
-        ..Changes::default()
-    };
-
-    for source in sources.iter().filter(|_| !set.is_empty()) {
-        let change = delivery::of(
-            &args.scenario,
-            source,
-            &hpa,
-            set,
-            &Changes::default(),
-            args.write,
-        )?;
-        let refusal = changes.add(change, source, args.write);
-
-        // A built-in scenario is only there to be looked at.
-        let is_expected = matches!(source.origin, Origin::BuiltIn(_));
-        if let Some(why) = refusal.as_ref().filter(|_| !args.write && !is_expected) {
-            changes
-                .notes
-                .push(format!("--write would write nothing: {why}"));
-        }
-        changes.refusal = changes.refusal.or(refusal);
-    }
-    Ok(changes)
-}
-
-impl Changes {
-    /// Returns why the change can't be written.
-    fn add(&mut self, change: Delivery, source: &Source, wants_file: bool) -> Option<String> {
-        match change {
-            Delivery::Files(files) => {
-                for (file, old, new) in files {
-                    self.add_file(file, old, new);
-                }
-
-                let doubt = source.export.unit_doubt.map(|_| DOUBTED_UNIT);
-                let contradiction = source.export.contradiction.as_ref().map(|_| CONTRADICTED);
-                doubt.or(contradiction).map(str::to_owned)
-            }
-            Delivery::Unwritten { why, patch } => {
-                self.text.extend(patch.map(|patch| format!("\n{patch}\n")));
-                Some(why)
-            }
-            Delivery::Command(command) => {
-                self.text.extend(["\n", &command, "\n"]);
-                wants_file.then(|| ONLY_READS.to_owned())
-            }
-        }
-    }
-
-    /// New sizes are always printed, but only written with their flag, and then all or none.
-    fn add_sizes(
-        &mut self,
-        args: &Args,
-        study: &Study,
-        workload: &SizedWorkload<'_>,
-        sizes: &Sizes,
-    ) -> crate::Result<()> {
-        let source = workload.source;
-        let is_wanted = args.write && (args.resize || args.lower_minimum);
-        let flag = if args.lower_minimum {
-            "--lower-minimum"
-        } else {
-            "--resize"
-        };
-
-        let saves = sizes.is_change() && sizes.cpu_limit.is_none();
-        let sentences = [
-            sizes.notes.clone(),
-            sizes.checks.clone(),
-            sizes.reasons(),
-            Vec::from_iter(saves.then(|| UNSEEN.to_owned())),
-        ];
-        self.text.push('\n');
-        for paragraph in sentences.iter().filter(|it| !it.is_empty()) {
-            self.text += &output::screen().paragraph("", &paragraph.join(" "));
-        }
-
-        let without_sizes = self.files.clone();
-        let mut commands = Vec::new();
-        let mut refusal = None;
-        let mut add = |changes: &mut Self, change| match change {
-            Delivery::Command(command) => commands.push(command),
-            change => {
-                let why = changes.add(change, source, is_wanted);
-                let mut all: Vec<String> = refusal.take().into_iter().chain(why).collect();
-                all.dedup();
-                refusal = Some(all.join(". Also, ")).filter(|it| !it.is_empty());
-            }
-        };
-
-        // Smaller pods need the higher maximum, so the autoscaler comes first.
-        let mut fields = self.set.clone();
-        fields.extend(sizes.fields());
-        if !sizes.fields().is_empty() {
-            let hpa = study.with(&Fields::new());
-            let change = delivery::of(&args.scenario, source, &hpa, &fields, self, is_wanted)?;
-            add(self, change);
-        }
-        if !sizes.resources().is_empty() {
-            let change = workload.change_of_resources(&args.scenario, sizes, self, is_wanted)?;
-            add(self, change);
-        }
-        if !commands.is_empty() {
-            let why = self.add(Delivery::Command(commands.join(" && ")), source, is_wanted);
-            refusal = refusal.or(why);
-        }
-
-        if is_wanted {
-            self.refusal = self.refusal.take().or(refusal);
-        } else if let Some(why) = refusal {
-            self.files = without_sizes;
-            self.notes
-                .push(format!("{flag} would write nothing: {why}"));
-        } else if self.files != without_sizes {
-            self.files = without_sizes;
-            let effect = if sizes.resources().is_empty() {
-                "no pod"
-            } else {
-                "the pods"
-            };
-            self.text += "\n";
-            self.text += &output::screen().paragraph(
-                "",
-                &format!("This replaces {effect}, and --write only applies it with {flag}."),
-            );
-        }
-        Ok(())
-    }
-
-    /// The new text of a file, if it is changed.
-    fn text_of(&self, file: &Path) -> Option<&str> {
-        let (_, _, new) = self.files.iter().find(|(path, ..)| path == file)?;
-        Some(new)
-    }
-
-    fn add_file(&mut self, file: PathBuf, old: String, new: String) {
-        let name = file.display().to_string();
-        let diff = unified_diff(&name, &old, &new, 1);
-
-        for line in comments::next_to_changes(&diff) {
-            self.notes.push(format!(
-                "{name}:{line}: check this comment, which is next to a changed value"
-            ));
-        }
-
-        self.text
-            .extend(["\n", &delivery::printed_diff(&name, &old, &new)]);
-        match self.files.iter_mut().find(|(path, ..)| *path == file) {
-            Some((_, _, text)) => *text = new,
-            None => self.files.push((file, old, new)),
-        }
-    }
-}
-
-/// Writes all files, or fails.
-fn write(args: &Args, changes: &Changes) -> crate::Result<()> {
-    if let Some(why) = changes.refusal.as_deref().map(output::harmless) {
-        return Err(Unexpected(format!("nothing was written: {why}")).into());
-    }
-    if changes.files.is_empty() {
-        return Ok(());
-    }
-
-    text_file::change_all(&changes.files)?;
-    warn_of_replicas(args)
-}
-
-/// The user's next step is to apply the files, which would also apply the `spec.replicas` of a target.
-fn warn_of_replicas(args: &Args) -> crate::Result<()> {
-    let report = args.scenario.linter()?.run(&BTreeMap::new());
-    let findings = report.findings.iter();
-    for one in findings.filter(|one| one.rule.id == "replicas-in-manifest") {
-        let line = format!("warning: {}: {}; {}", one.file, one.message, one.help);
-        output::to_stderr(output::harmless(&line));
     }
     Ok(())
 }

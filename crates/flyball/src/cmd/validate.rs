@@ -5,6 +5,8 @@ use std::path::Path;
 
 use flyball_api::gates::{Gate, Gates, Lack};
 use flyball_core::release::Release;
+use flyball_explain::input::unread::SCALED_JOB;
+use flyball_lint::rules::folder_not_checked::SCALED_JOB_NOT_CHECKED;
 use flyball_manifest::keda::{self, SCALED_OBJECT};
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::resolve::read::mentions_autoscaler;
@@ -12,7 +14,7 @@ use flyball_manifest::source::is_source;
 use flyball_manifest::{Checker, Fault, Problem, Report};
 use flyball_render::Reading;
 use flyball_render::cluster::is_autoscaler;
-use flyball_render::unchecked::{TARGET_FIELD, Warning, warnings};
+use flyball_render::unchecked::{TARGET_FIELD, Warning, empty_input, is_input, warnings};
 use serde_json::{Value, json};
 
 use crate::exit::{ManifestsRefused, NotChecked};
@@ -53,10 +55,17 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
         unchecked.has_keda |= object.kind == SCALED_OBJECT;
     }
 
+    let mut jobs = scaled_jobs(
+        reading
+            .clusters
+            .iter()
+            .flat_map(|it| it.groups.iter().flatten()),
+    );
     let mut autoscalers = 0;
     let mut found = Vec::new();
     let mut skipped = Skipped::default();
     let mut partly_read = Vec::new();
+    let mut has_input = false;
     for path in reading.files.iter().chain(reading.unreadable()) {
         let file = path.display().to_string();
         let mut report = match manifest_files::read(path) {
@@ -65,6 +74,10 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
                 unchecked.add(&text);
 
                 let report = check(path, &bytes, &checker);
+                has_input = has_input || report.autoscalers > 0 || is_input(&bytes);
+                if text.contains(SCALED_JOB) {
+                    jobs.extend(scaled_jobs(&Contents::read(&file, &bytes).objects));
+                }
                 if is_partly_read(&text, &report) {
                     partly_read.push((file.clone(), text.into_owned()));
                 }
@@ -84,7 +97,11 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
     let (rendered, unknown) = check_rendered(&reading, &checker, &mut found);
     autoscalers += rendered;
 
-    let warnings = warnings(&reading, autoscalers > 0, &partly_read);
+    let mut warnings = warnings(&reading, autoscalers > 0, &partly_read);
+    warnings.extend(jobs);
+    if warnings.is_empty() && found.is_empty() && !has_input {
+        warnings.extend(empty_input(&reading, &args.manifests.paths()));
+    }
     let is_warning = |note: &&String| warnings.iter().any(|one| one.message == **note);
 
     print(&found, args)?;
@@ -113,6 +130,13 @@ pub(crate) fn run(args: &Args) -> crate::Result<()> {
         "autoscalers checked: {autoscalers}, no problem"
     ));
     Ok(())
+}
+
+/// One warning for each file that has any.
+fn scaled_jobs<'o>(objects: impl IntoIterator<Item = &'o Object>) -> BTreeSet<Warning> {
+    let jobs = objects.into_iter().filter(|it| it.kind == SCALED_JOB);
+    jobs.map(|it| Warning::new(&it.file, SCALED_JOB_NOT_CHECKED))
+        .collect()
 }
 
 /// Whether a file may have more autoscalers than were checked.

@@ -7,11 +7,12 @@ use flyball_advice::selection::is_selected;
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::resolve::read::{keep_complete, mentions_autoscaler, why_incomplete};
 use flyball_render::Reading;
-use flyball_render::cluster::{Cluster, choose_application, is_autoscaler, title};
+use flyball_render::cluster::{Cluster, is_autoscaler, title};
 use flyball_render::repository::Repository;
+use flyball_render::unchecked::Warning;
 
 use super::{RenderArgs, may_be_input, notes, read};
-use crate::exit::UsageError;
+use crate::exit::{NoAutoscaler, UsageError};
 use crate::flags::names::{Name, autoscaler_name};
 use crate::output::harmless;
 
@@ -34,7 +35,6 @@ pub(crate) fn of_one_cluster(
     hpa: Option<&str>,
 ) -> crate::Result<Vec<Input>> {
     let options = render.options();
-    let mut reading = Reading::new(paths, &options, &|_| false);
     let name = hpa.map(Name::parse).transpose()?;
     let is_wanted = |one: &Object| {
         hpa.zip(name.as_ref()).is_none_or(|(wanted, name)| {
@@ -42,31 +42,22 @@ pub(crate) fn of_one_cluster(
                 || name.can_mean(&one.whole())
         })
     };
-    if hpa.is_some() {
-        choose_application(&mut reading.clusters, is_wanted);
-    }
-
-    let is_own =
-        |cluster: &Cluster| cluster.is_named && (cluster.has_autoscaler() || cluster.lacks_objects);
-    // Naming a kustomization or chart chooses it, whatever else is in its folder.
-    let has_chosen = reading.clusters.iter().any(is_own);
-
-    // A name can choose among what Argo CD or Flux deploy, and the folder of a cluster has nothing but their objects.
-    let has_none = || {
-        let mut clusters = reading.clusters.iter();
-        !clusters.any(|it| it.has_autoscaler() || it.lacks_objects)
-            && plain_folders(reading.files.iter()).folders.is_empty()
-    };
-    if let [folder] = paths
+    // A name can choose among the releases of a folder.
+    if let ([folder], Some(hpa)) = (paths, hpa.map(autoscaler_name))
         && folder.is_dir()
-        && !has_chosen
         && !options.has_values()
-        && (hpa.is_some() || has_none())
-        && let Some(mut objects) = Repository::deployed_from(folder, &options, &is_wanted)
+        && let name = hpa.rsplit_once('/').unwrap_or(("", hpa)).into()
+        && let Some(mut objects) = Repository::chosen_by_name(folder, &options, name, &is_wanted)
     {
         notes(&keep_complete(&mut objects));
         return Ok(vec![Input::Rendered(objects)]);
     }
+
+    let mut reading = Reading::new(paths, &options, &|_| false);
+    let is_own =
+        |cluster: &Cluster| cluster.is_named && (cluster.has_autoscaler() || cluster.lacks_objects);
+    // Naming a kustomization or chart chooses it, whatever else is in its folder.
+    let has_chosen = reading.clusters.iter().any(is_own);
 
     let own: Vec<_> = reading
         .clusters
@@ -99,7 +90,7 @@ pub(crate) fn of_one_cluster(
     if candidates.len() + usize::from(!plain.folders.is_empty()) > 1 || plain.has_versions {
         let names = candidates.iter().map(|cluster| match title(cluster) {
             title if title == cluster.name => title,
-            title => format!("{title}; give its values with --values"),
+            title => format!("{title}; choose it with --hpa NAMESPACE/NAME"),
         });
         return Err(several(names.collect(), &plain.folders).into());
     }
@@ -117,6 +108,21 @@ pub(crate) fn of_one_cluster(
         && candidates.is_empty()
         && plain.folders.is_empty()
         && !reading.files.iter().any(|file| paths.contains(file));
+    let is_mentioned = |file: &PathBuf| {
+        read(file).map_or(true, |it| {
+            mentions_autoscaler(&String::from_utf8_lossy(&it))
+        })
+    };
+    if let Some(Warning { path, message }) = reading.first_skipped()
+        && candidates.is_empty()
+        && !reading
+            .files
+            .iter()
+            .any(|file| paths.contains(file) || is_mentioned(file))
+    {
+        return Err(NoAutoscaler(harmless(&format!("{path}: {message}"))).into());
+    }
+
     let unreadable: Vec<_> = reading.unreadable().into_iter().cloned().collect();
     let clusters = reading
         .clusters

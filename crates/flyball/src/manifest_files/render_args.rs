@@ -1,6 +1,7 @@
 //! The flags of all commands that render kustomizations and charts.
 
 use std::path::PathBuf;
+use std::sync::OnceLock;
 use std::time::Duration;
 use std::{fs, io};
 
@@ -38,7 +39,7 @@ pub(crate) struct RenderArgs {
     #[arg(long, value_name = "DIR", value_parser = existing, help_heading = HEADING)]
     repository: Option<PathBuf>,
 
-    /// A copy of a chart that the repository installs from elsewhere, to prove a change of its values; can be repeated
+    /// A copy of a chart that the repository installs from elsewhere, to check it or to prove a change of its values; can be repeated
     #[arg(long, value_name = "DIR", value_parser = existing, help_heading = HEADING)]
     chart: Vec<PathBuf>,
 
@@ -53,6 +54,10 @@ pub(crate) struct RenderArgs {
     /// Seconds that kustomize or helm may take for one folder [default: 60]
     #[arg(long, value_name = "SECONDS", help_heading = HEADING)]
     render_timeout: Option<u32>,
+
+    /// They keep what has been read, so that all steps of a command see the same files.
+    #[arg(skip)]
+    options: OnceLock<Options>,
 }
 
 /// Otherwise a mistyped path would only lead to a note, and a check would pass.
@@ -72,7 +77,10 @@ impl RenderArgs {
     /// These flags with the environment of this process. Rendering makes temporary copies, so from now on Ctrl-C removes those.
     pub(crate) fn options(&self) -> Options {
         signal::clean_up_on_signal();
+        self.options.get_or_init(|| self.new_options()).clone()
+    }
 
+    fn new_options(&self) -> Options {
         let flags = self.clone();
         let mut options = Options::default();
         options.values = flags.values;

@@ -24,16 +24,79 @@ pub(crate) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     }
 }
 
+/// The bytes that a file has, and those that it should have.
+pub(super) struct NewBytes<'n> {
+    pub path: &'n Path,
+    pub old: Vec<u8>,
+    pub new: Vec<u8>,
+}
+
+pub(super) struct Failure<'f> {
+    pub path: &'f Path,
+    pub cause: io::Error,
+    /// Whether the other files are as before.
+    pub is_undone: bool,
+}
+
+pub(super) fn changed_meanwhile() -> io::Error {
+    io::Error::other("it has changed since it was read")
+}
+
+/// Replaces all of these files or none. What can take long or fail comes first, and a signal waits for the last file.
+pub(super) fn replace_all<'f>(files: &[NewBytes<'f>]) -> Result<(), Failure<'f>> {
+    let failure = |file: &NewBytes<'f>, cause, is_undone| Failure {
+        path: file.path,
+        cause,
+        is_undone,
+    };
+
+    signal::uninterrupted(|| {
+        let prepared = files
+            .iter()
+            .map(|it| prepare(it.path, &it.new).map_err(|cause| failure(it, cause, true)));
+        let prepared = prepared.collect::<Result<Vec<_>, _>>()?;
+        if let Some(file) = files
+            .iter()
+            .find(|it| !fs::read(it.path).is_ok_and(|now| now == it.old))
+        {
+            return Err(failure(file, changed_meanwhile(), true));
+        }
+
+        for (index, finish) in prepared.into_iter().enumerate() {
+            finish().map_err(|cause| {
+                let earlier = files[..index].iter();
+                let failed = earlier.filter(|it| change(it.path, &it.old).is_err());
+                failure(&files[index], cause, failed.count() == 0)
+            })?;
+        }
+        Ok(())
+    })
+}
+
 fn change(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    prepare(path, bytes)?()
+}
+
+/// Does all that leaves the file as it is, and returns the rest.
+fn prepare<'p>(
+    path: &'p Path,
+    bytes: &'p [u8],
+) -> io::Result<impl FnOnce() -> io::Result<()> + 'p> {
     // This fails for a file that is read-only, which renaming would replace.
-    let file = File::options().write(true).open(path)?;
+    let open = move || File::options().write(true).open(path);
+    open()?;
 
     // On Windows, a new file would lose the access control list of the old one.
     #[cfg(unix)]
-    if replace::if_possible(path, bytes)? {
-        return Ok(());
-    }
-    overwrite(&file, &fs::read(path)?, bytes)
+    let replacement = replace::Replacement::new(path, bytes)?;
+
+    Ok(move || {
+        #[cfg(unix)]
+        if replacement.map_or(Ok(false), replace::Replacement::put_in_place)? {
+            return Ok(());
+        }
+        overwrite(&open()?, &fs::read(path)?, bytes)
+    })
 }
 
 /// For a file that can't be replaced, such as one with hard links. It grows first, so that a full disk shows before any

@@ -224,7 +224,7 @@ fn a_component_is_checked_without_claiming_that_its_target_is_missing() {
 }
 
 #[test]
-fn what_flux_changes_is_named_and_not_checked() {
+fn without_kustomize_what_flux_changes_is_named_and_not_checked() {
     let flux = "\
 apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
@@ -244,10 +244,11 @@ metadata: {name: database}
             "apps/web.yaml",
             &WEB.replace("maxReplicas: 10", "maxReplicas: 1"),
         ),
-    ]);
+    ])
+    .without_tools();
     repository.is_noted(
         ".",
-        "the Kustomization apps (./clusters/a.yaml:1) may change them",
+        "./apps (Kustomization apps in ./clusters/a.yaml:1) was not rendered",
     );
     repository.is_noted(".", "the HelmRelease database");
     assert_eq!(repository.flyball("lint apps").code, 1);

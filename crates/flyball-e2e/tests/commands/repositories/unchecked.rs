@@ -200,3 +200,68 @@ fn what_a_cluster_did_not_return_is_not_called_missing() {
         assert_eq!(codes, [without_mark, with_mark], "{resource}");
     }
 }
+
+#[test]
+fn a_scaled_job_and_an_input_without_objects_are_no_pass() {
+    let job = "{apiVersion: keda.sh/v1alpha1, kind: ScaledJob, metadata: {name: encode}, spec: {}}";
+    assert_not_checked(&beside_web(&[("more/job.yaml", job.to_owned())]));
+
+    for (text, code) in [
+        ("", NOT_CHECKED),
+        ("jobs: {test: {kind: unit}}", NOT_CHECKED),
+        ("{apiVersion: v1, kind: List, items: []}", 0),
+        ("{apiVersion: v1, kind: Service, metadata: {name: web}}", 0),
+    ] {
+        let repository = Repository::new(&[("a.yaml", text)]);
+        for command in ["lint .", "validate ."] {
+            let ended = repository.flyball(command);
+            assert_eq!(ended.code, code, "{text}: {ended:?}");
+        }
+    }
+}
+
+#[test]
+fn no_diff_or_excerpt_has_a_password() {
+    let scaled = "apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nmetadata: {name: web}\nspec:\n  scaleTargetRef: {name: web}\n  triggers:\n  \
+        - {type: rabbitmq, metricType: Value, metadata: {host: 'amqp://me:otter@mq/', password: badger, queueName: a, mode: QueueLength, value: '20'}}\n";
+    let repository = Repository::new(&[("mail.yaml", &scaled.replace("metricType", "metricTyp"))]);
+
+    for command in [
+        "lint mail.yaml --show info",
+        "lint mail.yaml --show info -o sarif",
+    ] {
+        let ended = repository.flyball(command);
+        assert!(
+            !ended.out.contains("otter") && !ended.out.contains("badger"),
+            "{ended:?}"
+        );
+        assert!(
+            command.ends_with("sarif") || ended.out.contains("amqp://[hidden]@mq"),
+            "{ended:?}"
+        );
+    }
+
+    repository.write("mail.yaml", &scaled.replace("metricType: Value, ", ""));
+    let ended = repository.flyball("tune mail.yaml --arrivals 1..3 --job-time 5s --wait 30s");
+    assert!(
+        ended.out.contains("password: [hidden]") && !ended.out.contains("otter"),
+        "{ended:?}"
+    );
+    assert!(ended.error.contains("--write does"), "{ended:?}");
+}
+
+#[test]
+fn a_simulation_names_the_release_whose_autoscaler_it_could_not_read() {
+    for files in &installations(true)[..6] {
+        let repository = Repository::new(&[]).without_tools();
+        for (name, text) in files {
+            repository.write(name, text);
+        }
+
+        let ended = repository.flyball("tune . --load x3");
+        assert!(
+            ended.code == 6 && ended.error.contains("turn autoscaling on"),
+            "{ended:?}"
+        );
+    }
+}

@@ -14,19 +14,22 @@ use crate::output::harmless;
 /// The releases that are named as compared.
 const NAMED_MAX: usize = 8;
 
+/// How a mention, the number of an issue or an address begins.
+const LINKS: [&str; 6] = ["#", "@", "www", ":/", "GH-", "gh-"];
+
 /// What has become of the advice for a service.
 pub(super) struct Outcome<'o> {
     pub service: &'o Advised<'o>,
-    pub placed: Result<Placed, String>,
+    pub placed: &'o Result<Vec<PlacedField>, String>,
     /// The branch or tag that its Application follows, unless that is a main branch.
     pub revision: Option<String>,
 }
 
-pub(super) fn markdown(report: &Report, outcomes: &[Outcome<'_>]) -> String {
+pub(super) fn markdown(report: &Report, outcomes: &[Outcome<'_>], all: &Placed) -> String {
     let placed = outcomes
         .iter()
         .filter_map(|it| Some((it, it.placed.as_ref().ok()?)));
-    let (present, written): (Vec<_>, Vec<_>) = placed.partition(|(_, it)| it.fields.is_empty());
+    let (present, written): (Vec<_>, Vec<_>) = placed.partition(|(_, it)| it.is_empty());
     let mut parts = vec!["## Autoscaling advice from Flyball".to_owned()];
 
     if outcomes.is_empty() {
@@ -37,7 +40,10 @@ pub(super) fn markdown(report: &Report, outcomes: &[Outcome<'_>]) -> String {
         let services: Vec<_> = written.iter().map(|(it, _)| it.service).collect();
         parts.push(total(report, &services));
         parts.push(table(&written));
-        parts.extend(list("Check before you merge", checks(&written)));
+        parts.extend(list(
+            "Check before you merge",
+            [checks(&written), unparsed(all)].concat(),
+        ));
     }
 
     let refused = outcomes.iter().filter_map(|it| {
@@ -61,7 +67,7 @@ pub(super) fn markdown(report: &Report, outcomes: &[Outcome<'_>]) -> String {
         ));
     }
     if !written.is_empty() {
-        parts.push(proof(&written));
+        parts.push(proof(&all.compared));
     }
     parts.join("\n\n") + "\n"
 }
@@ -85,16 +91,13 @@ fn total(report: &Report, services: &[&Advised<'_>]) -> String {
     )
 }
 
-fn table(written: &[(&Outcome<'_>, &Placed)]) -> String {
+fn table(written: &[(&Outcome<'_>, &Vec<PlacedField>)]) -> String {
     let mut lines = vec![
         "| service | effect | pods restart | field | old | new | file | key |".to_owned(),
         "|---|---|---|---|---|---|---|---|".to_owned(),
     ];
     for (outcome, placed) in written {
-        let restarts = placed
-            .fields
-            .iter()
-            .any(|it| it.path.starts_with("spec.template"));
+        let restarts = placed.iter().any(|it| it.path.starts_with("spec.template"));
         let mut first = Some([
             code(&outcome.service.title),
             escaped(&outcome.service.gain),
@@ -107,7 +110,7 @@ fn table(written: &[(&Outcome<'_>, &Placed)]) -> String {
             new,
             file,
             key,
-        } in &placed.fields
+        } in *placed
         {
             let field = path
                 .rsplit_once(".resources.")
@@ -126,7 +129,7 @@ fn table(written: &[(&Outcome<'_>, &Placed)]) -> String {
     lines.join("\n")
 }
 
-fn checks(written: &[(&Outcome<'_>, &Placed)]) -> Vec<String> {
+fn checks(written: &[(&Outcome<'_>, &Vec<PlacedField>)]) -> Vec<String> {
     let mut all = Vec::new();
     for (
         Outcome {
@@ -152,8 +155,19 @@ fn checks(written: &[(&Outcome<'_>, &Placed)]) -> Vec<String> {
     all
 }
 
-fn proof(written: &[(&Outcome<'_>, &Placed)]) -> String {
-    let compared: BTreeSet<_> = written.iter().flat_map(|(_, it)| &it.compared).collect();
+fn unparsed(all: &Placed) -> Vec<String> {
+    let files = all.unparsed.iter();
+    files
+        .map(|it| {
+            format!(
+                "{} can't be parsed, so no file that it names was changed.",
+                code(it)
+            )
+        })
+        .collect()
+}
+
+fn proof(compared: &BTreeSet<String>) -> String {
     let mut names: Vec<_> = compared
         .iter()
         .take(NAMED_MAX)
@@ -187,11 +201,22 @@ fn code(text: &str) -> String {
     format!("`{}`", harmless(text).replace('`', "'").replace('|', "\\|"))
 }
 
-/// Text that stays text: no markup, no link, and no mention of a user.
+/// Text that stays text: no markup, no link, and no mention of a user or an issue.
 fn escaped(text: &str) -> String {
-    let text = harmless(text).replace('\\', "\\\\").replace('<', "&lt;");
-    let text = text.replace('@', "@&#8203;").replace("](", "]\\(");
-    text.replace('*', "\\*").replace('|', "\\|")
+    let mut escaped = String::new();
+    for letter in harmless(text).chars() {
+        match letter {
+            '<' => escaped += "&lt;",
+            '&' => escaped += "&amp;",
+            '\\' | '`' | '*' | '_' | '[' | '|' | '~' | '$' => escaped.extend(['\\', letter]),
+            _ => escaped.push(letter),
+        }
+    }
+
+    // GitHub finds these after it has removed backslashes, but not across a space without width.
+    LINKS.iter().fold(escaped, |text, start| {
+        text.replace(start, &format!("{start}&#8203;"))
+    })
 }
 
 #[cfg(test)]
@@ -202,8 +227,8 @@ mod tests {
     fn names_from_a_repository_stay_text() {
         assert_eq!(code("a`b|c"), r"`a'b\|c`");
         assert_eq!(
-            escaped("<b>[a](b) *c* @d"),
-            r"&lt;b>[a]\(b) \*c\* @&#8203;d"
+            escaped("<b>[a](b) *c* @d `e` Closes #12 www.a.example https://b"),
+            r"&lt;b>\[a](b) \*c\* @&#8203;d \`e\` Closes #&#8203;12 www&#8203;.a.example https:/&#8203;/b"
         );
     }
 }

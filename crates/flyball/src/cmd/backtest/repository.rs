@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use super::pull_request::{Outcome, markdown};
 use super::{Args, Untested};
-use crate::exit::{Unexpected, UsageError};
+use crate::exit::{Context as _, Unexpected, UsageError};
 use crate::{manifest_files, output, text_file};
 
 /// The repository around a folder, with the owners that the cluster has.
@@ -92,38 +92,44 @@ pub(super) fn proposal(repository: &Repository, subjects: &[Subject]) -> crate::
     Ok(proposal)
 }
 
-/// Writes the advice, and prints the text for the pull request. Fails if some advice is unwritten.
+/// Prints the text for the pull request, and writes the advice. Fails if some advice is unwritten.
 pub(super) fn write(
-    mut repository: Repository,
+    args: &Args,
+    repository: &Repository,
     report: &Report,
     subjects: &[Subject],
 ) -> crate::Result<()> {
     let advised = report.advised(subjects);
     let autoscalers = subjects.iter().map(Subject::objects).map(|[it, _]| it);
     let autoscalers: Vec<_> = autoscalers.collect();
-    let outcomes = advised.iter().map(|service| {
-        let advice = Advice {
+    let wanted = advised.iter().map(|service| {
+        repository.wanted_for(&Advice {
             autoscaler: &service.autoscaler,
             workload: &service.workload,
             fields: service.fields,
             workload_patch: &service.workload_patch,
             all_autoscalers: &autoscalers,
-        };
-        Outcome {
-            service,
-            placed: repository.place_advice(&advice, &new_problem),
-            revision: repository.other_revision(&service.autoscaler),
-        }
+        })
     });
+    let placed = repository.place(&wanted.collect::<Vec<_>>(), &new_problem);
+
+    let outcomes = advised
+        .iter()
+        .zip(&placed.services)
+        .map(|(service, placed)| Outcome {
+            service,
+            placed,
+            revision: repository.other_revision(&service.autoscaler),
+        });
     let outcomes: Vec<_> = outcomes.collect();
 
-    let files = repository.changed_files();
-    let files: Vec<_> = files
-        .into_iter()
-        .map(|it| (it.path, it.old, it.new))
-        .collect();
-    text_file::change_all(&files)?;
-    output::verbatim(&markdown(report, &outcomes))?;
+    // A second run would only find that the files have the advice, so the text must be out before they change.
+    let options = args.render.options();
+    text_file::check_unchanged(&options)?;
+    output::important(&markdown(report, &outcomes, &placed)).with_context(|| {
+        "can't print the text for the pull request, so nothing was written".to_owned()
+    })?;
+    text_file::change_all(&placed.files, &options)?;
 
     match outcomes.iter().filter(|it| it.placed.is_err()).count() {
         0 => Ok(()),

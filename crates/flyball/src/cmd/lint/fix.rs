@@ -1,16 +1,16 @@
 //! `flyball lint --fix`: prints or writes the fixes. `flyball_lint::fix` decides which of them are safe.
 
 use std::fs;
-use std::path::Path;
 
+use flyball_lint::diff::ShownDiff;
 use flyball_lint::fix::plan::{Files, Plan, SideEffect, Texts};
-use flyball_lint::{Report, Severity, fix};
+use flyball_lint::{Report, Severity};
 use flyball_manifest::change::Change;
 use serde_json::Value;
 
 use super::Linter;
-use crate::exit::Context as _;
-use crate::{output, text_file};
+use crate::text_file::ChangedFile;
+use crate::{manifest_files, output, text_file};
 
 /// The safe fixes. The others are removed from the findings.
 pub(super) fn plan(linter: &Linter, report: &mut Report) -> Plan {
@@ -47,19 +47,28 @@ impl Files for Linter {
 }
 
 /// Prints what the fixes change, or changes the files.
-pub(super) fn carry_out(plan: &Plan, write: bool) -> crate::Result<()> {
+pub(super) fn carry_out(plan: &Plan, linter: &Linter, write: bool) -> crate::Result<()> {
     for note in &plan.notes {
         output::to_stderr(output::harmless(note));
     }
-    for (file, [old, new]) in &plan.changed {
-        let name = output::harmless(file);
-        if write && file != "-" {
-            text_file::change(Path::new(file), old, new)
-                .with_context(|| format!("can't write {name}; the file is unchanged"))?;
-            output::to_stderr(format_args!("{name}: changed"));
-        } else {
-            output::verbatim(&fix::difference(&name, old, new))?;
-        }
+
+    let files = plan.changed.iter().map(|(file, [old, new])| ChangedFile {
+        path: file.into(),
+        old: old.clone(),
+        new: new.clone(),
+    });
+    let (written, printed): (Vec<_>, Vec<_>) =
+        files.partition(|it| write && it.path.as_os_str() != "-");
+    let name = |file: &ChangedFile| output::harmless(&file.path.to_string_lossy());
+
+    text_file::change_all(&written, linter.options())?;
+    for file in &written {
+        output::to_stderr(format_args!("{}: changed", name(file)));
+    }
+    for file in &printed {
+        let shown = ShownDiff::new(&name(file), &file.old, &file.new);
+        output::verbatim(&shown.text)?;
+        manifest_files::notes(&shown.note);
     }
     Ok(())
 }

@@ -10,7 +10,7 @@ use flyball_lint::{Group, Report, lint_deployed};
 use flyball_manifest::resolve::read::mentions_autoscaler;
 use flyball_render::cluster::title;
 use flyball_render::repository::Repository;
-use flyball_render::unchecked::warnings;
+use flyball_render::unchecked::{empty_input, is_input, warnings};
 use flyball_render::{Options, Reading};
 
 use crate::manifest_files;
@@ -26,6 +26,8 @@ pub(crate) struct Linter {
     config: Config,
     /// The name and text of what can't be read twice: the standard input, or what a cluster answers.
     kept: Option<(&'static str, Vec<u8>)>,
+    /// The namespace and the name of the only autoscaler that matters.
+    only: Option<[String; 2]>,
 }
 
 impl Linter {
@@ -42,6 +44,7 @@ impl Linter {
             paths,
             options,
             config,
+            only: None,
         })
     }
 
@@ -52,7 +55,22 @@ impl Linter {
             options: Options::default(),
             config,
             kept: Some((name, text)),
+            only: None,
         }
+    }
+
+    /// The same without the overlays and charts that are unlikely to have this autoscaler.
+    pub(crate) fn only_for(self, namespace: &str, name: &str) -> Self {
+        let only = Some([namespace, name].map(str::to_owned));
+        Self { only, ..self }
+    }
+
+    pub(crate) const fn options(&self) -> &Options {
+        &self.options
+    }
+
+    pub(crate) const fn config(&self) -> &Config {
+        &self.config
     }
 
     /// The text of a file as UTF-8.
@@ -71,7 +89,13 @@ impl Linter {
     /// The findings, and the names of all files that were checked.
     pub(crate) fn run_with_files(&self, texts: &Texts) -> (Report, Vec<String>) {
         let options = self.options.with_texts(texts);
-        let reading = Reading::new(&self.paths, &options, &|file| self.config.excludes(file));
+        let name = self
+            .only
+            .as_ref()
+            .map(|it| it.each_ref().map(String::as_str));
+        let reading = Reading::about(name, &self.paths, &options, &|file| {
+            self.config.excludes(file)
+        });
         let files = reading.files.iter().chain(reading.unreadable());
         let mut files: Vec<_> = files.map(|file| file.display().to_string()).collect();
         if self.paths.is_empty() {
@@ -91,7 +115,7 @@ impl Linter {
         let ignores_replicas = |path: &str, namespace: &str, object: &str| {
             let found = with_titles().find(|(_, title)| *title == path);
             let path = found.map_or(path, |(cluster, _)| &cluster.name);
-            reading.ignores_replicas(Path::new(path), namespace, object)
+            reading.ignores_replicas(Path::new(path), namespace, object, &options)
         };
         let mut report = lint_deployed(
             &files,
@@ -103,7 +127,18 @@ impl Linter {
         report.expect_manifests(|file| self.paths.iter().any(|path| path.as_os_str() == file));
         let partly_read = with_notes(&report, read);
         report.notes.splice(..0, reading.all_notes().cloned());
-        for warning in warnings(&reading, report.autoscalers > 0, &partly_read) {
+        let mut warnings = warnings(&reading, report.autoscalers > 0, &partly_read);
+        let has_input = || {
+            report.autoscalers > 0
+                || files
+                    .iter()
+                    .flat_map(|file| read(file))
+                    .any(|it| is_input(&it))
+        };
+        if warnings.is_empty() && report.unreadable.is_empty() && !has_input() {
+            warnings.extend(empty_input(&reading, &self.paths));
+        }
+        for warning in warnings {
             add_unchecked_folder(&mut report, &self.config, &warning.path, &warning.message);
         }
 

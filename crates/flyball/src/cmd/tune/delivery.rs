@@ -1,12 +1,11 @@
 //! Puts the settings that `flyball tune` recommends into the texts of the files from which the autoscaler comes. If that can't be done, it says why,
 //! and makes a patch.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use flyball_advice::selection::is_manifest_of;
 use flyball_advice::study::Fields;
 use flyball_api::autoscaling::v2::HorizontalPodAutoscaler;
-use flyball_lint::fix::difference;
 use flyball_lint::fix::valid::new_problem;
 use flyball_manifest::change::Change;
 use flyball_manifest::keda::{SCALED_OBJECT, ScaledObject};
@@ -16,9 +15,9 @@ use flyball_render::repository::place::Wanted;
 use flyball_scenario::scenario::read::Refused;
 use serde_json::Value;
 
-use super::Changes;
 use crate::manifest_files;
 use crate::scenario_file::{self, Origin, ScenarioArgs, Source, manifest_of_workload};
+use crate::text_file::ChangedFile;
 
 const ALIASES: &str =
     "the file has aliases that prevent the change: replace them with their values";
@@ -27,12 +26,21 @@ const STANDARD_INPUT: &str = "the manifest was read from the standard input: nam
 
 /// How the user gets the new settings.
 pub(super) enum Delivery {
-    /// Each file, its text, and its text with the new fields.
-    Files(Vec<(PathBuf, String, String)>),
+    /// The files with the new fields.
+    Files(Vec<ChangedFile>),
+    /// The change of an object for which [`placed`] has yet to find the files.
+    Unplaced(Box<Unplaced>),
     /// No file can be changed. There may be a line with a patch, or with what to do instead.
     Unwritten { why: String, patch: Option<String> },
     /// The autoscaler is in a cluster, and this command changes it.
     Command(String),
+}
+
+pub(super) struct Unplaced {
+    pub object: Object,
+    pub change: Change,
+    /// What to print if it has no place.
+    pub patch: String,
 }
 
 impl Delivery {
@@ -66,34 +74,30 @@ pub(super) fn needs_command(args: &ScenarioArgs, manifest: &Value, wants_file: b
         || !wants_file && fields.any(|field| manifest["metadata"][field].is_string())
 }
 
-/// The change of the autoscaler `hpa`, after the `earlier` ones. An exported one gets a command, unless the user `wants_file`.
+/// The change of the autoscaler `hpa`. An exported one gets a command, unless the user `wants_file`.
 pub(super) fn of(
     args: &ScenarioArgs,
     source: &Source,
     hpa: &HorizontalPodAutoscaler,
     set: &Fields,
-    earlier: &Changes,
     wants_file: bool,
 ) -> crate::Result<Delivery> {
     let Some(workload) = workload_of(source, hpa) else {
         return Ok(not_in_files());
     };
 
-    let mut all = earlier.set.clone();
-    all.extend(set.clone());
-
     match &source.origin {
         Origin::BuiltIn(name) => Ok(Delivery::impossible(format!(
             "{name} is a built-in scenario, and no file"
         ))),
         Origin::File(file) if file.as_os_str() == "-" => Ok(Delivery::impossible(STANDARD_INPUT)),
-        Origin::File(file) => of_scenario(workload, file, set, earlier),
+        Origin::File(file) => of_scenario(workload, file, set),
         Origin::Manifests(objects) => match manifest_of_workload(objects, workload) {
             None => Ok(not_in_files()),
             Some(object) if needs_command(args, &object.value, wants_file) => {
                 Ok(of_live_object(args, object, set))
             }
-            Some(object) => of_manifest(args, object, &all, earlier),
+            Some(object) => Ok(of_manifest(object, set)),
         },
     }
 }
@@ -116,16 +120,6 @@ pub(super) fn manifest<'s>(source: &'s Source, hpa: &HorizontalPodAutoscaler) ->
             &source.document.value()["workloads"][workload]["hpa"]
         }
     })
-}
-
-/// The diff of a file. Lines that are added after a last line without a line break change that one, too. It can have a password, so it is left out.
-pub(super) fn printed_diff(name: &str, old: &str, new: &str) -> String {
-    let diff = difference(name, old, new);
-    let last = old.rsplit('\n').next().unwrap_or_default();
-    let pair = |text: &str| format!("\n-{text}\n\\ No newline at end of file\n+{text}");
-    let hidden = pair("(the last line)");
-    let diff = diff.replace(&(pair(last) + "\n"), &format!("{hidden}\n"));
-    diff.replace(&(pair(last) + "\r\n"), &format!("{hidden}\n"))
 }
 
 fn not_in_files() -> Delivery {
@@ -176,14 +170,8 @@ fn of_live_object(args: &ScenarioArgs, object: &Object, set: &Fields) -> Deliver
     }
 }
 
-fn of_scenario(
-    workload: usize,
-    file: &Path,
-    set: &Fields,
-    earlier: &Changes,
-) -> crate::Result<Delivery> {
-    let edited = earlier.text_of(file).map(str::to_owned);
-    let old = edited.map_or_else(|| text(file), Ok)?;
+fn of_scenario(workload: usize, file: &Path, set: &Fields) -> crate::Result<Delivery> {
+    let old = text(file)?;
     let value = |text: &str| {
         let node = Node::of_file(text.as_bytes()).map_err(|report| refused(file, report))?;
         crate::Result::Ok(node.to_value())
@@ -201,67 +189,58 @@ fn of_scenario(
     if value(&new)? != wanted {
         return Err(refused(file, Report::of_unreadable(&ALIASES)));
     }
-    Ok(Delivery::Files(vec![(file.to_owned(), old, new)]))
+    let path = file.to_owned();
+    Ok(Delivery::Files(vec![ChangedFile { path, old, new }]))
 }
 
-fn of_manifest(
-    args: &ScenarioArgs,
-    object: &Object,
-    set: &Fields,
-    earlier: &Changes,
-) -> crate::Result<Delivery> {
-    match changed(&object.whole(), set) {
-        Ok(change) => {
-            let patch = change.patch().sentence();
-            in_files(args, object, change, patch, earlier)
-        }
-        Err(instead) => Ok(instead),
-    }
-}
-
-/// Puts the change of an object into the files from which it comes, after the `earlier` changes, or else offers the `patch`.
-pub(super) fn in_files(
-    args: &ScenarioArgs,
-    object: &Object,
-    change: Change,
-    patch: String,
-    earlier: &Changes,
-) -> crate::Result<Delivery> {
-    let unwritten = |why: String| Delivery::Unwritten {
-        why,
-        patch: Some(patch),
+fn of_manifest(object: &Object, set: &Fields) -> Delivery {
+    let unplaced = |change: Change| Unplaced {
+        object: object.clone(),
+        patch: change.patch().sentence(),
+        change,
     };
-    if &*object.file == "-" {
+    changed(&object.whole(), set).map_or_else(
+        |instead| instead,
+        |it| Delivery::Unplaced(Box::new(unplaced(it))),
+    )
+}
+
+/// Puts all of these changes into the files from which their objects come, or else offers their patches.
+pub(super) fn placed(args: &ScenarioArgs, changes: &[Unplaced]) -> crate::Result<Delivery> {
+    let unwritten = |why: String| {
+        let patches: Vec<_> = changes.iter().map(|it| it.patch.as_str()).collect();
+        Delivery::Unwritten {
+            why,
+            patch: Some(patches.join("\n\n")),
+        }
+    };
+    if changes.iter().any(|it| &*it.object.file == "-") {
         return Ok(unwritten(STANDARD_INPUT.to_owned()));
     }
 
-    let name = |file: &Path| file.display().to_string();
-    let texts = earlier.files.iter();
-    let texts = texts
-        .map(|(file, _, new)| (name(file), new.clone()))
-        .collect();
-
-    let mut why = format!("{} is no ordinary file", object.file);
-    for mut repository in args.linter()?.repositories() {
-        let releases = match repository.releases_of(object) {
-            Ok(releases) => releases,
-            Err(reason) => {
-                why = reason;
-                continue;
-            }
-        };
-
-        repository.assume(&texts);
-        if let Err(why) = repository.place(&[Wanted { releases, change }], &new_problem) {
-            return Ok(unwritten(why));
-        }
-        let files = repository.changed_files().into_iter().map(|file| {
-            let old = earlier.text_of(&file.path).map_or(file.old, str::to_owned);
-            (file.path, old, file.new)
+    let mut why = format!("{} is no ordinary file", changes[0].object.file);
+    for repository in args.linter()?.repositories() {
+        let wanted = changes.iter().map(|it| {
+            Ok(Wanted {
+                releases: repository.releases_of(&it.object)?,
+                change: it.change.clone(),
+            })
         });
-        return Ok(Delivery::Files(
-            files.filter(|(_, old, new)| old != new).collect(),
-        ));
+        match wanted.collect::<Result<Vec<_>, String>>() {
+            Err(reason) => why = reason,
+            wanted => {
+                let mut placed = repository.place(&[wanted], &new_problem);
+                let notes = placed
+                    .unparsed
+                    .iter()
+                    .map(|it| format!("{it} can't be parsed, so no file that it names is changed"));
+                manifest_files::notes(&notes.collect::<Vec<_>>());
+                return Ok(placed
+                    .services
+                    .remove(0)
+                    .map_or_else(unwritten, |_| Delivery::Files(placed.files)));
+            }
+        }
     }
     Ok(unwritten(why))
 }

@@ -7,8 +7,7 @@ use flyball_advice::study::{Fields, Study};
 use flyball_manifest::change::Change;
 use flyball_manifest::objects::Object;
 
-use super::Changes;
-use super::delivery::{Delivery, in_files, needs_command, workload_of};
+use super::delivery::{Delivery, Unplaced, needs_command, workload_of};
 use crate::scenario_file::{ScenarioArgs, Source, template_of_workload};
 
 /// The workload whose sizes a verdict has.
@@ -39,38 +38,42 @@ impl<'s> SizedWorkload<'s> {
         Some(Self { source, workload })
     }
 
-    /// The change of its resources, after the `earlier` ones. An exported workload gets a command, unless the user `wants_file`.
+    /// The change of its resources. An exported workload gets a command, unless the user `wants_file`.
     pub(super) fn change_of_resources(
         &self,
         args: &ScenarioArgs,
         sizes: &Sizes,
-        earlier: &Changes,
         wants_file: bool,
-    ) -> crate::Result<Delivery> {
+    ) -> Delivery {
         let by_hand = || {
             Delivery::impossible(
                 "the container is in no manifest of its own: set its resources by hand",
             )
         };
         let Some(object) = template_of_workload(self.source.objects(), self.workload) else {
-            return Ok(by_hand());
+            return by_hand();
         };
 
         let old = object.whole();
         let Some(new) = sizes.resized(&old) else {
-            return Ok(by_hand());
+            return by_hand();
         };
 
         let change = Change { old, new };
         if let Some(obstacle) = Delivery::of_obstacle(&change) {
-            return Ok(obstacle);
+            return obstacle;
         }
         if needs_command(args, &change.old, wants_file) {
-            return Ok(Delivery::command(args, &change));
+            return Delivery::command(args, &change);
         }
 
         let patch = sizes.workload_patch().unwrap_or_default();
         let patch = format!("As a strategic merge patch: {patch}");
-        in_files(args, object, change, patch, earlier)
+        let object = object.clone();
+        Delivery::Unplaced(Box::new(Unplaced {
+            object,
+            change,
+            patch,
+        }))
     }
 }

@@ -179,8 +179,7 @@ fn the_name_of_an_autoscaler_chooses_its_application() {
 
 #[test]
 fn a_local_chart_gets_the_values_of_its_helm_release_if_all_are_known() {
-    let patch =
-        "{resources: [release.json], patches: [{target: {kind: HelmRelease}, patch: '[]'}]}";
+    let patch = "{resources: [release.json], patches: [{target: {kind: HelmRelease}, patch: '- {op: add, path: /spec/values/min, value: 10}'}]}";
 
     for (values_from, kustomization, expected) in [
         (Value::Null, "resources: [release.json]", "min-above-max"),
@@ -189,7 +188,7 @@ fn a_local_chart_gets_the_values_of_its_helm_release_if_all_are_known() {
             "resources: [release.json]",
             "folder-not-checked",
         ),
-        (Value::Null, patch, "folder-not-checked"),
+        (Value::Null, patch, "no-room-to-scale"),
     ] {
         let release = json!({"apiVersion": "helm.toolkit.fluxcd.io/v2", "kind": "HelmRelease", "metadata": {"name": "web"}, "spec": {
             "chart": {"spec": {"chart": "./chart", "sourceRef": {"kind": "GitRepository", "name": "shop"}}},

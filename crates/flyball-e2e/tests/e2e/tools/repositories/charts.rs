@@ -199,7 +199,7 @@ fn values_that_helmfile_replaces_are_not_reported() {
                 "releases:\n- name: {{ env \"A\" }}\n  chart: ../c\n  values: [{most: 5}]\n",
             ),
         ]);
-        repository.is_noted(".", &format!("the releases in ./{name} may change them"));
+        repository.is_noted(".", &format!("as the helmfile {name} installs it"));
         assert_eq!(repository.flyball("lint c").code, 1);
     }
 }

@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use super::{Repository, WEB};
 
-const TUNE: &str = "--load 6000m..x2 --write";
+pub(super) const TUNE: &str = "--load 6000m..x2 --write";
 const CHART: &str = "{apiVersion: v2, name: web, version: 1.0.0}";
 
 /// The texts of all files below a folder, by their relative paths.
@@ -51,7 +51,7 @@ pub(crate) fn words(case: &Path, name: &str) -> Vec<String> {
     }
 }
 
-fn quiet_week() -> String {
+pub(super) fn quiet_week() -> String {
     let mut text = "minutes,cpu (millicores)\n".to_owned();
     for minute in 0..7 * 1440 {
         let wave = (f64::from(minute) * std::f64::consts::TAU / 1440.0).sin();
@@ -103,8 +103,22 @@ fn each_layout_gets_its_change_in_the_right_place_or_a_refusal() {
     }
 }
 
+/// Runs `tune --write` for these arguments. Returns the names of the changed files, and all that it has printed.
+pub(super) fn tuned(repository: &Repository, arguments: &str) -> (String, String) {
+    let before = texts(&repository.at(""));
+    let ended = repository.flyball(&format!("tune {arguments} {TUNE}"));
+
+    let mut changed = texts(&repository.at(""));
+    changed.retain(|file, text| before[file] != *text);
+    assert_eq!(ended.code, i32::from(changed.is_empty()), "{ended:?}");
+    (
+        Vec::from_iter(changed.into_keys()).join(" "),
+        ended.out + &ended.error,
+    )
+}
+
 /// A repository with a chart whose maximum is the value `most`, and these other files.
-fn with_chart(files: &[(&str, &str)]) -> Repository {
+pub(super) fn with_chart(files: &[(&str, &str)]) -> Repository {
     let template = WEB.replace("maxReplicas: 10", "maxReplicas: {{ .Values.most }}");
     let chart = [
         ("chart/Chart.yaml", CHART),
@@ -114,7 +128,7 @@ fn with_chart(files: &[(&str, &str)]) -> Repository {
     Repository::new(&[&chart, files].concat())
 }
 
-fn application(name: &str, helm: &str) -> String {
+pub(super) fn application(name: &str, helm: &str) -> String {
     format!(
         "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {{name: {name}}}\nspec:\n  \
          destination: {{namespace: {name}}}\n  source:\n    path: chart\n    helm:\n      {helm}\n"
