@@ -21,8 +21,11 @@ pub(crate) fn owner_kind(object: &Object) -> Option<&'static str> {
 
 /// Whether a text can have such an object.
 pub(crate) fn mentions_owner(text: &str) -> bool {
-    is_of_flux(text)
-        && (text.contains(HELM_RELEASE) || text.contains("kustomize.toolkit.fluxcd.io/v"))
+    is_of_flux(text) && text.contains(HELM_RELEASE) || mentions_other_owner_than_helm_release(text)
+}
+
+pub(crate) fn mentions_other_owner_than_helm_release(text: &str) -> bool {
+    text.contains("kustomize.toolkit.fluxcd.io/v")
         || text.contains("argoproj.io/") && text.contains(APPLICATION)
 }
 

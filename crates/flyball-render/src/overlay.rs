@@ -6,7 +6,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use flyball_api::json::items;
+use flyball_api::json::{items, text};
 use flyball_manifest::objects::{Contents, Object};
 use flyball_manifest::resolve::read::mentions_autoscaler;
 use serde_json::{Value, json};
@@ -22,8 +22,13 @@ use crate::{NotRendered, Options};
 
 /// The annotation in which kustomize names the file of an object.
 const ORIGIN: &str = "config.kubernetes.io/origin";
+/// The kinds that kustomize can make without a manifest.
+const GENERATED: [&str; 2] = ["ConfigMap", "Secret"];
 /// **Bound:** the bytes that are copied for one overlay.
 const COPIED_MAX: u64 = 256 << 20;
+
+/// Rendered objects, each with the real path of its file if that is known.
+type Traced = Vec<(Value, Option<PathBuf>)>;
 
 /// Kustomizations by the real paths of their folders.
 #[derive(Debug)]
@@ -248,7 +253,7 @@ impl Overlay<'_> {
                 .collect());
         }
 
-        let rendered = self.rendered(options)?;
+        let rendered = self.rendered_with_files(&written, options)?;
         let patches = self
             .files(Role::Patch)
             .flat_map(|file| self.contents(file, options).objects);
@@ -316,7 +321,50 @@ impl Overlay<'_> {
     }
 
     /// The output of kustomize, with the real path of each object's file if that is known.
-    fn rendered(&self, options: &Options) -> Result<Vec<(Value, Option<PathBuf>)>, NotRendered> {
+    ///
+    /// kustomize takes a hundred times as long for each patch if it traces the files, so it only does that if the names don't show them.
+    fn rendered_with_files(
+        &self,
+        written: &[(&PathBuf, Contents)],
+        options: &Options,
+    ) -> Result<Traced, NotRendered> {
+        let objects = written.iter().flat_map(|(file, contents)| {
+            contents
+                .objects
+                .iter()
+                .map(move |it| ((it.kind.as_str(), it.name()), *file))
+        });
+        let files: BTreeMap<_, _> = objects.clone().collect();
+        let renames = |one: &Kustomization| {
+            ["namePrefix", "nameSuffix"]
+                .iter()
+                .any(|it| !one.copy[it].is_null())
+        };
+
+        if files.len() == objects.count()
+            && !self.has_unseen()
+            && !self.kustomizations().any(renames)
+        {
+            let with_file = |(value, _): (Value, _)| {
+                let kind = text(&value["kind"]);
+                let file = files
+                    .get(&(kind, text(&value["metadata"]["name"])))
+                    .map(|it| PathBuf::clone(it));
+                (file.is_some() || GENERATED.contains(&kind)).then_some((value, file))
+            };
+            if let Some(all) = self
+                .rendered(false, options)?
+                .into_iter()
+                .map(with_file)
+                .collect()
+            {
+                return Ok(all);
+            }
+        }
+        self.rendered(true, options)
+    }
+
+    fn rendered(&self, traces: bool, options: &Options) -> Result<Traced, NotRendered> {
         if let Some(refusal) = self
             .kustomizations()
             .rev()
@@ -338,7 +386,7 @@ impl Overlay<'_> {
             |error: io::Error| NotRendered::Unknown(format!("its files can't be copied: {error}"));
         let copy = PrivateFolder::new().map_err(failed)?;
         let root = copy.path();
-        self.copy(&copy, options).map_err(failed)?;
+        self.copy(&copy, traces, options).map_err(failed)?;
 
         let verb = if tool.name == "kubectl" {
             "kustomize"
@@ -379,7 +427,7 @@ impl Overlay<'_> {
     }
 
     /// Copies the files that are referred to. The kustomizations come last, so that no unchecked one takes their place.
-    fn copy(&self, copy: &PrivateFolder, options: &Options) -> io::Result<()> {
+    fn copy(&self, copy: &PrivateFolder, traces: bool, options: &Options) -> io::Result<()> {
         let files = [Role::Resource, Role::Patch, Role::Data].into_iter();
         let files = files.flat_map(|role| self.files(role));
         let mut bytes = 0;
@@ -402,9 +450,10 @@ impl Overlay<'_> {
         }
 
         // Asking for origins makes kustomize fail if a kustomization writes that annotation itself.
-        let can_trace = !self
-            .kustomizations()
-            .any(|one| one.copy.to_string().contains(ORIGIN));
+        let can_trace = traces
+            && !self
+                .kustomizations()
+                .any(|one| one.copy.to_string().contains(ORIGIN));
         for (folder, one) in &self.members {
             let mut fields = one.copy.clone();
             if can_trace && folder.as_path() == self.folder && fields["buildMetadata"].is_null() {

@@ -31,6 +31,7 @@ mod release;
 mod roots;
 mod search;
 mod spelling;
+mod unopened;
 mod variables;
 mod version;
 
@@ -49,6 +50,7 @@ use crate::survey::Survey;
 use crate::tree::{self, KUSTOMIZATIONS, Tree};
 use crate::{NotRendered, Options, tree_of};
 pub use release::Release;
+pub use unopened::Names;
 
 /// **Bound:** the owners above a release.
 const DEPTH_MAX: usize = 8;
@@ -89,31 +91,36 @@ pub(crate) struct Results {
     renders: Memo<String, Rendered>,
     overlays: Memo<String, roots::Inputs>,
     files_of_charts: Memo<PathBuf, Files>,
+    charts_with_unseen: Memo<PathBuf, bool>,
+    /// By a word, the files that it can mean from the root.
+    named_files: Memo<String, Files>,
     words: Memo<PathBuf, Arc<spelling::Words>>,
     charts: Memo<String, Result<Arc<outside::ChartCopy>, NotRendered>>,
 }
 
 impl Repository {
     /// The repository around the first of the `paths` that the user has named. `None` if that is no file or folder.
-    pub fn new(paths: &[PathBuf], options: &Options) -> Option<Self> {
+    pub fn new(paths: &[PathBuf], options: &Options, names: Names<'_>) -> Option<Self> {
         let mut repository = Self::unlisted(paths, options)?;
         let survey = Survey::new(&repository.tree, repository.manifests().to_vec(), options);
 
-        let mut releases = repository.list(&survey);
+        let mut releases = repository.list(&survey, names);
         releases.retain(|it| !it.top().is_component);
         repository.releases = releases;
         Some(repository)
     }
 
     /// One for each repository that these paths are in.
-    pub fn all(paths: &[PathBuf], options: &Options) -> Vec<Self> {
+    pub fn all(paths: &[PathBuf], options: &Options, names: Names<'_>) -> Vec<Self> {
         let mut by_root = BTreeMap::<_, Vec<_>>::new();
         for path in paths {
             if let Some(tree) = tree_of(path, options) {
                 by_root.entry(tree.root).or_default().push(path.clone());
             }
         }
-        let all = by_root.values().map(|paths| Self::new(paths, options));
+        let all = by_root
+            .values()
+            .map(|paths| Self::new(paths, options, names));
         all.flatten().collect()
     }
 
@@ -157,15 +164,22 @@ impl Repository {
         self.named.iter().any(|named| real.starts_with(named))
     }
 
-    /// A release, and all that its objects deploy.
-    fn with_descendants(&self, release: Arc<Release>) -> Vec<Arc<Release>> {
+    /// The releases that the objects of a release deploy.
+    fn children(&self, parent: &Arc<Release>) -> Vec<Arc<Release>> {
+        let links = self.links(parent).into_iter();
+        links
+            .map(|link| self.deployed(Some(parent), &link, &self.options.texts))
+            .collect()
+    }
+
+    /// A release, and all below it.
+    fn with_descendants(&self, release: Arc<Release>, names: Names<'_>) -> Vec<Arc<Release>> {
         let mut all = Vec::new();
-        let mut level = vec![release];
+        let mut level = vec![self.unopened_unless_needed(release, names)];
         for _ in 0..DEPTH_MAX {
-            let children = level.par_iter().flat_map_iter(|parent| {
-                let links = self.links(parent).into_iter();
-                links.map(|link| self.deployed(Some(parent), &link, &self.options.texts))
-            });
+            let parents = level.par_iter().filter(|it| it.reach.is_none());
+            let children = parents.flat_map_iter(|parent| self.children(parent));
+            let children = children.map(|it| self.unopened_unless_needed(it, names));
             let children = children.collect();
             all.append(&mut level);
             level = children;

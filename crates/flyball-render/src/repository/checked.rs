@@ -32,7 +32,7 @@ impl Repository {
         name: Option<[&str; 2]>,
     ) {
         let survey = Survey::new(&self.tree, files, &self.options);
-        let releases = self.list(&survey);
+        let releases = self.list(&survey, name.as_ref().map(slice::from_ref));
         let (deployed, roots): (Vec<_>, Vec<_>) =
             releases.into_iter().partition(|it| it.link.is_some());
 
@@ -412,7 +412,7 @@ impl Repository {
         }
 
         let options = self.options.without_tools();
-        let whole = Self::new(slice::from_ref(&tree.named), &options)?;
+        let whole = Self::new(slice::from_ref(&tree.named), &options, None)?;
         let own = whole
             .releases
             .iter()

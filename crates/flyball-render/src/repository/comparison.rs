@@ -124,12 +124,8 @@ impl Repository {
             }
         };
         let [before, after] = rendered.each_ref().map(|it| self.comparable(old, it));
-        let children = self
-            .releases
-            .iter()
-            .filter(|it| it.parent.as_ref().is_some_and(|it| it.id == old.id));
         if before.len() != after.len()
-            || !old.is_named && children.count() < comparison.version.links(new).len()
+            || self.links(old).len() != comparison.version.links(new).len()
         {
             return only(format!("{title} would render other objects"));
         }

@@ -80,7 +80,7 @@ impl Repository {
             }
 
             let release = self.deployed(None, &link, &self.options.texts);
-            let family = self.with_descendants(release);
+            let family = self.with_descendants(release, None);
             let files: BTreeSet<_> = family.iter().flat_map(|it| it.files.iter()).collect();
             if !files.is_empty() {
                 let is_covered = |root: &Release| {

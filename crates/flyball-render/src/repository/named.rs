@@ -36,7 +36,7 @@ impl Repository {
             tree::files_and_templates(slice::from_ref(&tree.folder)),
             options,
         );
-        let mut releases = repository.list(&survey);
+        let mut releases = repository.list(&survey, Some(&[name]));
         releases.retain(|it| !it.is_component && repository.may_scale(it));
 
         let is_named = |it: &Release| {

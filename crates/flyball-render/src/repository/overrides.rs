@@ -14,7 +14,7 @@ use super::Repository;
 use super::edits::{Change, Edit};
 use super::fields::{Field, Steps, at, entry, is_index, is_same, leaves, path, plain};
 use super::key::Key;
-use super::links::Owner;
+use super::links::{Link, Owner};
 use super::release::{Release, Source};
 use crate::application::SINGLE_SOURCES;
 use crate::chart::is_defaults;
@@ -45,6 +45,7 @@ pub(super) struct Document {
     index: usize,
     kind: String,
     name: String,
+    namespace: Option<String>,
 }
 
 impl Repository {
@@ -77,8 +78,10 @@ impl Repository {
             edits.extend(own.iter().cloned().filter_map(add));
         }
 
-        if let Some((owner, parent)) = release.owner().zip(release.parent.as_ref()) {
-            for patch in own.into_iter().chain(of_owner) {
+        if let Some((link, parent)) = release.link.as_ref().zip(release.parent.as_ref()) {
+            // A patch without a target fails once its object is removed, which nobody would see in an owner before it is deployed.
+            let all = own.into_iter().chain(of_owner);
+            for patch in all.filter(|it| it["target"].is_object()) {
                 let release = release.clone();
                 let add: Change = Arc::new(move |written| {
                     let settings = if release.is_owned_by(APPLICATION) {
@@ -88,7 +91,7 @@ impl Repository {
                     };
                     push(entry(settings, "patches")?, &patch)
                 });
-                edits.extend(self.in_documents(parent, &owner.object(), &add));
+                edits.extend(self.in_documents(parent, &link.written_owner(), &add));
             }
         }
         edits
@@ -103,31 +106,39 @@ impl Repository {
     ) -> [Vec<Value>; 2] {
         let name = plain(&rendered["metadata"]["name"]);
         let written = self.documents_of(release);
-        let first = made_of(&written, rendered)
-            .pop()
-            .map_or(name.as_str(), |it| &it.name);
+        let first = made_of(&written, rendered).pop();
 
-        let with_name = |name: &str| {
-            let target = json!({"kind": rendered["kind"], "name": name});
+        let with_name = |name: &str, namespace: Option<&str>| {
             let mut merged = json!({"apiVersion": rendered["apiVersion"], "kind": rendered["kind"], "metadata": {"name": name}});
+            if let Some(namespace) = namespace {
+                merged["metadata"]["namespace"] = namespace.into();
+            }
             let is_merged = fields
                 .iter()
                 .all(|it| it.put_into(&mut merged, rendered).is_some());
+            let merged = is_merged.then(|| yaml::write(&merged));
 
-            let patches = is_merged
-                .then_some(merged)
-                .into_iter()
-                .chain([operations(rendered, fields)]);
-            let entries = patches.map(|it| json!({"target": target, "patch": yaml::write(&it)}));
-            entries.collect()
+            // kustomize takes ten times as long for a merge patch that has a target.
+            let target = json!({"kind": rendered["kind"], "name": name});
+            let alone = merged.iter().map(|it| json!({"patch": it}));
+            let targeted = merged
+                .iter()
+                .cloned()
+                .chain([yaml::write(&operations(rendered, fields))]);
+            alone
+                .chain(targeted.map(|it| json!({"target": target, "patch": it})))
+                .collect()
+        };
+
+        let own = first.map_or(name.as_str(), |it| &it.name);
+        let of_owner = if own == name {
+            Vec::new()
+        } else {
+            with_name(&name, None)
         };
         [
-            with_name(first),
-            if first == name {
-                Vec::new()
-            } else {
-                with_name(&name)
-            },
+            with_name(own, first.and_then(|it| it.namespace.as_deref())),
+            of_owner,
         ]
     }
 
@@ -188,9 +199,9 @@ impl Repository {
         let last = last.next().filter(|file| !is_defaults(file));
         edits.extend(last.and_then(|file| self.in_file(&file, set.clone())));
 
-        if let Some((owner, parent)) = release.owner().zip(release.parent.as_ref()) {
-            let object = owner.object();
-            if owner.kind == HELM_RELEASE {
+        if let Some((link, parent)) = release.link.as_ref().zip(release.parent.as_ref()) {
+            let object = link.written_owner();
+            if release.is_owned_by(HELM_RELEASE) {
                 let steps = [&["spec".to_owned(), "values".to_owned()][..], steps].concat();
                 let mut new = object.clone();
                 if let Some(place) = steps.iter().try_fold(&mut new, |it, step| entry(it, step)) {
@@ -239,7 +250,13 @@ impl Repository {
                 !installation.parameters.is_empty() || installation.layers.iter().any(is_inline);
             others.all(|it| it.is_same_as(release)) && (release.parent.is_some() || !has_own)
         };
+        let description = BTreeSet::from([folder.join(CHART)]);
         is_only
+            && !self
+                .releases
+                .iter()
+                .flat_map(|it| &it.reach)
+                .any(|it| it.has_any(&description))
             && self.chart(folder).other_values().is_empty()
             && installation.files().all(|file| is_defaults(file))
             && installation.unknown_from(0).is_none()
@@ -345,6 +362,9 @@ impl Repository {
                         file: file.clone(),
                         index: object.index(),
                         name: object.name().to_owned(),
+                        namespace: object.value["metadata"]["namespace"]
+                            .as_str()
+                            .map(Into::into),
                         kind: object.kind,
                     })
             });
@@ -388,14 +408,14 @@ fn made_of<'d>(documents: &'d [Document], rendered: &Value) -> Vec<&'d Document>
     found
 }
 
-impl Owner {
-    fn object(&self) -> Value {
-        let version = if self.kind == HELM_RELEASE {
-            "helm.toolkit.fluxcd.io/v2"
-        } else {
-            ""
-        };
-        json!({"apiVersion": version, "kind": self.kind, "metadata": {"name": self.name}, "spec": self.spec})
+impl Link {
+    /// Its owner as an object, without its other metadata.
+    fn written_owner(&self) -> Value {
+        let Owner {
+            kind, name, spec, ..
+        } = &self.owner;
+        let version = self.object().map(|it| &it.api_version);
+        json!({"apiVersion": version, "kind": kind, "metadata": {"name": name}, "spec": spec})
     }
 }
 

@@ -122,7 +122,7 @@ impl Repository {
 }
 
 /// The words that can be paths, with a wildcard for each placeholder.
-fn words(text: &str) -> BTreeSet<String> {
+pub(super) fn words(text: &str) -> BTreeSet<String> {
     let mut all = BTreeSet::new();
     for line in text.lines().filter(|it| !it.trim_start().starts_with('#')) {
         let line = with_wildcards(line.split(" #").next().unwrap_or_default());

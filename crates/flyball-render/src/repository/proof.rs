@@ -145,9 +145,12 @@ impl Repository {
         let mut titles = Vec::new();
         let mut objections = Vec::new();
         for some in all.chunks(at_once) {
-            let results = some.par_iter().filter_map(|it| {
-                self.objections_of(it, version, intent)
-                    .map(|own| (self.title(it), own))
+            let results = some
+                .par_iter()
+                .flat_map_iter(|it| self.with_affected_children(it, version));
+            let results = results.filter_map(|it| {
+                self.objections_of(&it, version, intent)
+                    .map(|own| (self.title(&it), own))
             });
             for (title, own) in results.collect::<Vec<_>>() {
                 titles.push(title);
@@ -198,6 +201,26 @@ impl Repository {
             None
         };
         why.map(str::to_owned)
+    }
+
+    /// A release, and those of its children that are not in the list, if a change can reach them.
+    fn with_affected_children(
+        &self,
+        release: &Arc<Release>,
+        version: &Version<'_>,
+    ) -> Vec<Arc<Release>> {
+        let is_affected = release.reach.as_ref().is_some_and(|reach| {
+            reach.has_any(&version.edited)
+                || release
+                    .chain()
+                    .any(|it| !it.files.is_disjoint(&version.edited))
+        });
+        let children = if is_affected {
+            self.children(release)
+        } else {
+            Vec::new()
+        };
+        [vec![release.clone()], children].concat()
     }
 
     /// `None` if the release gets the same input as before.

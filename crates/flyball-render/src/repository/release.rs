@@ -12,6 +12,7 @@ use serde_json::Value;
 use super::links::{Link, Owner};
 use super::outside::Address;
 use super::possible::Possible;
+use super::unopened::Reach;
 use super::variables::Variables;
 use super::{Files, Rendered, Repository};
 use crate::NotRendered;
@@ -37,6 +38,8 @@ pub struct Release {
     pub(super) files: Files,
     /// Further ones that it may read.
     pub(super) possible: Option<Possible>,
+    /// Set if its HelmReleases are not in the list.
+    pub(super) reach: Option<Reach>,
     /// Those of its `files` that Flux only reads again for a new version of the chart.
     pub(super) packaged: Files,
     /// Those of its `files` that are replaced.

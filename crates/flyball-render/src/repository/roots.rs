@@ -12,9 +12,9 @@ use serde_json::{Value, json};
 use super::outside::Address;
 use super::possible::Possible;
 use super::release::{Release, Source};
-use super::{Files, Repository};
+use super::{Files, Names, Repository};
 use crate::chart::Chart;
-use crate::gitops::is_helmfile;
+use crate::gitops::{is_helmfile, owner_kind};
 use crate::installation::Installation;
 use crate::kustomization::file_in;
 use crate::overlay::Kustomizations;
@@ -43,10 +43,34 @@ pub(super) struct Inputs {
 
 impl Repository {
     /// All releases that begin in these files, also those without an autoscaler: they can share a file with one that has.
-    pub(super) fn list(&self, survey: &Survey<'_>) -> Vec<Arc<Release>> {
+    pub(super) fn list(&self, survey: &Survey<'_>, names: Names<'_>) -> Vec<Arc<Release>> {
+        let releases = self.list_for(survey, names);
+        let is_found = |[namespace, name]: &[&str; 2]| {
+            let mut likely = releases
+                .iter()
+                .filter(|it| self.can_spell(it, namespace, name));
+            likely.any(|it| {
+                self.objects(it).is_ok_and(|all| {
+                    all.iter()
+                        .any(|it| it.name() == *name && owner_kind(it).is_none())
+                })
+            })
+        };
+
+        // A template can compute a name.
+        if releases.iter().any(|it| it.reach.is_some())
+            && !names.unwrap_or_default().par_iter().all(is_found)
+        {
+            return self.list_for(survey, None);
+        }
+        releases
+    }
+
+    fn list_for(&self, survey: &Survey<'_>, names: Names<'_>) -> Vec<Arc<Release>> {
         let roots = self.roots(survey).into_par_iter();
-        let families =
-            roots.map(|root| self.with_descendants(Arc::new(root.with_texts(&self.options.texts))));
+        let families = roots.map(|root| {
+            self.with_descendants(Arc::new(root.with_texts(&self.options.texts)), names)
+        });
         let mut families: Vec<_> = families.collect();
 
         // Two roots can deploy each other. The one that reaches more stays.

@@ -11,6 +11,7 @@ use rayon::prelude::*;
 
 use super::Repository;
 use super::release::{Release, Source};
+use super::unopened::Reach;
 use crate::kustomization::file_in;
 
 /// Charts cut names at 63 characters, and the names of releases end at 53.
@@ -59,8 +60,8 @@ impl Repository {
             })
         };
 
-        (!vocabulary.has_namespace || is_spelled(namespace))
-            && (vocabulary.has_unseen || name.len() >= CUT_NAME || is_spelled(name))
+        (vocabulary.has_unseen || name.len() >= CUT_NAME || is_spelled(name))
+            && (!vocabulary.has_namespace || is_spelled(namespace))
     }
 
     pub(super) fn vocabulary(&self, release: &Release) -> Arc<Vocabulary> {
@@ -87,11 +88,22 @@ impl Repository {
                     has_namespace,
                 )
             }
-            Source::Chart(folder, _) => (self.chart(folder).has_unseen(), false),
+            Source::Chart(folder, _) => (
+                self.results()
+                    .charts_with_unseen
+                    .get(folder.clone(), || self.chart(folder).has_unseen()),
+                false,
+            ),
             Source::OutsideChart(..) | Source::Unknown(..) => (true, false),
         };
         Vocabulary {
-            words: release.files.iter().map(of_file).chain([own]).collect(),
+            words: release
+                .files
+                .iter()
+                .chain(release.reach.iter().flat_map(Reach::files))
+                .map(of_file)
+                .chain([own])
+                .collect(),
             has_unseen,
             mentions_autoscaler: release
                 .files

@@ -125,6 +125,23 @@ impl Repository {
         Some(variables)
     }
 
+    /// The files that have objects of this kind, each with the name of one.
+    pub(super) fn definitions_of(&self, kind: &str) -> Arc<Vec<(PathBuf, String)>> {
+        self.definitions.get(kind.to_owned(), || {
+            let files = self.manifests().iter().filter(|it| tree::is_manifest(it));
+            let files = files.flat_map(|it| self.tree.inside(it));
+            let files = files.filter(|it| self.options.text(it).contains(&format!("kind: {kind}")));
+
+            let names = files.flat_map(|file| {
+                let objects = self.written([&file], &Texts::new()).into_iter();
+                objects
+                    .filter(|it| it.kind == kind)
+                    .map(move |it| (file.clone(), it.name().to_owned()))
+            });
+            Arc::new(names.collect())
+        })
+    }
+
     /// The object with the `kind` and `name` of a reference.
     pub(super) fn referenced(
         &self,
@@ -163,19 +180,7 @@ impl Repository {
             }
         }
 
-        let definitions = self.definitions.get(kind.to_owned(), || {
-            let files = self.manifests().iter().filter(|it| tree::is_manifest(it));
-            let files = files.flat_map(|it| self.tree.inside(it));
-            let files = files.filter(|it| self.options.text(it).contains(&format!("kind: {kind}")));
-
-            let names = files.flat_map(|file| {
-                let objects = self.written([&file], &Texts::new()).into_iter();
-                objects
-                    .filter(|it| it.kind == kind)
-                    .map(move |it| (file.clone(), it.name().to_owned()))
-            });
-            Arc::new(names.collect())
-        });
+        let definitions = self.definitions_of(kind);
         let named = definitions
             .iter()
             .filter(|(_, own)| name.is_none_or(|it| it == own));

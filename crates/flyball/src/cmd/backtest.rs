@@ -56,7 +56,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     let mut destination = None;
     if let Some(folder) = &args.write {
         destination = Some((
-            repository::open(&args, folder, source).await?,
+            repository::open(&args, folder, source, Some(&subjects)).await?,
             subjects.clone(),
         ));
     }

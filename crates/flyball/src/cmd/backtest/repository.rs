@@ -14,15 +14,33 @@ use serde_json::Value;
 use super::pull_request::{Outcome, markdown};
 use super::{Args, Untested};
 use crate::exit::{Context as _, Unexpected, UsageError};
+use crate::flags::metadata;
 use crate::{manifest_files, output, text_file};
 
-/// The repository around a folder, with the owners that the cluster has.
+/// The repository around a folder, with the owners that the cluster has. `subjects` are those that it is opened for, if they are known.
 pub(super) async fn open(
     args: &Args,
     folder: &Path,
     live: Option<&Cluster>,
+    subjects: Option<&[Subject]>,
 ) -> crate::Result<Repository> {
-    let repository = Repository::new(&[folder.to_owned()], &args.render.options());
+    let objects: Option<Vec<_>> = subjects.map(|all| {
+        all.iter()
+            .flat_map(Subject::objects)
+            .filter(|it| !it.is_null())
+            .collect()
+    });
+    let names: Option<Vec<_>> = objects.as_ref().map(|all| {
+        all.iter()
+            .map(|it| ["namespace", "name"].map(|field| metadata(it, field)))
+            .collect()
+    });
+
+    let repository = Repository::new(
+        &[folder.to_owned()],
+        &args.render.options(),
+        names.as_deref(),
+    );
     let unreadable = || {
         UsageError(output::harmless(&format!(
             "{} can't be read",
@@ -51,7 +69,7 @@ pub(super) async fn of_proposal(
 ) -> crate::Result<Option<Repository>> {
     match &args.with[..] {
         [folder] if folder.is_dir() && !args.render.options().has_values() => {
-            Ok(Some(open(args, folder, live).await?).filter(Repository::has_owners))
+            Ok(Some(open(args, folder, live, None).await?).filter(Repository::has_owners))
         }
         _ => Ok(None),
     }

@@ -89,11 +89,7 @@ impl Linter {
     /// The findings, and the names of all files that were checked.
     pub(crate) fn run_with_files(&self, texts: &Texts) -> (Report, Vec<String>) {
         let options = self.options.with_texts(texts);
-        let name = self
-            .only
-            .as_ref()
-            .map(|it| it.each_ref().map(String::as_str));
-        let reading = Reading::about(name, &self.paths, &options, &|file| {
+        let reading = Reading::about(self.name(), &self.paths, &options, &|file| {
             self.config.excludes(file)
         });
         let files = reading.files.iter().chain(reading.unreadable());
@@ -153,7 +149,14 @@ impl Linter {
 
     /// The repositories around the paths.
     pub(crate) fn repositories(&self) -> Vec<Repository> {
-        Repository::all(&self.paths, &self.options)
+        let names = self.name().map(|it| [it]);
+        Repository::all(&self.paths, &self.options, names.as_ref().map(|it| &it[..]))
+    }
+
+    fn name(&self) -> Option<[&str; 2]> {
+        self.only
+            .as_ref()
+            .map(|it| it.each_ref().map(String::as_str))
     }
 }
 

@@ -219,7 +219,14 @@ pub(super) fn placed(args: &ScenarioArgs, changes: &[Unplaced]) -> crate::Result
     }
 
     let mut why = format!("{} is no ordinary file", changes[0].object.file);
-    for repository in args.linter()?.repositories() {
+    let first = &changes[0].object;
+    let linter = args.linter()?.only_for(
+        first.value["metadata"]["namespace"]
+            .as_str()
+            .unwrap_or_default(),
+        first.name(),
+    );
+    for repository in linter.repositories() {
         let wanted = changes.iter().map(|it| {
             Ok(Wanted {
                 releases: repository.releases_of(&it.object)?,

@@ -197,3 +197,38 @@ fn a_write_renders_no_other_service() {
     assert_eq!(calls.lines().count(), 3, "{calls}");
     assert!(calls.lines().all(|it| it.contains("-- shop ")), "{calls}");
 }
+
+#[test]
+fn a_helm_release_that_was_not_rendered_for_the_name_is_still_a_reader() {
+    let mut repository = with_chart(&[("sizes.yaml", "most: 10\n")]);
+    let template = repository.read("chart/templates/all.yaml");
+    repository.write(
+        "chart/templates/all.yaml",
+        &template.replace("name: web", "name: {{ .Release.Name }}"),
+    );
+    for (name, more) in [
+        ("cart", ", sizes.yaml"),
+        ("mail", ""),
+        ("shop", ", sizes.yaml"),
+    ] {
+        let release = format!(
+            "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {{name: {name}, namespace: prod}}\nspec:\n  chart:\n    spec: {{chart: chart, \
+             sourceRef: {{kind: GitRepository}}, reconcileStrategy: Revision, valuesFiles: [chart/values.yaml{more}]}}\n"
+        );
+        repository.write(&format!("apps/{name}/release.yaml"), &release);
+        repository.write(
+            &format!("apps/{name}/kustomization.yaml"),
+            "resources: [release.yaml]\n",
+        );
+    }
+    with_helm(
+        &mut repository,
+        "echo \"$@\" >> ../calls\nexec $helm \"$@\"",
+    );
+
+    assert_eq!(
+        tuned(&repository, ". --hpa prod/shop").0,
+        "apps/shop/release.yaml"
+    );
+    assert!(!repository.read("../calls").contains("-- mail "));
+}
