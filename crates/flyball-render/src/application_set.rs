@@ -180,14 +180,14 @@ fn parameters(generator: &Value, tree: &Tree, read: Read<'_>) -> Generated {
         ));
     }
 
-    let inner = |index: usize| parameters(&settings["generators"][index], tree, read);
+    let part = |index: usize| parameters(&settings["generators"][index], tree, read);
     match kind.as_str() {
         "list" => Ok(items(&settings["elements"]).map(flat).collect()),
         "git" => of_git(settings, tree, read),
         _ if settings["generators"][1]["git"].to_string().contains("{{") => {
             Err("one generator of its matrix depends on the other".to_owned())
         }
-        _ => combined(&inner(0)?, &inner(1)?),
+        _ => combined(&part(0)?, &part(1)?),
     }
 }
 
@@ -217,10 +217,10 @@ fn of_git(settings: &Value, tree: &Tree, read: Read<'_>) -> Generated {
 
     // By default, Argo CD lets Git match these patterns, for which `*` also matches a slash.
     for file in chosen(&settings["files"], tree, patterns::meanings) {
-        let Ok(real) = tree.inside(&file) else {
+        let Ok(inside) = tree.inside(&file) else {
             continue;
         };
-        let (documents, contents) = Contents::documents("", read(&real).as_bytes());
+        let (documents, contents) = Contents::documents("", read(&inside).as_bytes());
         if !contents.problems.is_empty() || !contents.notes.is_empty() {
             return Err(format!("{} can't be parsed", tree.name(&file)));
         }

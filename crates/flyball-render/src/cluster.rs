@@ -114,7 +114,7 @@ impl Cluster {
                     "it is a Component that no kustomization here uses",
                     overlay,
                     options,
-                )
+                );
             }
         }
 
@@ -374,9 +374,16 @@ fn is_nameless(object: &Object) -> bool {
     is_autoscaler(object) && (name.is_empty() || is_placeholder())
 }
 
-/// The first few names, and how many more there are.
+/// The first few different names, and how many more there are.
 pub(crate) fn listed(names: &[String]) -> String {
     const SHOWN: usize = 5;
+    let mut seen = BTreeSet::new();
+    let names: Vec<_> = names
+        .iter()
+        .map(String::as_str)
+        .filter(|it| seen.insert(*it))
+        .collect();
+
     let shown = names[..names.len().min(SHOWN)].join(", ");
     match names.len().saturating_sub(SHOWN) {
         0 => shown,

@@ -21,15 +21,31 @@ pub(crate) fn owner_kind(object: &Object) -> Option<&'static str> {
 
 /// Whether a text can have such an object.
 pub(crate) fn mentions_owner(text: &str) -> bool {
-    is_of_flux(text) && text.contains(HELM_RELEASE) || mentions_other_owner_than_helm_release(text)
+    let groups = [
+        "helm.toolkit.fluxcd.io/",
+        "helm.fluxcd.io/",
+        "flux.weave.works/",
+    ];
+    groups.iter().any(|it| has_object(text, it, HELM_RELEASE))
+        || mentions_other_owner_than_helm_release(text)
 }
 
 pub(crate) fn mentions_other_owner_than_helm_release(text: &str) -> bool {
-    text.contains("kustomize.toolkit.fluxcd.io/v")
-        || text.contains("argoproj.io/") && text.contains(APPLICATION)
+    has_object(text, "kustomize.toolkit.fluxcd.io/", KUSTOMIZATION)
+        || has_object(text, "argoproj.io/", APPLICATION)
 }
 
-/// Whether a text names an API group of Flux. Early versions of Flux 1 had `weave.works`.
+/// Definitions of resources and roles also name these groups and kinds, and are too large to be rendered for nothing.
+fn has_object(text: &str, group: &str, kind: &str) -> bool {
+    let is_api_version = |(at, _): (usize, &str)| {
+        let line = text[..at].rsplit('\n').next().unwrap_or_default();
+        let key = line.trim_end_matches([' ', ':', '"', '\'', '\\']);
+        key.ends_with("apiVersion") || key.contains("apiVersion: {{")
+    };
+    text.contains(kind) && text.match_indices(group).any(is_api_version)
+}
+
+/// Whether an API version is one of Flux. Early versions of Flux 1 had `weave.works`.
 fn is_of_flux(text: &str) -> bool {
     text.contains(".fluxcd.io/") || text.contains(".weave.works/")
 }

@@ -79,7 +79,8 @@ impl Installation {
     pub(crate) fn of(
         application: &Application,
         source: &Value,
-        (is_here, folder): (bool, Option<&Path>),
+        is_here: bool,
+        folder: Option<&Path>,
         tree: &Tree,
     ) -> Self {
         let spec = &application.spec;

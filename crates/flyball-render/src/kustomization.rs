@@ -49,6 +49,7 @@ pub(crate) enum Role {
 
 /// A kustomization whose references have been checked.
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct Kustomization {
     /// The real path of its file.
     pub file: PathBuf,

@@ -131,12 +131,8 @@ impl Repository {
             }
         }
 
-        let installation = Installation::of(
-            application,
-            &source,
-            (is_here, folder.as_deref()),
-            &self.tree,
-        );
+        let installation =
+            Installation::of(application, &source, is_here, folder.as_deref(), &self.tree);
         let others = [&source["plugin"], &source["helm"]["fileParameters"]].map(Value::to_string);
         let unresolved = [
             &installation.unresolved[..],

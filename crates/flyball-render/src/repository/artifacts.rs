@@ -11,6 +11,7 @@ use serde_json::Value;
 
 use super::Repository;
 use super::release::{Release, Source};
+use super::variables::Sought;
 use crate::options::Texts;
 use crate::patterns::{self, has_wildcard, is_match};
 use crate::tree::{self, CHART};
@@ -86,8 +87,11 @@ impl Repository {
         let makes_it =
             |generator: &Object| self.copies_for(&generator.value["spec"], name).is_some();
         let generator = self.defined(
-            GENERATOR,
-            (None, &makes_it),
+            Sought {
+                kind: GENERATOR,
+                name: None,
+                is_wanted: &makes_it,
+            },
             release,
             texts,
             &mut BTreeSet::new(),

@@ -15,6 +15,7 @@ use super::roots::{marks, of_files};
 use crate::Reading;
 use crate::cluster::{Cluster, listed};
 use crate::gitops::{APPLICATION, APPLICATION_SET};
+use crate::installation::Installation;
 use crate::overlay::Kustomizations;
 use crate::survey::Survey;
 use crate::tree::{self, CHART};
@@ -345,7 +346,7 @@ impl Repository {
 
         // With downloads, kustomize gives its charts their values.
         let of_owners = deployed.iter().filter_map(|it| it.known_values());
-        let of_owners: BTreeSet<_> = of_owners.flat_map(|it| it.files()).collect();
+        let of_owners: BTreeSet<_> = of_owners.flat_map(Installation::files).collect();
         let is_applied = |file: &PathBuf| {
             of_owners.contains(file) || options.allows_downloads && used.contains(file)
         };
@@ -417,16 +418,20 @@ impl Repository {
             .releases
             .iter()
             .filter(|it| it.folder.as_ref() == Some(&tree.folder));
-        let own = own.filter(|it| it.known_values().is_some_and(|it| it.has_values()));
+        let own = own.filter(|it| it.known_values().is_some_and(Installation::has_values));
+        let can_render = own.clone().any(|it| whole.why_not_checked(it).is_none());
+        let other_way = if can_render {
+            format!(", or check the folder {}", tree.name(&tree.root))
+        } else {
+            String::new()
+        };
         let installers: Vec<_> = own
             .filter_map(|it| Some(format!("the {}", whole.owner_with_place(it)?)))
             .collect();
 
         (!installers.is_empty()).then(|| {
             format!(
-                "{chart} has its default values here, but is installed with others by {}; give them with --values, or check the folder {}",
-                listed(&installers),
-                tree.name(&tree.root)
+                "{chart} has its default values here, but is installed with others by {}; give them with --values{other_way}", listed(&installers)
             )
         })
     }

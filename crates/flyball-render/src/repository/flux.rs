@@ -101,7 +101,12 @@ impl Repository {
             .map(Into::into);
         release.folder = folder;
 
-        if let Source::Unknown(why, _) = &release.source
+        if !object.api_version.contains("toolkit") {
+            release.source = Source::Unknown(
+                "Flyball does not follow version 1 of Flux".to_owned(),
+                Some(installation),
+            );
+        } else if let Source::Unknown(why, _) = &release.source
             && release.possible.is_some()
             && release.folder.is_none()
         {

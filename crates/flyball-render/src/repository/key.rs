@@ -25,7 +25,7 @@ const TRIALS_MAX: usize = 24;
 const MARKERS: (usize, usize) = (1009, 13);
 
 /// A number in a file.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Token {
     pub file: PathBuf,
     range: Range<usize>,
@@ -35,6 +35,11 @@ pub(super) struct Token {
 }
 
 impl Token {
+    /// Its file, and its first byte there.
+    pub(super) fn place(&self) -> (&Path, usize) {
+        (&self.file, self.range.start)
+    }
+
     /// A new value for it. `500m` is a text, and must stay one: Flux and Argo CD refuse the number `1` as a variable or a parameter.
     pub(super) fn spelling(&self, value: &Value) -> String {
         let text = plain(value);
@@ -215,7 +220,7 @@ impl Repository {
 
     /// The texts with these numbers in place of those of the tokens.
     pub(super) fn with_numbers(&self, mut numbers: Vec<(&Token, String)>) -> Texts {
-        numbers.sort_by_key(|(token, _)| (&token.file, token.range.start));
+        numbers.sort_by_key(|(token, _)| token.place());
         numbers.dedup_by_key(|(token, _)| *token);
 
         let of_file = |own: &[(&Token, String)]| {

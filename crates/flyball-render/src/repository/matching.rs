@@ -201,13 +201,17 @@ impl Repository {
         deployed.any(|it| it.top().folder.as_ref().is_some_and(|it| self.is_named(it)))
     }
 
-    /// The branch or tag that the Application of a live object follows, unless that is a usual main branch.
-    pub fn other_revision(&self, autoscaler: &Value) -> Option<String> {
-        let releases = self.releases_of_live(autoscaler).ok()?;
-        let spec = &releases[0].owners().find(|it| it.kind == APPLICATION)?.spec;
-        let mut revisions = sources(spec)
-            .filter(|it| it["chart"].is_null())
-            .map(|it| text(&it["targetRevision"]));
+    /// The branch or tag that the Application of a change follows, unless that is a usual main branch.
+    pub fn other_revision(&self, wanted: &Wanted) -> Option<String> {
+        let release = &*wanted.releases[0];
+        let twins = self.twins_of(release).filter(|_| release.is_named);
+        let owner = [release]
+            .into_iter()
+            .chain(twins)
+            .find_map(|it| it.owners().find(|it| it.kind == APPLICATION))?;
+
+        let own = sources(&owner.spec).filter(|it| it["chart"].is_null());
+        let mut revisions = own.map(|it| text(&it["targetRevision"]));
         let other = revisions.find(|it| !["", "HEAD", "main", "master"].contains(it));
         other.map(str::to_owned)
     }

@@ -1,7 +1,7 @@
 //! Finds the place for a change: the key that decides, or else an override that only its release reads. A service gets all of its fields
 //! or none.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -98,7 +98,7 @@ impl Repository {
         let mut wishes = self.wishes(services);
 
         let mut search = Search::new(self, &wishes.all, None);
-        for mut step in search.settle(self.steps_of_keys(&wishes)) {
+        for mut step in search.settle(steps_of_keys(&wishes)) {
             let why = step.objections.pop();
             for wish in step.wishes {
                 wishes.reasons[wish].clone_from(&why);
@@ -215,34 +215,6 @@ impl Repository {
             }
         }
         Ok(wishes)
-    }
-
-    /// One for each key that may change. It can decide several fields.
-    fn steps_of_keys(&self, wishes: &Wishes) -> Vec<Step> {
-        let mut steps = Vec::<Step>::new();
-        let mut positions = HashMap::new();
-
-        for at in wishes.open() {
-            let new = &wishes.all[at].field.new;
-            let Some(key) = wishes.keys[at]
-                .as_ref()
-                .filter(|_| wishes.reasons[at].is_none() && !new.is_null())
-            else {
-                continue;
-            };
-
-            let number = key.token.spelling(new);
-            let position = *positions
-                .entry((&key.token, number.clone()))
-                .or_insert(steps.len());
-            if position == steps.len() {
-                let edits = vec![Edit::Number(key.token.clone(), number)];
-                let key = Some(key.name.clone());
-                steps.push(Step::new(Vec::new(), [Alternative { edits, key }]));
-            }
-            steps[position].wishes.push(at);
-        }
-        steps
     }
 
     /// For the wishes that are in no `proven` step. A chart gets each value on its own, and an object one patch.
@@ -374,6 +346,34 @@ impl Repository {
         let mut above = release.chain().skip(1);
         above.any(|it| it.folder.as_deref() == file.parent() && self.may_change_defaults(it))
     }
+}
+
+/// One for each key that may change. It can decide several fields.
+fn steps_of_keys(wishes: &Wishes) -> Vec<Step> {
+    let mut steps = Vec::<Step>::new();
+    let mut positions = BTreeMap::new();
+
+    for at in wishes.open() {
+        let new = &wishes.all[at].field.new;
+        let Some(key) = wishes.keys[at]
+            .as_ref()
+            .filter(|_| wishes.reasons[at].is_none() && !new.is_null())
+        else {
+            continue;
+        };
+
+        let number = key.token.spelling(new);
+        let position = *positions
+            .entry((key.token.place(), number.clone()))
+            .or_insert(steps.len());
+        if position == steps.len() {
+            let edits = vec![Edit::Number(key.token.clone(), number)];
+            let key = Some(key.name.clone());
+            steps.push(Step::new(Vec::new(), [Alternative { edits, key }]));
+        }
+        steps[position].wishes.push(at);
+    }
+    steps
 }
 
 /// One for each service that is not refused, with all of its edits.

@@ -321,7 +321,7 @@ impl Repository {
     }
 
     /// The releases in which a known owner deploys the same overlay, or the same chart with the same last file of values.
-    fn twins_of<'r>(&'r self, target: &'r Release) -> impl Iterator<Item = &'r Release> {
+    pub(super) fn twins_of<'r>(&'r self, target: &'r Release) -> impl Iterator<Item = &'r Release> {
         let last_file = |it: &Release| it.installation().map(|it| it.files().last().cloned());
         let all = self.releases.iter().map(AsRef::as_ref);
         all.filter(move |it: &&Release| {

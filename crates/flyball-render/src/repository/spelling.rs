@@ -2,7 +2,7 @@
 //!
 //! A template can also compute a name. So the other releases are still rendered if none of these has the object.
 
-use std::collections::HashSet;
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use crate::kustomization::file_in;
 /// Charts cut names at 63 characters, and the names of releases end at 53.
 const CUT_NAME: usize = 50;
 
-pub(super) type Words = HashSet<String>;
+pub(super) type Words = BTreeSet<String>;
 
 #[derive(Debug)]
 pub(super) struct Vocabulary {
@@ -130,8 +130,8 @@ fn is_made_of(name: &str, is_word: &dyn Fn(&str) -> bool) -> bool {
 
     for start in 0..name.len() {
         if is_reached[start] {
-            for end in start + 1..=name.len() {
-                is_reached[end] |= name
+            for (end, is_reached) in is_reached.iter_mut().enumerate().skip(start + 1) {
+                *is_reached |= name
                     .get(start..end)
                     .is_some_and(|it| it == "-" || it == "." || is_word(it));
             }

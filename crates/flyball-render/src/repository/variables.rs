@@ -26,6 +26,15 @@ pub(super) struct Variables {
     has_more: bool,
 }
 
+/// An object that an owner refers to.
+#[derive(Clone, Copy)]
+pub(super) struct Sought<'s> {
+    pub kind: &'s str,
+    /// `None` if the reference has the name of something that the object makes.
+    pub name: Option<&'s str>,
+    pub is_wanted: &'s dyn Fn(&Object) -> bool,
+}
+
 impl Variables {
     pub(super) fn put_into(&self, object: &mut Object) {
         let metadata = &object.value["metadata"];
@@ -158,15 +167,27 @@ impl Repository {
             object.name() == name
                 && (written == namespace || written.is_empty() || namespace.is_empty())
         };
-        self.defined(kind, (Some(name), &is_it), release, texts, read)
+        self.defined(
+            Sought {
+                kind,
+                name: Some(name),
+                is_wanted: &is_it,
+            },
+            release,
+            texts,
+            read,
+        )
     }
 
-    /// The object of this kind, and perhaps name, that `is_wanted`: from the releases above, or else the only one in the cluster's folder or the
+    /// Finds an object in the releases above, or else the only one in the cluster's folder or the
     /// repository. The files that may have it are added to `read`.
     pub(super) fn defined(
         &self,
-        kind: &str,
-        (name, is_wanted): (Option<&str>, &dyn Fn(&Object) -> bool),
+        Sought {
+            kind,
+            name,
+            is_wanted,
+        }: Sought<'_>,
         release: &Release,
         texts: &Texts,
         read: &mut BTreeSet<PathBuf>,

@@ -16,6 +16,9 @@ use crate::exit::{NoAutoscaler, UsageError};
 use crate::flags::names::{Name, autoscaler_name};
 use crate::output::harmless;
 
+/// The folders or names that an error lists.
+const SHOWN: usize = 40;
+
 /// A part of what is deployed.
 #[derive(Debug)]
 pub(crate) enum Input {
@@ -88,6 +91,18 @@ pub(crate) fn of_one_cluster(
     let is_candidate = |cluster: &&Cluster| cluster.has_autoscaler() || cluster.lacks_objects;
     let candidates: Vec<_> = reading.clusters.iter().filter(is_candidate).collect();
     if candidates.len() + usize::from(!plain.folders.is_empty()) > 1 || plain.has_versions {
+        let autoscalers = candidates
+            .iter()
+            .flat_map(|it| it.groups.iter().flatten())
+            .filter(|it| is_autoscaler(it));
+        let names: BTreeSet<_> = autoscalers.map(Object::name).collect();
+        if let Some(name) = name.as_ref().filter(|it| {
+            !names.contains(&*it.name) && !names.is_empty() && plain.folders.is_empty()
+        }) {
+            notes(reading.all_notes());
+            return Err(unknown_name(&name.name, &names).into());
+        }
+
         let names = candidates.iter().map(|cluster| match title(cluster) {
             title if title == cluster.name => title,
             title => format!("{title}; choose it with --hpa NAMESPACE/NAME"),
@@ -202,8 +217,15 @@ fn has_targets(cluster: &Cluster) -> bool {
     targets.all(|name| names.contains(name))
 }
 
+fn unknown_name(name: &str, known: &BTreeSet<&str>) -> UsageError {
+    let known: Vec<_> = known.iter().copied().take(SHOWN).collect();
+    UsageError(harmless(&format!(
+        "no release that could be rendered has an autoscaler {name}; they have {}",
+        known.join(", ")
+    )))
+}
+
 fn several(mut names: Vec<String>, plain: &BTreeSet<PathBuf>) -> UsageError {
-    const SHOWN: usize = 40;
     let all = names.iter().map(PathBuf::from).chain(plain.iter().cloned());
     let all: Vec<_> = all.collect();
     let parents: BTreeSet<_> = all.iter().flat_map(|one| one.ancestors().skip(1)).collect();

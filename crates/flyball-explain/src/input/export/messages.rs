@@ -197,8 +197,8 @@ fn path_of_api(path: &str) -> &str {
 /// only an address if its place in the sentence shows that.
 fn is_bare_url(before: &str, host: &str, path: &str) -> bool {
     let is_inside_word = before.ends_with(|it: char| it.is_alphanumeric() || "/._-|".contains(it));
-    let is_of_kubernetes =
-        OF_KUBERNETES.iter().any(|part| host.contains(part)) || host.ends_with(".apps");
+    let is_of_kubernetes = OF_KUBERNETES.iter().any(|part| host.contains(part))
+        || host.rsplit('.').next() == Some("apps");
     let has_steps = path[1..].contains(['/', '?']) && !path.contains('|');
 
     let previous = word_before(before);

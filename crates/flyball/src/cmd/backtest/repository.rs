@@ -129,16 +129,22 @@ pub(super) fn write(
             all_autoscalers: &autoscalers,
         })
     });
-    let placed = repository.place(&wanted.collect::<Vec<_>>(), &new_problem);
+    let wanted: Vec<_> = wanted.collect();
+    let placed = repository.place(&wanted, &new_problem);
 
-    let outcomes = advised
-        .iter()
-        .zip(&placed.services)
-        .map(|(service, placed)| Outcome {
-            service,
-            placed,
-            revision: repository.other_revision(&service.autoscaler),
-        });
+    let outcomes =
+        advised
+            .iter()
+            .zip(&wanted)
+            .zip(&placed.services)
+            .map(|((service, wanted), placed)| Outcome {
+                service,
+                placed,
+                revision: wanted
+                    .iter()
+                    .flatten()
+                    .find_map(|it| repository.other_revision(it)),
+            });
     let outcomes: Vec<_> = outcomes.collect();
 
     // A second run would only find that the files have the advice, so the text must be out before they change.

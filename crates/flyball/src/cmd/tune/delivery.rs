@@ -236,12 +236,20 @@ pub(super) fn placed(args: &ScenarioArgs, changes: &[Unplaced]) -> crate::Result
         match wanted.collect::<Result<Vec<_>, String>>() {
             Err(reason) => why = reason,
             wanted => {
+                let revision = wanted
+                    .iter()
+                    .flatten()
+                    .find_map(|it| repository.other_revision(it));
+                let revision = revision.map(|it| {
+                    format!("its Application follows {it}, so the change has to reach that")
+                });
+
                 let mut placed = repository.place(&[wanted], &new_problem);
                 let notes = placed
                     .unparsed
                     .iter()
                     .map(|it| format!("{it} can't be parsed, so no file that it names is changed"));
-                manifest_files::notes(&notes.collect::<Vec<_>>());
+                manifest_files::notes(&notes.chain(revision).collect::<Vec<_>>());
                 return Ok(placed
                     .services
                     .remove(0)

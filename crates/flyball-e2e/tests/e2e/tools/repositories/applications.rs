@@ -174,6 +174,7 @@ fn the_name_of_an_autoscaler_chooses_its_application() {
 
     assert_eq!(simulate("staging/web").code, 0);
     assert!(simulate("production/web").error.contains("maxReplicas"));
+    assert!(simulate("staging/wab").error.contains("they have web"));
     assert!(simulate("web").error.contains("Name one of them"));
 }
 

@@ -219,6 +219,6 @@ fn replicas_of_an_overlay_are_found_also_if_it_writes_the_annotation_of_origins(
     assert!(help.contains("a kustomization sets it"), "{help}");
     let annotation = "commonAnnotations: {config.kubernetes.io/origin: kustomize}\n";
     repository.write("kustomization.yaml", &format!("{plain}{annotation}"));
-    let expected = ["./kustomization.yaml:0 replicas-in-manifest"];
+    let expected = ["./kustomization.yaml:2 replicas-in-manifest"];
     assert_eq!(repository.lint(".").0, expected);
 }

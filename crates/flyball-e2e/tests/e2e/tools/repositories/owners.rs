@@ -265,3 +265,16 @@ fn a_set_with_files_or_a_plain_patch_is_expanded_and_any_other_says_why_not() {
         );
     }
 }
+
+#[test]
+fn a_write_says_if_its_application_follows_a_tag() {
+    let pinned = application("shop", "valueFiles: [../prod.yaml]")
+        .replace("path:", "targetRevision: v1.2.0\n    path:");
+    let repository = with_chart(&[("prod.yaml", "most: 10\n"), ("shop.yaml", &pinned)]);
+
+    assert!(
+        tuned(&repository, ". --hpa shop/web")
+            .1
+            .contains("follows v1.2.0")
+    );
+}
