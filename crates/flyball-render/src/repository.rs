@@ -19,6 +19,7 @@ mod helmfile;
 mod ignored_paths;
 mod key;
 mod links;
+mod loose_files;
 pub mod matching;
 mod named;
 mod outside;

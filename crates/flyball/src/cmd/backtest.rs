@@ -55,10 +55,7 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
 
     let mut destination = None;
     if let Some(folder) = &args.write {
-        destination = Some((
-            repository::open(&args, folder, source, Some(&subjects)).await?,
-            subjects.clone(),
-        ));
+        destination = Some((folder, repository::owners(source).await, subjects.clone()));
     }
 
     let with_way_out = |error| args.prometheus.with_way_out(error, &args.cluster.config);
@@ -111,7 +108,9 @@ pub(crate) async fn run(mut args: Args) -> crate::Result<()> {
     let mut report = backtest.report();
     complete_queue_commands(&mut report, &args.source_flags());
     files::of_report(&args, &report)?;
-    if let Some((repository, subjects)) = destination {
+    // Only now, because a file that changes after it was read stops the write.
+    if let Some((folder, owners, subjects)) = destination {
+        let repository = repository::open(&args, folder, &owners, Some(&subjects))?;
         return repository::write(&args, &repository, &report, &subjects);
     }
 

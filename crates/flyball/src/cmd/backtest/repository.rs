@@ -17,11 +17,19 @@ use crate::exit::{Context as _, Unexpected, UsageError};
 use crate::flags::metadata;
 use crate::{manifest_files, output, text_file};
 
-/// The repository around a folder, with the owners that the cluster has. `subjects` are those that it is opened for, if they are known.
-pub(super) async fn open(
+/// The Applications, Kustomizations and HelmReleases that the cluster has.
+pub(super) async fn owners(live: Option<&Cluster>) -> Vec<Value> {
+    match live {
+        Some(live) => deployers(live).await,
+        None => Vec::new(),
+    }
+}
+
+/// The repository around a folder, with these `owners`. `subjects` are those that it is opened for, if they are known.
+pub(super) fn open(
     args: &Args,
     folder: &Path,
-    live: Option<&Cluster>,
+    owners: &[Value],
     subjects: Option<&[Subject]>,
 ) -> crate::Result<Repository> {
     let objects: Option<Vec<_>> = subjects.map(|all| {
@@ -49,9 +57,7 @@ pub(super) async fn open(
     };
     let mut repository = repository.ok_or_else(unreadable)?;
 
-    if let Some(live) = live {
-        repository.add_live_owners(&deployers(live).await);
-    }
+    repository.add_live_owners(owners);
     Ok(repository)
 }
 
@@ -69,7 +75,7 @@ pub(super) async fn of_proposal(
 ) -> crate::Result<Option<Repository>> {
     match &args.with[..] {
         [folder] if folder.is_dir() && !args.render.options().has_values() => {
-            Ok(Some(open(args, folder, live, None).await?).filter(Repository::has_owners))
+            Ok(Some(open(args, folder, &owners(live).await, None)?).filter(Repository::has_owners))
         }
         _ => Ok(None),
     }
