@@ -41,6 +41,7 @@ const LONG_PARTS: [(&str, &[&str]); 3] = [
         "servers",
         &[
             "e2e-all",
+            "writes-all",
             "plane",
             "controllers",
             "kubectl",
@@ -102,13 +103,7 @@ pub(crate) fn full() -> Result<ExitCode> {
         steps.together(&["build", "build-full"], Lane::Usual(&installing))?;
     }
     if steps.passed(&["build", "build-full"]) {
-        let computing = [
-            "clippy",
-            "virtual-time",
-            "slow-unit",
-            "worlds",
-            "wasm-check",
-        ];
+        let computing = ["clippy", "virtual-time", "worlds", "wasm-check"];
         steps.alongside(Lane::Spare(&computing), || {
             with_rust_alone(&steps)?;
             with_tools(&steps)
@@ -133,7 +128,7 @@ fn with_rust_alone(steps: &Steps) -> Result<()> {
 
 /// Most of these wait for servers, so they wait together. The fault scripts measure short times, so only the spare lane runs alongside them.
 fn with_tools(steps: &Steps) -> Result<()> {
-    steps.together(&["e2e"], Lane::Usual(&["chart", "backtest"]))?;
+    steps.together(&["e2e"], Lane::Usual(&["chart", "backtest", "writes"]))?;
     steps.in_turn(&["faults"])?;
     steps.together(
         &["aggregator", "manual"],

@@ -1,5 +1,7 @@
 //! What each step of the tests does.
 
+use std::env;
+use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context as _, Result};
@@ -20,11 +22,9 @@ pub(super) const ALL: &[(&str, Work)] = &[
     }),
     ("tidy", |_| tidy::check()),
     ("build", build),
-    ("unit", |log| {
-        libraries(log, &[], &[&SLOW_MODULES[..], &LONG_UNIT].concat())
-    }),
+    ("unit", libraries),
     ("commands", |log| {
-        selected(log, &programs(&["commands"]), &[], &LONG_COMMANDS)
+        selected(log, &programs(&["commands"]), &[], LONG_COMMANDS)
     }),
     ("conform", recorded_results),
     ("doc-tests", |log| log.run(&mut selection::examples()?)),
@@ -39,14 +39,12 @@ pub(super) const ALL: &[(&str, Work)] = &[
     ("workflows", workflows::check),
     ("page", panel::page),
     ("wasm-check", browser::check),
-    ("virtual-time", |log| {
-        selected(log, &programs(&VIRTUAL_TIME), &[], &LONG_VIRTUAL_TIME)
-    }),
-    ("slow-unit", |log| libraries(log, &SLOW_MODULES, &[])),
+    ("virtual-time", |log| log.run(&mut tests(&[RECORDED_DAYS]))),
     ("worlds", |log| worlds(log, "12")),
     ("chart", |_| chart::check()),
-    ("e2e", |log| e2e(log, &LONG_E2E)),
-    ("backtest", |log| backtest(log, &LONG_BACKTEST)),
+    ("e2e", |log| e2e(log, LONG_E2E)),
+    ("backtest", |log| backtest(log, LONG_BACKTEST)),
+    ("writes", |log| writes(log, "4")),
     ("faults", |log| faults::check(&[], &mut log.file()?)),
     ("aggregator", |log| compare(log, conform::AGGREGATOR, &[])),
     ("native", |log| compare(log, conform::NATIVE, &[])),
@@ -75,6 +73,7 @@ pub(super) const ALL: &[(&str, Work)] = &[
     ("e2e-all", |log| {
         e2e(log, &[]).and_then(|()| backtest(log, &[]))
     }),
+    ("writes-all", |log| writes(log, "100")),
     ("plane", |log| {
         compare(log, conform::PLANE, &RANDOM_REQUESTS)
     }),
@@ -98,24 +97,45 @@ const RANDOM_REQUESTS: [&str; 4] = ["--seed", "5", "--random", "10000"];
 /// Random scripts for the workload controllers.
 const RANDOM_SCRIPTS: [&str; 4] = ["--seed", "1", "--random", "20"];
 
-/// The test programs that compute for a minute or more, in virtual time.
-const VIRTUAL_TIME: [&str; 3] = ["changes", "days", "oracle"];
-
-/// The slowest modules of the other test programs. Only the full run has them, in a spare lane, so they must not depend on real time.
-const SLOW_MODULES: [&str; 7] = [
-    "run::tests::backends::",
-    "run::tests::pod_metrics::",
-    "run::tests::shared_reads::",
-    "collect::tests::own_trouble::",
-    "collect::tests::same_verdict::",
-    "overload::short_periods::",
-    "overview::size::",
-];
+/// The test program that replays the recorded decisions of Kubernetes.
+const RECORDED_DAYS: &str = "oracle";
+/// The test programs that compute for a minute or more, in virtual time. Only the long run has the other two.
+const VIRTUAL_TIME: [&str; 3] = ["changes", "days", RECORDED_DAYS];
 
 // The tests for which the full run has no time, by the steps that skip them. `all-cases` and `e2e-all` run them.
 
-const LONG_UNIT: [&str; 1] = ["run::tests::busy_adapter::"];
-const LONG_COMMANDS: [&str; 7] = [
+const LONG_UNIT: &[&str] = &[
+    "a_fault_at_any_operation_loses",
+    "a_higher_minimum_is_no_saving_without",
+    "a_watch_from_before_the_history",
+    "clients_that_go_away_leave_no_memory",
+    "collect::tests::own_trouble::",
+    "collect::tests::same_verdict::",
+    "no_point_of_a_coarse_grid",
+    "overload::short_periods::",
+    "overview::present::three_incidents",
+    "overview::size::",
+    "run::tests::backends::a_list_that_keeps_failing",
+    "run::tests::busy_adapter::",
+    "run::tests::pod_metrics::faulty_exporters",
+    "run::tests::pod_metrics::random_arrivals",
+    "run::tests::protection::an_unready_pod",
+    "run::tests::protection::no_busy_or_paused_pod",
+    "run::tests::shared_reads::rounds::",
+    "run::tests::shared_reads::shared_reads_change",
+    "verdict::a_healthy_moment",
+    "verdict::demand_that_is_unserved",
+];
+const LONG_COMMANDS: &[&str] = &[
+    "advice::pods::each_form_of_a_pod",
+    "advice::pods::tune_and_explain_advise_one",
+    "advice::properties::an_overload_without_advice",
+    "advice::queue_reserve::a_saving_survives",
+    "command_line::a_closed_pipe_ends",
+    "command_line::a_measured_load_may_have",
+    "fixes::an_interrupt_leaves_only",
+    "keda::recorded::lint_knows_each_field",
+    "same_everywhere::assumptions::a_simulation_takes",
     "advice::minimum::only_its_own_flag",
     "advice::properties::advice_keeps_its_promises",
     "advice::queues::the_flags_that_a_backlog",
@@ -124,20 +144,39 @@ const LONG_COMMANDS: [&str; 7] = [
     "same_everywhere::the_annotation_and_the_field_give",
     "wrong_types::the_engine_of_the_web_ui_never_panics",
 ];
-const LONG_VIRTUAL_TIME: [&str; 3] = [
-    "planted_bugs",
-    "the_same_seed_gives_the_same_day",
-    "outcomes_are_worse_exactly_where",
-];
-const LONG_E2E: [&str; 6] = [
+const LONG_E2E: &[&str] = &[
     "adoption::a_hundred_loaded_targets",
-    "every_name::each_command_takes_each_name_in_a_cluster",
+    "adoption::a_target_that_was_scaled_to_zero",
+    "adoption::no_twin_returns_while",
+    "adoption::without_a_controller",
+    "autoscaling::a_stateful_set_grows",
+    "autoscaling::scaling_continues_after",
+    "autoscaling::two_autoscalers_for_the_same",
+    "confined::one_huge_allocation",
+    "confined::time_memory_and_output",
+    "contexts::the_namespace_is_that",
+    "explain::lists_of_the_whole_cluster",
+    "fixes_of_overlays::the_version_of_a_base_stays",
+    "habits::every_name::",
+    "habits::terminal::neither_does_the_log",
+    "handover::a_release_of_helm_3",
+    "handover::helm_installs_upgrades",
+    "metric_kinds::each_kind_of_metric_scales",
+    "monitoring::alerts_fire_only",
     "options::every_command_agrees_on_each_option",
+    "overlays::all_kinds_of_references",
     "random_fixes::",
+    "referee::no_answer_contradicts",
+    "referee::the_advice_for_queues",
     "same_simulation::each_kind_and_each_annotation",
+    "staging::with_changes_the_first_line",
+    "writes::a_shared_base_is_only_written",
     "written_results::",
 ];
-const LONG_BACKTEST: [&str; 7] = [
+const LONG_BACKTEST: &[&str] = &[
+    "repository::a_file_stays_if",
+    "secrets::planted_secrets",
+    "timeline::victoria_metrics_gives",
     "same_change::explain_tune_and_backtest",
     "services::queries_shrink_until_they_are_within",
     "services::victoria_metrics_gives_the_answers",
@@ -210,13 +249,13 @@ fn build(log: &Log) -> Result<()> {
 
 /// A build locks `target`, and would hold up the steps that run alongside it. So all that they need is built before.
 fn build_full(log: &Log) -> Result<()> {
-    log.run(tests(&VIRTUAL_TIME).arg("--no-run"))?;
+    log.run(tests(&[RECORDED_DAYS]).arg("--no-run"))?;
     selection::e2e(&[]).map(drop)
 }
 
-fn libraries(log: &Log, filters: &[&str], skipped: &[&str]) -> Result<()> {
+fn libraries(log: &Log) -> Result<()> {
     let programs = programs_without(&[&["commands"][..], &VIRTUAL_TIME].concat())?;
-    selected(log, &programs, filters, skipped)
+    selected(log, &programs, &[], LONG_UNIT)
 }
 
 /// Compares with the recorded results of Kubernetes and of the article.
@@ -252,6 +291,24 @@ fn backtest(log: &Log, skipped: &[&str]) -> Result<()> {
 
     let arguments = ["backtest::", "--skip=backtest::live::"];
     selected(log, &selection::WHOLE_PROCESSES, &arguments, skipped)
+}
+
+/// Makes so many random repositories, writes a change into each, and renders all of its environments.
+fn writes(log: &Log, count: &str) -> Result<()> {
+    let kubectl = tools::kubectl()?;
+    tools::helm()?;
+    let path = env::var_os("PATH").unwrap_or_default();
+    let folders = kubectl
+        .parent()
+        .map(Path::to_owned)
+        .into_iter()
+        .chain(env::split_paths(&path));
+
+    let mut python = Command::new("python3");
+    python.env("PATH", env::join_paths(folders)?).arg("-B");
+    python.arg(project::root().join("conformance/writes/random_repositories.py"));
+    python.arg("--flyball").arg(project::program("flyball")?);
+    log.run(python.args(["--seed=0", "--jobs=2", "--count", count]))
 }
 
 fn compare(log: &Log, referee: Referee, arguments: &[&str]) -> Result<()> {
