@@ -359,7 +359,7 @@ fn if_the_disk_is_full_the_file_that_is_tuned_stays_as_it_is() {
         .arg(&file);
     let (code, _, err) = run(&mut command);
     assert_eq!(code, Some(1), "{err}");
-    assert!(err.contains("the file is unchanged"), "{err}");
+    assert!(err.contains("all files are unchanged"), "{err}");
     assert_eq!(std::fs::read(&file).unwrap(), before);
     assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), 1);
 }

@@ -192,7 +192,7 @@ fn if_the_disk_is_full_the_file_stays_as_it_is_also_with_a_hard_link() {
         command.args(["-c", script]).arg(flyball().get_program());
         let (code, _, messages) = run(command.arg(&file));
         assert_eq!(code, Some(1), "{messages}");
-        assert!(messages.contains("the file is unchanged"), "{messages}");
+        assert!(messages.contains("all files are unchanged"), "{messages}");
         assert_eq!(fs::read_to_string(&file).unwrap(), before);
         assert_eq!(fs::read_dir(folder.path()).unwrap().count(), links);
         fs::hard_link(&file, folder.path().join(format!("link-{links}"))).unwrap();
