@@ -60,7 +60,7 @@ pub(crate) fn verbatim(text: &str) -> io::Result<()> {
     write_stdout(&filter::printable(text, screen.has_colours))
 }
 
-/// The same for text that can't be made again. If nobody reads stdout, it goes to stderr.
+/// The same for text that can't be made again. If stdout is a closed pipe, it goes to stderr.
 pub(crate) fn important(text: &str) -> io::Result<()> {
     end_when_closed();
     let written = verbatim(text);

@@ -202,7 +202,7 @@ impl Repository {
     }
 
     /// Whether an object only carries values to other releases.
-    pub(super) fn is_carrier(&self, object: &Object, beside: &[Object]) -> bool {
+    pub(super) fn is_carrier(&self, object: &Object, of_release: &[Object]) -> bool {
         let owners = || {
             self.releases
                 .iter()
@@ -214,7 +214,7 @@ impl Repository {
             references.any(|it| it["name"] == object.name())
         };
         object.kind == "ConfigMap"
-            && beside
+            && of_release
                 .iter()
                 .map(|it| &it.value["spec"])
                 .chain(owners())

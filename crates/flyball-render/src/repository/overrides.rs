@@ -79,7 +79,7 @@ impl Repository {
         }
 
         if let Some((link, parent)) = release.link.as_ref().zip(release.parent.as_ref()) {
-            // A patch without a target fails once its object is removed, which nobody would see in an owner before it is deployed.
+            // A patch without a target fails once its object is removed, and in an owner that only shows when it is deployed.
             let all = own.into_iter().chain(of_owner);
             for patch in all.filter(|it| it["target"].is_object()) {
                 let release = release.clone();
