@@ -2,7 +2,7 @@
 #![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
 
 mod maximum;
-mod queues;
+pub(crate) mod queues;
 mod sizes;
 mod target;
 
@@ -24,7 +24,7 @@ const MAXIMUM: &str = "spec.maxReplicas";
 const DAY: u32 = 86_400;
 
 /// A service, its load, and what the user wants.
-struct Case {
+pub(crate) struct Case {
     deployment: Value,
     autoscaler: Value,
     /// Further manifests.
@@ -32,10 +32,10 @@ struct Case {
     load: Load,
     /// The most pods that may exist.
     quota: Option<i32>,
-    goal: Goal,
+    pub goal: Goal,
 }
 
-enum Load {
+pub(crate) enum Load {
     /// The text of a file.
     Export(String),
     Queue(QueueArgument),
@@ -91,7 +91,7 @@ impl Case {
     }
 
     /// The advice with its sizes, as JSON.
-    fn advice(&self) -> Value {
+    pub(crate) fn advice(&self) -> Value {
         serde_json::to_value(self.verdict()).unwrap()
     }
 

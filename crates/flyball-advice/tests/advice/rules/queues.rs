@@ -11,14 +11,14 @@ use super::{Case, Load, MAXIMUM, MINIMUM, number};
 const DOWN_WINDOW: &str = "spec.behavior.scaleDown.stabilizationWindowSeconds";
 
 /// From 1 to `maximum` workers without probes, which have an hour to finish their jobs.
-fn workers(trigger: &Value, maximum: i32, jobs: Load) -> Case {
+pub(crate) fn workers(trigger: &Value, maximum: i32, jobs: Load) -> Case {
     let pod = json!({"terminationGracePeriodSeconds": 3600, "containers": [{"name": "app", "image": "web"}]});
     let spec = json!({"scaleTargetRef": {"name": "web"}, "minReplicaCount": 1, "maxReplicaCount": maximum, "triggers": [trigger]});
     let scaled = json!({"apiVersion": "keda.sh/v1alpha1", "kind": "ScaledObject", "metadata": {"name": "web"}, "spec": spec});
     Case::new(&pod, scaled, jobs)
 }
 
-fn jobs(arrivals: &str, job_seconds: i64, jobs_per_pod: Option<i64>) -> Load {
+pub(crate) fn jobs(arrivals: &str, job_seconds: i64, jobs_per_pod: Option<i64>) -> Load {
     Load::Queue(QueueArgument {
         arrivals: arrivals.to_owned(),
         job_ms: job_seconds * 1000,
@@ -29,11 +29,11 @@ fn jobs(arrivals: &str, job_seconds: i64, jobs_per_pod: Option<i64>) -> Load {
     })
 }
 
-fn sqs(target: &str) -> Value {
+pub(crate) fn sqs(target: &str) -> Value {
     json!({"type": "aws-sqs-queue", "metadata": {"queueURL": "jobs", "awsRegion": "x", "queueLength": target}})
 }
 
-fn list(target: &str) -> Value {
+pub(crate) fn list(target: &str) -> Value {
     json!({"type": "redis", "metadata": {"listName": "jobs", "listLength": target}})
 }
 

@@ -1,0 +1,208 @@
+//! A service with its objects and its record, as a backtest has it.
+#![expect(clippy::unwrap_used, reason = "a test that can't continue fails")]
+
+use flyball_advice::study::sizes::memory::{MemoryRecord, RECORD_HOURS};
+use flyball_advice::study::sizes::record::{Reading, Record};
+use flyball_advice::study::sizes::review::{Review, Side};
+use flyball_advice::study::sizes::service::Service as Sized;
+use flyball_advice::study::sizes::spread::SpreadRecord;
+use flyball_advice::study::sizes::start::StartRecord;
+use flyball_advice::study::{Goal, Study};
+use flyball_scenario::scenario::of_manifests::shown::Shown;
+use flyball_scenario::scenario::read::Document;
+use flyball_sim::world::World;
+use serde_json::{Value, json};
+
+pub(crate) const MIB: f64 = 1_048_576.0;
+
+#[derive(Clone)]
+pub(crate) struct Service {
+    pub hpa: Value,
+    pub workload: Value,
+    pub load: Value,
+    pub days: i32,
+    pub others: Vec<Value>,
+    pub record: Record,
+    pub keep: Vec<String>,
+    pub unknown: Vec<String>,
+    pub goal: Goal,
+}
+
+pub(crate) fn memory(mib: impl Fn(usize) -> f64, hours: usize) -> MemoryRecord {
+    let hourly: Vec<_> = (0..hours).map(|hour| mib(hour) * MIB).collect();
+    MemoryRecord {
+        peaks: [("app".to_owned(), hourly.iter().copied().fold(0.0, f64::max))].into(),
+        oldest: hourly.clone(),
+        hourly_peaks: hourly,
+        was_killed: false,
+    }
+}
+
+pub(crate) fn utilization(resource: &str, percent: i32) -> Value {
+    let target = json!({"type": "Utilization", "averageUtilization": percent});
+    json!({"type": "Resource", "resource": {"name": resource, "target": target}})
+}
+
+/// A load that rises at once for ten minutes.
+pub(crate) fn burst(base: &str, peak: &str) -> Value {
+    json!({"spike": {"base": base, "peak": peak, "start": "600m", "end": "610m"}})
+}
+
+impl Service {
+    /// Three pods of one core and 2Gi, which each use up to 200m and 500Mi.
+    pub(crate) fn idle() -> Self {
+        let labels = json!({"app": "web"});
+        let resources =
+            json!({"requests": {"cpu": "1", "memory": "2Gi"}, "limits": {"memory": "4Gi"}});
+        let app = json!({"name": "app", "image": "web", "resources": resources});
+        let template = json!({"metadata": {"labels": labels}, "spec": {"containers": [app]}});
+        let target = json!({"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"});
+        let start = StartRecord {
+            seconds: 30.0,
+            cpu_seconds: 10.0,
+            warm_up_cores: 0.0,
+        };
+
+        Self {
+            hpa: json!({"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler", "metadata": {"name": "web"},
+                "spec": {"scaleTargetRef": target, "minReplicas": 3, "maxReplicas": 10, "metrics": [utilization("cpu", 70)]}}),
+            workload: json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"},
+                "spec": {"replicas": 3, "selector": {"matchLabels": labels}, "template": template}}),
+            load: json!({"cpu": {"sine": {"low": "200m", "high": "600m", "period": "24h"}}}),
+            days: 1,
+            others: Vec::new(),
+            record: Record {
+                memory: Reading::Read(memory(|_| 500.0, RECORD_HOURS)),
+                start: Reading::Read(start),
+                ..Record::default()
+            },
+            keep: Vec::new(),
+            unknown: Vec::new(),
+            goal: Goal::default(),
+        }
+    }
+
+    /// A week of twelve such pods, whose requests stay.
+    pub(crate) fn with_many_pods() -> Self {
+        let mut case = Self::idle();
+        case.set_pods(12, 20);
+        case.days = 7;
+        case.keep.push("resources".to_owned());
+        case
+    }
+
+    pub(crate) fn set_pods(&mut self, minimum: i32, maximum: i32) {
+        self.hpa["spec"]["minReplicas"] = minimum.into();
+        self.hpa["spec"]["maxReplicas"] = maximum.into();
+        self.workload["spec"]["replicas"] = minimum.into();
+    }
+
+    pub(crate) fn app(&mut self) -> &mut Value {
+        &mut self.workload["spec"]["template"]["spec"]["containers"][0]
+    }
+
+    pub(crate) fn add(&mut self, kind: &str, spec: &Value) {
+        self.others
+            .push(json!({"kind": kind, "metadata": {"name": "team"}, "spec": spec}));
+    }
+
+    pub(crate) fn add_unread(&mut self, resource: &str) {
+        self.others
+            .push(json!({"kind": "UnreadResource", "metadata": {"name": resource}}));
+    }
+
+    pub(crate) fn add_pod(&mut self, change: impl Fn(&mut Value)) {
+        let mut pod = self.workload["spec"]["template"].clone();
+        pod["kind"] = "Pod".into();
+        pod["status"] = json!({"phase": "Running"});
+        change(&mut pod);
+        self.others.push(pod);
+    }
+
+    pub(crate) fn pass_to_program(&mut self, request: &str) {
+        let source = json!({"resourceFieldRef": {"resource": request}});
+        self.app()["env"] = json!([{"name": "SIZE", "valueFrom": source}]);
+    }
+
+    pub(crate) fn set_memory(&mut self, record: MemoryRecord) {
+        self.record.memory = Reading::Read(record);
+    }
+
+    pub(crate) fn set_killed(&mut self) {
+        self.set_memory(MemoryRecord {
+            was_killed: true,
+            ..memory(|_| 500.0, RECORD_HOURS)
+        });
+    }
+
+    pub(crate) const fn set_throttled(&mut self) {
+        self.goal.may_save = false;
+    }
+
+    pub(crate) fn set_start(&mut self, cpu_seconds: f64, warm_up_cores: f64) {
+        self.record.start = Reading::Read(StartRecord {
+            seconds: 30.0,
+            cpu_seconds,
+            warm_up_cores,
+        });
+    }
+
+    pub(crate) fn set_spread(&mut self, extra_cores: f64, earlier_peak: f64) {
+        self.record.spread = Reading::Read(SpreadRecord {
+            extra_cores,
+            earlier_peak,
+        });
+    }
+
+    pub(crate) fn add_memory_target(&mut self, percent: i32, mib: i32) {
+        self.hpa["spec"]["metrics"] =
+            json!([utilization("cpu", 70), utilization("memory", percent)]);
+        self.load["each"] = json!({"memory": format!("{mib}Mi")});
+        self.record.memory = Reading::Read(memory(|_| mib.into(), RECORD_HOURS));
+    }
+
+    pub(crate) fn world(&self) -> World {
+        let mut workload = self.workload.clone();
+        flyball_api::pod::availability::Availability::of(&self.workload, &self.others)
+            .write_to(&mut workload);
+
+        let entry = json!({"deployment": workload, "hpa": self.hpa, "load": self.load, "startup": 30, "scrape": Shown::default().scrape()});
+        let text = json!({"duration": self.days * 86_400, "workloads": [entry]}).to_string();
+        let document = Document::read(text.as_bytes(), &|_| Err(String::new())).unwrap();
+        document.scenario().unwrap().world().unwrap()
+    }
+
+    pub(crate) fn service(&self) -> Sized {
+        let mut service = Sized::of(&self.hpa, &self.workload, &self.others).unwrap();
+        service.record = self.record.clone();
+        service
+    }
+
+    /// The whole advice as JSON.
+    pub(crate) fn advice(&self) -> Value {
+        let mut goal = self.goal.clone();
+        goal.yardstick.is_recorded = true;
+        goal.fixed.clone_from(&self.keep);
+        goal.unknown.clone_from(&self.unknown);
+
+        let study = Study::new(self.world(), &goal).unwrap();
+        let mut verdict = study.search(study.usual_candidates(), &mut |_| true);
+        study.size(&mut verdict, &self.service());
+        json!(verdict)
+    }
+
+    /// The sentences on a change that a user proposes.
+    pub(crate) fn review(&self, proposed: &Self) -> Vec<String> {
+        let [old, new] = [self, proposed].map(|it| (it.service(), it.world()));
+        let [old, new] = [&old, &new].map(|(service, world)| Side { service, world });
+        let review = Review::of(old, new);
+        let failures = review.failures.into_iter().map(|(_, sentence)| sentence);
+        failures.chain(review.warnings).collect()
+    }
+
+    pub(crate) fn changed(&self, change: impl Fn(&mut Self)) -> Self {
+        let mut service = self.clone();
+        change(&mut service);
+        service
+    }
+}
